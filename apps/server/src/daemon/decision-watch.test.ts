@@ -1,7 +1,8 @@
 import { LicError, silentLogger } from '@lic/interfaces';
 import { notice } from '@lic/protocol';
 import { createVirtualWorld } from '@lic/testkit';
-import { expect, it } from 'vitest';
+import { AnswerDelay } from '@lic/testkit/internal';
+import { expect, it, onTestFinished } from 'vitest';
 import { DecisionWatch } from './decision-watch.ts';
 import type { VendorDecision } from './vendor-decision.ts';
 
@@ -32,17 +33,23 @@ function serverWith(decision: VendorDecision) {
     if (text === undefined) throw new LicError('ENOENT', 'There is no such file.');
     return text;
   };
+  const files = {
+    readDecision: () => read(site.saved),
+    readMark: () => read(site.mark),
+    async writeMark(mark: string | undefined) {
+      site.mark = mark;
+    },
+  };
+  const delay = new AnswerDelay(world, onTestFinished);
+  delay.reads(files, 'readDecision', 'readMark');
+  delay.writes(files, 'writeMark');
   const start = async (): Promise<DecisionWatch> => {
     const watch = new DecisionWatch({
       runtime: world.runtime('server'),
       logger: silentLogger,
       identity: 'a',
       serversInForce: () => site.keys.map((key) => ({ key, name: `server-${key}` })),
-      readDecision: () => read(site.saved),
-      readMark: () => read(site.mark),
-      async writeMark(mark) {
-        site.mark = mark;
-      },
+      ...files,
     });
     await watch.start();
     return watch;

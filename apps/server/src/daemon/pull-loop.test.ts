@@ -1,7 +1,8 @@
 import type { LicenseFeature } from '@lic/core';
 import { dayMs, silentLogger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
-import { expect, it } from 'vitest';
+import { AnswerDelay } from '@lic/testkit/internal';
+import { expect, it, onTestFinished } from 'vitest';
 import { PullLoop, type PullMode } from './pull-loop.ts';
 
 const [minuteMs, hourMs] = [60_000, 3_600_000];
@@ -16,27 +17,26 @@ function serverWith(features: LicenseFeature[], seed = 1) {
   const runtime = world.runtime('server');
   const site = { mode: 'on' as PullMode, failsNext: 0, saved: 0, isDiskFull: false, license: { features }, timeMs: 0 };
   const [tries, successes]: [number[], number[]] = [[], []];
+  const puller = {
+    mode: async () => site.mode,
+    async pull() {
+      tries.push(world.nowMs);
+      if (site.failsNext-- > 0) throw new Error('The vendor does not answer.');
+      successes.push(world.nowMs);
+      site.saved = 0;
+      return undefined;
+    },
+    readFailures: async () => site.saved,
+    async writeFailures(count: number) {
+      if (site.isDiskFull) throw new Error('The disk is full.');
+      site.saved = count;
+    },
+  };
+  const delay = new AnswerDelay(world, onTestFinished);
+  // The loop polls the reads for virtual days, so only the writes are late.
+  delay.writes(puller, 'pull', 'writeFailures');
   const start = (): PullLoop => {
-    const loop = new PullLoop({
-      runtime,
-      logger: silentLogger,
-      inForce: () => site,
-      puller: {
-        mode: async () => site.mode,
-        async pull() {
-          tries.push(world.nowMs);
-          if (site.failsNext-- > 0) throw new Error('The vendor does not answer.');
-          successes.push(world.nowMs);
-          site.saved = 0;
-          return undefined;
-        },
-        readFailures: async () => site.saved,
-        async writeFailures(count) {
-          if (site.isDiskFull) throw new Error('The disk is full.');
-          site.saved = count;
-        },
-      },
-    });
+    const loop = new PullLoop({ runtime, logger: silentLogger, inForce: () => site, puller });
     void loop.watch();
     return loop;
   };

@@ -1,7 +1,8 @@
 import { crc32 } from 'node:zlib';
 import { type LogStore, type SnapshotMeta, silentLogger } from '@lic/interfaces';
-import { createMemoryLogStore, createVirtualWorld, MemoryDisk } from '@lic/testkit';
-import { beforeEach, describe, expect, it } from 'vitest';
+import { createVirtualWorld, MemoryDisk, type VirtualWorld } from '@lic/testkit';
+import { AnswerDelay, delayedLogStore } from '@lic/testkit/internal';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { SnapshotChunk, SnapshotReply } from '../core/messages.ts';
 import { encodeConfiguration } from '../wire/configuration.ts';
 import { SnapshotReceiver } from './snapshot-receiver.ts';
@@ -24,19 +25,21 @@ const chunk = (sequence: number, fields: Partial<SnapshotChunk> = {}): SnapshotC
   ...fields,
 });
 
+let world: VirtualWorld;
 let store: LogStore;
 let replies: (SnapshotReply & { to: string })[];
 let received: SnapshotMeta[];
 let receiver: SnapshotReceiver;
 
 beforeEach(async () => {
-  store = createMemoryLogStore(new MemoryDisk());
+  world = createVirtualWorld({ seed: 'receiver' });
+  store = delayedLogStore(new MemoryDisk(), new AnswerDelay(world, onTestFinished));
   await store.open();
   replies = [];
   received = [];
   receiver = new SnapshotReceiver({
     store,
-    runtime: createVirtualWorld({ seed: 'receiver' }).runtime('c'),
+    runtime: world.runtime('c'),
     logger: silentLogger,
     reply: (to, reply) => replies.push({ ...reply, to }),
     onReceived: (of) => received.push(of),
@@ -44,7 +47,7 @@ beforeEach(async () => {
 });
 
 async function settle(): Promise<void> {
-  for (let each = 0; each < 50; each += 1) await Promise.resolve();
+  await world.run({ forMs: 0 });
 }
 
 async function stored(): Promise<string | undefined> {
@@ -93,6 +96,8 @@ describe('a snapshot that is received', () => {
     replies.length = 0;
     receiver.onChunk('b', chunk(0), true);
     expect(replies).toMatchObject([{ sequence: 1, ok: true }]);
+    receiver.abort('the test has ended');
+    await settle();
   });
 
   it('can restart half-way, once the store has finished with the first attempt', async () => {

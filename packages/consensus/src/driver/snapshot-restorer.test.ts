@@ -1,6 +1,7 @@
 import { LicError, type Runtime } from '@lic/interfaces';
-import { createMemoryLogStore, ListMachine, MemoryDisk } from '@lic/testkit';
-import { expect, it } from 'vitest';
+import { ListMachine, MemoryDisk } from '@lic/testkit';
+import { AnswerDelay, delayedLogStore } from '@lic/testkit/internal';
+import { expect, it, onTestFinished } from 'vitest';
 import { SnapshotRestorer } from './snapshot-restorer.ts';
 
 /** Its timers fire at once. */
@@ -15,7 +16,7 @@ const runtime: Runtime = {
 };
 
 it('a snapshot that can not be read for now is restored once it can be', async () => {
-  const store = createMemoryLogStore(new MemoryDisk());
+  const store = delayedLogStore(new MemoryDisk(), AnswerDelay.withoutWorld(onTestFinished));
   await store.open();
   await store.saveSnapshot({ index: 2, term: 1, config: new Uint8Array(0) }, new ListMachine().snapshot());
   const read = store.readSnapshot.bind(store);

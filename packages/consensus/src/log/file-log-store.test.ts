@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { LogWrite } from '@lic/interfaces';
 import { createVirtualWorld, SimulatedDisk, seededRandom, testLogStore } from '@lic/testkit';
+import { AnswerDelay, delayFiles } from '@lic/testkit/internal';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { fileLogStore } from './file-log-store.ts';
 import { segmentHeaderBytes } from './segment-header.ts';
@@ -57,7 +58,7 @@ testLogStore(
 
 it('blocks no operation while a snapshot is saved, even after an idle period', { tags: 'slow' }, async () => {
   const world = createVirtualWorld({ seed: 1 });
-  const fileSystem = new SimulatedDisk().fileSystem();
+  const fileSystem = delayFiles(new SimulatedDisk().fileSystem(), new AnswerDelay(world, onTestFinished));
   const store = fileLogStore({ directory: '/store', fileSystem, runtime: world.runtime('server') });
   const write = (index: number): LogWrite => ({
     entries: [{ index, term: 1, kind: 'command', data: new Uint8Array(9) }],

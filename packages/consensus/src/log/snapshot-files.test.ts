@@ -1,5 +1,6 @@
 import type { DiskCall } from '@lic/testkit';
-import { expect, it } from 'vitest';
+import { AnswerDelay, delayFiles } from '@lic/testkit/internal';
+import { expect, it, onTestFinished } from 'vitest';
 import { SimulatedMachine } from './testing/simulated-machine.ts';
 
 const chunkBytes = 48 * 1_024;
@@ -16,7 +17,7 @@ it('a large snapshot is synced in small parts, so that it does not delay the log
   const machine = new SimulatedMachine();
   const calls: DiskCall[] = [];
   machine.disk.faults.inject({ meets: (call) => calls.push(call) === 0 });
-  const store = machine.makeStore();
+  const store = machine.makeStore(delayFiles(machine.disk.fileSystem(), AnswerDelay.withoutWorld(onTestFinished)));
   await store.open();
   await store.saveSnapshot({ index: 1, term: 1, config: new Uint8Array(0) }, chunks());
   let unsyncedBytes = 0;

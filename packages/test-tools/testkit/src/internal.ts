@@ -1,1 +1,3 @@
+export { delayedLogStore } from './memory-log-store/delayed-log-store.ts';
+export { delayFiles } from './simulated-disk/delay-files.ts';
 export { AnswerDelay } from './virtual/answer-delay.ts';

@@ -1,7 +1,8 @@
 import { randomInt } from 'node:crypto';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { generatedInput } from '@lic/testkit';
-import { expect, it } from 'vitest';
+import { AnswerDelay } from '@lic/testkit/internal';
+import { expect, it, onTestFinished } from 'vitest';
 import { playTenYears } from './testing/ten-years/play.ts';
 import { Tally } from './testing/ten-years/tally.ts';
 
@@ -13,16 +14,17 @@ it.each(Array.from({ length: numRuns }, (_, at) => firstSeed + at))(
   { tags: 'slow', timeout: 300_000 },
   async (seed) => {
     await using directory = await TemporaryDirectory.make();
-    await expect(playTenYears(directory.path, seed)).resolves.toHaveLength(2);
+    const delay = AnswerDelay.withoutWorld(onTestFinished, seed);
+    await expect(playTenYears(directory.path, seed, { delay })).resolves.toHaveLength(2);
   },
 );
 
 it('a seed gives the same plans, journals and signed files again, also after a fork', { tags: 'slow' }, async () => {
   await using directory = await TemporaryDirectory.make();
   const tally = new Tally();
-  const play = (seed: number) => playTenYears(directory.path, seed, { tally, months: 12 });
+  const play = (seed: number, delay?: AnswerDelay) => playTenYears(directory.path, seed, { tally, months: 12, delay });
   const outcome = await play(18);
   expect(tally.counts.get('merge')).toBeGreaterThan(0);
-  expect(await play(18)).toEqual(outcome);
+  expect(await play(18, AnswerDelay.withoutWorld(onTestFinished))).toEqual(outcome);
   expect(await play(19)).not.toEqual(outcome);
 });

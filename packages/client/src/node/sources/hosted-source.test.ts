@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { type Access, accessProofOf } from '@lic/core/internal';
 import { errorCode, errorMessage, LicError, silentLogger, type TransportFactory } from '@lic/interfaces';
-import { expect, test, vi } from 'vitest';
+import { AnswerDelay } from '@lic/testkit/internal';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { createClient } from '../../client.ts';
 import type { ProductClient } from '../../client-interface.ts';
 import { connectTo } from '../../connection/direct.ts';
@@ -55,8 +56,10 @@ async function hosted({ shown }: { shown: string | undefined } = { shown: certif
     if (access?.proof === accessProofOf(vendor.valid, { nonce, certificateSha256 })) return undefined;
     return { t: 'error', code: 'ACCESS_REFUSED', message: `Forged, with ${access?.proof}.`, retryable: true };
   };
-  const key = new VariableKey('ACME_LICENSE_KEY', runtime, () => {
+  const delay = new AnswerDelay(served.world, onTestFinished);
+  const key = new VariableKey('ACME_LICENSE_KEY', runtime, async () => {
     vendor.requests += 1;
+    await delay.wait();
     return vendor.answer();
   });
   key.record = record;

@@ -12,13 +12,13 @@ export class SimulatedMachine {
   }
 
   /** Creates a store for the current process. */
-  makeStore(): LogStore {
+  makeStore(fileSystem = this.disk.fileSystem()): LogStore {
     return fileLogStore({
       directory: '/store',
       segmentBytes: this.#segmentBytes,
       // Its time stands still, so no timer writes to the disk at a random moment.
       runtime: createVirtualWorld({ seed: 1 }).runtime('store'),
-      fileSystem: this.disk.fileSystem(),
+      fileSystem,
       process: this.disk.process(),
     });
   }

@@ -1,11 +1,12 @@
-import { createMemoryLogStore, createVirtualWorld, MemoryDisk } from '@lic/testkit';
-import { describe, expect, it } from 'vitest';
+import { createVirtualWorld, MemoryDisk } from '@lic/testkit';
+import { AnswerDelay, delayedLogStore } from '@lic/testkit/internal';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { decodeDirectoryRecord, encodeDirectoryRecord, type FormedRecord } from './directory-record.ts';
 import { DirectoryRecordStore } from './directory-record-store.ts';
 
 async function openStore(disk = new MemoryDisk()) {
   const runtime = createVirtualWorld({ seed: disk.syncs }).runtime('x');
-  const store = createMemoryLogStore(disk);
+  const store = delayedLogStore(disk, AnswerDelay.withoutWorld(onTestFinished));
   const recordStore = await DirectoryRecordStore.open(store, await store.open(), runtime);
   const reopen = async () => {
     await store.close();

@@ -1,5 +1,6 @@
 import { SimulatedDisk } from '@lic/testkit';
-import { describe, expect, it } from 'vitest';
+import { AnswerDelay, delayFiles } from '@lic/testkit/internal';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { lockDirectory } from './directory-lock.ts';
 import type { ProcessIdentity } from './process-identity.ts';
 
@@ -13,7 +14,7 @@ const identity = (over: Partial<ProcessIdentity>, alive: (other: { pid: number }
 
 describe('directory lock', () => {
   it('is taken over from a dead process, and is free again once released', async () => {
-    const fileSystem = new SimulatedDisk().fileSystem();
+    const fileSystem = delayFiles(new SimulatedDisk().fileSystem(), AnswerDelay.withoutWorld(onTestFinished));
     await lockDirectory(
       fileSystem,
       '/store',
@@ -41,8 +42,7 @@ describe('directory lock', () => {
   });
 
   it('can be retaken only by the process that released it while its disk was unwritable', async () => {
-    const disk = new SimulatedDisk();
-    const fileSystem = disk.fileSystem();
+    const fileSystem = delayFiles(new SimulatedDisk().fileSystem(), AnswerDelay.withoutWorld(onTestFinished));
     const self = identity({ pid: 7 }, () => true);
     const release = await lockDirectory(fileSystem, '/store', self);
     await expect(lockDirectory(fileSystem, '/store', self)).rejects.toMatchObject({ code: 'STORE_IN_USE' });

@@ -39,7 +39,14 @@ export interface MemoryLogStoreOptions {
 
 /** A `LogStore` on a {@link MemoryDisk}: the executable reference of the contract, and what simulations run on. */
 export function createMemoryLogStore(disk: MemoryDisk, options: MemoryLogStoreOptions = {}): LogStore {
-  return new MemoryLogStore(disk, options);
+  return new MemoryLogStore(disk, () => waitForSync(options));
+}
+
+function waitForSync({ runtime, syncMs = 0 }: MemoryLogStoreOptions): Promise<void> {
+  if (runtime === undefined) return Promise.resolve();
+  return new Promise((resolve) => {
+    runtime.setTimer(typeof syncMs === 'number' ? syncMs : syncMs(), resolve);
+  });
 }
 
 const ownerBytesMax = 64 * 1_024;
@@ -58,9 +65,10 @@ interface Operation {
   reject(error: Error): void;
 }
 
-class MemoryLogStore implements LogStore {
+/** The store of {@link createMemoryLogStore}. */
+export class MemoryLogStore implements LogStore {
   readonly #disk: MemoryDisk;
-  readonly #options: MemoryLogStoreOptions;
+  readonly #syncLatency: () => Promise<void>;
   /** The disk's crash count when this store was created. */
   readonly #crashes: number;
   /** `dead`: the process has crashed, and its promises never settle. */
@@ -76,10 +84,10 @@ class MemoryLogStore implements LogStore {
   #operations: Promise<unknown> = Promise.resolve();
   #snapshots: Promise<unknown> | undefined;
 
-  constructor(disk: MemoryDisk, options: MemoryLogStoreOptions) {
+  constructor(disk: MemoryDisk, syncLatency: () => Promise<void>) {
     this.#disk = disk;
     this.#crashes = disk.crashes;
-    this.#options = options;
+    this.#syncLatency = syncLatency;
   }
 
   async open(): Promise<StoreContents> {
@@ -319,13 +327,7 @@ class MemoryLogStore implements LogStore {
 
   /** Makes the steps durable, or throws the disk's error. After a crash it never settles. */
   async #sync(steps: readonly ImageStep[]): Promise<void> {
-    const { runtime, syncMs = 0 } = this.#options;
-    if (runtime === undefined) await Promise.resolve();
-    else {
-      await new Promise<void>((resolve) => {
-        runtime.setTimer(typeof syncMs === 'number' ? syncMs : syncMs(), resolve);
-      });
-    }
+    await this.#syncLatency();
     await this.#disk.whileStalled();
     if (this.#state === 'dead') return never();
     const failure = this.#disk.takeFault();

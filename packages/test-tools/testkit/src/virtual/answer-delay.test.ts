@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { delayedLogStore } from '../memory-log-store/delayed-log-store.ts';
+import { MemoryDisk } from '../memory-log-store/memory-disk.ts';
 import { AnswerDelay } from './answer-delay.ts';
 import { createVirtualWorld } from './virtual-world.ts';
 
@@ -12,7 +14,7 @@ function delayedList(seed = 1) {
   const list = { add: async (item: number) => items.push(item), count: async () => items.length };
   delay.reads(list, 'count');
   delay.writes(list, 'add');
-  return { world, items, list, endTest: () => check() };
+  return { world, delay, items, list, endTest: () => check() };
 }
 
 test('a write takes effect late, and fails a test that ends before it', async () => {
@@ -24,6 +26,23 @@ test('a write takes effect late, and fails a test that ends before it', async ()
   const counting = list.count();
   expect(endTest).not.toThrow();
   expect(await counting).toBe(1);
+});
+
+test('a log store keeps the order of its late writes, which are pending until they are done or refused', async () => {
+  const { world, delay, endTest } = delayedList();
+  const disk = new MemoryDisk();
+  const store = delayedLogStore(disk, delay);
+  await store.open();
+  const write = (index: number) =>
+    store.write({ entries: [{ index, term: 1, kind: 'command', data: Uint8Array.of(1) }] });
+  const writing = Promise.all([1, 2, 3, 4, 5].map(write));
+  await world.settle();
+  expect(disk.entryAt(1)).toBeUndefined();
+  expect(endTest).toThrow('pending writes: write');
+  await writing;
+  disk.isFull = true;
+  await expect(write(6)).rejects.toMatchObject({ code: 'STORE_FULL' });
+  expect(endTest).not.toThrow();
 });
 
 test('calls take no virtual time', async () => {

@@ -27,7 +27,7 @@ async function customerOnDatabase() {
   await customer.sell([{ name: 'cad', version: '1', count: 5 }]);
 
   async function takeOver(options: Partial<CustomerServerOptions> = {}) {
-    const store = database.connect(runtime);
+    const store = database.connect(runtime, customer.delay);
     const readFile: SharedStore['readFile'] = (label, name, part) => {
       readLengths.push(part.length);
       return store.readFile(label, name, part);

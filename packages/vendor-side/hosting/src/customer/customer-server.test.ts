@@ -2,7 +2,7 @@ import type { LicenseFeature } from '@lic/core';
 import { silentLogger } from '@lic/interfaces';
 import { adminRequestSchema } from '@lic/protocol';
 import { describe, expect, it, vi } from 'vitest';
-import { memoryStorage } from '../storage/memory-storage.ts';
+import { delayedStorage } from '../storage/testing/delayed-storage.ts';
 import { holdMs, hourMs, identities, minuteMs, TestCustomer } from './customer.test.fixture.ts';
 import { customerLimits } from './customer-rules.ts';
 import { customerVerbs, withheldVerbs } from './customer-verbs.ts';
@@ -228,7 +228,7 @@ describe('opening', () => {
     const customer = await awake();
     await customer.sleep();
     const { runtime } = customer;
-    const storage = memoryStorage({ runtime });
+    const storage = delayedStorage(runtime, customer.delay);
     const openClock = () =>
       ProcessClock.open(
         {

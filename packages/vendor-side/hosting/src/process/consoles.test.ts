@@ -34,6 +34,7 @@ async function setUp() {
   const memory = delayedStorage(runtime, world.delay);
   let depose = (): void => {};
   const take: HostingStorage['take'] = async (taken, holder: TenureHolder) => {
+    await world.delay.wait('write');
     const tenure = { ...exclusiveTenure(memory, taken), hasEnded: false };
     depose = () => {
       tenure.hasEnded = true;

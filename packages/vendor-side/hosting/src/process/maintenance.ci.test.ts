@@ -6,6 +6,7 @@ import { ed25519Scheme, signLicense } from '@lic/core';
 import { hostedIdentityOf } from '@lic/core/internal';
 import { dayMs, silentLogger as logger } from '@lic/interfaces';
 import { runtime as real } from '@lic/runtime';
+import { AnswerDelay } from '@lic/testkit/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { TestClient } from '../customer/customer.test.fixture.ts';
 import { startCustomerServer } from '../customer/customer-server.ts';
@@ -67,6 +68,7 @@ async function runningProcess() {
     await server.stop();
   }
   const office = { isUp: false, hasEnded: false, revision: 1 };
+  const delay = AnswerDelay.withoutWorld(onTestFinished);
   const newest = new Map<string, CustomerServer>();
   const hosting = await startHosting({
     runtime,
@@ -74,6 +76,7 @@ async function runningProcess() {
     storage,
     secret,
     async sendPull({ label }) {
+      await delay.wait();
       if (!office.isUp) throw new Error('The office is down.');
       const { hasEnded, revision } = office;
       return {

@@ -130,12 +130,15 @@ it('reports a closed server only once another process on the storage can no long
   let sale: Pick<HostingPullAnswer, 'revision' | 'move' | 'accessIds'> = { revision: 1, ...hosted };
   let isReported = false;
   async function sendPull({ closedFor }: HostingPullBody): Promise<HostingPullAnswer> {
+    await customer.delay.wait();
     isReported ||= closedFor === 'move-1';
     return { ...sale, file: 1, license, adminKey, vendorKeys: [vendor.publicKey], hasEnded: false, isFirstStart: true };
   }
   async function start(name: string): Promise<Hosting> {
     const runtime = customer.world.runtime(name);
-    const storage = await customer.until(openSharedStorage(database.connect(runtime), { runtime, logger }));
+    const storage = await customer.until(
+      openSharedStorage(database.connect(runtime, customer.delay), { runtime, logger }),
+    );
     return customer.until(startHosting({ runtime, logger, storage, sendPull, secret: secretOf(1) }));
   }
   function dial(hosting: Hosting, key: number): TestClient {
@@ -183,4 +186,5 @@ it('reports a closed server only once another process on the storage can no long
   expect(await ask({ verb: 'usage' })).toMatchObject({ code: 'UNAUTHORIZED' });
   expect(await ask({ verb: 'backup' }, 'not-the-secret-of-anybody')).toMatchObject({ code: 'UNAUTHORIZED' });
   expect(await ask({ verb: 'backup' }, token)).toMatchObject({ result: { next: null } });
+  await customer.until(Promise.all([first.stop(), second.stop()]));
 });

@@ -1,6 +1,7 @@
 import { silentLogger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
-import { expect, it } from 'vitest';
+import { AnswerDelay } from '@lic/testkit/internal';
+import { expect, it, onTestFinished } from 'vitest';
 import { sharedLimits } from '../storage/shared/shared-limits.ts';
 import { openSharedStorage } from '../storage/shared/shared-storage.ts';
 import { MemoryDatabase } from '../storage/testing/memory-database.ts';
@@ -12,7 +13,7 @@ it("orphans that can't start crowd out no other, and are tried ever more rarely"
   const world = createVirtualWorld({ seed: 1 });
   const runtime = world.runtime('process');
   const labels = Array.from({ length: sharedLimits.orphansAtOnceMax + 1 }, (_, at) => `customer${at}`);
-  const store = new MemoryDatabase(world).connect(runtime);
+  const store = new MemoryDatabase(world).connect(runtime, new AnswerDelay(world, onTestFinished));
   const opening = openSharedStorage(
     { ...store, orphans: async ({ countMax }) => labels.slice(0, countMax) },
     { runtime, logger: silentLogger },

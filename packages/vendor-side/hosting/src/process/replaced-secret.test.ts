@@ -110,6 +110,7 @@ it('an old process does not take a customer back from a new one on a shared stor
       orphans: async () => [],
     },
     async take(label, holder) {
+      await world.delay.wait('write');
       const tenure = { ...exclusiveTenure(storage, label), holder };
       tenures.push(tenure);
       return tenure;
@@ -153,6 +154,7 @@ it('an ended sale whose file names a replaced key stops being an orphan', async 
     take: async (label) => ({
       ...exclusiveTenure(storage, label),
       async release(hasSessions) {
+        await world.delay.wait('write');
         isInUse = hasSessions ?? isInUse;
       },
     }),

@@ -1,6 +1,7 @@
 import { silentLogger as logger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
-import { expect, it } from 'vitest';
+import { AnswerDelay } from '@lic/testkit/internal';
+import { expect, it, onTestFinished } from 'vitest';
 import { serveRequests } from '../storage/requests.ts';
 import { type RunningProcess, sharedInbox, sharedMailboxes } from '../storage/shared/requests.ts';
 import type { SharedStore } from '../storage/shared/shared-store.ts';
@@ -23,9 +24,13 @@ function cluster(processes: readonly RunningProcess[], serving: readonly string[
       return true;
     },
   };
+  const delay = new AnswerDelay(world, onTestFinished);
+  delay.reads(store, 'readDocument');
+  delay.writes(store, 'swapDocument');
   const handled: [string, unknown][] = [];
   for (const id of serving) {
     const handle = async (request: unknown) => {
+      await delay.wait('write');
       handled.push([id, request]);
       return time;
     };

@@ -2,7 +2,8 @@ import { mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { silentLogger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
-import { expect, it } from 'vitest';
+import { AnswerDelay, delayFiles } from '@lic/testkit/internal';
+import { expect, it, onTestFinished } from 'vitest';
 import { memoryFileSystem } from '../storage/memory-file-system.ts';
 import { RecordMirror, removeAbandonedMirrors } from './record-mirror.ts';
 import { temporaryDirectory, testReports } from './reports.test.fixture.ts';
@@ -10,7 +11,10 @@ import { temporaryDirectory, testReports } from './reports.test.fixture.ts';
 const name = '2026-01-01-000000000001.jsonl';
 
 function recordInMemory() {
-  const usage = { fileSystem: memoryFileSystem(), folder: 'usage' };
+  const usage = {
+    fileSystem: delayFiles(memoryFileSystem(), AnswerDelay.withoutWorld(onTestFinished)),
+    folder: 'usage',
+  };
   async function write(text: string, file = name): Promise<void> {
     const opened = await usage.fileSystem.open(`usage/${file}`, 'replace');
     await opened.write(Buffer.from(text), 0, text.length, 0);

@@ -1,4 +1,5 @@
 import type { Runtime } from '@lic/interfaces';
+import type { AnswerDelay } from '@lic/testkit/internal';
 import type { JournalEntry } from '../journal/entries.ts';
 import { type Journal, journalOf } from '../journal/journal.ts';
 import { lineOf, parseLine } from '../journal/lines.ts';
@@ -26,9 +27,14 @@ export class MemoryStore extends OfficeStore {
     incarnation: async () => undefined,
   };
 
-  constructor(runtime: Runtime) {
+  /** Without `delay`, the store answers at once. */
+  constructor(runtime: Runtime, delay?: AnswerDelay) {
     super();
     this.runtime = runtime;
+    delay?.reads(this, 'journal', 'read', 'list');
+    delay?.writes(this, 'change', 'write');
+    delay?.reads(this.restoreWatch, 'read', 'incarnation');
+    delay?.writes(this.restoreWatch, 'write', 'advance');
   }
 
   async journal(): Promise<Journal> {

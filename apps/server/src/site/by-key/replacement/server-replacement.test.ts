@@ -1,7 +1,8 @@
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { seededRandom } from '@lic/testkit';
+import { AnswerDelay } from '@lic/testkit/internal';
 import type { ServerAnswer } from '@lic/vendor';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { adviceText } from './advice-text.ts';
 import type { MachineFacts } from './facts.ts';
 import { ServerReplacement, type ServerWish } from './server-replacement.ts';
@@ -12,6 +13,7 @@ import { Vendor } from './testing/vendor.ts';
 
 const address = (n: number): string => `tls://lic${n}.example.com:7411`;
 let directory: TemporaryDirectory;
+let delay: AnswerDelay;
 let vendor: Vendor;
 let site: Site;
 let sample: File;
@@ -21,7 +23,12 @@ let printed: Advice[];
 
 beforeEach(async () => {
   directory = await TemporaryDirectory.make();
-  vendor = await Vendor.open(directory.at('secret.key'), seededRandom(0), () => Date.UTC(2026, 0, 11));
+  delay = AnswerDelay.withoutWorld(onTestFinished);
+  vendor = await Vendor.open(directory.at('secret.key'), {
+    random: seededRandom(0),
+    now: () => Date.UTC(2026, 0, 11),
+    delay,
+  });
   site = new Site();
   events = [];
   printed = [];
@@ -58,7 +65,7 @@ function command(host: Host, list: number[], Kind = FakeMachine): ServerReplacem
     printed.push(advice);
     events.push(advice.kind);
   };
-  const around = { site, vendor, sample, random: seededRandom(1), strikes: () => false, note, tell };
+  const around = { site, vendor, sample, delay, random: seededRandom(1), strikes: () => false, note, tell };
   return new ServerReplacement(new Kind(host, list.map(address), around));
 }
 

@@ -241,6 +241,7 @@ export class HostingWorld {
     if ([...this.damaged].some((one) => options.license.startsWith(labelOf(one)))) throw new Error('Damaged log.');
     await new Promise<void>((resolve) => this.runtime.setTimer(this.startMs, resolve));
     this.servers.push(new EchoServer(options));
+    this.delay.writes(this.server, 'installLicense', 'installAdminKey', 'revokeSurplus');
     this.server.sessions = this.sessionsAtStart;
     return this.server;
   }

@@ -1,6 +1,7 @@
 import type { FileSystem } from '@lic/interfaces';
 import { SimulatedDisk, seededRandom } from '@lic/testkit';
-import { describe, expect, it } from 'vitest';
+import { AnswerDelay, delayFiles } from '@lic/testkit/internal';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { memoryFileSystem } from '../memory-file-system.ts';
 import { singleServerConsensus } from '../single-server-consensus.ts';
 import { bytesOf, numbered, type RunningEngine, runEngine } from '../testing/running-engine.ts';
@@ -10,6 +11,8 @@ import { readFile, replaceFile } from './files.ts';
 const path = '/a/log';
 const logOn = (fileSystem: FileSystem): FileLog => new FileLog({ fileSystem, path, label: 'a' }, new Set());
 const runOn = (fileSystem: FileSystem): Promise<RunningEngine> => runEngine(singleServerConsensus(logOn(fileSystem)));
+const runDelayed = (disk: SimulatedDisk): Promise<RunningEngine> =>
+  runOn(delayFiles(disk.fileSystem(), AnswerDelay.withoutWorld(onTestFinished)));
 
 describe('the log in a file', () => {
   it('loses no answered command in a power cut at any moment, and takes no torn tail for damage', async () => {
@@ -68,18 +71,18 @@ describe('the log in a file', () => {
 
   it('syncs once for commands that arrive together, and not at all for waking', async () => {
     const disk = new SimulatedDisk();
-    const first = await runOn(disk.fileSystem());
+    const first = await runDelayed(disk);
     const before = disk.syncs;
     await Promise.all(numbered(20).map((command) => first.consensus.propose(bytesOf(command))));
     await first.consensus.stop();
-    await runOn(disk.fileSystem());
+    await runDelayed(disk);
     expect(disk.syncs - before).toBe(1);
     expect(disk.handles).toBe(0);
   });
 
   it.for(['restarts', 'goes on'])('refuses commands on a full disk, confirms reads, and then %s', async (next) => {
     const disk = new SimulatedDisk();
-    let engine = await runOn(disk.fileSystem());
+    let engine = await runDelayed(disk);
     await engine.commit(['kept']);
     disk.isFull = true;
     const refused = await Promise.allSettled([engine.commit(['fits']), engine.commit(['x'.repeat(10_000)])]);
@@ -88,31 +91,31 @@ describe('the log in a file', () => {
     disk.isFull = false;
     if (next === 'restarts') {
       await engine.consensus.stop();
-      engine = await runOn(disk.fileSystem());
+      engine = await runDelayed(disk);
     }
     await engine.commit(['next']);
     await engine.consensus.stop();
-    expect((await runOn(disk.fileSystem())).machine.list).toEqual(['kept', 'next']);
+    expect((await runDelayed(disk)).machine.list).toEqual(['kept', 'next']);
   });
 
   it('keeps its entries if a snapshot finds no room', async () => {
     const disk = new SimulatedDisk();
-    const engine = await runOn(disk.fileSystem());
+    const engine = await runDelayed(disk);
     disk.faults.inject({ meets: (call) => call.kind === 'write' && call.name.endsWith('.tmp'), code: 'ENOSPC' });
     await engine.commit(numbered(120));
     await engine.consensus.stop();
-    expect((await runOn(disk.fileSystem())).machine).toMatchObject({ list: numbered(120), applied: 120 });
+    expect((await runDelayed(disk)).machine).toMatchObject({ list: numbered(120), applied: 120 });
   });
 
   it('fences the server when a write fails, and continues at its next start', async () => {
     const disk = new SimulatedDisk();
-    const first = await runOn(disk.fileSystem());
+    const first = await runDelayed(disk);
     await first.commit(['kept']);
     disk.faults.inject({ meets: ({ kind }) => kind === 'write', code: 'EIO' });
     await expect(first.commit(['x'.repeat(10_000)])).rejects.toMatchObject({ code: 'UNKNOWN' });
     expect(first.consensus.status()).toMatchObject({ state: 'fenced', trouble: expect.stringContaining('written') });
     await first.consensus.stop();
-    const second = await runOn(disk.fileSystem());
+    const second = await runDelayed(disk);
     await second.commit(['next']);
     expect(second.machine.list).toEqual(['kept', 'next']);
   });

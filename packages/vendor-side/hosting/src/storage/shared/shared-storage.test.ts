@@ -1,13 +1,17 @@
 import { silentLogger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
-import { expect, it } from 'vitest';
+import { AnswerDelay } from '@lic/testkit/internal';
+import { expect, it, onTestFinished } from 'vitest';
 import { MemoryDatabase } from '../testing/memory-database.ts';
 import { openSharedStorage } from './shared-storage.ts';
 
 it.each([1, 2, 3, 4, 5])('writes of a document keep their order while they overlap, seed %i', async (seed) => {
   const world = createVirtualWorld({ seed });
   const runtime = world.runtime('process');
-  const opening = openSharedStorage(new MemoryDatabase(world).connect(runtime), { runtime, logger: silentLogger });
+  const opening = openSharedStorage(
+    new MemoryDatabase(world).connect(runtime, new AnswerDelay(world, onTestFinished)),
+    { runtime, logger: silentLogger },
+  );
   await world.run({ forMs: 1_000 });
   const storage = await opening;
   const write = (value: number) => storage.write('mark', Uint8Array.of(value));
@@ -28,7 +32,10 @@ it('leaves a customer with its owner while the disk is full, since its holders c
   }
   function open(name: string) {
     const runtime = world.runtime(name);
-    return openSharedStorage(database.connect(runtime), { runtime, logger: silentLogger });
+    return openSharedStorage(database.connect(runtime, new AnswerDelay(world, onTestFinished)), {
+      runtime,
+      logger: silentLogger,
+    });
   }
   const [owner, other] = await finish(Promise.all([open('owner'), open('other')]));
   await finish(owner.take('a', holder));

@@ -1,5 +1,5 @@
-import type { FileSystem, Runtime } from '@lic/interfaces';
-import type { AnswerDelay } from '@lic/testkit/internal';
+import type { Runtime } from '@lic/interfaces';
+import { type AnswerDelay, delayFiles } from '@lic/testkit/internal';
 import type { CustomerLog } from '../customer-log.ts';
 import type { ExclusiveStorage } from '../hosting-storage.ts';
 import { memoryStorage } from '../memory-storage.ts';
@@ -30,17 +30,5 @@ function delayLog(log: CustomerLog, delay: AnswerDelay): void {
     const opened = await open();
     delay.writes(opened.writer, 'append', 'compact', 'close');
     return opened;
-  };
-}
-
-function delayFiles(fileSystem: FileSystem, delay: AnswerDelay): void {
-  delay.reads(fileSystem, 'list', 'open');
-  delay.writes(fileSystem, 'rename', 'remove');
-  const open = fileSystem.open.bind(fileSystem);
-  fileSystem.open = async (...args) => {
-    const file = await open(...args);
-    delay.reads(file, 'read');
-    delay.writes(file, 'write', 'sync', 'close');
-    return file;
   };
 }

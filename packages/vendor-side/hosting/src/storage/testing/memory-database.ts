@@ -1,5 +1,6 @@
 import { LicError } from '@lic/interfaces';
 import { type SeededRandom, type VirtualRuntime, type VirtualWorld, virtualEpochMs } from '@lic/testkit';
+import type { AnswerDelay } from '@lic/testkit/internal';
 import type { SharedStore } from '../shared/shared-store.ts';
 import { memoryStore, type PlantedFault, type Statement } from './memory-store.ts';
 import { MemoryTables } from './memory-tables.ts';
@@ -53,9 +54,15 @@ export class MemoryDatabase {
     return Math.floor(virtualEpochMs + this.#world.nowMs + this.clockOffsetMs);
   }
 
-  /** The store of one process. Its answers wait while the process is paused. */
-  connect(runtime: VirtualRuntime): SharedStore {
-    return memoryStore((statement) => this.#call(runtime, statement), this.#plantedFault);
+  /**
+   * The store of one process. Its answers wait while the process is paused. With `delay`, a test fails if it ends while
+   * a write is pending. Confirmations don't count, because a process sends them all the time.
+   */
+  connect(runtime: VirtualRuntime, delay?: AnswerDelay): SharedStore {
+    const store = memoryStore((statement) => this.#call(runtime, statement), this.#plantedFault);
+    delay?.watches(store, 'take', 'write', 'swapDocument', 'pruneFiles');
+    delay?.watches(store, 'reportLoss', 'declareRestore', 'raiseLedgerVersion');
+    return store;
   }
 
   /** Holds all packets between a process and the database. They arrive afterwards, some even if their call has failed. */

@@ -1,5 +1,6 @@
 import { dayMs, errorMessage } from '@lic/interfaces';
 import { type SeededRandom, seededRandom } from '@lic/testkit';
+import type { AnswerDelay } from '@lic/testkit/internal';
 import type { ClerkOutcome } from './clerk.ts';
 import { Customer } from './customer.ts';
 import { productNames } from './model/catalog.ts';
@@ -8,6 +9,14 @@ import { Tally } from './tally.ts';
 import { Vendor } from './vendor.ts';
 import type { Habits } from './wishes.ts';
 
+interface PlayOptions {
+  readonly habits?: readonly Habits[];
+  readonly tally?: Tally;
+  readonly months?: number;
+  /** Makes the clerks' directories answer late, which must not change the outcome. */
+  readonly delay?: AnswerDelay | undefined;
+}
+
 /**
  * Plays ten years of one vendor in a directory, and returns the outcome of each clerk. Throws at the first broken rule,
  * with the customer's history.
@@ -15,10 +24,14 @@ import type { Habits } from './wishes.ts';
 export async function playTenYears(
   path: string,
   seed: number,
-  { habits, tally = new Tally(), months = 120 }: { habits?: readonly Habits[]; tally?: Tally; months?: number } = {},
+  { habits, tally = new Tally(), months = 120, delay }: PlayOptions = {},
 ): Promise<ClerkOutcome[]> {
   const random = seededRandom(seed);
   const vendor = new Vendor(path, tally, random.fork('vendor'));
+  for (const { directory } of vendor.clerks) {
+    delay?.reads(directory, 'journal', 'readFile');
+    delay?.writes(directory, 'change');
+  }
   // Ten years of monthly orders take ten times as long as the rest, so only every tenth vendor has such a customer.
   const all = habits ?? [seed % 10 === 0 ? 1 : 0.1, 0.1].map((chance) => randomHabits(random, chance));
   const customers = all.map(

@@ -1,6 +1,7 @@
 import { endpointOf } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import type { SeededRandom } from '@lic/testkit';
+import type { AnswerDelay } from '@lic/testkit/internal';
 import type { ServerAnswer } from '@lic/vendor';
 import type { OwnRank } from '../../own-rank.ts';
 import { replacedRank } from '../../replaced-rank.ts';
@@ -25,6 +26,8 @@ export interface Surroundings {
   readonly random: SeededRandom;
   /** Any file of the first vendor, from which the second vendor's is made up. */
   readonly sample: File;
+  /** Makes the machine answer late. */
+  readonly delay?: AnswerDelay;
   /** Whether a fault strikes now. */
   strikes(probability: number): boolean;
   tell(host: Host, advice: Advice): void;
@@ -44,6 +47,17 @@ export class FakeMachine implements Machine {
     this.#list = list;
     this.#around = around;
     this.#run = String(around.random.uint32());
+    around.delay?.reads(this, 'chooseRank', 'inspect', 'survey', 'askForSale');
+    around.delay?.writes(
+      this,
+      'post',
+      'renewIdentity',
+      'stopService',
+      'moveDataAside',
+      'configure',
+      'restoreBackup',
+      'start',
+    );
   }
 
   typedServers(): readonly string[] {

@@ -87,7 +87,7 @@ class History {
     const random = seededRandom(seed);
     const clock = { day: 0, turn: 0 };
     const now = (): number => Date.UTC(2026, 0, 11) + clock.day * dayMs + clock.turn * turnMs;
-    return new History(random, await Vendor.open(secret, random.fork('office'), now), clock, plan);
+    return new History(random, await Vendor.open(secret, { random: random.fork('office'), now }), clock, plan);
   }
 
   async play({ isOnePeriod }: { readonly isOnePeriod: boolean }): Promise<void> {

@@ -2,6 +2,7 @@ import { ed25519Scheme } from '@lic/core';
 import { dayMs } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import type { SeededRandom } from '@lic/testkit';
+import type { AnswerDelay } from '@lic/testkit/internal';
 import { Activations, Office, type ServerAnswer } from '@lic/vendor';
 import { type CallContext, type CallResult, causeInWords, runCall, ServerDesk, withProof } from '@lic/vendor/internal';
 import { catalogName } from '@lic/vendor/store';
@@ -14,6 +15,13 @@ const vendor = 'acme';
 export const periodDays = 30;
 const catalog = JSON.stringify({ vendor, products: { studio: { features: [{ name: 'compare', version: '1' }] } } });
 const signer = await ed25519Scheme.generate(new Uint8Array(32));
+
+interface VendorOptions {
+  readonly random: SeededRandom;
+  readonly now: () => number;
+  /** Makes the office's store answer late. */
+  readonly delay?: AnswerDelay;
+}
 
 /** The real office on virtual time, with one subscriber and a clerk. */
 export class Vendor {
@@ -41,8 +49,8 @@ export class Vendor {
   }
 
   /** `secret` is the path of the office's secret, which is created if it does not exist. */
-  static async open(secret: string, random: SeededRandom, now: () => number): Promise<Vendor> {
-    const store = new MemoryStore({ ...runtime, now, random: (bytes) => random.bytes(bytes) });
+  static async open(secret: string, { random, now, delay }: VendorOptions): Promise<Vendor> {
+    const store = new MemoryStore({ ...runtime, now, random: (bytes) => random.bytes(bytes) }, delay);
     await store.write(catalogName, catalog);
     const activations = await Activations.open(new Office(store, { secret }), { signers: [signer.privateKeyPem] });
     const opened = new Vendor(store, activations);
