@@ -44,15 +44,15 @@ class HostedCall:
         return error if record is None or self._parts.triad_of(key).outage else None
 
     def ask(self, key: HostedKey, is_poll: bool) -> Steps[Result]:
-        """The poll of a waiting checkout neither waits for the service nor finds a record outdated."""
+        """The poll of a waiting checkout neither asks the service nor waits for it."""
         self._unreached.pop(key, None)
         if key.record is None and not is_poll:
             yield from self._await_first_record(key)
-        elif key.record is not None and key.is_due:
+        elif key.is_due and not is_poll:
             key.refresh(Cause.DUE)
             self._due_until = min(self._due_until, self._now() + DUE_WAIT_S)
             until = min(self._due_until, key.refreshed_at + DUE_WAIT_S)
-            yield from self._await([key], -math.inf if is_poll else until)
+            yield from self._await([key], until)
         if (record := key.record) is None:
             return self._noted(key, None, key.move_notice or _missing_record(key))
         result = yield from self._ask_at(key, record)

@@ -277,6 +277,10 @@ class Refreshes(HostedCase):
         self.serve_record("old.test")
         self.assertEqual(self.refreshes_in_a_poll(), 0)
 
+    def test_the_poll_of_a_waiting_checkout_does_not_refresh_a_record_that_is_due(self) -> None:
+        self.serve_record("old.test", refreshAtMs=1000 * (START_S + 300))
+        self.assertEqual(self.refreshes_in_a_poll(), 0)
+
     def test_the_poll_of_a_waiting_checkout_does_not_post_the_key(self) -> None:
         self.service.answer = refusing("NEEDS_CLERK")
         self.assertEqual(self.refreshes_in_a_poll(), 0)

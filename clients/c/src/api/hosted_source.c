@@ -126,15 +126,15 @@ void hosted_source_conclude(const struct order *order, struct attempt *attempt) 
   lic_client *client = order->client;
   client_lock(client);
   attempt->awaits_refresh = failure_is(&attempt->error, "NO_SERVER");
-  if (attempt->awaits_refresh) {
-    // The polls of a waiting checkout obey the whole pause.
-    if (was_refused(attempt) && !order->is_repeated) {
+  // The polls of a waiting checkout make no request.
+  if (attempt->awaits_refresh && !order->is_repeated) {
+    if (was_refused(attempt)) {
       hosted_refresh_refused(client, attempt->key);
     } else {
       hosted_refresh_outdated(client, attempt->key);
     }
-    explain(client, attempt);
   }
+  if (attempt->awaits_refresh) explain(client, attempt);
   // The failure of an earlier record says nothing about the present one.
   if (attempt->edition == attempt->key->edition) remember(client, attempt);
   monitor_unlock(&client->monitor);

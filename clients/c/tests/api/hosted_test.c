@@ -2,6 +2,7 @@
 #include "api.h"
 #include "api/client.h"
 #include "api/hosted_keys.h"
+#include "api/hosted_refresh.h"
 #include "api/lender.h"
 #include "hosted_service.h"
 
@@ -228,22 +229,39 @@ static void asks_again_for_a_sale_that_is_being_moved(void) {
 struct holder {
   struct service service;
   lic_seat *seat;
+  int64_t requests_before_poll;
 };
 
-/** Lets the next poll try the hosted key, and then succeed at the local license. */
+static bool has_no_refresh(const lic_client *client, const void *unused) {
+  (void)unused;
+  return !hosted_refresh_is_busy(client->hosted.first);
+}
+
+static void await_refresh(lic_client *client) {
+  client_lock(client);
+  client_await(client, has_no_refresh, NULL, NEVER_MS);
+  client_unlock(client);
+}
+
+/** Lets the next poll try the hosted key after its pause, and then succeed at the local license. */
 static void forget_outage_and_check_in(void *context, int32_t position) {
   (void)position;
   struct holder *holder = context;
   lic_client *client = holder->service.client;
+  await_refresh(client);
   client_lock(client);
   client->hosted.first->outage_until_ms = 0;
+  client->hosted.first->last.pause_ms = 0;
   client_unlock(client);
-  CHECK(atomic_get(&holder->service.requests) == 2);
+  holder->requests_before_poll = atomic_get(&holder->service.requests);
+  CHECK(holder->requests_before_poll >= 2);
   lic_checkin(holder->seat);
 }
 
-static void the_poll_of_a_waiting_checkout_does_not_post_the_key(void) {
-  struct holder holder = {.service = {.refusal = "NEEDS_CLERK"}};
+/** Without a refusal, the key gets a record whose address is out of reach. */
+static void the_poll_of_a_waiting_checkout_does_not_post_the_key(const char *refusal) {
+  struct holder holder = {.service = {.refusal = refusal}};
+  write_hosted_record(holder.service.record, closed_port(), 1);
   set_key_variable("KEY");
   lic_client *client = open_local((lic_options){
       .servers = getenv("LIC_TRIAL"),
@@ -257,12 +275,15 @@ static void the_poll_of_a_waiting_checkout_does_not_post_the_key(void) {
   holder.service.client = client;
   lic_request request = request_for("solve");
   request.count = 2;
+  request.fail_fast = 1;
   holder.seat = take(client, &request);
   request.wait_ms = 600000;
   request.on_queued = forget_outage_and_check_in;
   request.context = &holder;
-  lic_checkin(take(client, &request));
-  CHECK(atomic_get(&holder.service.requests) == 2);
+  holder.seat = take(client, &request);
+  await_refresh(client);
+  CHECK(atomic_get(&holder.service.requests) == holder.requests_before_poll);
+  lic_checkin(holder.seat);
   lic_close(client);
 }
 
@@ -320,7 +341,8 @@ static void a_borrow_passes_servers_that_lack_its_feature(void) {
 void test_hosted(void) {
   a_borrow_passes_servers_that_lack_its_feature();
   asks_again_for_a_sale_that_is_being_moved();
-  the_poll_of_a_waiting_checkout_does_not_post_the_key();
+  the_poll_of_a_waiting_checkout_does_not_post_the_key("NEEDS_CLERK");
+  the_poll_of_a_waiting_checkout_does_not_post_the_key(NULL);
   a_cancellation_cuts_the_pause_before_a_repeat_short();
   saves_the_known_fields();
   threads_share_a_refresh_whose_pause_doubles();

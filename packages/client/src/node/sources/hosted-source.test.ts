@@ -227,7 +227,7 @@ async function failForLong({ checkout, runtime }: Awaited<ReturnType<typeof host
   while (runtime.monotonic() < untilMs) expect(await checkout().catch(errorCode)).toBe('NO_SERVER');
 }
 
-test('a lasting outage asks the service ever more rarely', async () => {
+test('a lasting outage asks the service ever more rarely', { tags: 'slow' }, async () => {
   const setUp = await hosted();
   setUp.served.kill(1);
   await failForLong(setUp);
@@ -235,7 +235,9 @@ test('a lasting outage asks the service ever more rarely', async () => {
   expect(setUp.vendor.requests).toBeLessThan(7);
 });
 
-test('refused calls ask the service at most once in the first pause, apart from the pauses that end', async () => {
+test('refused calls ask the service at most once in the first pause, apart from the pauses that end', {
+  tags: 'slow',
+}, async () => {
   const setUp = await hosted();
   setUp.vendor.valid = second;
   await failForLong(setUp);
@@ -289,6 +291,15 @@ test('the poll of a waiting checkout does not ask the service why it reaches no 
   const poll = { beganMs: runtime.monotonic(), signal: undefined, isPoll: true };
   const call = (client: ProductClient) => client.checkout('compare', { failFast: true });
   expect(await served.run(source.run(call, poll, () => {})).catch(errorCode)).toBe('NO_SERVER');
+  expect(vendor.requests).toBe(0);
+});
+
+test('the poll of a waiting checkout does not refresh a record that is due', async () => {
+  const { served, source, vendor, runtime, key, record } = await hosted();
+  key.record = { ...record, refreshAtMs: 0 };
+  const poll = { beganMs: runtime.monotonic(), signal: undefined, isPoll: true };
+  const call = (client: ProductClient) => client.checkout('compare');
+  await served.run(source.run(call, poll, () => {}));
   expect(vendor.requests).toBe(0);
 });
 

@@ -105,7 +105,7 @@ export class HostedSource implements HostedSeats {
     const known = this.#key.record;
     if (known === undefined) {
       if (!isPoll) await waitAtMost(runtime, this.#refresh('wanted'), hostedTiming.firstWaitMs, signal);
-    } else if (runtime.now() >= known.refreshAtMs) {
+    } else if (!isPoll && runtime.now() >= known.refreshAtMs) {
       const flight = this.#refresh('due');
       const waitMs = Math.min(this.#waitUntilMs, beganMs + hostedTiming.waitMs) - runtime.monotonic();
       if (waitMs > 0) await waitAtMost(runtime, flight, waitMs, signal);
