@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import { vendor } from '@lic/support/fake-server';
+import { until } from '@lic/support/waiting';
 import { expectError, expectFailure, repeatUntil } from '../../runner/expectations.ts';
 import type { Player } from '../../runner/player.ts';
 import type { FakeScenario } from '../../runner/scenario.ts';
@@ -8,6 +9,7 @@ import { listen, tlsTerminator } from '../../servers/listener.ts';
 import { signInAdvice } from '../hosted/advice.ts';
 import { features } from '../terms.ts';
 import { shortWait, usualWait } from './defaults.ts';
+import { expectQuitHeard, freedWithinMs, type Quitter } from './quitting.ts';
 
 /** Answers the first bytes as a hotel's gateway does. */
 function showLoginPage(socket: Socket): void {
@@ -30,23 +32,28 @@ async function messageAtHotel(player: Player): Promise<string> {
   return (await expectError(product.checkout('merge'), ['NO_SERVER', 'NO_QUORUM'])).message;
 }
 
+/** Changes networks before a checkout, and again before the quit. */
+async function roamWithLateRepeats(player: Player): Promise<Quitter> {
+  // Hosted servers of 0.7.0 announce this time.
+  const server = await player.fake({ features, welcome: { settings: { repeatAfterMs: 2_500, leaseMs: 60_000 } } });
+  const gate = await player.gate(server.address);
+  const product = await player.open({ addresses: [gate.address], vendorKeys: server.vendorKeys }, usualWait);
+  await product.checkout('compare');
+  gate.roam();
+  await product.checkout('merge');
+  gate.roam();
+  return {
+    quit: () => product.close(),
+    expectHeard: () => until("the client's goodbye", () => server.all('goodbye')[0], { boundMs: freedWithinMs }),
+  };
+}
+
 /** What stands between a client and license servers in other people's networks. */
 export const networkScenarios: readonly FakeScenario[] = [
   {
     name: 'ordinary day: calls outlast a change of networks, even if the server asks for late repeats',
     isSlow: true,
-    async play(player) {
-      // Hosted servers of 0.7.0 announce this time.
-      const server = await player.fake({ features, welcome: { settings: { repeatAfterMs: 2_500, leaseMs: 60_000 } } });
-      const gate = await player.gate(server.address);
-      const product = await player.open({ addresses: [gate.address], vendorKeys: server.vendorKeys }, usualWait);
-      await product.checkout('compare');
-      gate.roam();
-      await product.checkout('merge');
-      gate.roam();
-      await product.close();
-      await server.untilHeard('goodbye');
-    },
+    play: (player) => expectQuitHeard(() => roamWithLateRepeats(player)),
   },
   {
     name: "ordinary day: a hotel's page in place of the servers gets the advice to sign in",

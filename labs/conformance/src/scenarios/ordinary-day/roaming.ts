@@ -2,10 +2,12 @@ import { dayMs } from '@lic/interfaces';
 import { until } from '@lic/support/waiting';
 import { expectError, expectThat } from '../../runner/expectations.ts';
 import type { Player } from '../../runner/player.ts';
-import type { Product } from '../../runner/product.ts';
+import type { Product, Seat } from '../../runner/product.ts';
 import type { TriadScenario } from '../../runner/scenario.ts';
+import type { Servers } from '../../servers/servers.ts';
 import { impatient } from '../hosted/advice.ts';
 import { usualWait } from './defaults.ts';
+import { expectQuitHeard, freedWithinMs, quitsMax } from './quitting.ts';
 
 /** A product on a laptop that can change networks, and a pool of two seats. */
 interface Traveller {
@@ -20,23 +22,44 @@ interface Traveller {
 
 const solve = { count: 2, borrow: { longestSeconds: 7 * 86_400, countMax: 1 } };
 
+async function newTraveller(player: Player, triad: Servers, feature: string): Promise<Traveller> {
+  const gates = await Promise.all(triad.addresses.map((address) => player.gate(address)));
+  const product = await player.open(triad.behind(gates), usualWait);
+  const colleague = await player.open(triad, { user: 'bob', host: 'lab' });
+  const roam = (): void => {
+    player.trace.note('the open connections go silent');
+    for (const gate of gates) gate.roam();
+  };
+  const expectFree = () => colleague.checkout(feature, { count: solve.count, waitMs: freedWithinMs });
+  return { player, product, feature, roam, expectFree };
+}
+
 function scenario(name: string, play: (traveller: Traveller) => Promise<void>): TriadScenario {
   return {
     name: `ordinary day: ${name}`,
     triad: 'shared',
     features: { solve },
+    async play(player, { triad, feature }) {
+      await play(await newTraveller(player, triad, feature('solve')));
+    },
+  };
+}
+
+/** The holder of both seats changes networks, and quits. A lost quit leaves its pool full, so each attempt has its own. */
+function quitScenario(name: string, quit: (product: Product, seat: Seat) => Promise<void>): TriadScenario {
+  return {
+    name: `ordinary day: ${name}`,
+    triad: 'shared',
+    features: Object.fromEntries(Array.from({ length: quitsMax }, (_, at) => [`solve${at + 1}`, solve])),
     async play(player, site) {
-      const { triad } = site;
-      const feature = site.feature('solve');
-      const gates = await Promise.all(triad.addresses.map((address) => player.gate(address)));
-      const product = await player.open(triad.behind(gates), usualWait);
-      const colleague = await player.open(triad, { user: 'bob', host: 'lab' });
-      const roam = (): void => {
-        player.trace.note('the open connections go silent');
-        for (const gate of gates) gate.roam();
-      };
-      const expectFree = () => colleague.checkout(feature, { count: solve.count, waitMs: 10_000 });
-      await play({ player, product, feature, roam, expectFree });
+      await expectQuitHeard(async (attempt) => {
+        const feature = site.feature(`solve${attempt}`);
+        const { product, roam, expectFree } = await newTraveller(player, site.triad, feature);
+        const seat = await product.checkout(feature);
+        await product.checkout(feature);
+        roam();
+        return { quit: () => quit(product, seat), expectHeard: expectFree };
+      });
     },
   };
 }
@@ -69,21 +92,11 @@ export const roamingScenarios: readonly TriadScenario[] = [
     await expectFree();
   }),
 
-  scenario('a holder changes networks, and quits', async ({ product, feature, roam, expectFree }) => {
-    await product.checkout(feature);
-    await product.checkout(feature);
-    roam();
-    await product.close();
-    await expectFree();
-  }),
+  quitScenario('a holder changes networks, and quits', (product) => product.close()),
 
-  scenario('a holder changes networks, checks in, and quits', async ({ product, feature, roam, expectFree }) => {
-    const seat = await product.checkout(feature);
-    await product.checkout(feature);
-    roam();
+  quitScenario('a holder changes networks, checks in, and quits', async (product, seat) => {
     await seat.checkin();
     await product.close();
-    await expectFree();
   }),
 
   {
