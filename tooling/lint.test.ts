@@ -32,6 +32,7 @@ const cases: readonly Case[] = [
   ...ambient.flatMap(([source, rule]): Case[] => [
     ['packages/transport-tcp/src', source, [rule]],
     ['packages/core/src', source, [rule]],
+    ['packages/vendor-side/hosting/src', source, [rule]],
     ['packages/shared/runtime/src', source, []],
     ['packages/core/src/testing', source, []],
   ]),

@@ -1,7 +1,8 @@
 import { describePostgres } from '@lic/support/testing/describe-postgres';
+import { until } from '@lic/support/waiting';
 import { Activations, Office, Sales, Shop } from '@lic/vendor';
 import postgres from 'postgres';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { withProof } from '../../vendor-office/src/servers/messages.ts';
 import { ServerDesk } from '../../vendor-office/src/servers/server-desk.ts';
 import { runCall } from '../../vendor-office/src/staff/calls.ts';
@@ -157,6 +158,39 @@ describePostgres('an office in PostgreSQL', (cluster) => {
     });
     await Promise.all(rounds);
     expect(await new Shop(office).waiting()).toEqual([]);
+  });
+
+  it("lets only one of a buyer's simultaneous subscriptions continue a customer", async () => {
+    const { url, another } = await sharedOffice();
+    const sql = postgres(url);
+    onTestFinished(() => sql.end());
+    const office = another();
+    const shop = new Shop(office);
+    const firm = { type: 'subscription', buyer: 'cus_1', licensee: 'Acme', email: 'ann@example.com' } as const;
+    const terms = { ...firm, products: { compare: 1 }, until: '2026-01-31' };
+    const subscribe = (customer: string, from: string) => shop.post({ ...terms, customer, reference: customer, from });
+    await subscribe('acme', '2026-01-01');
+    await shop.post({
+      type: 'deletion',
+      customer: 'acme',
+      reference: 'gone',
+      buyer: 'cus_1',
+      at: '2026-01-05T00:00:00Z',
+    });
+
+    // A link is written only once the other subscription waits for a lock, or has decided on a link too.
+    let links = 0;
+    const haveMet = async () => links > 1 || (await sql`select pid from pg_locks where not granted`).length > 0;
+    const write = office.store.write.bind(office.store);
+    vi.spyOn(office.store, 'write').mockImplementation(async (document, contents) => {
+      if (String(contents).includes('"continues"')) {
+        links++;
+        await until('the other subscription', haveMet);
+      }
+      return write(document, contents);
+    });
+    const answers = await Promise.all([subscribe('sub_2', '2026-01-11'), subscribe('sub_3', '2026-01-11')]);
+    expect(answers.flatMap(({ continues }) => continues ?? [])).toEqual(['acme']);
   });
 
   it('records the restore that two services declare once, and a running third sees it', async () => {

@@ -1,7 +1,7 @@
 import { adminKeyOf } from '@lic/core';
 import { personalAccessIdOf } from '@lic/core/internal';
 import { dayMs } from '@lic/interfaces';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { holdMs, minuteMs } from '../customer/customer.test.fixture.ts';
 import { customerLimits } from '../customer/customer-rules.ts';
 import { requireRecovery } from '../customer/opening.ts';
@@ -204,6 +204,22 @@ describe('an ended key', () => {
       expect(await customer.outcome((await customer.dial(ann)).resume(earlier))).toBe('ENDED');
     }
     expect(customer.seen.starts).toBe(starts);
+  });
+
+  it('gets no repeat of a welcome that the server has sent without control', { tags: 'slow' }, async () => {
+    const customer = await KeyedCustomer.start();
+    const ann = await customer.issue('ann');
+    await customer.administer({ verb: 'userRemove', names: ['ann'] });
+    const { client, answer } = customer.open(ann);
+    const withoutControl = JSON.stringify({ ...(await customer.until(answer)), state: 'candidate' });
+    client.close();
+    vi.spyOn(customer.server, 'accept').mockImplementationOnce((connection) => {
+      connection.onFrame(() => void connection.send(withoutControl));
+    });
+    (await customer.dial(ann)).close();
+    await customer.pass(2.5 * hostingLimits.restMs);
+    expect(await customer.until(customer.open(ann).answer)).toMatchObject({ t: 'welcome', state: 'in-control' });
+    expect(customer.seen.starts).toBe(1);
   });
 
   it("is welcomed by a sleeping server in its client's newest protocol", { tags: 'slow' }, async () => {
