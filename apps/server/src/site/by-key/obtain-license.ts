@@ -127,7 +127,8 @@ export async function identityFor({ first, site, name }: SetupTask, vendor?: str
 
 /** The place of a machine that has the server of an earlier sale. */
 async function returningRank(task: SetupTask, existing: LocalServer, { publicKey }: IdentityFile): Promise<OwnRank> {
-  const configured = existing.servers.map(({ addresses }) => addresses[0] ?? '');
+  // The configuration's schema gives each server an address.
+  const configured = existing.servers.map(({ addresses }) => addresses[0]!);
   const at = existing.servers.findIndex(({ key }) => key === publicKey);
   const changed = changedList(task.servers, configured);
   if (changed === undefined) return { servers: configured, rank: at + 1 };
