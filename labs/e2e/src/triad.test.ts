@@ -6,17 +6,15 @@ import { tcp } from '@lic/transport-tcp';
 import { ws } from '@lic/transport-ws';
 import { expect, it } from 'vitest';
 import { GrantWatch } from './grant-watch.ts';
-import { Load } from './load.ts';
+import { Load, type LoadOptions } from './load.ts';
 
-const clientCount = 40;
 const seatsEach = 5;
-const held = clientCount * seatsEach;
 const spare = 3;
 /** Longer than the hold of a session at the lease below, ms. */
 const holdMs = 90_000;
 
 /** Half of the clients come over TCP, half over WebSocket. */
-function makeClients(triad: TriadUnderTest): readonly Client[] {
+function makeClients(triad: TriadUnderTest, clientCount: number): readonly Client[] {
   return Array.from({ length: clientCount }, (_, index) =>
     createClient({
       servers: triad.addresses(index % 2 === 0 ? 'tcp' : 'ws'),
@@ -27,10 +25,19 @@ function makeClients(triad: TriadUnderTest): readonly Client[] {
   );
 }
 
-it('holds 200 seats through kill -9, the loss of two servers and a full restart, and exits with its parent', {
-  tags: 'guarantee',
-  timeout: 240_000,
-}, async () => {
+const faults = 'kill -9, the loss of two servers and a full restart';
+const timeout = 240_000;
+
+it(`holds 10 seats through ${faults}, and exits with its parent`, { tags: 'guarantee', timeout }, async () => {
+  await expectSeatsHeld(2, { holdMs: 200 });
+});
+
+it(`holds 200 seats of busy clients through ${faults}`, { tags: 'slow', timeout }, async () => {
+  await expectSeatsHeld(40);
+});
+
+async function expectSeatsHeld(clientCount: number, loadOptions?: LoadOptions): Promise<void> {
+  const held = clientCount * seatsEach;
   await using triad = await TriadUnderTest.start(
     [
       { name: 'compare', version: '12.0', count: held + spare },
@@ -44,9 +51,9 @@ it('holds 200 seats through kill -9, the loss of two servers and a full restart,
   const heldIds = async (): Promise<readonly string[]> =>
     (await triad.status()).grants.filter(({ feature }) => feature === 'compare').map(({ id }) => id);
 
-  // 40 working clients hold 200 seats.
+  // Working clients hold their seats.
   await inControl(1);
-  const clients = makeClients(triad);
+  const clients = makeClients(triad, clientCount);
   const watch = new GrantWatch();
   await Promise.all(
     clients.flatMap((client) =>
@@ -55,7 +62,7 @@ it('holds 200 seats through kill -9, the loss of two servers and a full restart,
   );
   const ids = new Set(watch.grants.map(({ id }) => id));
   expect(ids.size, 'no grant is doubled').toBe(held);
-  const load = new Load(clients);
+  const load = new Load(clients, loadOptions);
 
   // The leader crashes.
   watch.forgetResumes();
@@ -141,4 +148,4 @@ it('holds 200 seats through kill -9, the loss of two servers and a full restart,
   // The parent process is killed: no server is left behind.
   expect(await triad.abandon()).toBe(0);
   for (const { pid } of triad.servers) expect(() => process.kill(pid, 0)).toThrow('ESRCH');
-});
+}

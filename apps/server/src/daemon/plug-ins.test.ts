@@ -8,20 +8,24 @@ import { InProcessTriad } from '../testing/in-process-triad.ts';
 
 const transports = { tcp: tcp(), ws: ws() };
 
-/** Every engine with every transport, and once over IPv6. `@lic/server-app` imports none of them. */
+/**
+ * Every engine with every transport, and once over IPv6. `@lic/server-app` imports none of them. `npm test` runs each
+ * engine and each transport once.
+ */
 const plugIns = [
-  ...(['raft', 'etcd'] as const).flatMap((engine) =>
-    (['tcp', 'ws'] as const).map((scheme) => ({ engine, scheme, host: '127.0.0.1' as const })),
-  ),
-  { engine: 'raft', scheme: 'tcp', host: '[::1]' } as const,
-];
+  { engine: 'raft', scheme: 'tcp', host: '127.0.0.1', isInShortRun: false },
+  { engine: 'raft', scheme: 'ws', host: '127.0.0.1', isInShortRun: true },
+  { engine: 'etcd', scheme: 'tcp', host: '127.0.0.1', isInShortRun: true },
+  { engine: 'etcd', scheme: 'ws', host: '127.0.0.1', isInShortRun: false },
+  { engine: 'raft', scheme: 'tcp', host: '[::1]', isInShortRun: false },
+] as const;
 
-describe.each(plugIns)('a triad on $engine over $scheme at $host', ({ engine, scheme, host }) => {
+describe.each(plugIns)('a triad on $engine over $scheme at $host', ({ engine, scheme, host, isInShortRun }) => {
   const missing = engine === 'etcd' ? whyNoLocalCluster() : undefined;
   const title = 'forms, grants, survives the loss of the leader, and reports it';
   it.skipIf(missing !== undefined)(
     missing === undefined ? title : `${title} (${missing})`,
-    { tags: 'guarantee' },
+    { tags: isInShortRun ? 'guarantee' : 'slow' },
     async () => {
       await using cluster = engine === 'etcd' ? await startLocalCluster({ runtime, members: 1 }) : undefined;
       const overrides = cluster && { consensus: { kind: 'etcd' as const, endpoints: [...cluster.endpoints] } };

@@ -56,6 +56,8 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
     const isFrom050 = between('0.5.0').some(({ commit }) => commit === release.commit);
     const hasShop = between('0.6.0').some(({ commit }) => commit === release.commit);
     const hasHostedSeats = between('0.7.0').some(({ commit }) => commit === release.commit);
+    /** `npm test` runs the costly tests of reports, trials and offices only for the newest release. */
+    const tags = release.commit === releases.at(-1)?.commit ? 'guarantee' : 'slow';
     /** The last output of the release's own `lic status`. */
     let status: StatusReport;
     let vendorKey: string;
@@ -167,7 +169,7 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
       });
     });
 
-    it('is reported with its actions, administrators and projects', async () => {
+    it('is reported with its actions, administrators and projects', { tags }, async () => {
       const read = async (...args: readonly string[]): Promise<string> => {
         const { code, stdout, stderr } = await lic('report', ...args, join(sample, 'triad/primary/data'));
         expect(code, stderr).toBe(0);
@@ -186,7 +188,7 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
       );
     });
 
-    it('opens as the store of a trial, with its first use and used units', async () => {
+    it('opens as the store of a trial, with its first use and used units', { tags }, async () => {
       await using directory = await copyOf(sample);
       const text = await readFile(directory.at('trial.lic'), 'utf8');
       const issuedMs = Date.parse((await verifyLicense(text, vendorKey)).issuedAt);
@@ -204,7 +206,9 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
 
     if (!hasOffice) return;
 
-    it('opens as an office, which knows its orders, statements and revocations, and renews a license', async () => {
+    it('opens as an office, which knows its orders, statements and revocations, and renews a license', {
+      tags,
+    }, async () => {
       await using directory = await TemporaryDirectory.make();
       await cp(office, directory.path, { recursive: true });
       const read = (path: string): Promise<string> => readFile(directory.at(path), 'utf8');
@@ -271,7 +275,9 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
       expect((await trial.checkout('compare')).expiresAt).toEqual(new Date(firstUseMs + 30 * dayMs));
     });
 
-    it('opens as an office with maintenance, corrections, a merge and a single seat, and continues each', async () => {
+    it('opens as an office with maintenance, corrections, a merge and a single seat, and continues each', {
+      tags,
+    }, async () => {
       await using directory = await TemporaryDirectory.make();
       await cp(office, directory.path, { recursive: true });
       vi.setSystemTime(Date.parse(status.licenseTime ?? '') + dayMs);

@@ -21,32 +21,34 @@ const open = (cluster: Cluster, store: BorrowStore, host: string) =>
 const inUse = async (cluster: Cluster) => (await cluster.status(await cluster.leader())).pools[0]?.inUse;
 
 describe('borrow, copy the file, return, five times', () => {
-  it.each([
+  const cases = [
     ['no limit', {}, 5, 0],
     ['no early returns', never, 1, 1],
     ['one early return', oneAYear, 2, 1],
-  ])('with %s and a failover after the first', async (_, limit, holding, counted) => {
-    const cluster = await start(limit);
-    let holders = 0;
-    for (const host of ['a', 'b', 'c', 'd', 'e']) {
-      const [client, store, copy] = [cluster.client({ host }), borrowStore(), borrowStore()];
-      const outcome = await cluster.during(client.borrow('compare', { store, for: forMs })).catch(errorCode);
-      if (outcome === 'BORROW_LIMIT') continue;
-      copy.text = store.text;
-      if ((await open(cluster, copy, host)).holds) holders++;
-      // As a program of the user's own would, so that the servers decide.
-      const { borrow } = JSON.parse(JSON.parse(store.text ?? '').token);
-      const leader = await cluster.leader();
-      const link = await cluster.link(leader);
-      await link.ask({ t: 'return', id: link.nextId(), borrow });
-      await cluster.during(client.close());
-      if (host !== 'a') continue;
-      await cluster.during(leader.stop());
-      await cluster.during(leader.start());
-      await cluster.leader();
-    }
-    expect([holders, await inUse(cluster)]).toEqual([holding, counted]);
-  });
+  ] as const;
+  for (const [name, limit, holding, counted] of cases)
+    it(`with ${name} and a failover after the first`, { tags: limit === oneAYear ? 'guarantee' : 'slow' }, async () => {
+      const cluster = await start(limit);
+      let holders = 0;
+      for (const host of ['a', 'b', 'c', 'd', 'e']) {
+        const [client, store, copy] = [cluster.client({ host }), borrowStore(), borrowStore()];
+        const outcome = await cluster.during(client.borrow('compare', { store, for: forMs })).catch(errorCode);
+        if (outcome === 'BORROW_LIMIT') continue;
+        copy.text = store.text;
+        if ((await open(cluster, copy, host)).holds) holders++;
+        // As a program of the user's own would, so that the servers decide.
+        const { borrow } = JSON.parse(JSON.parse(store.text ?? '').token);
+        const leader = await cluster.leader();
+        const link = await cluster.link(leader);
+        await link.ask({ t: 'return', id: link.nextId(), borrow });
+        await cluster.during(client.close());
+        if (host !== 'a') continue;
+        await cluster.during(leader.stop());
+        await cluster.during(leader.start());
+        await cluster.leader();
+      }
+      expect([holders, await inUse(cluster)]).toEqual([holding, counted]);
+    });
 });
 
 describe('a refused return', () => {

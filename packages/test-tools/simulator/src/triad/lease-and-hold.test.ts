@@ -158,7 +158,9 @@ describe('a silent session', () => {
     expect(cluster.world.nowMs - receivedMs).toBeGreaterThan(leaseMs);
   });
 
-  it('does not keep its seat by commands of others, nor lose it while its own commands come', async () => {
+  it('does not keep its seat by commands of others, nor lose it while its own commands come', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start({ features: [{ ...short, count: 10 }] });
     const leader = await cluster.leader();
     const [silent, busy] = [await cluster.session(leader), await cluster.session(leader)];
@@ -194,7 +196,9 @@ describe('a silent session', () => {
     expect(await inUse(cluster)).toBe(0);
   });
 
-  it('loses the grants whose hold has passed, then gets RESUME and the remaining grants', async () => {
+  it('loses the grants whose hold has passed, then gets RESUME and the remaining grants', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start({ features: [short, long] });
     const session = await cluster.session(await cluster.leader());
     const gone = await session.hold({ feature: 'compare' });
@@ -225,7 +229,7 @@ describe('a silent session', () => {
     expect(await session.resume()).toMatchObject({ t: 'error', code: 'ENDED', reason: 'reclaimed' });
   });
 
-  it('without grants ends by the default lease, also where it held a longer one before', async () => {
+  it('without grants ends by the default lease, also where it held a longer one before', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({
       features: [{ ...long, leaseSeconds: 3_600 }],
       settings: { leaseMs: 20_000 },

@@ -209,7 +209,7 @@ describe('a revoked grant', () => {
     expect(await session.link.next('heartbeatAnswer')).toMatchObject({ ending: [] });
   });
 
-  it('stays ending over a failover, and its hold restarts there', async () => {
+  it('stays ending over a failover, and its hold restarts there', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ failback: 'sticky' });
     const first = await cluster.leader();
     const session = await cluster.session(first);
@@ -251,7 +251,7 @@ describe('a feature with reclaim "disconnect"', () => {
     });
   });
 
-  it('is released, too, where the end overtakes the checkout', async () => {
+  it('is released, too, where the end overtakes the checkout', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ features });
     const leader = await cluster.leader();
     const opening = await cluster.session(leader);

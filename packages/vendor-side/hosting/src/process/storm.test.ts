@@ -24,7 +24,9 @@ async function withBystander() {
   return { world, load };
 }
 
-it('wakes the customers of a storm a few at a time, and serves other clients in between', async () => {
+it('wakes the customers of a storm a few at a time, and serves other clients in between', {
+  tags: 'slow',
+}, async () => {
   const { world, load } = await withBystander();
   world.startMs = 200;
   const callers = await storm(world, 6 * inFlightMax);
@@ -42,7 +44,7 @@ it('wakes the customers of a storm a few at a time, and serves other clients in 
   expect(load.isOverloaded).toBe(false);
 });
 
-it('lets no slow wake-ups hold up the others', async () => {
+it('lets no slow wake-ups hold up the others', { tags: 'slow' }, async () => {
   const world = await HostingWorld.start();
   world.startMs = 30_000;
   await storm(world, 3 * inFlightMax);
@@ -50,7 +52,7 @@ it('lets no slow wake-ups hold up the others', async () => {
   expect(world.starts).toBe(3 * inFlightMax);
 });
 
-it('refuses the clients that wait for a wake-up when the process stops', async () => {
+it('refuses the clients that wait for a wake-up when the process stops', { tags: 'slow' }, async () => {
   const world = await HostingWorld.start();
   world.startMs = 200;
   const callers = await storm(world, 2 * inFlightMax);
