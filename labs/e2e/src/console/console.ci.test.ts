@@ -57,6 +57,8 @@ describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
     const secret = await tab.takeSecret();
 
     await using veraTab = await site.open(url);
+    await expect(veraTab.confirm('Sign in', 'wrong')).rejects.toThrow(/token|secret/);
+    await veraTab.button('Cancel').click();
     await veraTab.signIn(secret);
     await veraTab.row('Administrators', /vera.*You.*viewer/).waitFor();
     expect(await veraTab.button('Remove the administrator olga').count()).toBe(0);

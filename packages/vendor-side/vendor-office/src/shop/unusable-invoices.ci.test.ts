@@ -55,6 +55,16 @@ it("keeps a report if its invoice's order can't be stored", async () => {
   expect(await office.invoices()).toMatchObject([names]);
 });
 
+it('withdraws a report, and takes no lock if there is none', async () => {
+  await using office = await served();
+  await office.report();
+  await office.post('/v1/invoices/withdraw', names);
+  expect(await office.invoices()).toEqual([]);
+  const exclusively = vi.spyOn(office.sample.office.store, 'exclusively');
+  expect((await office.post('/v1/invoices/withdraw', names)).status).toBe(200);
+  expect(exclusively).not.toHaveBeenCalled();
+});
+
 it("needs the shop's token, limits reports, and names damaged ones", async () => {
   await using office = await served();
   for (const target of ['/v1/invoices/report', '/v1/invoices/withdraw'])

@@ -4,7 +4,10 @@ import type { CustomerLog } from '../customer-log.ts';
 import type { ExclusiveStorage } from '../hosting-storage.ts';
 import { memoryStorage } from '../memory-storage.ts';
 
-/** A storage in memory whose documents, logs and usage files answer late. */
+/**
+ * A storage in memory whose documents, logs and usage files answer late. Unlike a real storage, it may reorder
+ * overlapping writes of one document.
+ */
 export function delayedStorage(runtime: Runtime, delay: AnswerDelay): ExclusiveStorage {
   const storage = memoryStorage({ runtime });
   delay.reads(storage, 'read');
