@@ -27,11 +27,13 @@ describePostgres('an office in PostgreSQL', (cluster) => {
     return { url, another, serve: (isRestored = false) => Activations.open(another(), { signers, isRestored }) };
   }
 
-  it('never has more hosts with a valid file than machines sold plus early moves', { timeout: 300_000 }, async () => {
+  const seeds = Array.from({ length: process.env.LIC_LONG === '1' ? 100 : 3 }, (_, at) => at + 1);
+  const timeout = 300_000 + seeds.length * 10_000;
+
+  it('never has more hosts with a valid file than machines sold plus early moves', { timeout }, async () => {
     const [url, proxy] = [await cluster().createDatabase(), await cuttingProxy(cluster().primary.port)];
     const sql = postgres(url, { onnotice: false });
     onTestFinished(() => sql.end());
-    const seeds = Array.from({ length: process.env.LIC_LONG === '1' ? 100 : 3 }, (_, at) => at + 1);
     const { seen } = await playHistories(seeds, {
       crash: proxy,
       async openStore(runtime) {
