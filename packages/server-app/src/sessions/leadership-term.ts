@@ -1,10 +1,11 @@
-import { parseLicense, recoverVersion, versionNeededBy } from '@lic/core';
+import { type Denial, parseLicense, recoverVersion, versionNeededBy } from '@lic/core';
 import { errorCode, LicError, type Timer } from '@lic/interfaces';
 import { licensesOf } from '../cluster/license/licenses-of.ts';
 import type { MemberContext } from '../cluster/replica/context.ts';
 import type { RivalWatch } from '../cluster/rivals/rival-watch.ts';
 import type { ServerHost } from '../options/server-host.ts';
 import type { SessionService } from './session-service.ts';
+import { openingIn } from './timed-denial.ts';
 
 /** An operator's `lic recover` that may not be in the log yet. */
 export interface Recovery {
@@ -55,6 +56,8 @@ export class LeadershipTerm {
   #term: number | null = null;
   #sessions: SessionService | undefined;
   #timer: Timer | undefined;
+  /** When this leader will enable checkouts, monotonic ms; undefined if it has not had to wait. */
+  #opensAtMs: number | undefined;
   #versionAsks = 0;
 
   constructor(parts: LeadershipTermParts) {
@@ -80,6 +83,7 @@ export class LeadershipTerm {
   stop(): void {
     this.#term = null;
     this.#timer?.cancel();
+    this.#opensAtMs = undefined;
     this.#parts.rivals.stop();
     this.#serve(undefined);
   }
@@ -96,6 +100,16 @@ export class LeadershipTerm {
       });
     await this.#recover();
     this.#enableCheckouts(term, this.#parts.ledger.longestHoldMs());
+  }
+
+  /**
+   * Corrects the times of `NOT_OPEN_YET`. The ledger counts from the forming or the recovery, but each new leader waits
+   * anew, and a host counts from when it noticed the loss.
+   */
+  withOpeningTime(denial: Denial): Denial {
+    if (denial.code !== 'NOT_OPEN_YET' || this.#opensAtMs === undefined) return denial;
+    const { runtime, clock } = this.#parts;
+    return openingIn(denial, Math.max(0, this.#opensAtMs - runtime.monotonic()), clock.stampMs());
   }
 
   async #begin(term: number): Promise<void> {
@@ -176,11 +190,15 @@ export class LeadershipTerm {
   #enableCheckouts(term: number, waitMs: number): void {
     const { runtime, propose, logger } = this.#parts;
     logger.info('checkouts open once no older grant can be in use', { waitMs });
+    this.#timer?.cancel();
+    const opensAtMs = runtime.monotonic() + waitMs;
+    this.#opensAtMs = opensAtMs;
     this.#timer = runtime.setTimer(waitMs, () => {
       propose({ kind: 'opened' }).then(
         () => logger.info('checkouts are open'),
         () => {
-          if (this.#term === term) this.#enableCheckouts(term, retryMs);
+          // A recovery may have begun a new wait meanwhile.
+          if (this.#term === term && this.#opensAtMs === opensAtMs) this.#enableCheckouts(term, retryMs);
         },
       );
     });

@@ -41,6 +41,8 @@ export interface SessionServiceParts
   > {
   readonly activeClock: ActiveClock;
   readonly borrows: BorrowService;
+  /** Gives `NOT_OPEN_YET` the time at which this leader enables checkouts. */
+  readonly withOpeningTime: (denial: Denial) => Denial;
 }
 
 export type TermComponents = Readonly<ReturnType<typeof createTermComponents>>;
@@ -82,7 +84,7 @@ export function createTermComponents(parts: SessionServiceParts) {
     inFlight,
   });
   const withTimes = (denial: Denial, request: TimedRequest): Denial =>
-    timedDenial({ options, ledger, clock, activity, holds }, denial, request);
+    timedDenial({ options, ledger, clock, activity, holds }, parts.withOpeningTime(denial), request);
   const events = new SessionEvents({
     options,
     runtime,

@@ -20,12 +20,7 @@ export interface TimedRequest {
 
 /** Adds the times to a denial that the ledger can't know, since only the leader knows which holders are silent. */
 export function timedDenial(parts: TimedDenialParts, denial: Denial, request: TimedRequest): Denial {
-  const { options, ledger } = parts;
-  if (denial.code === 'NOT_OPEN_YET' && options.host !== undefined) {
-    // The ledger counts from its recovery, and the host from when it noticed the loss.
-    const leftMs = Math.ceil(options.host.openingWaitMs(ledger.longestHoldMs()));
-    return { ...denial, leftMs, message: denial.message.replace(/about \d+ s/, `about ${seconds(leftMs)}`) };
-  }
+  const { options } = parts;
   const items = request.items.filter(({ feature }) => feature === denial.feature);
   const shortage = shortageOf(denial.code, items);
   if (shortage === undefined) return denial;
@@ -33,6 +28,16 @@ export function timedDenial(parts: TimedDenialParts, denial: Denial, request: Ti
   // Hosted leases are long, so a user needs to know of other holders that have gone too. Their sessions are few.
   const tellsOfOthers = options.host !== undefined && (denial.code === 'NO_SEATS' || denial.code === 'WAIT_OVER');
   return tellsOfOthers ? withSilentHolder(parts, shown, shortage) : shown;
+}
+
+/** Sets the times of the denial `NOT_OPEN_YET`. `nowMs` is the license time. */
+export function openingIn(denial: Denial, leftMs: number, nowMs: number): Denial {
+  return {
+    ...denial,
+    leftMs: Math.ceil(leftMs),
+    earliestMs: Math.ceil(nowMs + leftMs),
+    message: denial.message.replace(/about \d+ s/, `about ${seconds(leftMs)}`),
+  };
 }
 
 /** Replaces the advice if a silent session of the same user and host is in the way. The text names nobody. */

@@ -65,7 +65,8 @@ const returnBorrow: Verb<'return'> = async ({ ledger, borrows }, { borrow }) => 
 };
 
 /** Says whether a checkout would be granted now. A quorum confirms the answer, as it would confirm a real checkout. */
-export const explain: Verb<'explain'> = async ({ consensus, ledger, contextOf }, { verb: _verb, ...supposed }) => {
+export const explain: Verb<'explain'> = async (parts, { verb: _verb, ...supposed }) => {
+  const { consensus, ledger, contextOf, withOpeningTime } = parts;
   await consensus.readBarrier();
   const { user, host, feature, more = [] } = supposed;
   const { isPastQueue, isHalted } = contextOf([feature, ...more.map((item) => item.feature)]);
@@ -75,7 +76,7 @@ export const explain: Verb<'explain'> = async ({ consensus, ledger, contextOf },
   const isConsumption = more.length === 0 && ledger.pools().some((pool) => pool.feature === feature && pool.metered);
   const found = ledger.forecast({ ...supposed, pastQueue: isPastQueue, isHalted, isConsumption });
   if (!found.granted) {
-    const denial = ledger.shownDenial(found.denial, { ...supposed, opening: supposed });
+    const denial = withOpeningTime(ledger.shownDenial(found.denial, { ...supposed, opening: supposed }));
     return { message: denial.message, result: { granted: false, ...denial } };
   }
   const unit = isConsumption ? 'unit' : 'seat';

@@ -1,4 +1,4 @@
-import type { GrantView } from '@lic/core';
+import type { Denial, GrantView } from '@lic/core';
 import type { SerialQueue } from '@lic/overload';
 import { type AdminRequest, type ControlRequest, type RecoveryRequest, recoveryRequestSchema } from '@lic/protocol';
 import type { VerbResult } from '@lic/protocol/api';
@@ -59,6 +59,8 @@ export interface VerbContext
   readonly failback: FailbackController;
   /** The context of a checkout of these features at this moment. */
   readonly contextOf: (features: readonly string[]) => RequestContext;
+  /** Gives `NOT_OPEN_YET` the time at which this leader enables checkouts. */
+  readonly withOpeningTime: (denial: Denial) => Denial;
   /** The time until the seats of an *ending* grant are free at the latest, ms. */
   readonly freeInMs: (grant: GrantView) => number;
   /** Proposes a command. Throws a `LicError` where the ledger rejects it, and what `Propose` throws. */

@@ -123,6 +123,7 @@ export function composeMemberAdmin(
     reports,
     backups: new BackupService({ runtime, self, ledger, roster, signer, isHalted: () => states.isHalted }),
     recover: () => term.recover(),
+    withOpeningTime: (denial) => term.withOpeningTime(denial),
     freeInMs: (grant) => term.sessions?.activity.freeInMs(grant) ?? ledger.endingHoldMs(grant),
     contextOf: (features) => term.sessions?.contextOf(features) ?? { isPastQueue: false, isHalted: isHalted() },
   });

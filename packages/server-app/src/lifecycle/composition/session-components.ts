@@ -19,7 +19,7 @@ export function composeTerm(
 ): LeadershipTerm {
   const { options, runtime, logger, logRules, ledger, license, signerGuard } = context;
   const { peers, clock, status, isOverloaded, consensus, propose, isHalted } = context;
-  const createSessions = () =>
+  const createSessions = (): SessionService =>
     new SessionService({
       options,
       runtime,
@@ -35,8 +35,9 @@ export function composeTerm(
       isHalted,
       activeClock,
       borrows,
+      withOpeningTime: (denial) => term.withOpeningTime(denial),
     });
-  return new LeadershipTerm({
+  const term = new LeadershipTerm({
     options,
     runtime,
     logger,
@@ -52,4 +53,5 @@ export function composeTerm(
     hosted,
     versionKnownByAll: () => versions.knownByAll(logRules.versionWaitMs.initial),
   });
+  return term;
 }

@@ -1,5 +1,6 @@
 import { connectTo } from '@lic/client';
 import { joinLicenses } from '@lic/core';
+import { virtualEpochMs } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import { keyPair, signFor, vendor } from '../cluster/cluster-license.ts';
@@ -327,6 +328,28 @@ describe('a server that was formed without --new', () => {
     await cluster.run(9_000);
     expect(leader.server.inspect().ledger.summary().isOpen).toBe(false);
     await cluster.until('the opening', () => leader.server.inspect().ledger.summary().isOpen, 3_000);
+  });
+
+  it('names the time of the restarted wait, in a denial and in an explanation', { tags: 'slow' }, async () => {
+    const cluster = await Cluster.start({ isNew: false, failback: 'sticky', settings: { leaseMs: 10_000 } });
+    await cluster.run(9_000);
+    (await cluster.leader()).kill();
+    const leader = await cluster.leader();
+    await cluster.run(3_500);
+    const [session, link] = [await cluster.session(leader), await cluster.link(leader)];
+    const denied = await session.checkout();
+    const deniedMs = cluster.world.nowMs;
+    const request = { verb: 'explain', user: 'ann', host: 'pc', feature: 'compare', count: 1 } as const;
+    const explained = await link.admin(leader.adminToken, request);
+    await cluster.until('the opening', () => leader.server.inspect().ledger.summary().isOpen);
+
+    const times = {
+      message: expect.stringContaining('Checkouts open in about 8 s.'),
+      leftMs: expect.closeTo(cluster.world.nowMs - deniedMs, -3),
+      earliestMs: expect.closeTo(virtualEpochMs + cluster.world.nowMs, -3),
+    };
+    expect(denied).toMatchObject({ denial: times });
+    expect(explained).toMatchObject({ result: times });
   });
 });
 

@@ -329,6 +329,20 @@ describe("an operator's commands", () => {
     expect(grant.state).toBe('holding');
     await cluster.during(client.close());
   });
+
+  it('recover: a second one restarts the wait', { tags: 'slow' }, async () => {
+    const cluster = await start();
+    const leader = await cluster.leader();
+    const { ledger } = leader.server.inspect();
+    for (const recovery of ['first', 'second']) {
+      const link = await cluster.link(leader);
+      expect(await link.admin(leader.adminToken, { verb: 'recover' })).toMatchObject({ t: 'adminAnswer' });
+      await cluster.run(0.6 * ledger.longestHoldMs());
+      expect(ledger.summary().isOpen, `after the ${recovery} recovery`).toBe(false);
+    }
+    await cluster.run(0.5 * ledger.longestHoldMs());
+    expect(ledger.summary().isOpen).toBe(true);
+  });
 });
 
 /** Waits until the leader considers all of them electable. */
