@@ -19,7 +19,7 @@ type Send = <Result>(statement: Statement<Result>) => Promise<Result>;
 type Work<Result> = (tables: MemoryTables, nowMs: number) => Result;
 
 /** Turns the methods of a store into statements for a `MemoryDatabase`. */
-export function memoryStore(send: Send, plantedFault: PlantedFault | undefined): SharedStore {
+export function memoryStore(send: Send, plantedFault: PlantedFault | undefined): Required<SharedStore> {
   const read = <Result>(method: keyof SharedStore, work: Work<Result>): Promise<Result> =>
     send({ method, awaitsCommit: false, begin: (tables, nowMs) => () => work(tables, nowMs) });
   const write = <Result>(method: keyof SharedStore, work: Work<Result>, { needsRoom = false } = {}): Promise<Result> =>
