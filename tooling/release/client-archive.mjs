@@ -1,9 +1,8 @@
 import { cpSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { root, succeed } from '../process.mjs';
-import { changelogFile } from './changelog.mjs';
 import { inTemporaryDirectory } from './files.mjs';
-import { writeManual } from './manual.mjs';
+import { writeChangelog, writeManual } from './manual.mjs';
 
 /**
  * Packs a directory that `fill` fills, with the changelog and the manual of the client in `sources`. Resolves to the
@@ -18,7 +17,7 @@ export const archive = (sources, stem, fill) =>
     const tree = join(parent, basename(stem));
     await fill(tree);
     rmSync(join(tree, 'package.json'), { force: true });
-    cpSync(changelogFile, join(tree, 'CHANGELOG.md'));
+    writeChangelog(tree);
     writeManual(sources, tree);
     await succeed('tar', ['-czf', `${stem}.tar.gz`, '-C', parent, basename(stem)]);
     return `${stem}.tar.gz`;

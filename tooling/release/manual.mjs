@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { root } from '../process.mjs';
+import { changelogFile } from './changelog.mjs';
 import { write } from './files.mjs';
 
 /** A label may contain brackets, as in `host[:port]`. */
@@ -12,6 +13,19 @@ export const manualPages = () =>
   readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('.md'))
     .map((path) => join(root, 'docs', path));
+
+/**
+ * Writes the changelog into a directory, and returns its path. Its links become plain text, because they lead all over
+ * the manual.
+ *
+ * @param {string} directory
+ * @param {string} [source]
+ */
+export const writeChangelog = (directory, source = changelogFile) => {
+  const path = join(directory, 'CHANGELOG.md');
+  write(path, readFileSync(source, 'utf8').replaceAll(linkPattern, '$1'));
+  return path;
+};
 
 /**
  * Writes the README of the directory `from` to the directory `to`, and the pages that it links to below `manual`. A

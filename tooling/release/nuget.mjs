@@ -4,9 +4,8 @@ import { basename, join, resolve } from 'node:path';
 import { mono, oldestDotnetSdk } from '../ci/conda-programs.mjs';
 import { manifestOf } from '../packages.mjs';
 import { root, succeed } from '../process.mjs';
-import { changelogFile } from './changelog.mjs';
 import { inTemporaryDirectory, write } from './files.mjs';
-import { writeManual } from './manual.mjs';
+import { writeChangelog, writeManual } from './manual.mjs';
 
 const sources = join(root, 'clients/dotnet');
 
@@ -69,7 +68,7 @@ export const packNuget = async (directory) => {
       cpSync(join(tree, 'THIRD-PARTY-LICENSES'), join(files, 'THIRD-PARTY-LICENSES', `${runtime}.txt`));
     }
     cpSync(join(root, 'LICENSE'), join(files, 'LICENSE'));
-    cpSync(changelogFile, join(files, 'CHANGELOG.md'));
+    writeChangelog(files);
     writeManual(sources, files);
     const outputs = ['--artifacts-path', join(work, 'artifacts'), '--output', resolve(directory)];
     await buildWithDotnet(work, ['pack', join(sources, 'Lic'), `-p:LicPackageFiles=${files}`, ...outputs]);

@@ -1,15 +1,15 @@
 // `npm run pack`: a tarball for each published package.
-import { cpSync, mkdirSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { manifestOf, publishedDirectories, withDependencies } from '../packages.mjs';
 import { succeed } from '../process.mjs';
-import { changelogFile } from './changelog.mjs';
 import { inTemporaryDirectory } from './files.mjs';
+import { writeChangelog } from './manual.mjs';
 import { shippedDependenciesOf, stagePackage } from './stage.mjs';
 
 /** Adds the changelog to staged packages, and packs them. @param {readonly string[]} staged @param {string} destination */
 export const packStaged = async (staged, destination) => {
-  for (const directory of staged) cpSync(changelogFile, join(directory, 'CHANGELOG.md'));
+  for (const directory of staged) writeChangelog(directory);
   mkdirSync(destination, { recursive: true });
   await succeed('npm', ['pack', '--loglevel=error', '--pack-destination', destination, ...staged]);
 };
