@@ -191,7 +191,7 @@ describe.skipIf(missing !== undefined)(title, { timeout: buildMsMax }, () => {
     const servers = ranks.map((rank) => ({ name: `lic${rank}`, host: '10.200.0.1', nodePort: 30_000 + 10 * rank }));
     await upgrade(`--set service.type=NodePort --set-json 'servers=${JSON.stringify(servers)}'`);
     await untilInSync();
-    // Each election restarts the wait that follows the restore, and a busy machine has elections.
+    // Each change of leader restarts the wait that follows the restore, and a busy machine has such changes.
     expect(await cluster.sh('lic run --feature compare --wait 600 -- lic admin list')).toContain('ann');
   });
 });

@@ -58,6 +58,7 @@ export class LeadershipTerm {
   #timer: Timer | undefined;
   /** When this leader will enable checkouts, monotonic ms; undefined if it has not had to wait. */
   #opensAtMs: number | undefined;
+  #recoveriesBegun = 0;
   #versionAsks = 0;
 
   constructor(parts: LeadershipTermParts) {
@@ -82,8 +83,7 @@ export class LeadershipTerm {
 
   stop(): void {
     this.#term = null;
-    this.#timer?.cancel();
-    this.#opensAtMs = undefined;
+    this.#cancelWait();
     this.#parts.rivals.stop();
     this.#serve(undefined);
   }
@@ -98,8 +98,16 @@ export class LeadershipTerm {
       throw new LicError('NOT_IN_CONTROL', 'This server does not serve now: ask the one in control.', {
         retryable: true,
       });
-    await this.#recover();
-    this.#enableCheckouts(term, this.#parts.ledger.longestHoldMs());
+    // An earlier wait must not end behind this recovery in the log.
+    this.#cancelWait();
+    const ordinal = ++this.#recoveriesBegun;
+    try {
+      await this.#recover();
+    } finally {
+      // A recovery that has failed may still have closed checkouts.
+      const isNewest = this.#term === term && ordinal === this.#recoveriesBegun;
+      if (isNewest) this.#enableCheckouts(term, this.#parts.ledger.longestHoldMs());
+    }
   }
 
   /**
@@ -187,10 +195,14 @@ export class LeadershipTerm {
     );
   }
 
+  #cancelWait(): void {
+    this.#timer?.cancel();
+    this.#opensAtMs = undefined;
+  }
+
   #enableCheckouts(term: number, waitMs: number): void {
     const { runtime, propose, logger } = this.#parts;
     logger.info('checkouts open once no older grant can be in use', { waitMs });
-    this.#timer?.cancel();
     const opensAtMs = runtime.monotonic() + waitMs;
     this.#opensAtMs = opensAtMs;
     this.#timer = runtime.setTimer(waitMs, () => {

@@ -35,7 +35,7 @@ export function openingIn(denial: Denial, leftMs: number, nowMs: number): Denial
   return {
     ...denial,
     leftMs: Math.ceil(leftMs),
-    earliestMs: Math.ceil(nowMs + leftMs),
+    ...(denial.earliestMs !== undefined && { earliestMs: Math.ceil(nowMs + leftMs) }),
     message: denial.message.replace(/about \d+ s/, `about ${seconds(leftMs)}`),
   };
 }
