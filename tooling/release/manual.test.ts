@@ -13,7 +13,7 @@ it('a link to a file that is not shipped becomes text, also if its label has bra
 
 it('a shipped changelog has no links into the repository', async () => {
   await using directory = await TemporaryDirectory.make();
-  write(directory.at('changes.md'), 'See [the steps](docs/upgrading.md#servers) and [a site](https://example.com).');
+  write(directory.at('changes.md'), 'See [the steps](steps.md#servers) and [a site](https://example.com).');
   const path = writeChangelog(directory.at('to'), directory.at('changes.md'));
   expect(readFileSync(path, 'utf8')).toBe('See the steps and [a site](https://example.com).');
 });
