@@ -56,7 +56,7 @@ export class LeadershipTerm {
   #term: number | null = null;
   #sessions: SessionService | undefined;
   #timer: Timer | undefined;
-  /** When this leader will enable checkouts, monotonic ms; undefined if it has not had to wait. */
+  /** When this leader will enable checkouts, monotonic ms; undefined without a wait, and while a recovery commits. */
   #opensAtMs: number | undefined;
   #recoveriesBegun = 0;
   #versionAsks = 0;
@@ -98,7 +98,7 @@ export class LeadershipTerm {
       throw new LicError('NOT_IN_CONTROL', 'This server does not serve now: ask the one in control.', {
         retryable: true,
       });
-    // An earlier wait must not end behind this recovery in the log.
+    // An earlier wait must not put `opened` after this recovery in the log.
     this.#cancelWait();
     const ordinal = ++this.#recoveriesBegun;
     try {
