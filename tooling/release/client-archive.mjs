@@ -1,5 +1,5 @@
 import { cpSync, rmSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import { root, succeed } from '../process.mjs';
 import { inTemporaryDirectory } from './files.mjs';
 import { writeChangelog, writeManual } from './manual.mjs';
@@ -35,4 +35,19 @@ export const archiveSources = (sources, stem, more = []) =>
     const files = await succeed('git', ['-C', sources, 'ls-files']);
     for (const file of files.trim().split(/\r?\n/)) cpSync(join(sources, file), join(tree, file));
     for (const file of more) cpSync(join(root, file), join(tree, basename(file)));
+  });
+
+/**
+ * Gives `build` a temporary copy of a client's directory, for which the root's changelog is the shipped one.
+ *
+ * @template Value
+ * @param {string} sources
+ * @param {(copy: string) => Promise<Value>} build
+ */
+export const withShippedChangelog = (sources, build) =>
+  inTemporaryDirectory((parent) => {
+    const copy = join(parent, relative(root, sources));
+    cpSync(sources, copy, { recursive: true });
+    writeChangelog(parent);
+    return build(copy);
   });

@@ -8,7 +8,7 @@ import { root, succeed } from '../process.mjs';
 import { binaryNotices, makeBinary } from './binary.mjs';
 import { debianDependencies } from './embedded-node.mjs';
 import { inTemporaryDirectory, write } from './files.mjs';
-import { manualPages, writeManual } from './manual.mjs';
+import { manualPages, shippedChangelog, writeManual } from './manual.mjs';
 
 /** Where the files of the repository are installed. */
 const layout = {
@@ -79,7 +79,7 @@ const writeDocumentation = (directory, notices) => {
   writeManual(root, directory, manualPages());
   const own = 'lic is under the Apache License 2.0: /usr/share/common-licenses/Apache-2.0.';
   write(join(directory, 'copyright'), `${own}\n\n${notices}`);
-  write(join(directory, 'changelog.gz'), gzipSync(read('CHANGELOG.md'), { level: 9 }));
+  write(join(directory, 'changelog.gz'), gzipSync(shippedChangelog(), { level: 9 }));
 };
 
 /** @param {string} tree @param {Record<string, string>} fields */

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../process.mjs';
+import { withShippedChangelog } from './client-archive.mjs';
 import { write } from './files.mjs';
 
 const sources = join(root, 'clients/java');
@@ -27,15 +27,12 @@ export const setJavaVersion = (version) => {
  *
  * @param {string} directory
  */
-export const makeJavaClient = (directory) => {
-  const built = mkdtempSync(join(tmpdir(), 'lic-java-'));
-  try {
-    const options = { cwd: sources, encoding: /** @type {const} */ ('utf8') };
+export const makeJavaClient = (directory) =>
+  withShippedChangelog(sources, async (copy) => {
+    const built = join(copy, '../built');
+    const options = { cwd: copy, encoding: /** @type {const} */ ('utf8') };
     execFileSync('java', ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', 'Build.java', built, '--all'], options);
     const names = readdirSync(built).filter((name) => name.startsWith('lic-client-'));
     for (const name of names) copyFileSync(join(built, name), join(directory, name));
     return names.map((name) => join(directory, name));
-  } finally {
-    rmSync(built, { recursive: true, force: true });
-  }
-};
+  });

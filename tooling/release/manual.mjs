@@ -14,16 +14,18 @@ export const manualPages = () =>
     .filter((path) => path.endsWith('.md'))
     .map((path) => join(root, 'docs', path));
 
+/** The changelog with its links as plain text, because they lead all over the manual. @param {string} [source] */
+export const shippedChangelog = (source = changelogFile) => readFileSync(source, 'utf8').replaceAll(linkPattern, '$1');
+
 /**
- * Writes the changelog into a directory, and returns its path. Its links become plain text, because they lead all over
- * the manual.
+ * Writes the shipped changelog into a directory, and returns its path.
  *
  * @param {string} directory
  * @param {string} [source]
  */
-export const writeChangelog = (directory, source = changelogFile) => {
+export const writeChangelog = (directory, source) => {
   const path = join(directory, 'CHANGELOG.md');
-  write(path, readFileSync(source, 'utf8').replaceAll(linkPattern, '$1'));
+  write(path, shippedChangelog(source));
   return path;
 };
 

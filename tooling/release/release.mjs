@@ -10,6 +10,7 @@ import { buildPublished } from './build.mjs';
 import { missingForCLibraries, packCClient } from './c-client.mjs';
 import { pendingChanges } from './changelog.mjs';
 import { signingKey, writeChecksums } from './checksums.mjs';
+import { withShippedChangelog } from './client-archive.mjs';
 import { makeDeb } from './deb.mjs';
 import { endOfLifeWarning } from './embedded-node.mjs';
 import { packChart } from './helm-chart.mjs';
@@ -96,7 +97,9 @@ const clientParts = () => {
 
 /** Makes the wheel and the source archive. @param {string} directory */
 const packPythonClient = async (directory) => {
-  const names = await succeed('python3', [join(root, 'clients/python/build_backend.py'), directory]);
+  const names = await withShippedChangelog(join(root, 'clients/python'), (copy) =>
+    succeed('python3', [join(copy, 'build_backend.py'), directory]),
+  );
   return names
     .trim()
     .split(/\r?\n/)

@@ -50,6 +50,18 @@ describe('a release', { timeout: buildMsMax }, () => {
     expect(listing).toContain('META-INF/CHANGELOG.md');
   });
 
+  it.for([
+    { file: `lic-client-${productVersion}.jar`, unpack: 'jar xf' },
+    { file: `lic_client-${productVersion}.tar.gz`, unpack: 'tar -xf' },
+  ])('has a changelog without links into the repository in $file', async ({ file, unpack }, { skip }) => {
+    const missing = await missingInRelease(file);
+    skip(missing !== '', missing);
+    await using directory = await TemporaryDirectory.make();
+    const text = await sh(`${unpack} '${await releaseDirectory()}/${file}' && cat */CHANGELOG.md`, directory.path);
+    expect(text).toContain(`\n## ${productVersion}\n`);
+    expect(text).not.toContain('](docs/');
+  });
+
   it('has the sources of the C client, and libraries that link', async ({ skip }) => {
     await using directory = await TemporaryDirectory.make();
     const name = `lic-c-${productVersion}`;
