@@ -13,7 +13,7 @@ interface PersonalKeyCheckParts {
 /** Undefined if the storage has failed. */
 type Read = Promise<KeyList | undefined>;
 
-/** Tells the personal keys that a customer has issued from invented ones. It writes nothing, and asks no office. */
+/** Tells the personal keys that a customer has issued from invented ones. It stores nothing, and asks no office. */
 export class PersonalKeyCheck {
   readonly #label: string;
   readonly #parts: PersonalKeyCheckParts;
@@ -41,7 +41,10 @@ export class PersonalKeyCheck {
     }
     const list = await (this.#recent?.list ?? this.#beginRead());
     if (list === undefined) return 'unready';
-    return list.has(publicKey) ? undefined : 'access';
+    if (list.has(publicKey)) return undefined;
+    // A deposed primary still answers reads, and its list lacks the keys that were issued since.
+    const isCurrent = (await this.#parts.storage.sharing?.confirmReads?.()) ?? true;
+    return isCurrent ? 'access' : 'unready';
   }
 
   #beginRead(): Read {

@@ -111,6 +111,8 @@ export interface Sharing {
   readonly isHealthy: boolean;
   /** The machine's clock while the storage's agrees with it. Otherwise the time goes on from when they last agreed. */
   now(): number;
+  /** Whether the storage still commits. If not, a deposed primary may have answered the last reads. Never rejects. */
+  confirmReads?(): Promise<boolean>;
   /** Some customers that may have sessions, and that no process has served for one hold, without those in `except`. */
   orphans(except: ReadonlySet<string>): Promise<readonly string[]>;
 }

@@ -26,6 +26,8 @@ const rememberedMs = 7 * dayMs;
 export class Confirmer {
   readonly clock: ClockCheck;
   readonly #parts: ConfirmerParts;
+  /** The callers of `confirmReads` that have no answer yet. */
+  readonly #readers = new Set<(isConfirmed: boolean) => void>();
   #state: StoreState = { nowMs: 0, epoch: 0, hasLostCommits: false, ledgerVersion: 0, others: [] };
   #processId: string;
   #beat = 0;
@@ -109,8 +111,24 @@ export class Confirmer {
     if (this.#next !== undefined) this.#schedule();
   }
 
+  /** Whether a write that begins after this call is committed in time, and none fails before it. */
+  confirmReads(): Promise<boolean> {
+    if (this.#isStopped) return Promise.resolve(false);
+    return new Promise((resolve) => {
+      const limit = this.#parts.runtime.setTimer(sharedLimits.confirmReadsMsMax, () => answer(false));
+      const answer = (isConfirmed: boolean): void => {
+        limit.cancel();
+        this.#readers.delete(answer);
+        resolve(isConfirmed);
+      };
+      this.#readers.add(answer);
+      this.hurry();
+    });
+  }
+
   stop(): void {
     this.#isStopped = true;
+    for (const answer of this.#readers) answer(false);
     this.#next?.timer.cancel();
     this.#giveUp?.cancel();
   }
@@ -118,7 +136,8 @@ export class Confirmer {
   #schedule(): void {
     if (this.#isStopped) return;
     const { runtime, tenures } = this.#parts;
-    const isUrgent = tenures.isCheckWanted && !this.#isFailing;
+    const isWanted = tenures.isCheckWanted || this.#readers.size > 0;
+    const isUrgent = isWanted && !this.#isFailing;
     const atMs = this.#sentAtMs + (isUrgent ? sharedLimits.confirmGapMs : sharedLimits.confirmEveryMs);
     if (this.#next?.atMs === atMs) return;
     this.#next?.timer.cancel();
@@ -129,8 +148,10 @@ export class Confirmer {
   async #round(): Promise<void> {
     const { store, logger } = this.#parts;
     this.#next = undefined;
+    const earlierReaders = [...this.#readers];
     try {
       await this.#confirm();
+      for (const answer of earlierReaders) answer(true);
       // The other processes may have lost nothing that they could notice.
       if (this.#hasFoundLoss && !this.#state.hasLostCommits) await store.reportLoss(this.#state.epoch);
       await this.#raiseLedgerVersion();
@@ -140,6 +161,8 @@ export class Confirmer {
       if (!this.#isFailing && !this.#isStopped)
         logger.error('the storage takes no writes', { storage: store.name, why: errorMessage(error) });
       this.#isFailing = true;
+      // The next write may reach another primary than the one that has answered their reads.
+      for (const answer of this.#readers) answer(false);
     }
     this.#schedule();
   }

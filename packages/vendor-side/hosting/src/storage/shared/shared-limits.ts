@@ -3,6 +3,8 @@ export const sharedLimits = {
   /** The shortest and the longest pause between two confirming writes. */
   confirmGapMs: 100,
   confirmEveryMs: 1_000,
+  /** How long a read waits for a confirming write. A client that waits meanwhile gives its handshake at least 3 s. */
+  confirmReadsMsMax: 1_000,
   /** How often a confirming write checks all tenures, and not only those with a heartbeat. */
   checkAllEveryMs: 2_000,
   /** After this time without a confirmed write, the process fails its health check and takes no customer. */

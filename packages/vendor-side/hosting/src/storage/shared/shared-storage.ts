@@ -117,6 +117,10 @@ class SharedStorage implements HostingStorage, Sharing {
     return this.#confirmer.clock.now();
   }
 
+  confirmReads(): Promise<boolean> {
+    return this.#confirmer.confirmReads();
+  }
+
   /** After an outage of the store every owner looks silent, so a process counts only the time in which it could write. */
   async orphans(except: ReadonlySet<string>): Promise<readonly string[]> {
     if (!this.isReady) return [];
