@@ -37,6 +37,8 @@ export interface Endpoint {
   unreachableMs: number;
   /** When the address was last dialled, monotonic ms. */
   dialledMs: number;
+  /** When the address last got a second dial beside a silent one, monotonic ms. */
+  secondDialledMs: number;
   /** When the machine accepted the pending dial, monotonic ms; null if it has not. */
   acceptedMs: number | null;
   /** Whether to dial without waiting for other dials, because the server was named as leader or its link is dead. */
@@ -238,6 +240,7 @@ const newEndpoint = (address: string, isConfigured: boolean): Endpoint => ({
   isStranger: false,
   unreachableMs: -Infinity,
   dialledMs: -Infinity,
+  secondDialledMs: -Infinity,
   acceptedMs: null,
   isUrgent: false,
   roundTripMs: Infinity,

@@ -12,6 +12,8 @@ interface Pauses {
   readonly redialMsMax: number;
 }
 
+const lastDialMs = ({ dialledMs, secondDialledMs }: Endpoint): number => Math.max(dialledMs, secondDialledMs);
+
 /**
  * Decides when to dial an address again that has accepted a connection and sends no welcome (guarantee F4 Finding
  * control). The address may be a proxy that has passed the connection to a frozen server. It may also be a busy server,
@@ -35,13 +37,16 @@ export class SecondDial {
   /** When the next second dial is due, monotonic ms. `silent` lists the addresses that have sent no welcome yet. */
   dueMs(silent: readonly Endpoint[], { handshakeWaitMs, redialMsMax }: Pauses): number {
     if (silent.length === 0) return Infinity;
-    const sinceMs = Math.max(this.#dialledMs, ...silent.map(({ acceptedMs }) => acceptedMs ?? -Infinity));
+    const acceptTimesMs = silent.map(({ acceptedMs }) => acceptedMs ?? -Infinity);
+    const sinceMs = Math.max(this.#dialledMs, ...acceptTimesMs);
     const doublings = this.#isHurried ? 0 : silent.length - 1 + this.#count;
     const pauseMs = handshakeWaitMs * 2 ** doublings * (1 + (this.#jitter ?? 0));
-    return sinceMs + Math.min(pauseMs, redialMsMax / silent.length);
+    // A new dial of one address restarts the pause, but must not delay the other addresses beyond their limit.
+    const turnBeganMs = Math.max(this.#dialledMs, Math.min(...acceptTimesMs));
+    return Math.min(sinceMs + pauseMs, turnBeganMs + redialMsMax / silent.length);
   }
 
-  /** The address to dial now, if one is due. The addresses take turns. */
+  /** The address to dial now, if one is due. It is the one that has waited longest. */
   takeDue(silent: readonly Endpoint[], pauses: Pauses, nowMs: number): Endpoint | undefined {
     if (nowMs < this.dueMs(silent, pauses)) return undefined;
     this.#jitter ??= jitterFraction * this.#entropy.fraction();
@@ -49,7 +54,10 @@ export class SecondDial {
     this.#jitter = undefined;
     this.#isHurried = false;
     this.#dialledMs = nowMs;
-    return silent[this.#count++ % silent.length];
+    this.#count++;
+    const endpoint = silent.reduce((oldest, one) => (lastDialMs(one) < lastDialMs(oldest) ? one : oldest));
+    endpoint.secondDialledMs = nowMs;
+    return endpoint;
   }
 
   /** Undoes the doubling by earlier second dials. A new call hurries the next one, since it may be on another network. */
