@@ -14,7 +14,7 @@ static int64_t short_patience_ms(const struct session *session) {
 static int64_t patience_of_call_ms(const struct session *session, const struct call *call, int64_t timeout_ms) {
   if (call->has_result || call->stage == STAGE_QUEUED || call->stage == STAGE_POSTPONED) return NEVER_MS;
   if (call->kind == CALL_GOODBYE) return lesser(PATIENCE_MS_MIN, timeout_ms / 2);
-  bool is_checkin = call->kind == CALL_CHECKIN || (call->kind == CALL_ACKNOWLEDGE && call->has_caller);
+  bool is_checkin = call->kind == CALL_CHECKIN || call->kind == CALL_ACKNOWLEDGE;
   if (is_checkin) return lesser(short_patience_ms(session), timeout_ms / 2);
   return call->has_caller ? timeout_ms / 2 : NEVER_MS;
 }

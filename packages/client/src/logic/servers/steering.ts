@@ -96,7 +96,12 @@ export function steer(view: SteeringView, nowMs: number): void {
   if (isSettled(view, nowMs)) {
     reconnectDelay.found();
     if (links.searchSinceMs !== null) links.endSearch(linkToKeep(view));
-  } else if (view.need !== 'none' || nowMs >= reconnectDelay.afterLoss(nowMs, view.lease)) links.search(nowMs);
+  } else if (!canWait(view) || nowMs >= reconnectDelay.afterLoss(nowMs, view.lease)) links.search(nowMs);
+}
+
+/** Whether the client may delay its search. A seat that it gives back stays taken until a server hears of that. */
+function canWait({ need, session }: SteeringView): boolean {
+  return need === 'none' && session.releasing.size === 0;
 }
 
 /** Whether the client needs no other connection than the one that it has. */

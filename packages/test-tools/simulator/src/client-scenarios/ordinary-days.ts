@@ -7,6 +7,7 @@ import {
   call,
   checkin,
   checkout,
+  ended,
   event,
   expect,
   type Fields,
@@ -276,6 +277,18 @@ export const ordinaryDayScenarios: readonly Scenario[] = [
       checkin('a'),
       expect({ t: 'checkin', epoch: 1 }),
       expect({ t: 'checkin', epoch: 2 }, { withinMs: shortSilenceMs }),
+    ],
+  },
+  {
+    name: 'an acknowledgement on a silent connection does not wait for its turn in a crowd',
+    guarantees: ['L5', 'D2'],
+    steps: [
+      holding('spread1'),
+      roam(grant(1, { state: 'ending', ending: { reason: 'removed' } })),
+      send({ t: 'ending', grants: [{ grant: 'g1', reason: 'removed' }] }, 'first'),
+      expect({ t: 'acknowledge', epoch: 1 }),
+      ended('a', 'removed'),
+      expect({ t: 'acknowledge', epoch: 2 }, { withinMs: shortSilenceMs }),
     ],
   },
   {
