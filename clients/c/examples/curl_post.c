@@ -57,9 +57,28 @@ static CURLcode transfer(CURL *curl, const lic_post *post) {
   return code;
 }
 
+/**
+ * libcurl's limit for connecting also covers a proxy's tunnel and the TLS handshake, which may take the request's whole
+ * time. The first bytes sent show that an address has answered. CURLINFO_CONNECT_TIME_T doesn't in every version.
+ * Without OpenSSL, libcurl may not trace a handshake, so a slow one without a proxy needs the second attempt.
+ */
+// NOLINTNEXTLINE(readability-non-const-parameter): libcurl defines the signature.
+static int lift_connect_limit(CURL *curl, curl_infotype event, char *bytes, size_t length, void *context) {
+  (void)bytes;
+  (void)length;
+  const lic_post *post = context;
+  if (event == CURLINFO_HEADER_OUT || event == CURLINFO_SSL_DATA_OUT)
+    curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)post->timeout_ms);
+  return 0;
+}
+
 /** A slow network gets the rest of the time in a second attempt. Nothing was posted if the first could not connect. */
 static CURLcode transfer_from_any_address(CURL *curl, const lic_post *post) {
   curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)QUICK_CONNECT_MS);
+  curl_easy_setopt(curl, CURLOPT_DEBUGFUNCTION, lift_connect_limit);
+  curl_easy_setopt(curl, CURLOPT_DEBUGDATA, post);
+  // libcurl passes its trace to that function, and prints nothing.
+  curl_easy_setopt(curl, CURLOPT_VERBOSE, 1L);
   CURLcode code = transfer(curl, post);
   curl_off_t spent_us = 0;
   curl_easy_getinfo(curl, CURLINFO_TOTAL_TIME_T, &spent_us);

@@ -58,6 +58,8 @@ export class Network implements AsyncDisposable {
   readonly states: Record<Route, RouteState> = { direct: 'open', variable: 'open', option: 'open' };
   /** The route of each connection that the machine has opened. */
   readonly connections: Route[] = [];
+  /** If set, an open route accepts a connection at once, but waits for this before it reads. */
+  delay: (() => Promise<unknown>) | undefined;
   readonly #listeners: Listener[] = [];
 
   static async open(site: VendorSite): Promise<Network> {
@@ -86,7 +88,8 @@ export class Network implements AsyncDisposable {
     const onSocket = (socket: Socket): void => {
       const state = this.states[route];
       this.connections.push(route);
-      if (state === 'open') pass(socket);
+      if (state === 'open' && this.delay !== undefined) void this.delay().then(() => pass(socket));
+      else if (state === 'open') pass(socket);
       else if (state === 'dead') socket.resetAndDestroy();
       else if (state === 'refusing') socket.once('data', () => socket.end('HTTP/1.1 403 Forbidden\r\n\r\n'));
     };

@@ -45,6 +45,17 @@ export const slowActivationCases = activationCases(
       expectEqual('the connections', network.connections, ['variable', 'direct']);
     },
 
+    async 'a slow tunnel or TLS handshake keeps its connection'(ann) {
+      await using network = await Network.open(ann.site);
+      await ann.activate();
+      network.delay = () => sleep(waitMs + 1500);
+      for (const process of [as.behindProxy, as.ann]) {
+        ann.pass(35);
+        await ann.checkout({ activation: ann.site.urlAt(hosts.known) }, process);
+      }
+      expectEqual('the connections', network.connections, ['variable', 'direct']);
+    },
+
     async 'retake brings a seat back after a sleep, until a refund'(ann) {
       await ann.activate();
       const seat = await (await ann.open({ retake: true })).checkout('cad');
