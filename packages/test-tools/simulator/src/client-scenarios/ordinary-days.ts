@@ -46,6 +46,10 @@ const deadEnds = [
   ['accepts connections and stays silent', 'accept'],
 ] as const;
 
+/** These dials outlast the timeout of an accepted one, which must not delay those of other addresses. */
+const steadyDials = (server: number): Steps =>
+  Array.from({ length: 8 }, () => expect({ t: 'dial', server }, { withinMs: lostRedialMs }));
+
 const lostScenarios = deadEnds.map(
   ([what, mode]): Scenario => ({
     name: `a client that is lost dials every 10 s, on a network that ${what}`,
@@ -58,7 +62,9 @@ const lostScenarios = deadEnds.map(
       reset(1),
       event('a', 'lost', leaseMs + 1_000),
       wait(2 * leaseMs),
-      Array.from({ length: 8 }, () => expect({ t: 'dial', server: 1 }, { withinMs: lostRedialMs })),
+      steadyDials(3),
+      wait(0),
+      steadyDials(1),
       resumes(1, [grant(1)]),
       start('busy1'),
       event('a', 'resumed', lostRedialMs),
