@@ -133,6 +133,8 @@ export class FaultTracker {
     const { servers, nowMs } = this.#parts;
     if (server.isUp && server.server.inspect().consensus?.state === 'learner') this.#learners.add(server);
     if (!isVoter(server)) return;
+    // A configuration takes effect before it is stored. Until then, a restart makes the server a learner again.
+    if (this.#learners.has(server) && !hasStoredItsLog(server)) return;
     const allHealthyMs = this.healthySinceMs(servers);
     const hasBeenAsked = allHealthyMs !== undefined && nowMs() > allHealthyMs + askedMs;
     if (!this.#learners.has(server) && !hasBeenAsked) return;
@@ -149,6 +151,12 @@ export class FaultTracker {
     const lastIndex = control?.server.inspect().consensus?.lastIndex;
     return lastIndex !== undefined && others.every((other) => isInSync(other, lastIndex));
   }
+}
+
+/** Whether the server has no write in flight, and none that has failed. */
+function hasStoredItsLog(server: ClusterServer): boolean {
+  const status = server.server.inspect().consensus;
+  return status?.trouble === null && (status.localLog?.writingSinceMs ?? null) === null;
 }
 
 /** Whether the server participates as a voter. */

@@ -50,6 +50,11 @@ it('does not take a stopped leader for a running one while its next start waits 
   expect(code, text).toBe(0);
 });
 
+it('readmits a server that restarts before it has stored its promotion', { tags: 'long' }, async () => {
+  const { text, code } = await simulate('--seed', 1064838770, '--seconds', seconds);
+  expect(code, text).toBe(0);
+});
+
 it('keeps seats when many requests meet batches of one entry and a slow disk', {
   tags: 'long',
   timeout: 120_000,
