@@ -61,6 +61,7 @@ static CURLcode transfer(CURL *curl, const lic_post *post) {
  * libcurl's limit for connecting also covers a proxy's tunnel and the TLS handshake, which may take the request's whole
  * time. The first bytes sent show that an address has answered. CURLINFO_CONNECT_TIME_T doesn't in every version.
  * Without OpenSSL, libcurl may not trace a handshake, so a slow one without a proxy needs the second attempt.
+ * libcurl does not promise to read a limit again during a transfer. If a version doesn't, that attempt applies too.
  */
 // NOLINTNEXTLINE(readability-non-const-parameter): libcurl defines the signature.
 static int lift_connect_limit(CURL *curl, curl_infotype event, char *bytes, size_t length, void *context) {

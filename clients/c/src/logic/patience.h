@@ -1,4 +1,4 @@
-// How long a client waits for a silent connection before it dials that server again, if somebody is waiting. A laptop
+// How long a client waits for a silent connection before it dials that server again, if a request is urgent. A laptop
 // that changes networks gets neither a FIN nor a reset, so silence is the only sign.
 #ifndef LIC_LOGIC_PATIENCE_H
 #define LIC_LOGIC_PATIENCE_H
