@@ -61,6 +61,8 @@ export class Checker implements UserObserver {
   readonly #database: MemoryDatabase;
   readonly #machines: readonly Machine[];
   readonly #losses: Loss[] = [];
+  /** Users whose key was in lost commits. They can't resume, and report that only when their lease or wait ends. */
+  readonly #withLostKey = new Set<User>();
   readonly #grants: { readonly user: User; readonly atMs: number }[] = [];
   readonly #holders = new Map<Customer, User[]>();
   /** When a process that lacks personal keys has last run. */
@@ -112,8 +114,11 @@ export class Checker implements UserObserver {
       this.report('recovery', `${user.name} got a seat after the loss was noticed, and before the restored start`);
   }
 
-  onKeyDenied({ name, key, customer, sinceMs }: User, code: string): void {
+  onKeyDenied(user: User, code: string): void {
+    const { name, key, customer, sinceMs } = user;
     const standings = standingsOf(key, customer.switches, sinceMs);
+    const hasMetLoss = this.#losses.some(({ noticedAtMs }) => sinceMs < noticedAtMs);
+    if (hasMetLoss && code === 'ACCESS_REFUSED' && standings.includes('unknown')) this.#withLostKey.add(user);
     if (standings.some((standing) => standing === code || standing === 'unknown')) return;
     const rule = standings.includes('valid') ? 'keysKept' : 'keysEnded';
     this.report(rule, `${name} got ${code} for a key that is ${standings.join(' or ')}`);
@@ -130,7 +135,7 @@ export class Checker implements UserObserver {
   }
 
   onSetback(user: User, what: string): void {
-    if (this.promised !== 'count') this.report('seatsKept', `${user.name} ${what}`);
+    if (this.promised !== 'count' && !this.#withLostKey.has(user)) this.report('seatsKept', `${user.name} ${what}`);
   }
 
   onGaveUp(user: User): void {
