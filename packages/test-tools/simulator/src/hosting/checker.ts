@@ -103,6 +103,7 @@ export class Checker implements UserObserver {
     const atMs = this.#world.nowMs;
     const { customer } = user;
     this.#grants.push({ user, atMs });
+    this.#withLostKey.delete(user);
     const others = this.#holders.get(customer)?.filter(({ runtime }) => runtime.isAlive) ?? [];
     this.#holders.set(customer, [...others, user]);
     this.#checkKeyWasValid(user, user.sinceMs);

@@ -17,3 +17,10 @@ it.for(Array.from({ length: numRuns }, (_, at) => first + at))(
     expect(violations, episodes.join('; ')).toEqual([]);
   },
 );
+
+it.for([
+  { seed: 364214710, story: 'a silent cut before a full disk' },
+  { seed: 191151364, story: 'a queuer whose key was in lost commits' },
+])('the checker accepts $story', async ({ seed }) => {
+  expect((await playSeed(seed)).violations).toEqual([]);
+});
