@@ -5,7 +5,7 @@ import { missingForJava } from '@lic/support/java-build';
 import { sh } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { describe, expect, it } from 'vitest';
-import { buildMsMax, missingInRelease, releaseDirectory } from './artifacts.ts';
+import { buildMsMax, missingInRelease, releaseDirectory, releasedDeb } from './artifacts.ts';
 
 const read = async (name: string) => readFileSync(join(await releaseDirectory(), name), 'latin1');
 
@@ -58,6 +58,13 @@ describe('a release', { timeout: buildMsMax }, () => {
     skip(missing !== '', missing);
     await using directory = await TemporaryDirectory.make();
     const text = await sh(`${unpack} '${await releaseDirectory()}/${file}' && cat */CHANGELOG.md`, directory.path);
+    expect(text).toContain(`\n## ${productVersion}\n`);
+    expect(text).not.toContain('](docs/');
+  });
+
+  it('has a changelog without links into the repository in the Debian package', async () => {
+    const script = `dpkg-deb --fsys-tarfile '${await releasedDeb()}' | tar -xO ./usr/share/doc/lic/changelog.gz | gunzip`;
+    const text = await sh(script, await releaseDirectory());
     expect(text).toContain(`\n## ${productVersion}\n`);
     expect(text).not.toContain('](docs/');
   });
