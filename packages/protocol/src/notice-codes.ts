@@ -29,7 +29,7 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'A server does not answer the others. Text and advice follow the reason: a refused connection, a timeout, a refused certificate, a name that does not resolve, or a slow answer.',
+      'A server does not answer the others. Text and advice follow the reason: a refused connection, a timeout, a refused certificate, a name that does not resolve or leads to the wrong server, or a slow answer.',
     advice: 'Start it, or repair the network to it. It catches up by itself.',
   },
   SERVER_TROUBLE: {

@@ -169,7 +169,7 @@ describe('a peer handshake', () => {
     ['another version', () => withByte(encodeHello(helloOf(keyOf(1))), 5, 2), 'PROTOCOL_VERSION'],
     ['a key that is no member', () => encodeHello(helloOf(outsider.publicKey)), 'UNKNOWN_KEY'],
     ['the key of the server itself', () => encodeHello(helloOf(keyOf(0))), 'SELF_CONNECTION'],
-    ['a hello to somebody else', () => encodeHello(helloOf(keyOf(1), { to: keyOf(2) })), 'WRONG_RECEIVER'],
+    ["a stranger's hello to another", () => encodeHello(helloOf(outsider.publicKey, { to: keyOf(2) })), 'UNKNOWN_KEY'],
     ['another triad instance', () => encodeHello(helloOf(keyOf(1), { instance: 'other' })), 'OTHER_INSTANCE'],
   ])('refuses %s', async (_what, frame, code) => {
     const { fixture, a, codes } = await alone({ instance: 'mine' });
@@ -183,6 +183,17 @@ describe('a peer handshake', () => {
     expect(caller.ends).toEqual(['orderly']);
     expect(a.events).toEqual([]);
     expect(a.logger.lines.some(({ level, fields }) => level === 'warn' && fields?.code === code)).toBe(true);
+  });
+
+  it('tells a member that looks for another server who answers, and signs nothing', async () => {
+    const { fixture, codes } = await alone();
+    const caller = await fixture.call('mem://a:1');
+    caller.send(encodeHello(helloOf(keyOf(1), { to: keyOf(2) })));
+    await fixture.world.run({ forMs: 20 });
+    expect(codes()).toEqual(['WRONG_RECEIVER']);
+    expect(caller.frames.map((frame) => frame[0])).toEqual([frameType.hello, frameType.refuse]);
+    expect(decodeHello(caller.frames[0] as Uint8Array).from).toBe(keyOf(0));
+    expect(caller.ends).toEqual(['orderly']);
   });
 
   it('withstands any bytes', { tags: 'slow' }, async () => {
@@ -427,7 +438,7 @@ describe('an attacker', () => {
     await fixture.start(1);
     await fixture.world.run({ forMs: 500 });
     expect(a.events).toEqual(['up b']);
-    expect(a.peers.refusals().map(({ code }) => code)).toEqual(['PEER_SAYS_WRONG_RECEIVER']);
+    expect(a.peers.refusals().map(({ code }) => code)).toEqual(['WRONG_KEY']);
   });
 
   it('that sends an oversize control frame loses its link', async () => {

@@ -33,6 +33,8 @@ export interface HandshakeSelf {
   instance(): string | null;
   /** Whether links from that key are accepted now. */
   isMember(peer: PeerId): boolean;
+  /** The name of this server or of a member; undefined for any other key. */
+  nameOf(peer: PeerId): string | undefined;
   /** Handles servers of other triad instances. Without a handler they are refused before any proof. */
   readonly rivals?: RivalHandler | undefined;
 }
@@ -70,7 +72,7 @@ export interface ProvenConnection {
 /**
  * Authenticates both ends: each sends a hello with a fresh nonce, then its signature over both hellos
  * (docs/internals/server-protocol.md, Handshake). Rejects with a `LicError` whose `details.peer` is the claimed
- * identity. The connection is closed then, and the other side is sent only the error code.
+ * identity. The connection is closed then, and the other side is sent the error's code, but not its message.
  */
 export async function runHandshake(options: HandshakeOptions): Promise<ProvenConnection> {
   const { connection, runtime } = options;
@@ -123,10 +125,16 @@ async function exchange(
     const refusal = refusedThere(theirFrame, dialled);
     // Servers before 0.2.0 answer this way if they belong to another instance.
     if (dialled !== null && refusal.code === 'PEER_SAYS_OTHER_INSTANCE') self.rivals?.unproved(dialled);
+    if (dialled !== null && refusal.code === 'PEER_SAYS_SELF_CONNECTION') throw wrongKey(self.publicKey, dialled, self);
     throw refusal;
   }
   const theirs = decodeHello(theirFrame);
-  checkHello(theirs, self, dialled);
+  checkSender(theirs, self, dialled);
+  if (theirs.to !== self.publicKey) {
+    // A refusal has room only for its code, so a hello tells the member which server its address has led to.
+    if (dialled === null) sendHello(mine(theirs.from));
+    throw wrongReceiver(theirs, self);
+  }
   // A meeting needs both instances in the hellos.
   const rivals = ours?.instance === null ? undefined : self.rivals;
   if (rivals === undefined && areRivals(self.instance(), theirs.instance)) throw otherInstance(theirs, self.instance());
@@ -194,28 +202,34 @@ async function exchange(
   };
 }
 
-function checkHello(hello: Hello, self: HandshakeSelf, dialled: PeerId | null): void {
+function checkSender(hello: Hello, self: HandshakeSelf, dialled: PeerId | null): void {
   const refuse = (code: string, message: string) => new LicError(code, message, { details: { peer: hello.from } });
   if (hello.from === self.publicKey) {
     throw hello.bootId === self.bootId
       ? refuse('SELF_CONNECTION', 'This server reached itself: an address of another member leads here. Correct it.')
       : refuse('SELF_CONNECTION', "Another process claims this server's own identity key.");
   }
-  if (dialled !== null && hello.from !== dialled) {
-    throw refuse(
-      'WRONG_KEY',
-      `Expected ${shortKey(dialled)} at this address, found ${shortKey(hello.from)}. Correct the address.`,
-    );
-  }
+  if (dialled !== null && hello.from !== dialled) throw wrongKey(hello.from, dialled, self);
   if (!self.isMember(hello.from)) {
     throw refuse('UNKNOWN_KEY', `The license names no server with the key ${hello.from}.`);
   }
-  if (hello.to !== self.publicKey) {
-    throw refuse(
-      'WRONG_RECEIVER',
-      `The peer looks for ${shortKey(hello.to)} at this server's address. Correct it there.`,
-    );
-  }
+}
+
+/** A dial has reached `found`. With a key that is unknown here, that may be a successor at the right address. */
+function wrongKey(found: PeerId, dialled: PeerId, self: HandshakeSelf): LicError {
+  const name = self.nameOf(found);
+  const who = name ?? `A server with the unknown key ${shortKey(found)}`;
+  const details = { peer: found, isKnown: name !== undefined };
+  return new LicError('WRONG_KEY', `${who} answers instead of ${nameOrKey(dialled, self)}.`, { details });
+}
+
+function wrongReceiver({ from, to }: Hello, self: HandshakeSelf): LicError {
+  const message = `${nameOrKey(from, self)} looks for ${nameOrKey(to, self)} at this server's address. Correct it there.`;
+  return new LicError('WRONG_RECEIVER', message, { details: { peer: from } });
+}
+
+function nameOrKey(peer: PeerId, self: HandshakeSelf): string {
+  return self.nameOf(peer) ?? shortKey(peer);
 }
 
 function areRivals(instance: string | null, other: string | null): boolean {

@@ -1,15 +1,16 @@
-import { errorCode, errorMessage, lookupFailureOf } from '@lic/interfaces';
+import { errorCode, errorMessage, isLicError, lookupFailureOf } from '@lic/interfaces';
 
 /**
  * Why a dial gave no link. Reasons that prove that the peer runs come first.
  * - `certificate`: this server does not accept the peer's certificate.
  * - `handshake`: one of the two servers refuses the other. `Refusals` has the details.
+ * - `wrong-server`: the address leads to another server of the triad, or back to this one.
  * - `silent`: the connection is accepted, and then nothing arrives.
  * - `name`: the peer's name has no address.
  * - `refused`: nothing listens at the address.
  * - `timeout`: the connection is neither accepted nor refused.
  */
-const reasons = ['certificate', 'handshake', 'silent', 'name', 'refused', 'timeout', 'other'] as const;
+const reasons = ['certificate', 'handshake', 'wrong-server', 'silent', 'name', 'refused', 'timeout', 'other'] as const;
 
 export type LinkFailureReason = (typeof reasons)[number];
 
@@ -43,6 +44,9 @@ export function linkFailureOf(error: unknown, address: string, progress: DialPro
 function reasonOf(error: unknown, cause: unknown, progress: DialProgress): LinkFailureReason {
   const code = errorCode(error);
   if (code === 'HANDSHAKE_TIMEOUT') return 'silent';
+  if (isLicError(error, 'WRONG_KEY') && error.details.isKnown === true) return 'wrong-server';
+  // Servers up to 0.8.0 refuse such a dial without saying who they are.
+  if (code === 'PEER_SAYS_WRONG_RECEIVER') return 'wrong-server';
   if (progress.isConnected) return code === 'HANDSHAKE_CLOSED' ? 'other' : 'handshake';
   if (lookupFailureOf(error) !== undefined) return 'name';
   if (code === 'DIAL_REFUSED') return 'refused';

@@ -113,6 +113,7 @@ class AuthenticatedPeers implements TriadPeers {
   readonly #changeListeners: (() => void)[] = [];
   #instance: string | null;
   #ranks: readonly PeerId[] = [];
+  #names: ReadonlyMap<PeerId, string> = new Map();
   #state: 'idle' | 'running' | 'stopped' = 'idle';
   /** The links to removed peers, while they are being closed. */
   readonly #ending = new Set<Promise<void>>();
@@ -131,6 +132,7 @@ class AuthenticatedPeers implements TriadPeers {
       bootId,
       instance: () => this.#instance,
       isMember: (peer) => this.#linkStates.has(peer),
+      nameOf: (peer) => this.#names.get(peer),
       get rivals() {
         return options.rivals?.();
       },
@@ -230,6 +232,7 @@ class AuthenticatedPeers implements TriadPeers {
 
   setEndpoints(endpoints: readonly PeerEndpoint[]): void {
     this.#ranks = [...endpoints].sort((a, b) => a.rank - b.rank).map(({ id }) => id);
+    this.#names = new Map(endpoints.map(({ id, name }) => [id, name]));
     for (const [id, linkState] of this.#linkStates) {
       if (this.#ranks.includes(id)) continue;
       this.#linkStates.delete(id);

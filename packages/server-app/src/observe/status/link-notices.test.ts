@@ -23,6 +23,8 @@ it.each<[string, Error, DialProgress, RegExp]>([
   ['certificate', system('UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'unknown CA'), accepted, /unknown CA/],
   ['certificate', system('ERR_TLS_CERT_ALTNAME_INVALID', 'another name'), accepted, /another name/],
   ['handshake', new LicError('PEER_SAYS_OTHER_INSTANCE', 'Another triad.'), connected, /link is refused: Another/],
+  ['wrong-server', new LicError('PEER_SAYS_WRONG_RECEIVER', ''), connected, /wrong server: .* lic3 in DNS/],
+  ['handshake', new LicError('WRONG_KEY', '', { details: { isKnown: false } }), connected, /DNS .* same license/],
   ['other', system('EHOSTUNREACH', 'no route'), unaccepted, /fail \(no route\)/],
 ])('explains the failure %s', (reason, error, progress, expected) => {
   const failure = linkFailureOf(error, address, progress);

@@ -23,15 +23,19 @@ const explanations: Record<LinkFailureReason, (failure: ReportedFailure, server:
   }),
   certificate: ({ address, detail }, server) => ({
     text: `The certificate at ${address} is refused (${detail}).`,
-    advice: `Correct \`tls.cert\` of ${server}, or \`tls.ca\` of the other servers. Run \`lic serve --reread -c CONFIG\` on each server whose file you have changed.`,
+    advice: `Correct \`tls.cert\` of ${server}, or \`tls.ca\` of the other servers. Run \`lic serve --reread -c CONFIG\` on each server whose file you have changed. If the certificate is another server's, correct DNS or \`servers\` instead.`,
   }),
   silent: ({ address }, server) => ({
     text: `Connections to ${address} are accepted, but get no answer.`,
     advice: `Check whether ${server} is paused, overloaded, or waiting for its disk.`,
   }),
-  handshake: ({ address, detail }) => ({
+  'wrong-server': ({ address, detail }, server) => ({
+    text: `The address ${address} leads to the wrong server: ${detail}`,
+    advice: `Correct the name of ${server} in DNS, or correct its address in \`servers\` and restart the servers one at a time.`,
+  }),
+  handshake: ({ address, detail }, server) => ({
     text: `A server runs at ${address}, but the link is refused: ${detail}`,
-    advice: 'Check that both servers have the same license, and data directories of the same triad.',
+    advice: `Check that DNS and \`servers\` lead to ${server}, and that both servers have the same license, and data directories of the same triad.`,
   }),
   other: ({ address, detail }, server) => ({
     text: `Connections to ${address} fail (${detail}).`,

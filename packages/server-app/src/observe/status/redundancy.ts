@@ -63,12 +63,14 @@ function lagNotices(server: KnownServer | undefined, leaderIndex: number, isUnma
   return [notice('SERVER_BEHIND', 'It has acknowledged no entry of the server in control in this term.')];
 }
 
-/** At most one notice for a pair of servers. Servers up to 0.4.0 don't report their links. */
+/** One notice for a pair of servers, or one for each wrong address. Servers up to 0.4.0 don't report their links. */
 function linkNotices(a: PeerEndpoint, b: PeerEndpoint, gathered: TriadFacts['gathered']): readonly Notice[] {
   if (!gathered.has(a.id) || !gathered.has(b.id)) return [];
-  const seenBy = (server: PeerEndpoint, other: PeerEndpoint): readonly Notice[] =>
+  const seenBy = (server: PeerEndpoint, other: PeerEndpoint) =>
     (gathered.get(server.id)?.unlinked ?? [])
       .filter(({ peer }) => peer === other.id)
-      .map(({ failure }) => noticeAt(server.name, linkDownNotice(other.name, failure)));
-  return [...seenBy(a, b), ...seenBy(b, a)].slice(0, 1);
+      .map(({ failure }) => ({ failure, notice: noticeAt(server.name, linkDownNotice(other.name, failure)) }));
+  const seen = [...seenBy(a, b), ...seenBy(b, a)];
+  const misdirected = seen.filter(({ failure }) => failure?.reason === 'wrong-server');
+  return (misdirected.length > 0 ? misdirected : seen.slice(0, 1)).map((one) => one.notice);
 }

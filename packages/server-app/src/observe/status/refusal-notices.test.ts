@@ -37,9 +37,9 @@ it('says nothing of a replaced server, and only informs of an unknown one while 
 });
 
 it.each(['WRONG_RECEIVER', 'PEER_SAYS_WRONG_KEY', 'SELF_CONNECTION'])(
-  'reports %s only while a link is down',
+  'leaves %s to the notice about the missing link',
   (code) => {
-    expect(refusalNotices([{ ...own, code }], roster, linkDown)).toHaveLength(1);
+    expect(refusalNotices([{ ...own, code }], roster, linkDown)).toEqual([]);
     expect(refusalNotices([{ ...own, code }], roster, linkUp)).toEqual([]);
   },
 );

@@ -13,7 +13,10 @@ const stranger = {
   advice: 'If that is a server that was replaced, stop it. Otherwise correct the addresses in its configuration.',
 } as const;
 
-/** The causes with which a dial has reached another server than the one it was meant for. */
+/**
+ * The causes with which a dial has reached another server than the one it was meant for. One wrong name causes them on
+ * all servers, so only the notice about the missing link reports it.
+ */
 const misdirected: ReadonlySet<string> = new Set(['WRONG_KEY', 'WRONG_RECEIVER', 'SELF_CONNECTION']);
 
 /** One notice for each remote side and cause, whichever side has dialled or refused, and over whichever transport. */
@@ -28,8 +31,7 @@ export function refusalNotices(
     const cause = code.replace('PEER_SAYS_', '');
     // A replaced server dials until it is stopped, and the refusal is how it learns of its removal.
     const isReplaced = peer !== null && !roster.isServer(peer) && roster.find(peer) !== undefined;
-    // A dial for a replaced key reaches the successor at its address. Its refusal may outlast the new link by a minute.
-    if (isReplaced || (hasAllLinks && misdirected.has(cause))) continue;
+    if (isReplaced || misdirected.has(cause)) continue;
     // The port of a server that dials differs for each connection.
     const host = address.replace(/^\w+:\/\//, '').replace(/:\d+$/, '');
     const who = peer !== null && roster.isServer(peer) ? `${roster.nameOf(peer)} at ${host}` : host;
