@@ -40,4 +40,4 @@ export { builtInFacts } from './license/servers/host-id.ts';
 export { startText } from './license/validity.ts';
 export { patternCount } from './policy/patterns.ts';
 export { contentOf, jsonSchemaOf, type Operation, openApiDocument } from './schema/openapi.ts';
-export { defaultSettings, defaultTiming } from './server-defaults.ts';
+export { defaultSettings, defaultTiming, timingProfiles } from './server-defaults.ts';

@@ -5,6 +5,12 @@ import type { LedgerSettings } from './ledger/commands/commands.ts';
 /** The timing for servers in one network: the profile `lan` (guarantee F3 Detecting a loss). */
 export const defaultTiming: ConsensusTiming = { roundMs: 100, electionTimeoutMinMs: 500, electionTimeoutMaxMs: 1_000 };
 
+/** The timings that the key `profile` names. */
+export const timingProfiles = {
+  lan: defaultTiming,
+  wan: { roundMs: 400, electionTimeoutMinMs: 2_000, electionTimeoutMaxMs: 4_000 },
+} as const satisfies Record<string, ConsensusTiming>;
+
 /** Without `borrowMarginMs`, the ledger uses `ledgerLimits.borrowMarginMs`. */
 export const defaultSettings: LedgerSettings = {
   leaseMs: 60_000,

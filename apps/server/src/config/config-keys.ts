@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { ledgerLimits, parseAddressRanges } from '@lic/core';
-import { defaultSettings, defaultTiming } from '@lic/core/internal';
+import { defaultSettings, timingProfiles } from '@lic/core/internal';
 import type { ConsensusTiming } from '@lic/interfaces';
 import { looksUnexpanded } from '@lic/runtime/internal';
 import * as z from 'zod';
@@ -20,11 +20,6 @@ import { siteConfigSchema } from './site-config.ts';
  */
 const leaseMsMax = 86_400_000;
 const timerMsMax = 2 ** 31 - 1;
-
-const timingProfiles = {
-  lan: defaultTiming,
-  wan: { roundMs: 400, electionTimeoutMinMs: 2_000, electionTimeoutMaxMs: 4_000 },
-} as const satisfies Record<string, ConsensusTiming>;
 
 /** Timing of the consensus engine (guarantee F3 Detecting a loss). */
 const timingSchema = z.union(

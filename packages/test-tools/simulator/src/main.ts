@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { runtime } from '@lic/runtime';
 import { historyText } from './history/history-record.ts';
 import { type Command, parseCommand, usage } from './seeds/command-line.ts';
-import { failureLines, isWorkloadTooWeak, summaryLines, workloadLines } from './seeds/report.ts';
-import { search } from './seeds/search.ts';
+import { failureLines, inSyncLines, isWorkloadTooWeak, summaryLines, workloadLines } from './seeds/report.ts';
+import { type SearchResult, search } from './seeds/search.ts';
 import { seedPool } from './seeds/seed-pool.ts';
 import { work, workerArgument } from './seeds/seed-worker.ts';
 import { addResult, noSeeds, runSchedule, type SeedResult } from './seeds/seeds.ts';
@@ -26,7 +26,7 @@ const jobsOf = ({ jobs }: Command): number => jobs ?? availableParallelism();
 
 /** Runs seeds until one fails. */
 async function simulate(command: Command): Promise<number> {
-  const { seconds, json, seeds } = command;
+  const { json, seeds, inSync } = command;
   const firstSeed = command.firstSeed ?? generateSeed();
   const jobs = Math.min(jobsOf(command), seeds);
   if (!json) print(`seeds from ${firstSeed} on, ${jobs === 1 ? 'one process' : `${jobs} processes`}`);
@@ -35,17 +35,26 @@ async function simulate(command: Command): Promise<number> {
   try {
     const { outcome, failure } = await search(pool, { ...command, firstSeed, jobs });
     if (json) print(JSON.stringify({ firstSeed, ...outcome }));
-    else {
-      if (failure !== undefined) {
-        const replay = `npm run sim -- --seed ${failure.seed} --seconds ${seconds}`;
-        print(...failureLines(failure, replay), `shrink: ${replay} --shrink`, '');
-      }
-      print(...summaryLines(outcome, runtime.monotonic() - beganMs), ...workloadLines(outcome));
-    }
-    return failure !== undefined || isWorkloadTooWeak(outcome) ? 1 : 0;
+    else if (inSync) printInSync({ outcome, failure }, runtime.monotonic() - beganMs);
+    else printSearch({ outcome, failure }, runtime.monotonic() - beganMs);
+    if (failure !== undefined) return 1;
+    return !inSync && isWorkloadTooWeak(outcome) ? 1 : 0;
   } finally {
     pool.close();
   }
+}
+
+function printSearch({ outcome, failure }: SearchResult, wallMs: number): void {
+  if (failure !== undefined) {
+    const replay = `npm run sim -- --seed ${failure.seed} --seconds ${failure.seconds}`;
+    print(...failureLines(failure, replay), `shrink: ${replay} --shrink`, '');
+  }
+  print(...summaryLines(outcome, wallMs), ...workloadLines(outcome));
+}
+
+function printInSync({ outcome, failure }: SearchResult, wallMs: number): void {
+  if (failure !== undefined) print(...failureLines(failure, `npm run sim -- --in-sync --seed ${failure.seed}`), '');
+  print(...inSyncLines(outcome, wallMs));
 }
 
 /** Runs one schedule, and shrinks it on request. */
@@ -113,6 +122,7 @@ async function main(): Promise<number> {
     return 2;
   }
   if (command.plantedBugs) return plant(command);
+  if (command.inSync) return simulate(command);
   if (command.schedule !== undefined)
     return simulateOne(command, parseSchedule(readFileSync(command.schedule, 'utf8')));
   if (command.firstSeed !== undefined && command.seeds === 1)

@@ -1,5 +1,5 @@
 /**
- * The properties that a run may violate: the invariants, guarantee C1 Covered grants, queue order, the
+ * The properties that a run may violate: the invariants, guarantees C1 Covered grants and F8 In sync, queue order, the
  * licensing `rules` of the reference model, the usage record, seats `kept` by connected clients, the clients'
  * `history`, progress after the last fault, and assertions (`bug`).
  */
@@ -13,6 +13,7 @@ export type BrokenPromise =
   | 'I8'
   | 'I9'
   | 'C1'
+  | 'F8'
   | 'queue'
   | 'rules'
   | 'usage'

@@ -180,6 +180,7 @@ export class ClusterServer {
         signAfterMs: this.#parts.signAfterMs ?? 1_000,
       },
       listen: [this.address],
+      checksAddresses: true,
       isNew: options.isNew ?? this.#parts.isNew,
       adminToken: this.adminToken,
       timing,
@@ -191,6 +192,11 @@ export class ClusterServer {
       ...more,
     });
     return this.#server.start();
+  }
+
+  /** Lets the next process probe its idle disk, as `lic serve` does. A probe takes as long as a sync of the log. */
+  enableDiskProbe(): void {
+    this.probeDisk = () => new Promise((resolve) => void this.runtime.setTimer(this.syncMs ?? 1, resolve));
   }
 
   #checkLicenseFile(): void {

@@ -18,6 +18,8 @@ export interface Command {
   readonly shrink: boolean;
   /** The file for the clients' history. */
   readonly history: string | undefined;
+  /** Search for a false `In sync`. */
+  readonly inSync: boolean;
   readonly plantedBugs: boolean;
   /** Searches only for this planted bug. */
   readonly bug: string | undefined;
@@ -30,7 +32,7 @@ export interface Command {
 }
 
 export const usage = `npm run sim -- [--seeds N] [--seed S] [--seconds V] [--for T] [--jobs N] [--trace LINES] [--json]
-               [--schedule FILE] [--shrink] [--history FILE] [--planted-bugs [--bug NAME] [--record]]
+               [--schedule FILE] [--shrink] [--history FILE] [--in-sync] [--planted-bugs [--bug NAME] [--record]]
 
   --seeds N        run N seeds, from S on (default 50; 1 with --seed)
   --seed S         the first seed (default: drawn, and printed)
@@ -42,9 +44,13 @@ export const usage = `npm run sim -- [--seeds N] [--seed S] [--seconds V] [--for
   --schedule FILE  run the schedule in this file, as a failed run or --shrink has written it
   --shrink         if the run fails, look for the smallest schedule that breaks the same promise, and write it to a file
   --history FILE   for one seed or schedule: write the clients' calls and outcomes as JSON Lines
+  --in-sync        search for a false "In sync": lasting conditions, then the loss of a server
   --planted-bugs   put known bugs into the sources, one by one, and require that each is found within N seeds (default 400)
   --bug NAME       with it: only this one
   --record         with --planted-bugs: record for the tests which seeds found them`;
+
+/** The options that apply only to schedules of passing faults. */
+const scheduleOptions = ['seconds', 'schedule', 'shrink', 'history', 'planted-bugs'] as const;
 
 /** Reads the command line. Throws an error whose message says what is wrong with it. */
 export function parseCommand(args: readonly string[]): Command {
@@ -63,10 +69,14 @@ export function parseCommand(args: readonly string[]): Command {
       history: { type: 'string' },
       bug: { type: 'string' },
       record: { type: 'boolean', default: false },
+      'in-sync': { type: 'boolean', default: false },
       'planted-bugs': { type: 'boolean', default: false },
     },
   });
   const plantedBugs = values['planted-bugs'];
+  const inSync = values['in-sync'];
+  const unfit = scheduleOptions.find((name) => Boolean(values[name]));
+  if (inSync && unfit !== undefined) throw new RangeError(`--in-sync can't be combined with --${unfit}.`);
   const one = values.schedule !== undefined || (values.seed !== undefined && values.seeds === undefined);
   if (!one && (values.history !== undefined || values.shrink))
     throw new RangeError('--history and --shrink are about one run: name it with --seed or --schedule.');
@@ -83,6 +93,7 @@ export function parseCommand(args: readonly string[]): Command {
     schedule: values.schedule,
     shrink: values.shrink,
     history: values.history,
+    inSync,
     plantedBugs,
     bug: values.bug,
     record: values.record,

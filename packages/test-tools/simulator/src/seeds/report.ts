@@ -21,6 +21,16 @@ export function summaryLines(outcome: SeedsOutcome, wallMs: number): readonly st
   ];
 }
 
+/** The summary of the search for a false `In sync`: the conditions, and how many seeds took each branch. */
+export function inSyncLines({ seeds, faults, rarePaths: branches }: SeedsOutcome, wallMs: number): readonly string[] {
+  const rows = Object.entries(branches).sort(([a], [b]) => (a < b ? -1 : 1));
+  return [
+    `${seeds} seeds in ${Math.round(wallMs / 1_000)} s`,
+    `conditions: ${countsLine(faults)}`,
+    ...rows.map(([branch, count]) => `${String(count).padStart(6)}  ${branch}`),
+  ];
+}
+
 /** Rare paths that no seed has reached. Empty if all were reached, or if there were too few seeds to tell. */
 export function workloadLines(outcome: SeedsOutcome): readonly string[] {
   const missing = unreached(outcome.rarePaths);

@@ -12,6 +12,8 @@ export interface SearchOptions {
   readonly forMs: number | undefined;
   readonly jobs: number;
   readonly traceLines: number;
+  /** Whether to search for a false `In sync`. */
+  readonly inSync?: boolean;
 }
 
 /** The outcome of a search, with the result of the lowest seed that failed. */
@@ -25,7 +27,7 @@ export interface SearchResult {
  * the lowest one that failed don't count.
  */
 export async function search(pool: SeedPool, options: SearchOptions): Promise<SearchResult> {
-  const { firstSeed, seeds, seconds, forMs = Infinity, jobs, traceLines } = options;
+  const { firstSeed, seeds, seconds, forMs = Infinity, jobs, traceLines, inSync } = options;
   const beganMs = runtime.monotonic();
   const results = new Map<number, SeedResult>();
   let endSeed = firstSeed + seeds;
@@ -33,7 +35,7 @@ export async function search(pool: SeedPool, options: SearchOptions): Promise<Se
   const work = async (): Promise<void> => {
     while (nextSeed < endSeed && runtime.monotonic() - beganMs < forMs) {
       const seed = nextSeed++;
-      const result = await pool.run({ seed, seconds, traceLines });
+      const result = await pool.run({ seed, seconds, traceLines, inSync });
       results.set(seed, result);
       if (result.violation !== undefined) endSeed = Math.min(endSeed, seed + 1);
     }

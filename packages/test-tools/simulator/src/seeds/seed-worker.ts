@@ -1,3 +1,5 @@
+import { playInSync } from '../in-sync/play.ts';
+import { generateScenario } from '../in-sync/scenario.ts';
 import { generateSchedule, type Schedule } from '../simulation/schedule.ts';
 import { runSchedule, type SeedResult } from './seeds.ts';
 
@@ -6,6 +8,8 @@ export interface WorkerTask {
   readonly seed: number;
   readonly seconds: number;
   readonly traceLines: number;
+  /** Whether the seed belongs to the search for a false `In sync`. */
+  readonly inSync?: boolean | undefined;
   /** Replaces the schedule that the seed would generate. */
   readonly schedule?: Schedule;
 }
@@ -13,7 +17,8 @@ export interface WorkerTask {
 /** The argument that starts the program as a process of the pool. */
 export const workerArgument = '--worker';
 
-export function runTask({ seed, seconds, traceLines, schedule }: WorkerTask): Promise<SeedResult> {
+export function runTask({ seed, seconds, traceLines, inSync, schedule }: WorkerTask): Promise<SeedResult> {
+  if (inSync === true) return playInSync(generateScenario(seed), traceLines);
   return runSchedule(schedule ?? generateSchedule(seed, seconds), { traceLines });
 }
 

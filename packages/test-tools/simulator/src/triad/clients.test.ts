@@ -1,3 +1,4 @@
+import { timingProfiles } from '@lic/core/internal';
 import type { ClientMessage } from '@lic/protocol';
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
@@ -154,7 +155,7 @@ describe('a welcome', () => {
   });
 
   it('reflects a slower network with profile wan', { tags: 'slow' }, async () => {
-    const wan = { roundMs: 400, electionTimeoutMinMs: 2_000, electionTimeoutMaxMs: 4_000 };
+    const { wan } = timingProfiles;
     const cluster = await Cluster.start({ timing: wan });
     const link = await cluster.link(await cluster.leader(), { hello: false });
     expect((await link.hello()).settings.repeatAfterMs).toBe(1_000);

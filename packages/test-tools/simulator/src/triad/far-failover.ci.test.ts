@@ -1,3 +1,4 @@
+import { timingProfiles } from '@lic/core/internal';
 import type { ConsensusTiming } from '@lic/interfaces';
 import { seededRandom } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
@@ -5,8 +6,7 @@ import { Cluster } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 import { generateRoundTripMs, latencyOfRoundTrip } from '../simulation/round-trips.ts';
 
-const lan = { roundMs: 100, electionTimeoutMinMs: 500, electionTimeoutMaxMs: 1_000 };
-const wan = { roundMs: 400, electionTimeoutMinMs: 2_000, electionTimeoutMaxMs: 4_000 };
+const { lan, wan } = timingProfiles;
 
 interface Setting {
   readonly seed: number;

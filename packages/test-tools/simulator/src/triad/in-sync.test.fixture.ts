@@ -9,8 +9,7 @@ export const inSync = { degraded: false, notices: [] };
 /** A settled triad whose servers probe their idle disks. */
 export async function triad(options: ClusterOptions = {}): Promise<Cluster> {
   const cluster = await Cluster.make({ failback: 'sticky', ...options });
-  for (const server of cluster.servers)
-    server.probeDisk = () => new Promise((resolve) => void server.runtime.setTimer(server.syncMs ?? 1, resolve));
+  for (const server of cluster.servers) server.enableDiskProbe();
   await cluster.startAll();
   await cluster.run(2_000);
   expect(await verdict(cluster)).toEqual(inSync);

@@ -1,7 +1,8 @@
+import { timingProfiles } from '@lic/core/internal';
 import { describe, expect, it } from 'vitest';
 import { degradedBy, inSync, isReady, readinessFor, triad, verdict } from './in-sync.test.fixture.ts';
 
-const wan = { roundMs: 400, electionTimeoutMinMs: 2_000, electionTimeoutMaxMs: 4_000 };
+const { wan } = timingProfiles;
 
 describe('a slow disk', () => {
   it.each(['busy', 'idle'])(

@@ -1,7 +1,8 @@
+import { timingProfiles } from '@lic/core/internal';
 import { expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 
-const wan = { roundMs: 400, electionTimeoutMinMs: 2_000, electionTimeoutMaxMs: 4_000 };
+const { wan } = timingProfiles;
 
 it('lets no report wait an election timeout for a stand-by that is known to be lost', { tags: 'slow' }, async () => {
   const cluster = await Cluster.start({ timing: wan });

@@ -11,7 +11,7 @@ import {
   type NetworkCore,
 } from './memory-link.ts';
 import { memoryTransport } from './memory-transport.ts';
-import { Pipe, type PipeWorld } from './pipe.ts';
+import { type Item, Pipe, type PipeWorld } from './pipe.ts';
 
 /** The range from which each item's random latency is picked. */
 export interface Latency {
@@ -60,8 +60,18 @@ export interface MemoryNetwork {
   partition(hosts: readonly string[], others: readonly string[]): void;
   /** Undoes `block(from, to)`; without arguments, every block. */
   heal(from?: string, to?: string): void;
-  /** Makes all open connections between the two hosts half-open. Each end finds out only by its silence limit. */
-  halfOpen(host: string, other: string): void;
+  /** Lets dials from other hosts to this one hang, as a firewall does that passes only open connections. Returns its undo. */
+  dropDials(host: string): () => void;
+  /**
+   * Stalls each connection from one host to the other at its first frame above `bytesMax`, as a path with too small an
+   * MTU does. Returns its undo.
+   */
+  dropLargeFrames(from: string, to: string, bytesMax: number): () => void;
+  /**
+   * Makes all open connections between the two hosts half-open. Each end finds out only by its silence limit. With
+   * `one-way`, frames from `other` still reach `host`.
+   */
+  halfOpen(host: string, other: string, ways?: 'both' | 'one-way'): void;
   /**
    * Delays frames from `from` to `to` by `byMs` on the connections that are open now. The returned function resets
    * these at `from` only. If `from` dials again at once, its old frames arrive after the first frames of the new
@@ -102,6 +112,7 @@ export function createMemoryNetwork(options: MemoryNetworkOptions): MemoryNetwor
   const random: SeededRandom = world.random.fork('memory network');
   const links = new Set<MemoryLink>();
   const blocks = new Set<string>();
+  const filters = new Set<PipeWorld['isBlocked']>();
   const latencies = new Map<string, Latency>();
   const processes = new Map<string, MemoryProcess>();
   const listeners = new Map<string, MemoryListener>();
@@ -127,14 +138,18 @@ export function createMemoryNetwork(options: MemoryNetworkOptions): MemoryNetwor
   const arrived = (from: string, to: string, link: number): (() => void) | undefined =>
     onArrival && countArrivals((isLate) => onArrival(from, to, isLate), { way: arrow(from, to), link });
 
+  const hasBlock = (from: string, to: string): boolean =>
+    blocks.size > 0 && (blocks.has(arrow(from, to)) || blocks.has(arrow(from, '*')) || blocks.has(arrow('*', to)));
+  const isFiltered = (from: string, to: string, item: Item): boolean =>
+    filters.size > 0 && [...filters].some((filter) => filter(from, to, item));
+
   const pipeWorld: PipeWorld = {
     get nowMs() {
       return world.nowMs;
     },
     random,
     schedule: (delayMs, run) => world.schedule(delayMs, run),
-    isBlocked: (from, to) =>
-      blocks.size > 0 && (blocks.has(arrow(from, to)) || blocks.has(arrow(from, '*')) || blocks.has(arrow('*', to))),
+    isBlocked: (from, to, item) => hasBlock(from, to) || isFiltered(from, to, item),
     latencyMs(from, to) {
       if (from === to) return 0;
       const { minMs, maxMs } = latencies.get(arrow(from, to)) ?? latency;
@@ -176,6 +191,13 @@ export function createMemoryNetwork(options: MemoryNetworkOptions): MemoryNetwor
       down.update();
     }
   };
+  const addFilter = (filter: PipeWorld['isBlocked']): (() => void) => {
+    filters.add(filter);
+    return () => {
+      filters.delete(filter);
+      updatePipes();
+    };
+  };
   const linksOf = (host: string, other?: string): MemoryLink[] =>
     [...links].filter(
       ({ hosts: [dialer, acceptor] }) =>
@@ -214,11 +236,14 @@ export function createMemoryNetwork(options: MemoryNetworkOptions): MemoryNetwor
       else blocks.delete(arrow(from, to));
       updatePipes();
     },
-    halfOpen(host, other) {
-      for (const { up, down } of linksOf(host, other)) {
-        up.cut();
-        down.cut();
-      }
+    dropDials: (host) => addFilter((from, to, item) => item.kind === 'open' && to === host && from !== host),
+    dropLargeFrames: (sender, receiver, bytesMax) =>
+      addFilter(
+        (from, to, item) => from === sender && to === receiver && item.kind === 'frame' && item.byteCount > bytesMax,
+      ),
+    halfOpen(host, other, ways = 'both') {
+      for (const { up, down } of linksOf(host, other))
+        for (const pipe of [up, down]) if (ways === 'both' || pipe.from === host) pipe.cut();
     },
     lag(from, to, byMs) {
       const lagged = linksOf(from, to).map((link) => ({ link, out: link.hosts[0] === from ? link.up : link.down }));

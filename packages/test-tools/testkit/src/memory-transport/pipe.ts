@@ -16,7 +16,8 @@ export interface PipeWorld {
   readonly nowMs: number;
   readonly random: SeededRandom;
   schedule(delayMs: number, run: () => void): Timer;
-  isBlocked(from: string, to: string): boolean;
+  /** Whether the network holds this item back now. */
+  isBlocked(from: string, to: string, item: Item): boolean;
   latencyMs(from: string, to: string): number;
 }
 
@@ -26,8 +27,8 @@ interface InFlight {
 }
 
 /**
- * One direction of one connection. Items keep their order, each has its own latency, and none passes while the pipe is
- * blocked.
+ * One direction of one connection. Items keep their order, each has its own latency, and a blocked item holds back all
+ * later ones.
  */
 export class Pipe {
   readonly from: string;
@@ -86,13 +87,15 @@ export class Pipe {
   #arm(): void {
     this.#timer?.cancel();
     const first = this.#inFlight[0];
-    if (first === undefined || this.#world.isBlocked(this.from, this.to)) return;
+    if (first === undefined || this.#world.isBlocked(this.from, this.to, first.item)) return;
     this.#timer = this.#world.schedule(first.atMs - this.#world.nowMs, () => this.#arrive());
   }
 
   #arrive(): void {
     const first = this.#inFlight[0] as InFlight;
-    const later = this.#inFlight.findIndex(({ atMs }) => atMs > first.atMs);
+    const later = this.#inFlight.findIndex(
+      ({ atMs, item }) => atMs > first.atMs || this.#world.isBlocked(this.from, this.to, item),
+    );
     const arrived = this.#inFlight.splice(0, later === -1 ? this.#inFlight.length : later);
     for (const { item } of arrived) {
       if (this.#isCut) break;

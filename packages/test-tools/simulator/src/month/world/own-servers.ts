@@ -1,4 +1,5 @@
 import { connectTo } from '@lic/client';
+import { timingProfiles } from '@lic/core/internal';
 import type { SeenAs, VirtualRuntime } from '@lic/testkit';
 import { keyPair, type NamedServer, vendor as vendorKey } from '../../cluster/cluster-license.ts';
 import { ClusterServer, type ClusterServerParts } from '../../cluster/cluster-server.ts';
@@ -9,7 +10,7 @@ import { minuteMs, withStops } from './timeline.ts';
 const settings = { leaseMs: 60_000, drift: 0.2, marginMs: 1_000, allowShortLeases: false };
 const signAfterMs = 10 * minuteMs;
 /** The profile `wan`, which needs a quarter of the events of `lan`. */
-const timing = { roundMs: 400, electionTimeoutMinMs: 2_000, electionTimeoutMaxMs: 4_000 };
+const timing = timingProfiles.wan;
 
 /** Names servers by their hosts. `firstKey` keeps the identities of different customers apart. */
 export function nameServers(hosts: readonly string[], firstKey: number): Promise<NamedServer[]> {
