@@ -10,7 +10,7 @@ import {
   onVoteReply,
   tickElection,
 } from './election.ts';
-import { graceAfterStall, leaderExpiresAt } from './election-timer.ts';
+import { graceAfterStall, leaderExpiresAt, restartTimerAfterVote } from './election-timer.ts';
 import { isAboveFloors } from './floors.ts';
 import type { RaftInput, Ready, WriteRequest } from './inputs.ts';
 import { assertCounter, invariant, violated } from './invariant.ts';
@@ -234,6 +234,7 @@ function onStored(raft: Raft, id: number): void {
   if (write.vote !== null) {
     invariant(write.vote.term >= state.saved.term, `term ${write.vote.term} was written after ${state.saved.term}`);
     state.saved = write.vote;
+    if (write.vote.votedFor !== null) restartTimerAfterVote(raft);
   }
   if (write.resets === log.resets && log.resetTo === null) {
     log.durableTo = Math.max(log.durableTo, Math.min(write.last, log.savedTo));

@@ -25,6 +25,15 @@ export function restartTimer(raft: Raft): void {
 }
 
 /**
+ * Restarts the election timer once a vote is on disk, because the messages about that vote leave only then. A candidate
+ * waits the maximum election timeout, which is the longest that a voter's write may take.
+ */
+export function restartTimerAfterVote({ state, config }: Raft): void {
+  state.timerFrom = state.now;
+  if (state.role === 'candidate') state.timeoutMs = config.timing.electionTimeoutMaxMs;
+}
+
+/**
  * Suspends the election timeout and CheckQuorum after a command has blocked this server for longer than a round. The
  * other servers apply the same command, so they get the same time plus one election timeout. Only liveness depends on
  * these timeouts.

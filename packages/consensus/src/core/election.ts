@@ -36,10 +36,18 @@ function canCampaign(raft: Raft): boolean {
   return canVote(raft) && isVoter(state, config.self.id, config.self.incarnation);
 }
 
+/**
+ * Whether this server has cast a vote that is not on disk yet. Until it is, the server neither begins nor supports
+ * another election: on slow disks, each election would end the one before it.
+ */
+function isStoringVote({ term, votedFor, saved }: RaftState): boolean {
+  return votedFor !== null && (saved.term !== term || saved.votedFor !== votedFor);
+}
+
 /** When this server campaigns. A server that is not electable waits until no other server seems to win. */
 export function electionAt(raft: Raft): number {
   const { state } = raft;
-  if (!canCampaign(raft)) return Number.POSITIVE_INFINITY;
+  if (!canCampaign(raft) || isStoringVote(state)) return Number.POSITIVE_INFINITY;
   const timer = Math.max(state.timerFrom, graceEnd(state) - raft.config.timing.electionTimeoutMinMs) + state.timeoutMs;
   if (state.electable) return Math.min(timer, state.now < state.urgentUntil ? state.askAt : Number.POSITIVE_INFINITY);
   if (state.leader !== null) return Number.POSITIVE_INFINITY;
@@ -204,6 +212,7 @@ function answerPreVote(raft: Raft, from: PeerId, message: PreVote): boolean {
   const granted =
     canVote(raft) &&
     !inLease &&
+    !isStoringVote(state) &&
     message.target === config.self.incarnation &&
     message.term > state.term &&
     isUpToDate(state.log, message) &&
@@ -279,10 +288,13 @@ export function onVote(raft: Raft, from: PeerId, message: VoteRequest): void {
     incarnation: config.self.incarnation,
   };
   if (!granted) {
+    // A rival in the same term may split the vote, so the long wait for a slow voter ends.
+    if (state.role === 'candidate' && message.term === state.term) restartTimer(raft);
     send(raft, from, reply);
     return;
   }
   invariant(state.votedFor === null || state.votedFor === from, `a second vote in term ${state.term}, for ${from}`);
+  if (state.role === 'preCandidate') becomeFollower(raft, state.term, state.leader);
   state.votedFor = from;
   restartTimer(raft);
   endFastRetries(state);
