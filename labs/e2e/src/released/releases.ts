@@ -14,6 +14,15 @@ export function between(first: string, last?: string): readonly Release[] {
   return releases.slice(versions.indexOf(first), last === undefined ? undefined : versions.indexOf(last) + 1);
 }
 
+/**
+ * The releases from `first` on whose samples this run serves. CI has the first and the newest, so that a release does
+ * not make it slower, and `npm run test:long` has all.
+ */
+export function servedSince(first: string): readonly Release[] {
+  const all = between(first);
+  return all.filter((release) => process.env.LIC_LONG === '1' || release === all[0] || release === all.at(-1));
+}
+
 /** Command, servers and client of one version. */
 export interface Version {
   readonly name: string;

@@ -18,11 +18,11 @@ import { OfficeService } from '@lic/vendor/service';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { unpackLogs } from './packed-logs.ts';
-import { between, nameOf, today } from './releases.ts';
+import { nameOf, servedSince, today } from './releases.ts';
 import { activationOf, openDesktop, type SalesAnswers, shopOrders } from './sales.ts';
 import { copyOf, sampleOf } from './sample.ts';
 
-describe.each(between('0.5.0'))('what $version has sold', async (release) => {
+describe.each(servedSince('0.5.0'))('what $version has sold', async (release) => {
   const sample = join(sampleOf(nameOf(release)), 'sales');
   const read = (name: string): Promise<string> => readFile(join(sample, name), 'utf8');
   const { atMs, keys, replacedKey, releasedToken, shopToken, customers }: SalesAnswers = JSON.parse(

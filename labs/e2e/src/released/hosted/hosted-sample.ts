@@ -34,7 +34,47 @@ export interface HostedAnswers {
   readonly status: StatusReport;
   /** The output of `lic report export` for `team`, line by line. */
   readonly usage: readonly string[];
+  /** From 0.8.0 on. */
+  readonly imported?: ImportedAnswers;
 }
+
+/** The keys that the imported customers had in another system, by their names in the office. */
+export const oldKeys = {
+  firm: '9d2m-41ra-k7wc-xe5b',
+  sub_old: '7f3k-99qx-m2lp-zt4a',
+  plant: 'c8vn-30hy-q6ts-bj1d',
+} as const;
+
+/** What the release has answered about the imported customers. */
+export interface ImportedAnswers {
+  /** The output of `lic office export --with-keys`. */
+  readonly exported: string;
+  readonly shopToken: string;
+  /** The output of `lic office orders --json`. */
+  readonly orders: object;
+  /** The hosted customer that requires personal keys. */
+  readonly firm: Pick<HostedSale, 'adminSecret' | 'access'>;
+  /** The personal keys of `firm`. `replaced` is ben's first key, and `removed` is cleo's. */
+  readonly keys: Readonly<Record<'ann' | 'ben' | 'nightly' | 'replaced' | 'removed', string>>;
+  /** The output of `lic user list --json`, `lic status --json` and `lic report export` for `firm`. */
+  readonly users: { readonly users: readonly object[] };
+  readonly status: StatusReport;
+  readonly usage: readonly string[];
+}
+
+/** A period of a subscription of the imported subscriber. */
+export const periodOf = (subscription: string, year: number): object => ({
+  type: 'subscription',
+  customer: subscription,
+  reference: `in_${year}`,
+  products: { studio: 1 },
+  machines: 2,
+  from: `${year}-01-01`,
+  until: `${year}-12-31`,
+  licensee: 'Müller AG',
+  email: 'it@mueller.example',
+  buyer: 'cus_1',
+});
 
 /** The policy of `team`. */
 export const teamPolicy = `policy: 1

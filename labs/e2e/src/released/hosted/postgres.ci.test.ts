@@ -1,9 +1,10 @@
 import { PostgresCluster, whyNoPostgres } from '@lic/support/postgres';
 import { beforeAll, beforeEach, describe } from 'vitest';
-import { between } from '../releases.ts';
+import { between, servedSince } from '../releases.ts';
 import { restoreDump, stampInPlace } from '../stores.ts';
 import { testHostedSample } from './hosted-cases.ts';
 import { hostedSampleOf } from './hosted-sample.ts';
+import { testImportedCustomers } from './imported-cases.ts';
 import type { OpenStore } from './served-seats.ts';
 
 let cluster: PostgresCluster;
@@ -39,6 +40,7 @@ const openDatabase: OpenStore = async (copy, name, arrival) => {
   return database.url;
 };
 
-describe.each(between('0.7.0'))('the hosted seats that $version has kept in PostgreSQL', (release) => {
+describe.each(servedSince('0.7.0'))('the hosted seats that $version has kept in PostgreSQL', (release) => {
   testHostedSample(hostedSampleOf(release, 'postgres'), openDatabase);
+  if (between('0.8.0').includes(release)) testImportedCustomers(hostedSampleOf(release, 'postgres'), openDatabase);
 });

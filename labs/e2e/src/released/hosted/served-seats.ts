@@ -102,9 +102,14 @@ export class ServedSeats {
   }
 
   /** Exchanges a license key at the office's service, and resolves to the answer. */
-  async redeem(key: string): Promise<unknown> {
-    const body = { ...activationOf(key, 'desk', keyIdOf(this.vendorKey)), hosted: true };
-    return (await askHttp(`${this.#opened.officeUrl}/v1/activate`, { body, headers: { connection: 'close' } })).body;
+  redeem(key: string, machine = 'desk'): Promise<unknown> {
+    return this.post('/v1/activate', { ...activationOf(key, machine, keyIdOf(this.vendorKey)), hosted: true });
+  }
+
+  /** Posts a request to the office's service, and resolves to the answer. */
+  async post(path: string, body: object, token?: string): Promise<unknown> {
+    const request = { body, headers: { connection: 'close' }, ...(token && { token }) };
+    return (await askHttp(this.#opened.officeUrl + path, request)).body;
   }
 
   /** A connection to a customer's server, until the test ends. */
@@ -120,15 +125,15 @@ export class ServedSeats {
   }
 
   /** A client of a customer's server. */
-  clientOf({ access }: HostedSale, user: string): Client {
+  clientOf({ access }: Pick<HostedSale, 'access'>, user: string): Client {
     const route = { access, vendorKey: this.vendorKey, transports: [tls()], servers: [this.#opened.address] };
     return createClient({ ...route, identity: { user, host: 'desk' }, connectTimeoutMs: 60_000 });
   }
 
-  /** Starts the product that the release has activated. */
-  product(): Promise<ActivatingClient> {
+  /** Starts the product that the release has activated in the sample's directory `home`. */
+  product(home = '.'): Promise<ActivatingClient> {
     const { officeUrl, address } = this.#opened;
-    const desktop = { directory: this.copy.path, url: officeUrl, vendorKey: this.vendorKey };
+    const desktop = { directory: this.copy.at(home), url: officeUrl, vendorKey: this.vendorKey };
     return openDesktop(today.library, { ...desktop, transport: redirectedTo(address) });
   }
 }

@@ -1,19 +1,19 @@
 import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { keyIdOf } from '@lic/core';
 import { dayMs } from '@lic/interfaces';
 import { freeBasePort } from '@lic/support/free-ports';
-import { askHttp } from '@lic/support/http-client';
 import { RunningProcess } from '@lic/support/lic-process';
 import { PostgresCluster } from '@lic/support/postgres';
 import { runLic } from '@lic/support/run-lic';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
 import type { Version } from '../releases.ts';
-import { activationOf, openDesktop, vendor } from '../sales.ts';
+import { openDesktop, vendor } from '../sales.ts';
 import { renameGitFiles } from '../sample.ts';
 import { dumpDatabase, type StoreKind } from '../stores.ts';
-import { type HostedAnswers, type HostedSale, teamPolicy } from './hosted-sample.ts';
+import { type HostedAnswers, type HostedSale, oldKeys, teamPolicy } from './hosted-sample.ts';
+import { importCustomers } from './write-imported.ts';
+import { accessOf, type Run, roundsUntilSnapshot, type Site } from './writer-site.ts';
 
 const features = [
   { name: 'compare', version: '12.0', count: 3, borrow: { longestSeconds: 31_622_400, countMax: 1 } },
@@ -21,13 +21,10 @@ const features = [
   { name: 'render', version: '1.0', count: 100, metered: 'once' },
 ];
 
-/** So many checkouts and checkins make a hosted server replace the beginning of its log by a snapshot. */
-const roundsUntilSnapshot = 32;
-
 /** The files of the vendor, the product and the administrators, which are the same for each store. */
 const files = [
   ...['vendor.key', 'vendor.pub', 'office.secret', 'hosting.secret'],
-  ...['desktop', 'compare.borrow', 'state', 'olga.secret', 'rolf.secret'],
+  ...['desktop', 'compare.borrow', 'state', 'olga.secret', 'rolf.secret', 'personal'],
 ];
 
 /** The paths or URLs of the office and of the hosted seats. */
@@ -35,18 +32,6 @@ interface Places {
   readonly office: string;
   readonly seats: string;
 }
-
-/** A vendor with the release's office service, and the release's commands on one machine. */
-interface Site {
-  readonly version: Version;
-  readonly scratch: TemporaryDirectory;
-  readonly url: string;
-  readonly vendorKey: string;
-  readonly run: Run;
-}
-
-/** Runs a command that must succeed, and resolves to its output. */
-type Run = (args: readonly string[], variables?: Readonly<Record<string, string>>) => Promise<string>;
 
 /** Writes hosted customers and their office into `directory`, as `samples/README.md` lists them. */
 export async function writeHosted(version: Version, kind: StoreKind, directory: string): Promise<void> {
@@ -95,6 +80,7 @@ async function runVendor(version: Version, scratch: TemporaryDirectory, places: 
   const sales = { team, moved: await sell(site, 'moved'), unused: await sell(site, 'unused') };
   const ownHost = `127.0.0.1:${port + 10}`;
   await moveOut(site, sales.moved, ownHost);
+  await using imported = await importCustomers(site);
 
   const desktop = { directory: scratch.path, url, vendorKey: site.vendorKey };
   await using ann = await openDesktop(version.library, desktop);
@@ -124,7 +110,8 @@ async function runVendor(version: Version, scratch: TemporaryDirectory, places: 
   await office.stop('SIGKILL');
   const atMs = Date.now();
   const customers: Record<string, object> = {};
-  for (const name of Object.keys(sales)) customers[name] = JSON.parse(await run(['customers', name, '--json']));
+  for (const name of Object.keys({ ...sales, ...oldKeys }))
+    customers[name] = JSON.parse(await run(['customers', name, '--json']));
   return {
     atMs,
     sales,
@@ -133,6 +120,7 @@ async function runVendor(version: Version, scratch: TemporaryDirectory, places: 
     replaced: { key: replaced.key, adminSecret: replaced.adminSecret },
     status,
     usage,
+    imported: imported.answers,
   };
 }
 
@@ -155,13 +143,6 @@ async function sell(site: Site, customer: string): Promise<HostedSale> {
   const { key, adminSecret } = JSON.parse(await site.run(['sell', customer, ...terms]));
   const { label } = JSON.parse(await site.run(['customers', customer, '--json']));
   return { key, adminSecret, label, access: await accessOf(site, key) };
-}
-
-async function accessOf({ url, vendorKey }: Site, key: string): Promise<HostedSale['access']> {
-  const body = { ...activationOf(key, 'desk', keyIdOf(vendorKey)), hosted: true };
-  const answer = await askHttp(`${url}/v1/activate`, { body, headers: { connection: 'close' } });
-  if (answer.status !== 200) throw new Error(`The office has refused a key: ${JSON.stringify(answer.body)}`);
-  return answer.body.access;
 }
 
 /** Signs `admin` in, who applies a policy, adds an administrator, and adds and removes another. */

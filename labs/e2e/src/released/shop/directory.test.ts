@@ -1,9 +1,9 @@
 import { describe } from 'vitest';
-import { between } from '../releases.ts';
+import { servedSince } from '../releases.ts';
 import { ServedSample } from './served-sample.ts';
 import { testShopSample } from './shop-cases.ts';
 import { shopSampleOf } from './shop-sample.ts';
 
-describe.each(between('0.6.0'))('the office with a shop that $version has kept in a directory', (release) => {
+describe.each(servedSince('0.6.0'))('the office with a shop that $version has kept in a directory', (release) => {
   testShopSample(() => ServedSample.start(shopSampleOf(release, 'directory')));
 });

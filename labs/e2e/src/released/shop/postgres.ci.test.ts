@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { PostgresCluster, whyNoPostgres } from '@lic/support/postgres';
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { between } from '../releases.ts';
+import { servedSince } from '../releases.ts';
 import { restoreDump, stampInPlace } from '../stores.ts';
 import { ServedSample } from './served-sample.ts';
 import { testShopSample, withLaterNotes } from './shop-cases.ts';
@@ -21,7 +21,7 @@ beforeEach(({ skip }) => {
   if (whyNoPostgres !== undefined) skip(whyNoPostgres);
 });
 
-describe.each(between('0.6.0'))('the office with a shop that $version has kept in PostgreSQL', (release) => {
+describe.each(servedSince('0.6.0'))('the office with a shop that $version has kept in PostgreSQL', (release) => {
   const stored = shopSampleOf(release, 'postgres');
   const restore = () => restoreDump(cluster, join(stored, 'office.sql'));
 

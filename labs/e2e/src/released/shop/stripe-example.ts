@@ -69,6 +69,8 @@ export class StripeExample {
     const period = { start: this.#nowSeconds + start * daySeconds, end: this.#nowSeconds + end * daySeconds };
     const invoice = {
       ...this.#modules.invoice(id, reason, this.#modules.line(price, quantity, period)),
+      // A buyer's second subscription would wait for a clerk.
+      customer: `cus_of_${subscription}`,
       parent: { type: 'subscription_details', subscription_details: { subscription } },
     };
     await this.#send('invoice.paid', invoice);
