@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { bundleConsole } from './bundle-console.mjs';
+import { reviewProgramDefinition } from './bundle-review-program.mjs';
 import { root } from './process.mjs';
 
 /** The directory of the package `@lic/server`. */
@@ -33,8 +34,12 @@ export const bundleCommand = async (directory = serverDirectory) => {
     conditions: ['@lic/source', 'module'],
     // A script from a code cache has no `import()`.
     supported: { 'dynamic-import': false },
-    // Optional native parts of ws.
-    define: { 'process.env.WS_NO_BUFFER_UTIL': 'true', 'process.env.WS_NO_UTF_8_VALIDATE': 'true' },
+    define: {
+      ...reviewProgramDefinition(join(root, 'packages/server-app')),
+      // Optional native parts of ws.
+      'process.env.WS_NO_BUFFER_UTIL': 'true',
+      'process.env.WS_NO_UTF_8_VALIDATE': 'true',
+    },
     logOverride: { 'empty-import-meta': 'error' },
     logLevel: 'error',
   });

@@ -247,6 +247,7 @@ export const importOrder = {
   ],
   'packages/server-app/src/observe': ['watchers', ['status', 'alerts', 'metrics']],
   'packages/server-app/src/admin': [
+    'policy',
     ['access', 'audit', 'backup', 'directory'],
     'verbs',
     ['queries', 'recovery', 'sign-in'],

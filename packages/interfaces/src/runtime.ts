@@ -51,4 +51,6 @@ export interface Runtime {
   onExit?(callback: () => void): () => void;
   /** The processes of this machine. Absent where they can't be seen, as in a browser. */
   readonly processes?: Processes | undefined;
+  /** Whether timers follow real time. Only then does a server hand work to a thread, which virtual time would outrun. */
+  readonly hasRealTimers?: boolean | undefined;
 }

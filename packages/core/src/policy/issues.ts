@@ -6,3 +6,22 @@ export interface PolicyIssue {
   /** The rule is valid but has no effect under this license. It may have one under another. */
   readonly isRemark?: true;
 }
+
+/** Limits of a list of issues. A wrong file can have an error at each character, and a message may quote a long key. */
+export const issueLimits = { listedMax: 1000, messageCharsMax: 1000 } as const;
+
+/** Shortens a sorted list to {@link issueLimits}. Its last issue then counts those that are left out. */
+export function listedIssues(issues: readonly PolicyIssue[]): readonly PolicyIssue[] {
+  const { listedMax } = issueLimits;
+  if (issues.length <= listedMax) return issues.map(shortened);
+  const listed = issues.slice(0, listedMax - 1).map(shortened);
+  const message = `and ${issues.length - listed.length} more from here on.`;
+  return [...listed, { line: issues[listed.length]!.line, message }];
+}
+
+function shortened(issue: PolicyIssue): PolicyIssue {
+  const { message } = issue;
+  if (message.length <= issueLimits.messageCharsMax) return issue;
+  const half = issueLimits.messageCharsMax / 2;
+  return { ...issue, message: `${message.slice(0, half - 1)}…${message.slice(-half)}` };
+}

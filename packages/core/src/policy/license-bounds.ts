@@ -1,7 +1,7 @@
 import { parseVersion } from '../license/feature-versions.ts';
 import type { LicenseFeature } from '../license/license.ts';
 import { featureNames, type SuppliedFeature, unpackFeatures } from '../license/packages.ts';
-import { isBorrowerKind, type PolicyRule, ruleText, settingKinds } from './document.ts';
+import { isBorrowerKind, type PolicyRule, policyLimits, ruleText, settingKinds } from './document.ts';
 import type { PolicyIssue } from './issues.ts';
 
 /** One version of a feature, summed over all license files. */
@@ -192,11 +192,15 @@ export class LicenseBounds {
     ].filter((problem) => problem !== undefined);
   }
 
-  /** Finds reservations that can never be met, because earlier ones leave too few seats. */
+  /**
+   * Finds reservations that can never be met, because earlier ones leave too few seats. It stops after `rulesMax`
+   * remarks, since rules for every feature could fill the memory with one for each rule and feature.
+   */
   overReserved(rules: readonly PolicyRule[]): readonly PolicyIssue[] {
     const left = new Map<string, number>();
+    let found = 0;
     return rules.flatMap((rule) => {
-      if (rule.kind !== 'reserve') return [];
+      if (rule.kind !== 'reserve' || found >= policyLimits.rulesMax) return [];
       const names =
         rule.feature === '*'
           ? this.names.filter((name) => canAffect(rule.kind, this.#pools.get(name)))
@@ -207,6 +211,7 @@ export class LicenseBounds {
         const before = left.get(name) ?? sum(pools.map(({ count }) => count));
         left.set(name, before - rule.count!);
         if (before >= rule.count!) return [];
+        found++;
         const message = `${ruleText(rule)}: only ${Math.max(0, before)} seats of "${name}" are not reserved yet.`;
         return [{ line: rule.line, message, isRemark: true }];
       });

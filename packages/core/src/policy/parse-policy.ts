@@ -2,6 +2,7 @@ import { doubtAboutNumber, isLicError, LicError } from '@lic/interfaces';
 import { isAlias, isMap, isPair, isScalar, isSeq, LineCounter, type Node, parseDocument, type YAMLMap } from 'yaml';
 import { versionPattern } from '../license/license.ts';
 import { commaInNumber } from '../yaml/comma-in-number.ts';
+import { duplicateKeys } from '../yaml/duplicate-keys.ts';
 import { readRange } from './addresses.ts';
 import { isDirectoryName, isDomains, isPolicyName } from './check-document.ts';
 import {
@@ -15,7 +16,7 @@ import {
   settingKinds,
   subjectRuleKinds,
 } from './document.ts';
-import type { PolicyIssue } from './issues.ts';
+import { listedIssues, type PolicyIssue } from './issues.ts';
 import { nameWarnings, type WrittenName } from './name-warnings.ts';
 import { patternCount } from './patterns.ts';
 import type { Price, PriceList } from './prices.ts';
@@ -23,8 +24,8 @@ import type { Price, PriceList } from './prices.ts';
 /**
  * Parses a policy file.
  *
- * @throws `POLICY_INVALID`. `details.issues` has all errors that can be found in one pass, each with its line and what
- * was expected.
+ * @throws `POLICY_INVALID`. `details.issues` has up to 1 000 errors that can be found in one pass, each with its line
+ * and what was expected.
  */
 export function parsePolicy(text: string): PolicyDocument {
   const reader = new PolicyReader(text);
@@ -37,12 +38,15 @@ export function parsePolicy(text: string): PolicyDocument {
 export function reviewPolicy(text: string): {
   readonly document: PolicyDocument;
   readonly warnings: readonly PolicyIssue[];
+  /** What {@link directoryGroupLines} returns. Absent if no group names a directory group. */
+  readonly directoryLines?: ReadonlyMap<string, number>;
 } {
   const reader = new PolicyReader(text);
   const document = reader.read();
   if (reader.issues.length > 0) throw invalidPolicy(reader.issues);
   const warnings = [...reader.numberWarnings, ...nameWarnings(reader.names, document)];
-  return { document, warnings: warnings.sort((a, b) => a.line - b.line) };
+  warnings.sort((a, b) => a.line - b.line);
+  return { document, warnings, ...(document.directoryGroups && { directoryLines: reader.directoryLines }) };
 }
 
 /** The line of each group that names a directory group. */
@@ -54,7 +58,7 @@ export function directoryGroupLines(text: string): ReadonlyMap<string, number> {
 
 /** Creates the error for a policy that is refused. */
 export function invalidPolicy(issues: readonly PolicyIssue[]): LicError {
-  const sorted = [...issues].sort((a, b) => a.line - b.line);
+  const sorted = listedIssues([...issues].sort((a, b) => a.line - b.line));
   const shown = sorted.map(({ line, message }) => `line ${line}: ${message}`);
   return new LicError('POLICY_INVALID', `The policy is refused. ${shown.join(' ')}`, { details: { issues: sorted } });
 }
@@ -106,14 +110,8 @@ class PolicyReader {
       this.#fail(1, `the file has ${this.#text.length} characters, at most ${policyLimits.charsMax} are allowed.`);
       return empty;
     }
-    const parsed = parseDocument(this.#text, { lineCounter: this.#lines, uniqueKeys: true });
-    for (const { pos, message, code } of parsed.errors)
-      this.#fail(
-        this.#lines.linePos(pos[0]).line,
-        `invalid YAML: ${message.split('\n')[0]}${code === 'BAD_DQ_ESCAPE' ? ' put a name with a backslash in single quotes.' : ''}`,
-      );
-    if (parsed.errors.length > 0) return empty;
-    const { contents } = parsed;
+    const contents = this.#parseYaml();
+    if (this.issues.length > 0) return empty;
     if (!isMap(contents)) {
       this.#fail(1, 'a policy begins with "policy: 1".');
       return empty;
@@ -156,6 +154,20 @@ class PolicyReader {
     if (patternCount(document) > policyLimits.patternsMax)
       this.#fail(1, `more than ${policyLimits.patternsMax} different patterns.`);
     return document;
+  }
+
+  #parseYaml(): Node | null {
+    // A pretty error costs as much as its line is long, and one line can have thousands of errors.
+    const options = { lineCounter: this.#lines, uniqueKeys: false, prettyErrors: false };
+    const { contents, errors } = parseDocument(this.#text, options);
+    const fail = (offset: number, message: string, advice = ''): void => {
+      const { line, col } = this.#lines.linePos(offset);
+      this.#fail(line, `invalid YAML: ${message.split('\n')[0]} at line ${line}, column ${col}:${advice}`);
+    };
+    for (const { pos, message, code } of errors)
+      fail(pos[0], message, code === 'BAD_DQ_ESCAPE' ? ' put a name with a backslash in single quotes.' : '');
+    for (const { range } of duplicateKeys(contents)) fail(range?.[0] ?? 0, 'Map keys must be unique');
+    return contents;
   }
 
   #domains(node: Node | null, line: number): readonly string[] {

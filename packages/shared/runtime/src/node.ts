@@ -44,4 +44,5 @@ export const runtime: Runtime = {
     };
   },
   processes,
+  hasRealTimers: true,
 };

@@ -1,16 +1,14 @@
-import { ledgerLimits, type PolicyDocument } from '@lic/core';
-import { directoryGroupLines, invalidPolicy } from '@lic/core/policy-text';
+import { ledgerLimits } from '@lic/core';
+import { invalidPolicy } from '@lic/core/policy-text';
 import { type GroupReading, LicError } from '@lic/interfaces';
+import type { ReviewedPolicy } from '../policy/review.ts';
 import { type DirectoryParts, endsInTime, type GroupReader } from './group-reader.ts';
 import type { GroupUpdate } from './group-update.ts';
 
 /** How long a result waits for the repeat of its request, ms. */
 const keptMs = 30_000;
 
-interface Policy {
-  readonly text: string;
-  readonly document: PolicyDocument;
-}
+type Policy = Pick<ReviewedPolicy, 'document' | 'directoryLines'>;
 
 interface Job {
   readonly key: string;
@@ -90,8 +88,7 @@ export class NewGroups {
   }
 }
 
-function refusal({ text, document }: Policy, readings: ReadonlyMap<string, GroupReading>): LicError {
-  const lines = directoryGroupLines(text);
+function refusal({ document, directoryLines }: Policy, readings: ReadonlyMap<string, GroupReading>): LicError {
   const issues = Object.entries(document.directoryGroups ?? {}).flatMap(([name, directory]) => {
     const reading = readings.get(directory);
     if (reading === undefined || reading.kind === 'found') return [];
@@ -99,7 +96,7 @@ function refusal({ text, document }: Policy, readings: ReadonlyMap<string, Group
       reading.kind === 'missing'
         ? `the directory has no group "${directory}".`
         : `the directory group "${directory}" can't be read. ${reading.reason}`;
-    return { line: lines.get(name) ?? 1, message };
+    return { line: directoryLines.get(name) ?? 1, message };
   });
   return invalidPolicy(issues);
 }

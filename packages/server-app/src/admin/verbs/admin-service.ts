@@ -5,6 +5,7 @@ import { type ControlRequest, controlRequestSchema } from '@lic/protocol';
 import * as z from 'zod';
 import { areActionsRecorded, withRecord } from '../audit/actions.ts';
 import { type LocalAction, localActionSchema } from '../audit/local-actions.ts';
+import { PolicyReviewer } from '../policy/policy-reviewer.ts';
 import { answerLicenseChecks, verifiedBy } from './change-licenses.ts';
 import { leaderVerbs } from './leader-verbs.ts';
 import { type AdminOutcome, outcomeSchema, type VerbContext } from './verbs.ts';
@@ -23,13 +24,13 @@ const forwardedSchema = z.strictObject({ by: z.string(), request: z.unknown() })
 export class AdminService {
   readonly #context: VerbContext;
 
-  constructor(context: Omit<VerbContext, 'commit' | 'licenseChanges' | 'policyChanges'>) {
+  constructor(context: Omit<VerbContext, 'commit' | 'licenseChanges' | 'policyChanges' | 'policyReviewer'>) {
     const { administrators, calls, logger, propose, roster } = context;
     const commit: VerbContext['commit'] = async (command) => {
       const { reply } = await propose(command);
       if (reply.kind === 'rejected') throw new LicError(reply.code, reply.message);
     };
-    this.#context = { ...context, commit, licenseChanges: new SerialQueue(), policyChanges: new SerialQueue() };
+    this.#context = { ...context, commit, licenseChanges: new SerialQueue(), policyChanges: new SerialQueue(), policyReviewer: new PolicyReviewer(context.options) };
     calls.handle('admin.run', async (params, from) => {
       const { by, request: asked } = forwardedSchema.safeParse(params).data ?? { by: from, request: params };
       // A newer server may know verbs that this one does not.

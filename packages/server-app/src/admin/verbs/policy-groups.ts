@@ -1,7 +1,8 @@
 import { type DirectoryViews, type PolicyDocument, type PolicyRule, ruleText, type UserGroup } from '@lic/core';
-import { directoryGroupLines, type PolicyIssue } from '@lic/core/policy-text';
+import type { PolicyIssue } from '@lic/core/policy-text';
 import { unreadableText } from '../directory/group-outcome.ts';
 import { activeMembers, type GroupUpdate } from '../directory/group-update.ts';
+import type { ReviewedPolicy } from '../policy/review.ts';
 
 /** The groups that a policy links to a directory group, or no longer does, as lines of its preview. */
 export function directoryChanges(ledger: DirectoryViews, document: PolicyDocument, read: readonly GroupUpdate[]) {
@@ -17,10 +18,9 @@ export function directoryChanges(ledger: DirectoryViews, document: PolicyDocumen
 }
 
 /** Warnings about the new directory groups of a policy that could be read only in part. */
-export function directoryWarnings(text: string, document: PolicyDocument, read: readonly GroupUpdate[]): PolicyIssue[] {
+export function directoryWarnings({ document, directoryLines }: ReviewedPolicy, read: readonly GroupUpdate[]): PolicyIssue[] {
   const gaps = new Map(read.flatMap(({ directory, unreadable }) => (unreadable ? [[directory, unreadable]] : [])));
-  if (gaps.size === 0) return [];
-  return [...directoryGroupLines(text)].flatMap(([name, line]) => {
+  return [...directoryLines].flatMap(([name, line]) => {
     const unreadable = gaps.get(document.directoryGroups?.[name] ?? '');
     if (unreadable === undefined) return [];
     const effect = unreadable.mayHideUsers ? ' Its rules, even exclusions, miss the users behind them.' : '';

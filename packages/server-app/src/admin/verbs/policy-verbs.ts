@@ -8,7 +8,7 @@ import {
   policyVersionProblem,
   ruleText,
 } from '@lic/core';
-import { checkPolicy, invalidPolicy, type PolicyIssue, reviewPolicy } from '@lic/core/policy-text';
+import type { PolicyIssue } from '@lic/core/policy-text';
 import { plainYaml } from '@lic/core/yaml';
 import { LicError } from '@lic/interfaces';
 import { inQuerySlices } from '../../options/query-slices.ts';
@@ -19,10 +19,12 @@ import type { Verb, VerbContext } from './verbs.ts';
 
 export const policyCheck: Verb<'policyCheck'> = async (context, request) => {
   const text = plainYaml(request.text);
-  const { document, remarks, doubts } = read(context, text);
-  const newGroups = await context.directory.newGroups.read({ text, document }, 'check');
+  const features = context.ledger.license()?.features ?? [];
+  const policy = await context.policyReviewer.readForCheck({ text, features });
+  const { document, remarks, warnings } = policy;
+  const newGroups = await context.directory.newGroups.read(policy, 'check');
   const preview = await previewOf(context, document, newGroups);
-  const issues = { remarks, warnings: [...doubts, ...directoryWarnings(text, document, newGroups)] };
+  const issues = { remarks, warnings: [...warnings, ...directoryWarnings(policy, newGroups)] };
   return outcomeOf([...summaryOf(preview, 'would be'), ...linesOf(issues)], { ...preview, ...issues });
 };
 
@@ -30,20 +32,20 @@ export const policyApply: Verb<'policyApply'> = (context, request) =>
   context.policyChanges.run(() => replacePolicy(context, { ...request, text: plainYaml(request.text) }));
 
 async function replacePolicy(context: VerbContext, { text, ifRevision }: Parameters<Verb<'policyApply'>>[1]) {
-  const { options, ledger, commit } = context;
-  await options.host?.nextQuerySlice?.();
-  const { document, remarks, doubts } = read(context, text);
+  const { ledger, commit, policyReviewer } = context;
+  const policy = await policyReviewer.read({ text, features: ledger.license()?.features ?? [] });
+  const { document, remarks, warnings } = policy;
   const tooNew = policyVersionProblem(document, ledger.summary().ledgerVersion);
   if (tooNew !== undefined) throw new LicError('LEDGER_VERSION', `${tooNew} Update all servers first.`);
   const assertUnchanged = () => ifRevision === undefined || assertRevision(ledger.policy()?.text, ifRevision, text);
   assertUnchanged();
-  const newGroups = await context.directory.newGroups.read({ text, document }, 'apply');
+  const newGroups = await context.directory.newGroups.read(policy, 'apply');
   const preview = await previewOf(context, document, newGroups);
   // Nothing is awaited between the check and the proposal, and no other policy is in flight.
   assertUnchanged();
   await commit({ kind: 'policy', text, document });
   const message = `The policy is in force on all servers, with ${rulesText(document.rules.length)}.`;
-  const issues = { remarks, warnings: [...doubts, ...directoryWarnings(text, document, newGroups)] };
+  const issues = { remarks, warnings: [...warnings, ...directoryWarnings(policy, newGroups)] };
   const facts = { rules: document.rules.length, ...preview, revision: revisionOf(text), ...issues };
   return outcomeOf([message, ...summaryOf(preview, 'are'), ...linesOf(issues)], facts);
 }
@@ -143,23 +145,6 @@ function groupLine({ kind, name, change, joins, leaves }: GroupChange): string {
   };
   const mark = { added: '+', removed: '-', changed: '~' }[change];
   return `  ${mark} ${kind} ${name}: ${[named(joins, 'join'), named(leaves, 'leave')].flat().join('; ')}`;
-}
-
-/** Throws `POLICY_INVALID` with the lines that are wrong. */
-function read(
-  { ledger, options }: VerbContext,
-  text: string,
-): {
-  readonly document: PolicyDocument;
-  readonly remarks: readonly PolicyIssue[];
-  readonly doubts: readonly PolicyIssue[];
-} {
-  const { document, warnings: doubts } = reviewPolicy(text);
-  options.host?.checkPolicy(document);
-  const issues = checkPolicy(document, ledger.license()?.features ?? []);
-  const errors = issues.filter(({ isRemark }) => isRemark !== true);
-  if (errors.length > 0) throw invalidPolicy(errors);
-  return { document, doubts, remarks: issues.map(({ line, message }) => ({ line, message })) };
 }
 
 function linesOf({ remarks, warnings }: Record<'remarks' | 'warnings', readonly PolicyIssue[]>): readonly string[] {

@@ -14,6 +14,7 @@ import type { UsageSigner } from '../../usage/usage-signer.ts';
 import type { Administrators } from '../access/administrators.ts';
 import type { BackupService } from '../backup/backup-service.ts';
 import type { DirectorySync } from '../directory/directory-sync.ts';
+import type { PolicyReviewer } from '../policy/policy-reviewer.ts';
 
 /** The outcome of a verb, as servers forward it. */
 export const outcomeSchema = z.object({ message: z.string(), result: z.record(z.string(), z.unknown()) });
@@ -69,6 +70,7 @@ export interface VerbContext
   readonly licenseChanges: SerialQueue;
   /** Does the same for policies. */
   readonly policyChanges: SerialQueue;
+  readonly policyReviewer: PolicyReviewer;
 }
 
 /**

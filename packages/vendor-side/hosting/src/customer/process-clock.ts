@@ -145,5 +145,6 @@ export function withNow(runtime: Runtime, now: () => number): Runtime {
     monotonic: () => runtime.monotonic(),
     setTimer: (delayMs, callback, timerOptions) => runtime.setTimer(delayMs, callback, timerOptions),
     random: (byteCount) => runtime.random(byteCount),
+    hasRealTimers: runtime.hasRealTimers,
   };
 }

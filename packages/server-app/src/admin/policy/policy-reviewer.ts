@@ -1,0 +1,54 @@
+import { invalidPolicy } from '@lic/core/policy-text';
+import { LicError } from '@lic/interfaces';
+import { SerialQueue } from '@lic/overload';
+import { runtime as realRuntime } from '@lic/runtime';
+import type { ServerOptions } from '../../options/server-options.ts';
+import { type ReviewedPolicy, type ReviewRequest, review } from './review.ts';
+import { ReviewThread } from './review-thread.ts';
+
+/** The build defines it. It is a string and not a file, so that it survives any bundler and an upgrade on disk. */
+declare const LIC_REVIEW_PROGRAM: string | undefined;
+
+/** All servers of a process share the thread. Code that runs from its sources has none. */
+const thread = typeof LIC_REVIEW_PROGRAM === 'string' ? new ReviewThread(LIC_REVIEW_PROGRAM, realRuntime) : undefined;
+
+/** The dry runs of one server that may be pending. */
+export const pendingChecksMax = 32;
+
+/** Parses and checks the policies that one server is sent, without blocking its event loop. */
+export class PolicyReviewer {
+  readonly #options: Pick<ServerOptions, 'runtime' | 'host'>;
+  readonly #checks = new SerialQueue();
+  #pendingChecks = 0;
+
+  constructor(options: Pick<ServerOptions, 'runtime' | 'host'>) {
+    this.#options = options;
+  }
+
+  /** Throws `POLICY_INVALID` with the lines that are wrong. */
+  async read(request: ReviewRequest): Promise<ReviewedPolicy> {
+    const { runtime, host } = this.#options;
+    await host?.nextQuerySlice?.();
+    // Virtual time would not wait for a thread.
+    const reviewed = thread && runtime.hasRealTimers ? await thread.review(request) : review(request);
+    if (!('document' in reviewed)) throw invalidPolicy(reviewed.errors);
+    host?.checkPolicy(reviewed.document);
+    if (reviewed.errors.length > 0) throw invalidPolicy(reviewed.errors);
+    return reviewed;
+  }
+
+  /**
+   * Like `read`, for a dry run. Dry runs wait for each other, so that only one is ahead of an apply or of another
+   * server's request. Throws `BUSY` beyond {@link pendingChecksMax}.
+   */
+  async readForCheck(request: ReviewRequest): Promise<ReviewedPolicy> {
+    if (this.#pendingChecks >= pendingChecksMax)
+      throw new LicError('BUSY', 'Too many policies are being checked. Try again later.', { retryable: true });
+    this.#pendingChecks++;
+    try {
+      return await this.#checks.run(() => this.read(request));
+    } finally {
+      this.#pendingChecks--;
+    }
+  }
+}
