@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { execFileSync } from '@lic/support/children';
@@ -103,4 +104,13 @@ describe('a product that imports the client and both transports under Node', { t
       await openLicense({}).catch(() => {});`);
     expect(files.join()).toMatch(/node_modules\/ws\/.*\/open-license/);
   });
+});
+
+// Without the program, a server still works, but a large policy blocks it.
+it('puts the program that parses policies into the server package and the command', { tags: 'slow' }, async () => {
+  const entryPoints = [join(root, 'packages/server-app/dist/index.js')];
+  const options = { bundle: true, write: false, packages: 'external', platform: 'node', format: 'esm' } as const;
+  const { outputFiles } = await build({ entryPoints, ...options });
+  const command = readFileSync(join(root, 'apps/server/dist/command/lic.cjs'), 'latin1');
+  for (const code of [outputFiles[0]?.text, command]) expect(code?.includes('Contains the package yaml.')).toBe(true);
 });

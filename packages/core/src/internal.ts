@@ -38,6 +38,7 @@ export type { SurplusView } from './ledger/contract/views.ts';
 export type { Holding, HoldingViews, Shortage } from './ledger/queries/holdings.ts';
 export { builtInFacts } from './license/servers/host-id.ts';
 export { startText } from './license/validity.ts';
+export { groupChangesInSteps } from './policy/group-changes.ts';
 export { listedIssues } from './policy/issues.ts';
 export { patternCount } from './policy/patterns.ts';
 export { contentOf, jsonSchemaOf, type Operation, openApiDocument } from './schema/openapi.ts';

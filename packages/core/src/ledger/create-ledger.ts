@@ -2,17 +2,18 @@ import { LicError } from '@lic/interfaces';
 import type { License } from '../license/license.ts';
 import { licenseSetHash } from '../license/license-set.ts';
 import { limitsReturns } from '../license/newer-terms.ts';
-import type { PolicyDocument } from '../policy/document.ts';
 import { administratorBy } from './apply/administrator-commands.ts';
 import { applyCommand, notFormed } from './apply/apply-command.ts';
 import { installable } from './apply/license-commands.ts';
+import { mayTakeLong } from './apply/long-commands.ts';
 import { needsPersonalKeys } from './apply/personal-key-commands.ts';
+import { preparePolicy } from './apply/policy-command.ts';
 import { needsSignIns } from './apply/sign-in-commands.ts';
 import { borrowBy } from './borrows/borrow-records.ts';
 import { viewReturns } from './borrows/early-returns.ts';
 import { type Assignable, assignableIn } from './checkout/serve-queue.ts';
 import { decodeCommand } from './commands/command-codec.ts';
-import type { InitializeCommand, InstallCommand, LedgerCommand } from './commands/commands.ts';
+import type { InitializeCommand, InstallCommand, LedgerCommand, PolicyCommand } from './commands/commands.ts';
 import {
   acknowledgementsVersion,
   directoryVersion,
@@ -48,6 +49,7 @@ import { inEarlierForm } from './snapshot/earlier-form.ts';
 import { readSnapshot } from './snapshot/snapshot-reader.ts';
 import { type PendingSnapshot, writeSnapshot } from './snapshot/snapshot-writer.ts';
 import { sortedAdministrators } from './state/administrator-fields.ts';
+import type { IndexedPolicy } from './state/indexed-policy.ts';
 import { LedgerState } from './state/ledger-state.ts';
 import {
   viewBorrow,
@@ -87,6 +89,18 @@ export interface LedgerOptions {
    * clock may have been wrong: a replicated ledger's time never runs back (I7).
    */
   readonly restoredTimeMsMax?: number;
+  /**
+   * Runs the long work of `prepare` in time slices, and returns undefined if the work is done already. Default: `apply`
+   * does that work, in one piece.
+   */
+  runInSlices?(work: Iterator<void, void>): Promise<void> | undefined;
+}
+
+/** What `prepare` has done for the next `apply`, so that no work is done twice. */
+interface Prepared {
+  readonly bytes: Uint8Array;
+  readonly command: LedgerCommand | LicError;
+  policy?: IndexedPolicy;
 }
 
 /** Creates an empty ledger. The first command initializes it. */
@@ -94,8 +108,7 @@ export function createLedger(options: LedgerOptions): Ledger & DirectoryViews & 
   const { versions = ledgerVersions } = options;
   const readLicense = options.readLicense?.bind(options);
   let state = new LedgerState(versions, readLicense);
-  // The command that `prepare` has decoded. `apply` reuses it, so that no command is parsed twice.
-  let prepared: { readonly bytes: Uint8Array; readonly command: LedgerCommand | LicError } | undefined;
+  let prepared: Prepared | undefined;
   let snapshots: readonly PendingSnapshot[] = [];
   const snapshot = (): PendingSnapshot => {
     if (snapshots.length >= ledgerLimits.snapshotsMax) snapshots[0]!.abort();
@@ -106,11 +119,9 @@ export function createLedger(options: LedgerOptions): Ledger & DirectoryViews & 
     return begun;
   };
 
-  const commandOf = (bytes: Uint8Array): LedgerCommand | LicError => {
-    const command = prepared?.bytes === bytes ? prepared.command : decode(state, bytes);
-    prepared = undefined;
-    return command;
-  };
+  function* addPolicy(to: Prepared, command: PolicyCommand): Generator<void, void> {
+    to.policy = yield* preparePolicy(state, command);
+  }
 
   return {
     prepare(bytes) {
@@ -121,13 +132,19 @@ export function createLedger(options: LedgerOptions): Ledger & DirectoryViews & 
       if (version !== undefined && !knowsVersion(versions, version))
         return Promise.reject(unknownVersion(version, versions));
       if (command.kind === 'open' || command.kind === 'install') return verify(options, command);
-      return undefined;
+      const preparing = command.kind === 'policy' ? options.runInSlices?.(addPolicy(prepared, command)) : undefined;
+      // After a promise, all servers apply the command at the same time, and Raft does not take the pause for a failure.
+      return preparing ?? (mayTakeLong(state, command) ? Promise.resolve() : undefined);
     },
     apply(_index, bytes) {
-      const command = commandOf(bytes);
-      return command instanceof LicError
-        ? { reply: rejected(command.code, command.message), events: [], lines: [] }
-        : applyCommand(state, command);
+      const { command, policy }: Prepared =
+        prepared?.bytes === bytes ? prepared : { bytes, command: decode(state, bytes) };
+      prepared = undefined;
+      if (command instanceof LicError) return { reply: rejected(command.code, command.message), events: [], lines: [] };
+      state.nextPolicy = policy;
+      const result = applyCommand(state, command);
+      state.nextPolicy = undefined;
+      return result;
     },
     snapshot,
     snapshotFor(versionMax) {
@@ -219,9 +236,7 @@ export function createLedger(options: LedgerOptions): Ledger & DirectoryViews & 
     signIns: () => [...state.signIns.values()].filter(({ untilMs }) => state.timeMs < untilMs),
     acknowledgements: () => [...state.acknowledgements.values()],
     policy: () =>
-      state.policyJson === ''
-        ? null
-        : { text: state.policyText, document: JSON.parse(state.policyJson) as PolicyDocument },
+      state.policyDocument === undefined ? null : { text: state.policyText, document: state.policyDocument },
     installRefusal(texts) {
       const found = state.license === null ? notFormed : installable(state, texts);
       return 'kind' in found ? { code: found.code, message: found.message } : null;

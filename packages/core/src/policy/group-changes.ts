@@ -1,5 +1,6 @@
+import { allSteps } from './all-steps.ts';
 import type { PolicyDocument } from './document.ts';
-import { foldDocument } from './user-names.ts';
+import { distinctNames, memberFolding } from './user-names.ts';
 
 /** The fields of a policy that hold groups, by the word with which rules name them. */
 export const groupFields = { group: 'groups', hostGroup: 'hostGroups' } as const;
@@ -18,19 +19,38 @@ export interface GroupChange {
 
 /** The groups whose members differ. Order is no difference, and neither is case if both policies ignore it. */
 export function groupChanges(before: PolicyDocument | undefined, after: PolicyDocument): GroupChange[] {
-  const [old, next] = before?.ignoreCase && after.ignoreCase ? [before, after].map(foldDocument) : [before, after];
-  return groupKinds.flatMap((kind) => {
-    const groupsOf = (one?: PolicyDocument) => new Map(Object.entries(one?.[groupFields[kind]] ?? {}));
-    const [was, is] = [groupsOf(old), groupsOf(next)];
-    return [...new Set([...is.keys(), ...was.keys()])].flatMap((name): GroupChange | [] => {
-      const [joins, leaves] = [without(is.get(name), was.get(name)), without(was.get(name), is.get(name))];
-      const change = was.has(name) ? (is.has(name) ? 'changed' : 'removed') : 'added';
-      return joins.length + leaves.length === 0 ? [] : { kind, name, change, joins, leaves };
-    });
-  });
+  return allSteps(groupChangesInSteps(before, after));
 }
 
-function without(all: readonly string[] = [], others: readonly string[] = []): string[] {
-  const known = new Set(others);
-  return all.filter((name) => !known.has(name));
+/** Like {@link groupChanges}, for a server, which must not block. */
+export function* groupChangesInSteps(
+  before: PolicyDocument | undefined,
+  after: PolicyDocument,
+): Generator<void, GroupChange[]> {
+  const ignoresCase = before?.ignoreCase === true && after.ignoreCase === true;
+  function* groupsOf(document: PolicyDocument | undefined, kind: GroupKind) {
+    const groups = new Map<string, ReadonlySet<string>>();
+    if (document === undefined) return groups;
+    const fold = ignoresCase ? memberFolding(document, groupFields[kind]) : (name: string) => name;
+    for (const [name, members] of Object.entries(document[groupFields[kind]]))
+      groups.set(name, yield* distinctNames(members, fold));
+    return groups;
+  }
+  const changes: GroupChange[] = [];
+  for (const kind of groupKinds) {
+    const was = yield* groupsOf(before, kind);
+    const is = yield* groupsOf(after, kind);
+    for (const name of new Set([...is.keys(), ...was.keys()])) {
+      const joins = without(is.get(name), was.get(name));
+      const leaves = without(was.get(name), is.get(name));
+      const change = was.has(name) ? (is.has(name) ? 'changed' : 'removed') : 'added';
+      if (joins.length + leaves.length > 0) changes.push({ kind, name, change, joins, leaves });
+      yield;
+    }
+  }
+  return changes;
+}
+
+function without(all: Iterable<string> = [], others?: ReadonlySet<string>): string[] {
+  return [...all].filter((name) => others?.has(name) !== true);
 }

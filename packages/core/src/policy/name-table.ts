@@ -1,7 +1,7 @@
 import type { PolicyDocument } from './document.ts';
 import { hasWildcard, matchesPattern } from './patterns.ts';
 import { isQualified } from './user-domains.ts';
-import type { UserNames } from './user-names.ts';
+import { distinctNames, memberFolding, type UserNames } from './user-names.ts';
 
 const none: readonly never[] = [];
 
@@ -64,10 +64,17 @@ export class NameTable<Value> {
   }
 }
 
-/** The groups of each member. */
-export function membershipsOf(groups: PolicyDocument['groups'], hasPatterns: boolean): NameTable<string> {
-  const table = new NameTable<string>(hasPatterns);
-  for (const [group, members] of Object.entries(groups))
-    for (const member of new Set(members)) table.add(member, group);
+/** Finds the groups of each user or each host, in steps, since one group may fill the whole policy. */
+export function* membershipsOf(
+  document: PolicyDocument,
+  field: 'groups' | 'hostGroups',
+): Generator<void, NameTable<string>> {
+  const table = new NameTable<string>(document.patterns === true);
+  const fold = memberFolding(document, field);
+  for (const [group, members] of Object.entries(document[field]))
+    for (const member of yield* distinctNames(members, fold)) {
+      table.add(member, group);
+      yield;
+    }
   return table;
 }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { readAddress, readRange } from './addresses.ts';
 import { policyLimits } from './document.ts';
+import { issueLimits } from './issues.ts';
 import { isPolicyInvalid, parsePolicy } from './parse-policy.ts';
 
 function wrongLines(text: string): readonly string[] {
@@ -17,10 +18,24 @@ const rules = (...lines: readonly string[]) =>
   ['policy: 1', 'features:', '  compare:', ...lines.map((line) => `    ${line}`)].join('\n');
 
 describe('a policy file', () => {
+  it('lists the first of thousands of errors, and counts the others', () => {
+    const lines = wrongLines('a: 1\n'.repeat(3_001));
+    expect(lines).toHaveLength(issueLimits.listedMax);
+    expect(lines[0]).toBe('2 invalid YAML: Map keys must be unique at line 2, column 1:');
+    expect(lines.at(-1)).toBe('1001 and 2001 more from here on.');
+  });
+
+  it('shortens an error that quotes a long key', () => {
+    const [line] = wrongLines(`{ policy: 1, ${'k'.repeat(5_000)}: 1 }`);
+    expect(line).toMatch(/^1 "k+…k+" is unknown here/);
+    expect(line).toHaveLength('1 '.length + issueLimits.messageCharsMax);
+  });
+
   it.each([
     ['no format', 'features: {}', '1 the format is not named'],
     ['invalid YAML', 'policy: 1\nfeatures: [', '2 invalid YAML'],
     ['a key twice', 'policy: 1\npolicy: 1', '2 invalid YAML'],
+    ['a key twice in a rule', rules('exclude: [{ user: a, "user": b }]'), '4 invalid YAML: Map keys must be unique'],
     ['an unknown key', 'policy: 1\nfeature: {}', '2 "feature" is unknown here'],
     ['an unknown kind', rules('maximum: []'), '4 "maximum" is not a kind of rule'],
     ['an unknown selector', rules('max: [{ usr: ann, count: 1 }]'), '4 "usr" is unknown in "max"'],

@@ -1,3 +1,4 @@
+import { allSteps } from './all-steps.ts';
 import type { Asker, PolicyDocument, PolicyRule, SettingKind } from './document.ts';
 import { foldCase } from './fold-case.ts';
 import { membershipsOf } from './name-table.ts';
@@ -49,11 +50,15 @@ export class PolicyIndex {
   readonly #star: RuleSet;
   #last: { readonly feature: string; readonly asker: Asker; readonly verdict: Verdict } | undefined;
 
-  constructor(document: PolicyDocument, users = new UserGroups(document)) {
+  constructor(
+    document: PolicyDocument,
+    users = new UserGroups(document),
+    hosts = allSteps(membershipsOf(document, 'hostGroups')),
+  ) {
     this.document = document;
-    const { hostGroups, rules } = foldDocument({ ...document, groups: {} });
+    const { rules } = foldDocument({ ...document, groups: {}, hostGroups: {} });
     const hasPatterns = document.patterns === true;
-    this.#memberships = { users, hosts: membershipsOf(hostGroups, hasPatterns) };
+    this.#memberships = { users, hosts };
     for (const rule of rules) {
       const set = this.#sets.get(rule.feature) ?? new RuleSet(hasPatterns);
       this.#sets.set(rule.feature, set);
@@ -109,8 +114,7 @@ export class PolicyIndex {
 
   /** Whether the feature has rules that count seats: `max` or `reserve`. */
   counts(feature: string): boolean {
-    const { own, star } = this.of(feature);
-    return own.isCounting || star.isCounting;
+    return this.#star.isCounting || this.#sets.get(feature)?.isCounting === true;
   }
 
   /** The feature's own setting, or else the one for every feature. */

@@ -145,6 +145,7 @@ export class RulesBySubject {
    * group, the rules of its members are not included.
    */
   covering(feature: string, subject: Subject): readonly SubjectRule[] {
+    if (this.#rules.size === 0) return [];
     const range = subject.by === 'address' ? readRange(subject.name) : undefined;
     const wider =
       range === undefined

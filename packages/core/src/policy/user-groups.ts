@@ -1,7 +1,8 @@
 import type { DirectoryMember } from '@lic/interfaces';
+import { allSteps } from './all-steps.ts';
 import type { PolicyDocument } from './document.ts';
 import { membershipsOf, type NameTable } from './name-table.ts';
-import { foldDocument, UserNames } from './user-names.ts';
+import { UserNames } from './user-names.ts';
 
 /** The members of a directory group, by their names after `foldCase`. Undefined if the group has not been read. */
 export type DirectoryLookup = (group: string) => Pick<ReadonlyMap<string, DirectoryMember>, 'get'> | undefined;
@@ -34,12 +35,14 @@ export class UserGroups {
   readonly #listed: NameTable<string>;
   readonly #lookup: DirectoryLookup;
 
-  constructor(document: PolicyDocument, lookup: DirectoryLookup = () => undefined, names = new UserNames(document)) {
+  constructor(
+    document: PolicyDocument,
+    lookup: DirectoryLookup = () => undefined,
+    names = new UserNames(document),
+    listed = allSteps(membershipsOf(document, 'groups')),
+  ) {
     this.links = Object.entries(document.directoryGroups ?? {});
-    this.#listed = membershipsOf(
-      foldDocument({ ...document, hostGroups: {}, rules: [] }).groups,
-      document.patterns === true,
-    );
+    this.#listed = listed;
     this.names = names;
     this.#lookup = lookup;
   }

@@ -48,11 +48,29 @@ export class UserNames {
   }
 }
 
+/** The function that gives a member of these groups its canonical name. */
+export function memberFolding(document: PolicyDocument, field: 'groups' | 'hostGroups'): (name: string) => string {
+  const names = new UserNames(document);
+  return field === 'groups' ? (name) => names.canonical(name) : (name) => names.folded(name);
+}
+
+/** Folds one name in each step. */
+export function* distinctNames(
+  names: readonly string[],
+  fold: (name: string) => string,
+): Generator<void, ReadonlySet<string>> {
+  const distinct = new Set<string>();
+  for (const name of names) {
+    distinct.add(fold(name));
+    yield;
+  }
+  return distinct;
+}
+
 /** The policy with the canonical names of users and hosts, in rules and in groups. */
 export function foldDocument(document: PolicyDocument): PolicyDocument {
   if (document.ignoreCase !== true && document.domains === undefined) return document;
-  const names = new UserNames(document);
-  const fold = { user: (name: string) => names.canonical(name), host: (name: string) => names.folded(name) };
+  const fold = { user: memberFolding(document, 'groups'), host: memberFolding(document, 'hostGroups') };
   const groups = (all: PolicyDocument['groups'], by: keyof typeof fold) =>
     Object.fromEntries(Object.entries(all).map(([name, members]) => [name, [...new Set(members.map(fold[by]))]]));
   return {

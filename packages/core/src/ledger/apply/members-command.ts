@@ -84,7 +84,12 @@ function eventOf(group: string, members: ReadonlyMap<string, DirectoryMember>, c
 
 /** Takes the seats of some users out of the rules' tallies, changes which rules match them, and counts the seats again. */
 export function recounting(state: LedgerState, isConcerned: (user: string) => boolean, change: () => void): void {
-  const ofUsers = ({ session }: { readonly session: { readonly user: string } }) => isConcerned(session.user);
+  // A user may have hundreds of grants.
+  const verdicts = new Map<string, boolean>();
+  const ofUsers = ({ session: { user } }: { readonly session: { readonly user: string } }): boolean => {
+    if (!verdicts.has(user)) verdicts.set(user, isConcerned(user));
+    return verdicts.get(user) === true;
+  };
   const taken = [...countedGrants(state), ...[...state.borrows.walk()].map(seatsOf)].filter(ofUsers);
   const queued = [...state.queued].flatMap(({ checkouts }) => checkouts.filter(ofUsers));
   for (const one of taken) uncountGrant(state, one);

@@ -1,3 +1,4 @@
+import { allSteps } from '../../policy/all-steps.ts';
 import { isBorrowerKind, type PolicyDocument } from '../../policy/document.ts';
 import { seatsOf } from '../borrows/borrow-records.ts';
 import type { PolicyCommand } from '../commands/commands.ts';
@@ -11,18 +12,37 @@ import {
 import { ledgerLimits } from '../contract/limits.ts';
 import type { LedgerReply } from '../contract/replies.ts';
 import { ok, rejected } from '../contract/replies.ts';
-import { countedGrants, countGrant, countQueued } from '../policy/tallies.ts';
+import { changeTallies, countedGrants, countQueued } from '../policy/tallies.ts';
+import type { IndexedPolicy } from '../state/indexed-policy.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { fitPools } from '../terms/fit-pools.ts';
 import { sweep } from '../terms/sweep.ts';
 import { dropUnnamedGroups } from './members-command.ts';
 
 /**
- * Replaces the policy. No grant ends: a holder above a new limit keeps its seats and gets no more. Queued checkouts
- * that the policy excludes are denied. Unlike other commands, it is O(grants + queue entries) of the features that
- * rules count. A policy changes rarely, and keeping tallies that no rule needs would slow every checkout.
+ * Indexes a policy and counts the taken seats for its rules, in steps. It changes nothing, and no command may be
+ * applied between its steps. It is O(grants) of the features that rules count: a policy changes rarely, and keeping
+ * tallies that no rule needs would slow every checkout.
  */
-export function applyPolicy(state: LedgerState, { text, document }: PolicyCommand): LedgerReply {
+export function* preparePolicy(state: LedgerState, { text, document }: PolicyCommand): Generator<void, IndexedPolicy> {
+  const next = yield* state.indexPolicy(text, JSON.stringify(document));
+  for (const grant of countedGrants({ policy: next.index, pools: state.pools })) {
+    changeTallies(next.index, grant, 'add');
+    yield;
+  }
+  for (const borrow of state.borrows.walk()) {
+    changeTallies(next.index, seatsOf(borrow), 'add');
+    yield;
+  }
+  return next;
+}
+
+/**
+ * Replaces the policy. No grant ends: a holder above a new limit keeps its seats and gets no more. Queued checkouts
+ * that the policy excludes are denied. After {@link preparePolicy}, it is O(pools + queue entries).
+ */
+export function applyPolicy(state: LedgerState, command: PolicyCommand): LedgerReply {
+  const { document } = command;
   if (state.version < termsVersion)
     return rejected(
       'LEDGER_VERSION',
@@ -30,9 +50,7 @@ export function applyPolicy(state: LedgerState, { text, document }: PolicyComman
     );
   const tooNew = policyVersionProblem(document, state.version);
   if (tooNew !== undefined) return rejected('LEDGER_VERSION', tooNew);
-  state.setPolicy(text, JSON.stringify(document));
-  for (const grant of countedGrants(state)) countGrant(state, grant);
-  if (state.policy !== undefined) for (const borrow of state.borrows.walk()) countGrant(state, seatsOf(borrow));
+  state.adoptPolicy(state.nextPolicy ?? allSteps(preparePolicy(state, command)));
   for (const { checkouts: entries } of state.queued) for (const entry of entries) countQueued(state, entry);
   // `fitPools` also sorts the queues by priority.
   fitPools(state, state.license!, state.settings!);

@@ -1,13 +1,14 @@
+import type { PolicyIndex } from '../../policy/policy-index.ts';
 import { claimOn } from '../pools/claims.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { type Grant, type QueuedCheckout, seatsAsked } from '../state/records.ts';
-import { evaluatePolicy, type Requester, sourcesFor } from './access.ts';
+import { askerOf, evaluatePolicy, type Requester, sourcesFor } from './access.ts';
 
 /** The seats of a grant or a borrow, as rules count them. */
 type Taken = Requester & Pick<Grant, 'pool' | 'count' | 'covered' | 'share'>;
 
 /** The grants that a rule of the policy may count. */
-export function* countedGrants({ policy, pools }: LedgerState): Generator<Grant> {
+export function* countedGrants({ policy, pools }: Pick<LedgerState, 'policy' | 'pools'>): Generator<Grant> {
   if (policy === undefined) return;
   for (const pool of pools.walk())
     if (policy.counts(pool.featureName) || pool.coveredGrants > 0)
@@ -16,27 +17,29 @@ export function* countedGrants({ policy, pools }: LedgerState): Generator<Grant>
 
 /** Counts a grant in all rules that match its holder. `uncountGrant` reverses this. */
 export function countGrant(state: LedgerState, grant: Taken): void {
-  changeTallies(state, grant, 'add');
+  changeTallies(state.policy, grant, 'add');
+  changeTallies(state.nextPolicy?.index, grant, 'add');
 }
 
 export function uncountGrant(state: LedgerState, grant: Taken): void {
-  changeTallies(state, grant, 'remove');
+  changeTallies(state.policy, grant, 'remove');
+  changeTallies(state.nextPolicy?.index, grant, 'remove');
 }
 
 /**
  * Adds a grant to the tallies of the rules, or removes it. Rules on the pool's feature count its seats. If a suite or
  * tokens serve the request, rules on the requested feature count the requested seats.
  */
-function changeTallies(state: LedgerState, grant: Taken, change: 'add' | 'remove'): void {
-  if (state.policy === undefined) return;
+export function changeTallies(policy: PolicyIndex | undefined, grant: Taken, change: 'add' | 'remove'): void {
+  if (policy === undefined) return;
   const { count, covered, share, pool } = grant;
-  const verdict = evaluatePolicy(state, pool.featureName, grant)!;
+  const verdict = policy.evaluate(pool.featureName, askerOf(grant));
   for (const { counted, subject } of verdict.max) counted.tally[change](subject, count, share?.serial);
-  const { reservations } = state.policy.of(pool.featureName);
+  const { reservations } = policy.of(pool.featureName);
   for (const { counted, subject } of verdict.reserve)
     reservations.change(counted, (tally) => tally[change](subject, count, share?.serial));
   if (covered === undefined) return;
-  for (const { counted, subject } of evaluatePolicy(state, covered.feature, grant)!.max)
+  for (const { counted, subject } of policy.evaluate(covered.feature, askerOf(grant)).max)
     counted.tally[change](subject, seatsAsked(grant), share?.serial);
 }
 

@@ -6,6 +6,7 @@ import {
   ruleText,
   viewRule,
 } from '../../policy/document.ts';
+import { membershipsOf } from '../../policy/name-table.ts';
 import { PolicyIndex } from '../../policy/policy-index.ts';
 import { unusedOf } from '../../policy/reservations.ts';
 import { type DirectoryLookup, UserGroups } from '../../policy/user-groups.ts';
@@ -60,8 +61,8 @@ export interface PolicyExplanation {
   readonly borrowBarredBy?: RuleView;
 }
 
-/** Records checked between two yields: less than a millisecond of work. */
-const recordsPerStep = 128;
+/** Records checked between two yields. One takes milliseconds if thousands of rules match its holder. */
+const recordsPerStep = 8;
 
 /**
  * Checks all grants, borrows and queued checkouts against a policy, as of the first step. Changes nothing. O(grants +
@@ -78,8 +79,10 @@ export function* previewPolicy(
       document,
       (name) => supposed?.(name) ?? state.directory.lookup(name),
       state.userNamesOf(document),
+      yield* membershipsOf(document, 'groups'),
     );
-    const scan = new PolicyScan(new PolicyIndex(document, groups));
+    const hosts = yield* membershipsOf(document, 'hostGroups');
+    const scan = new PolicyScan(new PolicyIndex(document, groups, hosts));
     yield;
     for (const kind of [kinds.grant, kinds.queued, kinds.borrow]) {
       let checked = 0;
@@ -168,8 +171,7 @@ function* changesOf(
   state: LedgerState,
   document: PolicyDocument,
 ): Generator<void, Pick<PolicyPreview, 'added' | 'removed' | 'areGroupsChanged'>> {
-  const before = state.policyJson === '' ? undefined : (JSON.parse(state.policyJson) as PolicyDocument);
-  yield;
+  const before = state.policyDocument;
   const old = before?.rules.map(ruleText) ?? [];
   yield;
   const next = document.rules.map(ruleText);

@@ -1,7 +1,9 @@
 import { IndexedHeap, LicError } from '@lic/interfaces';
 import type { License } from '../../license/license.ts';
 import { parseLicense } from '../../license/parse-license.ts';
+import { allSteps } from '../../policy/all-steps.ts';
 import type { PolicyDocument } from '../../policy/document.ts';
+import { membershipsOf } from '../../policy/name-table.ts';
 import { PolicyIndex } from '../../policy/policy-index.ts';
 import { UserGroups } from '../../policy/user-groups.ts';
 import { UserNames } from '../../policy/user-names.ts';
@@ -36,6 +38,7 @@ import {
 } from './administrator-fields.ts';
 import { DirectoryGroups } from './directory-groups.ts';
 import { type FieldStream, streamPairs } from './field-stream.ts';
+import type { IndexedPolicy } from './indexed-policy.ts';
 import { PersonalKeyTable } from './personal-key-table.ts';
 import { flag, names, writeRecord } from './record-fields.ts';
 import { kinds } from './record-kinds.ts';
@@ -126,6 +129,12 @@ export class LedgerState {
   /** The policy's text and document; '' if there never was one. */
   policyText = '';
   policyJson = '';
+  policyDocument: PolicyDocument | undefined;
+  /**
+   * Set only while a prepared `policy` command is applied. License time may end grants before that policy is in force,
+   * and its tallies have to follow.
+   */
+  nextPolicy: IndexedPolicy | undefined;
   /** The index of the policy's rules. Undefined if the policy has no rules. */
   policy: PolicyIndex | undefined;
   /** The policy's groups of users. Undefined if there never was a policy. */
@@ -352,16 +361,34 @@ export class LedgerState {
 
   /** Stores and indexes a policy. The caller has to update grants, queues and pools. */
   setPolicy(text: string, json: string): void {
-    this.policyText = text;
-    this.policyJson = json;
+    this.adoptPolicy(allSteps(this.indexPolicy(text, json)));
+  }
+
+  /** The first half of `setPolicy`, in steps. It changes nothing. */
+  *indexPolicy(text: string, json: string): Generator<void, IndexedPolicy> {
     const document = JSON.parse(json) as PolicyDocument;
-    this.userGroups = new UserGroups(document, this.directory.lookup, this.userNamesOf(document));
-    this.personalKeys.compareBy(this.userGroups.names);
-    this.policy = document.rules.length === 0 ? undefined : new PolicyIndex(document, this.userGroups);
+    yield;
+    const users = yield* membershipsOf(document, 'groups');
+    const hosts = yield* membershipsOf(document, 'hostGroups');
+    const userGroups = new UserGroups(document, this.directory.lookup, this.userNamesOf(document), users);
+    const index = document.rules.length === 0 ? undefined : new PolicyIndex(document, userGroups, hosts);
+    yield;
     this.#recordHash.begin();
     for (const part of [text, json]) this.#recordHash.text(part);
     this.#recordHash.end();
-    this.#policyDigest = new MultisetHash().hexWith(this.#recordHash);
+    return { text, json, document, userGroups, index, digest: new MultisetHash().hexWith(this.#recordHash) };
+  }
+
+  /** The second half of `setPolicy`. */
+  adoptPolicy({ text, json, document, userGroups, index, digest }: IndexedPolicy): void {
+    this.policyText = text;
+    this.policyJson = json;
+    this.policyDocument = document;
+    this.userGroups = userGroups;
+    this.personalKeys.compareBy(userGroups.names);
+    this.policy = index;
+    this.#policyDigest = digest;
+    this.nextPolicy = undefined;
   }
 
   /** The state's hash (I9), 32 hexadecimal digits; independent of how the state came about. */

@@ -1,3 +1,4 @@
+import { allSteps } from '../../policy/all-steps.ts';
 import { encodeCommand } from '../commands/command-codec.ts';
 import type { LedgerCommand } from '../commands/commands.ts';
 import type { LedgerReply, LedgerResult } from '../contract/replies.ts';
@@ -28,7 +29,7 @@ export class LedgerAndModel {
     settings: { ...testSettings, borrowMarginMs: 10_000 },
   });
   readonly model = new ReferenceModel(this.#open);
-  readonly ledger = createLedger({ verifyLicense: () => undefined });
+  readonly ledger = createLedger({ verifyLicense: () => undefined, runInSlices: (work) => void allSteps(work) });
   readonly opening = encodeCommand(this.#open);
   readonly keys = new LedgerKeys();
   atMs = beginningMs;
@@ -43,6 +44,8 @@ export class LedgerAndModel {
     const withIds = this.keys.withIds(command);
     const predicted = this.ledger.replyWithoutEffect(withIds);
     const bytes = encodeCommand(withIds);
+    // A policy's tallies are counted in `prepare` if that is called, and otherwise in `apply`.
+    if (command.kind === 'policy' && this.index % 2 === 0) void this.ledger.prepare(bytes);
     const result = this.ledger.apply(++this.index, bytes);
     this.keys.learn(withIds, result);
     return { result, bytes, predicted, modelReply: this.model.apply(command) };

@@ -1,6 +1,7 @@
 import type { LicenseFeature, PolicyDocument } from '@lic/core';
 import { listedIssues } from '@lic/core/internal';
 import { checkPolicy, isPolicyInvalid, type PolicyIssue, reviewPolicy } from '@lic/core/policy-text';
+import { commandBytesMax } from '@lic/interfaces';
 
 /** A policy's text, and the features of the license in force. */
 export interface ReviewRequest {
@@ -27,7 +28,7 @@ export type Review = ReviewedPolicy | Pick<ReviewedPolicy, 'errors'>;
 export function review({ text, features }: ReviewRequest): Review {
   try {
     const { document, warnings, directoryLines = new Map<string, number>() } = reviewPolicy(text);
-    const issues = checkPolicy(document, features);
+    const issues = [...sizeIssues(text, document), ...checkPolicy(document, features)];
     const errors = listedIssues(issues.filter(({ isRemark }) => isRemark !== true));
     const remarks = listedIssues(issues.flatMap(({ line, message, isRemark }) => (isRemark ? { line, message } : [])));
     return { document, errors, remarks, warnings, directoryLines };
@@ -35,4 +36,13 @@ export function review({ text, features }: ReviewRequest): Review {
     if (!isPolicyInvalid(error)) throw error;
     return { errors: error.details['issues'] as readonly PolicyIssue[] };
   }
+}
+
+/** A log entry has the text and the parsed rules, so very many short rules can exceed it within the other limits. */
+function sizeIssues(text: string, document: PolicyDocument): readonly PolicyIssue[] {
+  const anyTimeMs = 1e12;
+  const bytes = Buffer.byteLength(JSON.stringify({ kind: 'policy', at: anyTimeMs, text, document }));
+  if (bytes <= commandBytesMax) return [];
+  const message = `the file and its rules take ${bytes} bytes in the log, at most ${commandBytesMax} are allowed. Replace rules for single users or hosts with rules for groups.`;
+  return [{ line: 1, message }];
 }

@@ -30,7 +30,13 @@ export class AdminService {
       const { reply } = await propose(command);
       if (reply.kind === 'rejected') throw new LicError(reply.code, reply.message);
     };
-    this.#context = { ...context, commit, licenseChanges: new SerialQueue(), policyChanges: new SerialQueue(), policyReviewer: new PolicyReviewer(context.options) };
+    this.#context = {
+      ...context,
+      commit,
+      licenseChanges: new SerialQueue(),
+      policyChanges: new SerialQueue(),
+      policyReviewer: new PolicyReviewer(context.options),
+    };
     calls.handle('admin.run', async (params, from) => {
       const { by, request: asked } = forwardedSchema.safeParse(params).data ?? { by: from, request: params };
       // A newer server may know verbs that this one does not.

@@ -18,7 +18,10 @@ export function directoryChanges(ledger: DirectoryViews, document: PolicyDocumen
 }
 
 /** Warnings about the new directory groups of a policy that could be read only in part. */
-export function directoryWarnings({ document, directoryLines }: ReviewedPolicy, read: readonly GroupUpdate[]): PolicyIssue[] {
+export function directoryWarnings(
+  { document, directoryLines }: ReviewedPolicy,
+  read: readonly GroupUpdate[],
+): PolicyIssue[] {
   const gaps = new Map(read.flatMap(({ directory, unreadable }) => (unreadable ? [[directory, unreadable]] : [])));
   return [...directoryLines].flatMap(([name, line]) => {
     const unreadable = gaps.get(document.directoryGroups?.[name] ?? '');

@@ -1,13 +1,13 @@
 import {
   featureNames,
   type GroupChange,
-  groupChanges,
   type PolicyDocument,
   type PolicyExplanation,
   type PolicyPreview,
   policyVersionProblem,
   ruleText,
 } from '@lic/core';
+import { groupChangesInSteps } from '@lic/core/internal';
 import type { PolicyIssue } from '@lic/core/policy-text';
 import { plainYaml } from '@lic/core/yaml';
 import { LicError } from '@lic/interfaces';
@@ -113,10 +113,8 @@ async function previewOf(
     };
   };
   const [prices, matching] = [changesOf(priceTexts), changesOf(matchingTexts)];
-  const [groups, directoryGroups] = [
-    groupChanges(inForce?.document, document),
-    directoryChanges(ledger, document, newGroups),
-  ];
+  const groups = await inQuerySlices(options, groupChangesInSteps(inForce?.document, document));
+  const directoryGroups = directoryChanges(ledger, document, newGroups);
   return { ...preview, prices, matching, groups, directoryGroups, revision: revisionOf(inForce?.text) };
 }
 

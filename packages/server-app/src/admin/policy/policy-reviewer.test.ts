@@ -1,0 +1,28 @@
+import { createVirtualWorld } from '@lic/testkit';
+import { expect, it } from 'vitest';
+import { PolicyReviewer, pendingChecksMax } from './policy-reviewer.ts';
+
+const reviewer = new PolicyReviewer({ runtime: createVirtualWorld({ seed: 1 }).runtime('server') });
+
+it('limits pending dry runs, and lets an apply pass them', async () => {
+  const request = { text: 'policy: 1', features: [] };
+  let checked = 0;
+  const checks = Array.from({ length: pendingChecksMax }, () => reviewer.readForCheck(request).then(() => checked++));
+  const aheadOfApply = reviewer.read(request).then(() => checked);
+  await expect(reviewer.readForCheck(request)).rejects.toMatchObject({ code: 'BUSY' });
+  expect(await aheadOfApply).toBeLessThanOrEqual(1);
+  await Promise.all(checks);
+  await expect(reviewer.readForCheck(request)).resolves.toMatchObject({ errors: [] });
+});
+
+it('refuses a policy that no log entry can hold, and takes the same users as a group', async () => {
+  const name = 'f'.repeat(64);
+  const users = Array.from({ length: 11_000 }, (_, at) => `u${at}`);
+  const check = (rules: string, members = '') =>
+    reviewer.readForCheck({
+      text: `policy: 1\ngroups: {g: [${members}]}\nfeatures: {${name}: {exclude: [${rules}]}}`,
+      features: [{ name, version: '1.0', count: 1 }],
+    });
+  await expect(check(users.map((user) => `user: ${user}`).join())).rejects.toThrow('with rules for groups');
+  await expect(check('group: g', users.join())).resolves.toMatchObject({ errors: [] });
+});
