@@ -15,6 +15,7 @@ const link = (id: number, isOpen = true, isEncrypted = false): ClientLink => ({
   isOpen,
   end: undefined,
   beginSession() {},
+  notify() {},
   send() {},
   sendText() {},
   sendRelayed() {},

@@ -13,32 +13,32 @@ export interface EndingNotice {
  * or its hold passes. Each answer to a heartbeat lists these grants.
  */
 export class EndingGrants {
-  readonly #bySession = new Map<string, EndingNotice[]>();
+  readonly #bySession = new Map<string, Map<string, EndingNotice>>();
 
   constructor(grants: Iterable<GrantView>) {
     for (const grant of grants) this.add(grant);
   }
 
   of(session: string): readonly EndingNotice[] {
-    return this.#bySession.get(session) ?? none;
+    const notices = this.#bySession.get(session);
+    return notices === undefined ? none : [...notices.values()];
   }
 
   /** Adds a grant that is ending, and returns the notice for its client. Returns undefined for any other grant. */
   add({ id, session, ending }: GrantView): EndingNotice | undefined {
     if (ending === undefined) return undefined;
     const notice = { grant: id, ...ending };
-    const notices = this.#bySession.get(session);
-    if (notices === undefined) this.#bySession.set(session, [notice]);
-    else notices.push(notice);
+    const notices = this.#bySession.get(session) ?? new Map<string, EndingNotice>();
+    this.#bySession.set(session, notices.set(id, notice));
     return notice;
   }
 
   /** Removes a grant that has ended. Does nothing for a grant that was not ending. */
   delete({ id, session, ending }: GrantView): void {
     if (ending === undefined) return;
-    const left = this.of(session).filter(({ grant }) => grant !== id);
-    if (left.length > 0) this.#bySession.set(session, left);
-    else this.#bySession.delete(session);
+    const notices = this.#bySession.get(session);
+    notices?.delete(id);
+    if (notices?.size === 0) this.#bySession.delete(session);
   }
 }
 

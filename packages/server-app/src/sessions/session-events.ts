@@ -157,6 +157,6 @@ export class SessionEvents {
   }
 
   #send(session: string, message: ServerMessage): void {
-    this.#parts.bindings.get(session)?.link.send(message);
+    this.#parts.bindings.get(session)?.link.notify(message);
   }
 }

@@ -5,6 +5,7 @@ import { createVirtualWorld, generatedInput, type VirtualWorld } from '@lic/test
 import fc from 'fast-check';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { adminToken, hello, makeHub, type TestConnection, type TestHub } from './hub.test.fixture.ts';
+import { notifiedAtOnceMax } from './notifications.ts';
 
 let world: VirtualWorld;
 let test: TestHub;
@@ -145,6 +146,24 @@ describe('a greeted connection', () => {
     ]);
     test.hub.broadcast({ t: 'moving', to: null, reason: 'x' });
     expect(connection.sent).toHaveLength(1);
+  });
+
+  it('gets a broadcast to very many clients in a later iteration, but before any other message and its close', async () => {
+    const connections = Array.from({ length: notifiedAtOnceMax + 3 }, () => test.connect());
+    for (const connection of connections) connection.receive(hello);
+    await world.run({ forMs: 2_000 });
+    const last = connections.slice(-3);
+    for (const connection of last) connection.receive(status(1));
+    await world.run({ forMs: 2_000 });
+    const received = () => last.map(({ sent }) => sent.slice(1).map(({ t }) => t));
+
+    test.hub.broadcast({ t: 'moving', to: null, reason: 'x' });
+    expect(received()).toEqual([[], [], []]);
+    test.messages[0]?.link.send({ t: 'ending', grants: [{ grant: 'g1', reason: 'revoked' }] });
+    test.messages[1]?.link.close();
+    expect(received()).toEqual([['moving', 'ending'], ['moving'], []]);
+    await world.run({ forMs: 1 });
+    expect(received()).toEqual([['moving', 'ending'], ['moving'], ['moving']]);
   });
 
   it('is closed when the server stops, as are connections that have sent nothing', async () => {

@@ -6,6 +6,7 @@ import { type HostOption, limitKeyOf } from '../limit-key.ts';
 import type { RelayedBy } from './client-link.ts';
 import type { ConnectionCounts } from './connection-counts.ts';
 import { type ClientHandlers, HubLink, type HubLinkParts, type UnreadAnswers } from './hub-link.ts';
+import { Notifications } from './notifications.ts';
 import { errorReply, originRefused } from './refusals.ts';
 import type { WebPages } from './web-pages.ts';
 
@@ -52,6 +53,7 @@ export class ClientHub {
         (reader) => reader.abort(),
         'largest',
       ),
+      notifications: new Notifications<HubLink>(parts.runtime, (link, text) => link.sendText(text)),
       pages: parts.pages,
       limitKeyOf: (address) => limitKeyOf(parts.limits, address),
       onEnd: (link, reason) => {
@@ -125,7 +127,8 @@ export class ClientHub {
   broadcast(message: ServerMessage): void {
     const text = encodeServerMessage(message);
     for (const link of this.#links)
-      if (link.isGreeted && !(message.t === 'control' && link.relayedBy !== undefined)) link.sendText(text);
+      if (link.isGreeted && !(message.t === 'control' && link.relayedBy !== undefined))
+        this.#linkParts.notifications.add(link, text);
   }
 
   closeAll(): void {

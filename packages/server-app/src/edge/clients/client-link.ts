@@ -55,6 +55,8 @@ export interface ClientLink {
   beginSession(): void;
   /** Sends a message, or drops it if the connection has ended. */
   send(message: ServerMessage): void;
+  /** Like `send`, for a message that thousands of clients may get at once. It keeps its order, but may leave later. */
+  notify(message: ServerMessage): void;
   /** Sends a message that is encoded already. */
   sendText(text: string): void;
   /**

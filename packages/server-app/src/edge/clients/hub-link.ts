@@ -22,6 +22,7 @@ import {
 } from '@lic/protocol';
 import type { ClientLink, ClientProcess, RelayedBy, ShownLicense } from './client-link.ts';
 import { hostOf } from './host-of.ts';
+import type { Notifications } from './notifications.ts';
 import { errorReply, originRefused, wrongToken } from './refusals.ts';
 import type { WebPages } from './web-pages.ts';
 
@@ -52,6 +53,7 @@ export interface ClientHandlers {
 
 /** The dependencies that all links of a hub share. */
 export interface HubLinkParts {
+  readonly notifications: Notifications<HubLink>;
   readonly logger: Logger;
   readonly handlers: ClientHandlers;
   readonly inboxes: InboxGroup;
@@ -159,6 +161,10 @@ export class HubLink implements ClientLink, InboxOwner {
     this.sendText(encodeServerMessage(message));
   }
 
+  notify(message: ServerMessage): void {
+    this.#parts.notifications.add(this, encodeServerMessage(message));
+  }
+
   sendRelayed(text: string): void {
     this.#inbox.refund();
     this.sendText(text);
@@ -169,6 +175,7 @@ export class HubLink implements ClientLink, InboxOwner {
    * unread answers pile up.
    */
   sendText(text: string): void {
+    this.#parts.notifications.flush(this);
     if (!this.isOpen || this.#connection.send(text) || this.#closeReason !== undefined) return;
     this.#parts.unread.add(this, text.length);
     if (this.#inbox.isPaused) return;
@@ -180,6 +187,7 @@ export class HubLink implements ClientLink, InboxOwner {
   }
 
   close(): void {
+    this.#parts.notifications.flush(this);
     this.#isClosed = true;
     this.#connection.close();
   }

@@ -80,6 +80,7 @@ export function testClient(id: number, mayBeRelayed = true): TestClient {
     send: (message) => void received.push(JSON.stringify(message)),
     sendText: (text) => void received.push(text),
     sendRelayed: (text) => void received.push(text),
+    notify() {},
     close() {},
   };
 }
