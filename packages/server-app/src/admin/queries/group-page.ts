@@ -11,7 +11,7 @@ import {
 import type { DirectoryMember } from '@lic/interfaces';
 import type { Query } from '@lic/protocol';
 import type { GroupPage } from '@lic/protocol/api';
-import { search } from './search.ts';
+import { mapInSteps, search } from './search.ts';
 
 /** Grants or members that are looked at in one step. */
 const perStep = 128;
@@ -46,9 +46,10 @@ export function* groupPage(
   const names = new UserNames(document);
   const newTable = () => new NameTable<string>(document.patterns === true);
   const written = { group: newTable(), hostGroup: newTable() };
+  let seen = 0;
   for (const { kind, members } of rows) {
-    yield;
     for (const member of members) {
+      if (++seen % perStep === 0) yield;
       const key = kind === 'group' ? names.canonical(member) : names.folded(member);
       if (!written[kind].exactly(key).includes(member)) written[kind].add(key, member);
     }
@@ -60,7 +61,6 @@ export function* groupPage(
   };
   const note = (features: Held, key: string, feature: string) =>
     features.set(key, (features.get(key) ?? new Set<string>()).add(feature));
-  let seen = 0;
   for (const { user, host, feature } of ledger.grants()) {
     if (++seen % perStep === 0) yield;
     for (const member of written.group.ofUser(user, names)) note(held.group, member, feature);
@@ -71,7 +71,7 @@ export function* groupPage(
   const page: Row[] = [];
   for (const { kind, name, members, directory, stored } of rows) {
     yield;
-    const listed = members.map((member) => ({ name: member, holds: holdsOf(held[kind], member) }));
+    const listed = yield* mapInSteps(members, (member) => ({ name: member, holds: holdsOf(held[kind], member) }));
     const more = stored && (yield* withDirectoryMembers(listed, stored, held.directory, idleMembersMax / rows.length));
     page.push({
       kind,

@@ -1,21 +1,22 @@
 import { featureNames, type Ledger } from '@lic/core';
 import type { Query } from '@lic/protocol';
 import type { VerbResult } from '@lic/protocol/api';
+import { mapInSteps } from './search.ts';
 
 /**
  * Answers `policySeats`. The numbers would confirm a guess at a name, so users and projects count only for a caller who
  * sees names. Hosts always count, because `lic slurm loop` of 0.4.0 has no secret, and finds reserved seats by them.
  */
-export function policySeats(
+export function* policySeats(
   ledger: Pick<Ledger, 'explainPolicy' | 'license'>,
   { feature, clients }: Query<'policySeats'>,
   { address, seesNames }: { readonly address: string; readonly seesNames: boolean },
-): VerbResult<'policySeats'> {
+): Generator<void, VerbResult<'policySeats'>> {
   // The policy keeps an entry for each feature that it is asked about, so callers must not invent any.
   if (!featureNames(ledger.license()?.features ?? []).has(feature))
     return { clients: clients.map(() => ({ allowed: 0, reserved: 0 })) };
   return {
-    clients: clients.map((client) => {
+    clients: yield* mapInSteps(clients, (client) => {
       const { user = '', host = '', project = '' }: typeof client = seesNames ? client : { host: client.host };
       const explanation = ledger.explainPolicy(feature, { user, host, project, address, product: '', display: '' });
       const { limits } = explanation;

@@ -138,7 +138,7 @@ export class QueryService {
         return sliced(userPage({ ledger, denied: this.#denials.newestFirst(), recorded }, query, caller));
       }
       case 'policySeats':
-        return policySeats(ledger, query, { address, seesNames: caller.seesNames });
+        return sliced(policySeats(ledger, query, { address, seesNames: caller.seesNames }));
       case 'history':
         return this.#record.history(query);
       case 'usageSummary':

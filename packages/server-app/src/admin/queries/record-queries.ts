@@ -1,5 +1,6 @@
 import { foldCase, type LedgerResult, type PriceList, parseUsageLine } from '@lic/core';
 import { errorMessage, LicError } from '@lic/interfaces';
+import { inSlices } from '@lic/overload';
 import { type Query, queryLimits } from '@lic/protocol';
 import type { ActPage, Estimate, History, TablePage, Usage, UsageCurve, UserHistory } from '@lic/protocol/api';
 import { adminActionOf, type InForce, type RecordContext, TablePages, type UsageReader } from '@lic/usage';
@@ -7,6 +8,7 @@ import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { UsageRecorder } from '../../usage/usage-recorder.ts';
 import { activeMembers } from '../directory/group-update.ts';
 import { kept } from './kept.ts';
+import { mapInSteps } from './search.ts';
 
 /** Eight hours. */
 const history = { steps: 96, stepMs: 5 * 60_000 } as const;
@@ -46,7 +48,7 @@ export class RecordQueries {
     this.#peaks = kept(runtime, keptMs.history, () => this.#readPeaks());
     this.#storedUsers = kept(runtime, keptMs.users, () => this.#readUsers());
     this.#storedActions = kept(runtime, keptMs.acts, async () =>
-      (await this.reader()).acts({ countMax: actionsMax, ...this.#context() }),
+      (await this.reader()).acts({ countMax: actionsMax, ...(await this.#context()) }),
     );
   }
 
@@ -65,35 +67,39 @@ export class RecordQueries {
   }
 
   async summary({ verb: _verb, ...query }: Query<'usageSummary'>): Promise<Usage> {
-    return (await this.reader()).summary({ ...query, ...this.#context(), prices: this.#prices() });
+    return (await this.reader()).summary({ ...query, ...(await this.#context()), prices: this.#prices() });
   }
 
   async table({ verb: _verb, ...query }: Query<'usageTable'>): Promise<TablePage> {
     const reader = await this.reader();
-    const asked = { ...query, ...this.#context(), prices: this.#prices() };
+    const asked = { ...query, ...(await this.#context()), prices: this.#prices() };
     return reader.table?.(asked) ?? new TablePages((whole) => reader.summary(whole)).page(asked);
   }
 
   async estimate({ verb: _verb, ...query }: Query<'usageEstimate'>): Promise<Estimate> {
-    return (await this.reader()).estimate?.({ ...query, ...this.#context() }) ?? unsupported('estimates');
+    return (await this.reader()).estimate?.({ ...query, ...(await this.#context()) }) ?? unsupported('estimates');
   }
 
   /** The time, and what is in force, since retention may have deleted the records that say so. */
-  #context(): RecordContext & { readonly nowMs: number } {
-    const { ledger, clock } = this.#parts;
+  async #context(): Promise<RecordContext & { readonly nowMs: number }> {
+    const { runtime, ledger, clock } = this.#parts;
+    const members = await inSlices(runtime, this.#members());
     const owners = [...ledger.namedSeats()].filter(({ isFree }) => !isFree);
     return {
       nowMs: clock.stampMs(),
-      inForce: { licenses: ledger.licenseTexts(), policy: ledger.policy()?.text, owners, members: this.#members() },
+      inForce: { licenses: ledger.licenseTexts(), policy: ledger.policy()?.text, owners, members },
     };
   }
 
   /** The lists may be long, so a query carries them only if retention deletes records. */
-  #members(): InForce['members'] {
+  *#members(): Generator<void, InForce['members']> {
     const { ledger, options } = this.#parts;
     const groups = new Set(ledger.directoryLinks().map(([, directory]) => directory));
     if (groups.size === 0 || options.usage?.keepDays === undefined) return undefined;
-    return [...groups].map((group) => [group, [...activeMembers(ledger.directoryGroup(group))].map(foldCase)]);
+    const lists: [string, string[]][] = [];
+    for (const group of groups)
+      lists.push([group, yield* mapInSteps(activeMembers(ledger.directoryGroup(group)), foldCase)]);
+    return lists;
   }
 
   /** Sums up finished files before anybody asks. That also removes the names of the files that retention has deleted. */
@@ -105,7 +111,7 @@ export class RecordQueries {
     const prepare = async (): Promise<void> => {
       this.#isPreparing = false;
       try {
-        await (await this.reader()).prepare?.(this.#context());
+        await (await this.reader()).prepare?.(await this.#context());
       } catch (error) {
         logger.warn('the usage record could not be summed up', { why: errorMessage(error) });
       }
@@ -119,11 +125,13 @@ export class RecordQueries {
   }
 
   async curve({ verb: _verb, ...query }: Query<'usageCurve'>): Promise<UsageCurve> {
-    return (await this.reader()).curve?.({ ...query, ...this.#context() }) ?? unsupported('curves');
+    return (await this.reader()).curve?.({ ...query, ...(await this.#context()) }) ?? unsupported('curves');
   }
 
   async userHistory({ verb: _verb, ...query }: Query<'userHistory'>): Promise<UserHistory> {
-    return (await this.reader()).userHistory?.({ ...query, ...this.#context() }) ?? unsupported('histories of users');
+    return (
+      (await this.reader()).userHistory?.({ ...query, ...(await this.#context()) }) ?? unsupported('histories of users')
+    );
   }
 
   /** Newest first. */
@@ -154,7 +162,7 @@ export class RecordQueries {
 
   async #readUsers(): Promise<string[]> {
     const applied = [...this.#appliedUsers];
-    const context = this.#context();
+    const context = await this.#context();
     const from = new Date(context.nowMs - usersMs).toISOString();
     const reader = await this.reader();
     const { users, denials } = await reader.summary({ ...context, from, per: 'year', detail: 'all', isWhole: true });
@@ -171,7 +179,7 @@ export class RecordQueries {
     // A pool without records in this time has had the same use throughout.
     const used = ledger.pools().filter(({ inUse }) => inUse > 0);
     const byPool = new Map(used.map((pool) => [keyOf(pool), steady(pool.inUse)]));
-    for (const pool of await (await this.reader()).history({ ...this.#context(), fromMs, stepMs, nowMs }))
+    for (const pool of await (await this.reader()).history({ ...(await this.#context()), fromMs, stepMs, nowMs }))
       byPool.set(keyOf(pool), pool.peaks);
     return { fromMs, byPool };
   }

@@ -53,7 +53,7 @@ export function* search<Row>(
 }
 
 /** Converts the rows of a page, one in each step, since the groups of a row's user may take many patterns to find. */
-export function* mapInSteps<Row, Shown>(rows: readonly Row[], show: (row: Row) => Shown): Generator<void, Shown[]> {
+export function* mapInSteps<Row, Shown>(rows: Iterable<Row>, show: (row: Row) => Shown): Generator<void, Shown[]> {
   const shown: Shown[] = [];
   for (const row of rows) {
     shown.push(show(row));

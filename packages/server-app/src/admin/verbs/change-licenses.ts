@@ -147,8 +147,12 @@ export function licenseTimeMs({ ledger, clock }: Pick<VerbContext, 'ledger' | 'c
   return Math.max(ledger.summary().licenseTimeMs, clock.stampMs());
 }
 
-async function preview(context: VerbContext, next: VerifiedLicense) {
-  const { runtime, ledger, license } = context;
+function preview(context: VerbContext, next: VerifiedLicense) {
+  return inSlices(context.runtime, previewInSteps(context, next));
+}
+
+function* previewInSteps(context: VerbContext, next: VerifiedLicense) {
+  const { ledger, license } = context;
   const sides = {
     filesBefore: ledger.licenseTexts().map((one) => license.readLicense(one)),
     filesAfter: next.licenses,
@@ -159,7 +163,10 @@ async function preview(context: VerbContext, next: VerifiedLicense) {
     grants: ledger.grants(),
     movesSeats: ledger.summary().ledgerVersion >= movedSeatsVersion,
   };
-  return { ...(await inSlices(runtime, previewReload(sides))), ...(await inSlices(runtime, compareTimelines(sides))) };
+  yield;
+  const changes = yield* previewReload(sides);
+  yield;
+  return { ...changes, ...(yield* compareTimelines(sides)) };
 }
 
 /** Names the server that refuses a license. */

@@ -1,17 +1,23 @@
-import { ledgerLimits } from '@lic/core';
-import { hourMs, LicError, minuteMs } from '@lic/interfaces';
+import type { LedgerCommand } from '@lic/core';
+import { hourMs, isLicError, LicError, minuteMs } from '@lic/interfaces';
+import { inQuerySlices } from '../../options/query-slices.ts';
 import { notInForce } from '../../sessions/session-commands.ts';
 import { grantsOf, holderText } from './holder.ts';
 import type { Verb, VerbContext } from './verbs.ts';
 
+/** The grants that one command ends. All servers apply a command in one piece. */
+export const revokedAtOnceMax = 1_000;
+
+type Revocation = Omit<Extract<LedgerCommand, { kind: 'revoke' }>, 'kind' | 'at'>;
+
 export const revoke: Verb<'revoke'> = async (context, { grants, reason }) => {
-  const { ledger, commit } = context;
+  const { ledger } = context;
   const unknown = grants.filter((grant) => ledger.grant(grant) === undefined);
   if (unknown.length > 0) {
     const message = `No such grant: ${unknown.join(', ')}. \`lic status\` lists the current ones.`;
     throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_GRANT', grants: unknown } });
   }
-  await commit({ kind: 'revoke', grants, reason });
+  await endGrants(context, { grants, reason });
   return {
     message: `${grants.length === 1 ? 'The grant is' : `${grants.length} grants are`} ending. ${whenFree(context, grants)}`,
     result: { grants },
@@ -20,20 +26,30 @@ export const revoke: Verb<'revoke'> = async (context, { grants, reason }) => {
 
 /** Ends all grants of a dead holder, in whatever sessions. Grants that it obtains meanwhile are not looked for. */
 export const remove: Verb<'remove'> = async (context, { holder, reason }) => {
-  const { ledger, commit } = context;
-  const grants = [...grantsOf(ledger, holder)].filter(({ state }) => state === 'active').map(({ id }) => id);
+  const { options, ledger } = context;
+  const found = await inQuerySlices(options, grantsOf(ledger, holder));
+  const grants = found.filter(({ state }) => state === 'active').map(({ id }) => id);
   if (grants.length === 0) {
     const message = `${holderText(holder)} holds no grant that can be removed. \`lic status\` with a token lists the holders.`;
     throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_HOLDER', ...holder } });
   }
-  const { grantsPerCommandMax } = ledgerLimits;
-  for (let at = 0; at < grants.length; at += grantsPerCommandMax)
-    await commit({ kind: 'revoke', grants: grants.slice(at, at + grantsPerCommandMax), reason, as: 'removed' });
+  await endGrants(context, { grants, reason, as: 'removed' });
   return {
     message: `${holderText(holder)} is removed: ${grants.length === 1 ? 'its grant is' : `its ${grants.length} grants are`} ending. ${whenFree(context, grants)}`,
     result: { grants },
   };
 };
+
+async function endGrants({ commit }: VerbContext, { grants, ...why }: Revocation): Promise<void> {
+  for (let at = 0; at < grants.length; at += revokedAtOnceMax) {
+    try {
+      await commit({ kind: 'revoke', grants: grants.slice(at, at + revokedAtOnceMax), ...why });
+    } catch (error) {
+      // All grants of one batch may have ended meanwhile, which must not spare the others.
+      if (!isLicError(error, 'UNKNOWN_GRANT') || grants.length <= revokedAtOnceMax) throw error;
+    }
+  }
+}
 
 function whenFree({ ledger, freeInMs }: VerbContext, ids: readonly string[]): string {
   const grants = ids.flatMap((id) => ledger.grant(id) ?? []);

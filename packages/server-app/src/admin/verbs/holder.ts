@@ -4,15 +4,22 @@ import type { AdminRequest } from '@lic/protocol';
 /** A user, host or session that holds grants. */
 export type Holder = Extract<AdminRequest, { verb: 'remove' }>['holder'];
 
-/** All grants of a holder, in any state. Takes O(grants), except for a session. */
-export function* grantsOf(ledger: Pick<Ledger, 'grants' | 'grantsOf'>, holder: Holder): Iterable<GrantView> {
-  if ('session' in holder) {
-    yield* ledger.grantsOf(holder.session);
-    return;
-  }
+const grantsPerStep = 128;
+
+/** Finds all grants of a holder, in any state. It works in steps, since it takes O(grants), except for a session. */
+export function* grantsOf(
+  ledger: Pick<Ledger, 'grants' | 'grantsOf'>,
+  holder: Holder,
+): Generator<void, readonly GrantView[]> {
+  if ('session' in holder) return ledger.grantsOf(holder.session);
   const { user, host }: { readonly user?: string; readonly host?: string | undefined } = holder;
-  for (const grant of ledger.grants())
-    if ((user ?? grant.user) === grant.user && (host ?? grant.host) === grant.host) yield grant;
+  const found: GrantView[] = [];
+  let seen = 0;
+  for (const grant of ledger.grants()) {
+    if ((user ?? grant.user) === grant.user && (host ?? grant.host) === grant.host) found.push(grant);
+    if (++seen % grantsPerStep === 0) yield;
+  }
+  return found;
 }
 
 /** The holder in words. */

@@ -45,7 +45,8 @@ export function* previewReload(sides: ReloadSides): Generator<void, ReloadPrevie
   const superseded = new Set([...next.values()].flatMap(({ supersedes = [] }) => supersedes));
   const isReplaced = (id: string) =>
     superseded.has(id) || JSON.stringify(before.get(id)) !== JSON.stringify(next.get(id));
-  const changes = yield* changedPools(sides);
+  const pools = yield* poolsOf(sides);
+  const changes = yield* changedPools(pools, sides);
   const gone = [...before.keys()];
   yield;
   return {
@@ -53,7 +54,7 @@ export function* previewReload(sides: ReloadSides): Generator<void, ReloadPrevie
     replaced: gone.filter((id) => (next.has(id) || superseded.has(id)) && isReplaced(id)),
     removed: gone.filter((id) => !next.has(id) && !superseded.has(id)),
     pools: changes,
-    endChanges: yield* changedExpiries(sides),
+    endChanges: yield* changedExpiries(pools),
     ...(yield* affectedBy(changes, sides)),
   };
 }
@@ -62,11 +63,11 @@ function byId(files: readonly License[]): ReadonlyMap<string, License> {
   return new Map(files.map((license) => [license.id, license]));
 }
 
-function* changedPools(sides: ReloadSides): Generator<void, readonly PoolPreview[]> {
+function* changedPools(pools: readonly PoolSides[], sides: ReloadSides): Generator<void, readonly PoolPreview[]> {
   const { timeMs } = sides;
   const changes: PoolPreview[] = [];
   let items = 0;
-  for (const { feature, version, inUse, partsBefore, partsAfter, replaces } of poolsOf(sides)) {
+  for (const { feature, version, inUse, partsBefore, partsAfter, replaces } of pools) {
     if (++items % itemsPerStep === 0) yield;
     const was = seatsNow(partsBefore, timeMs);
     const will = seatsNow(partsAfter, timeMs);
@@ -89,12 +90,12 @@ function* changedPools(sides: ReloadSides): Generator<void, readonly PoolPreview
 }
 
 /** Compares the latest expiry of each pool that is licensed on both sides. */
-function* changedExpiries(sides: ReloadSides): Generator<void, readonly EndChange[]> {
+function* changedExpiries(pools: readonly PoolSides[]): Generator<void, readonly EndChange[]> {
   const changes = new Map<string, EndChange & { readonly features: string[] }>();
   const latestMs = (parts: readonly SuppliedFeature[]): number => Math.max(...parts.map(featureEndMs));
   const shown = (endMs: number): string => (endMs === Infinity ? 'permanent' : endText(endMs));
   let items = 0;
-  for (const pool of poolsOf(sides)) {
+  for (const pool of pools) {
     if (++items % itemsPerStep === 0) yield;
     if (pool.partsBefore.length === 0 || pool.partsAfter.length === 0) continue;
     const [beforeMs, afterMs] = [latestMs(pool.partsBefore), latestMs(pool.partsAfter)];
@@ -135,14 +136,17 @@ interface PoolSides {
 }
 
 /** All current pools that no other one replaces, then the new ones. */
-function* poolsOf({ before, after, pools, timeMs, movesSeats }: ReloadSides): Generator<PoolSides> {
+function* poolsOf({ before, after, pools, timeMs, movesSeats }: ReloadSides): Generator<void, readonly PoolSides[]> {
   const featuresBefore = byName(unpackFeatures(before?.features ?? []));
+  yield;
   const licensed = unpackFeatures(after.features);
   const featuresAfter = byName(licensed);
+  yield;
   const current = pools.map((pool) => ({ ...pool, name: pool.feature }));
   const seen = byName(current);
   const replaced = new Map<PoolView, Named & { readonly pool: PoolView }>();
   for (const pool of movesSeats ? current : []) {
+    yield;
     const successor = successorOf(pool, featuresAfter, timeMs);
     if (successor !== undefined) replaced.set(pool, { name: pool.name, version: successor.version, pool });
   }
@@ -159,13 +163,19 @@ function* poolsOf({ before, after, pools, timeMs, movesSeats }: ReloadSides): Ge
       replaces: lower.map((pool) => pool.version),
     };
   };
-  for (const pool of current) if (!replaced.has(pool)) yield sidesOf(pool, [pool]);
+  const found: PoolSides[] = [];
+  for (const pool of current) {
+    if (!replaced.has(pool)) found.push(sidesOf(pool, [pool]));
+    yield;
+  }
   for (const feature of licensed) {
     const { name, version } = feature;
     // Several licenses may have the same pool: the pool is yielded for the first of them.
     const isNew = ofVersion(seen, name, version).length === 0 && ofVersion(featuresAfter, name, version)[0] === feature;
-    if (isNew) yield sidesOf(feature, []);
+    if (isNew) found.push(sidesOf(feature, []));
+    yield;
   }
+  return found;
 }
 
 /** The version that takes over a pool which the license lacks, as the ledger chooses it. */
