@@ -351,6 +351,9 @@ importers:
       '@lic/server':
         specifier: workspace:*
         version: link:../../apps/server
+      '@lic/server-app':
+        specifier: workspace:*
+        version: link:../../packages/server-app
       '@lic/support':
         specifier: workspace:*
         version: link:../support

@@ -90,6 +90,7 @@ export const mayImport = {
     'packages/core',
     'packages/interfaces',
     'packages/protocol',
+    'packages/server-app',
     'packages/shared/runtime',
     'packages/transport-tcp',
     'packages/transport-ws',

@@ -2,7 +2,9 @@
 export { BearerKeys } from './admin/access/bearer-keys.ts';
 export { FailedAttempts } from './admin/access/failed-attempts.ts';
 export { isAction } from './admin/audit/actions.ts';
+export { PolicyReviewer } from './admin/policy/policy-reviewer.ts';
 export { acceptClock, type ClockDecision, clockAtStart, decideClock } from './cluster/clock/license-time.ts';
+export { prepareInSlices } from './cluster/replica/preparation-slices.ts';
 export { isAdministrative } from './edge/clients/hub-link.ts';
 export { isKeyValid } from './sessions/credentials.ts';
 export { oldUsageFiles } from './usage/old-files.ts';

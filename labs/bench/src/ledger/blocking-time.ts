@@ -22,3 +22,18 @@ export function durationOf(run: () => void): number {
   run();
   return performance.now() - beganMs;
 }
+
+/** The longest time for which the event loop is blocked until `work` has ended, in milliseconds. */
+export async function longestBlockOf(work: () => Promise<void>): Promise<number> {
+  let longestMs = 0;
+  let lastMs = performance.now();
+  const look = (): void => {
+    const nowMs = performance.now();
+    longestMs = Math.max(longestMs, nowMs - lastMs);
+    lastMs = nowMs;
+  };
+  const timer = setInterval(look, 1);
+  await work().finally(() => clearInterval(timer));
+  look();
+  return longestMs;
+}

@@ -20,6 +20,7 @@ export interface LedgerCost {
   /** The longest pauses of the event loop. */
   readonly snapshotStopMs: number;
   readonly restoreStopMs: number;
+  /** Parsing, checking and previewing a policy. */
   readonly previewStopMs: number;
   /** The command that puts a policy into force. */
   readonly policyStopMs: number;

@@ -7,6 +7,8 @@ import {
   ledgerVersions,
   type PolicyDocument,
 } from '@lic/core';
+import { runtime } from '@lic/runtime';
+import { prepareInSlices } from '@lic/server-app/internal';
 import { addressOf, featureNames, fullFeature, hostOf, sessionId, userOf } from './names.ts';
 
 const at = Date.UTC(2026, 5, 1);
@@ -47,7 +49,10 @@ export const openingCommand = {
 
 /** A ledger without network or disk. Every command is encoded and decoded as in the log. */
 export class FilledLedger {
-  readonly ledger: Ledger = createLedger({ verifyLicense: () => undefined });
+  readonly ledger: Ledger = createLedger({
+    verifyLicense: () => undefined,
+    runInSlices: (work) => prepareInSlices(runtime, work),
+  });
   readonly #sessions: number;
   readonly #seqs: Uint32Array;
   #index = 0;
@@ -65,13 +70,20 @@ export class FilledLedger {
 
   /** Throws if the command is refused. */
   apply(command: LedgerCommand): LedgerResult['reply'] {
-    const { reply } = this.ledger.apply(++this.#index, encodeCommand(command));
+    return this.#applyBytes(encodeCommand(command));
+  }
+
+  #applyBytes(bytes: Uint8Array): LedgerResult['reply'] {
+    const { reply } = this.ledger.apply(++this.#index, bytes);
     if (reply.kind === 'rejected' || reply.kind === 'refused') throw new Error(JSON.stringify(reply));
     return reply;
   }
 
-  loadPolicy(text: string, document: PolicyDocument): void {
-    this.apply({ kind: 'policy', at, text, document });
+  /** Prepares and applies a policy, as a server does. */
+  async loadPolicy(text: string, document: PolicyDocument): Promise<void> {
+    const bytes = encodeCommand({ kind: 'policy', at, text, document });
+    await this.ledger.prepare(bytes);
+    this.#applyBytes(bytes);
   }
 
   /** Takes the `i`th grant. The sessions take grants round-robin. */

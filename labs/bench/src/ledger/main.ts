@@ -2,10 +2,13 @@
  * Measures one row of the ledger's costs: `node --expose-gc ledger.js GRANTS RULES` prints a `LedgerCost` as JSON. It
  * runs in its own process, because a heap used by earlier rows would distort the result.
  */
+import { setImmediate } from 'node:timers/promises';
 import { createLedger, type Ledger } from '@lic/core';
 import { checkPolicy, parsePolicy } from '@lic/core/policy-text';
+import { runtime } from '@lic/runtime';
+import { PolicyReviewer } from '@lic/server-app/internal';
 import { quantile } from '@lic/support/quantiles';
-import { BlockingTime, durationOf } from './blocking-time.ts';
+import { BlockingTime, durationOf, longestBlockOf } from './blocking-time.ts';
 import type { LedgerCost } from './cost.ts';
 import { FilledLedger } from './filled-ledger.ts';
 import { policyOfManyRules } from './rules.ts';
@@ -25,7 +28,7 @@ async function measure(grants: number, isWithRules: boolean): Promise<LedgerCost
   const issues = checkPolicy(document, ledger.license()!.features);
   if (issues.length > 0) throw new Error(JSON.stringify(issues.slice(0, 5)));
   const bareBytes = heapBytes();
-  if (isWithRules) filled.loadPolicy(text, document);
+  if (isWithRules) await filled.loadPolicy(text, document);
   const emptyBytes = heapBytes();
   const headBytes = bytesOf((await takeSnapshot(ledger)).chunks);
   let longestCommandMs = 0;
@@ -47,9 +50,10 @@ async function measure(grants: number, isWithRules: boolean): Promise<LedgerCost
   for (let i = 0; i < pairsPerBatch; i++) filled.checkOutDenied(i);
   const denialsPerSecond = rateOf((i) => filled.checkOutDenied(pairsPerBatch + i));
 
-  const preview = new BlockingTime();
-  for (const looking = ledger.previewPolicy(document); looking.next().done !== true; ) await preview.pause();
-  const previewStopMs = preview.end();
+  const previewStopMs = await longestBlockOf(async () => {
+    const read = await new PolicyReviewer({ runtime }).readForCheck({ text, features: ledger.license()!.features });
+    for (const looking = ledger.previewPolicy(read.document); looking.next().done !== true; ) await setImmediate();
+  });
   return {
     grants,
     rules: isWithRules ? document.rules.length : 0,
@@ -63,7 +67,7 @@ async function measure(grants: number, isWithRules: boolean): Promise<LedgerCost
     snapshotStopMs: snapshot.longestMs,
     restoreStopMs,
     previewStopMs,
-    policyStopMs: durationOf(() => filled.loadPolicy(text, document)),
+    policyStopMs: await longestBlockOf(() => filled.loadPolicy(text, document)),
   };
 }
 
