@@ -36,6 +36,7 @@ describe('a policy file', () => {
     ['invalid YAML', 'policy: 1\nfeatures: [', '2 invalid YAML'],
     ['a key twice', 'policy: 1\npolicy: 1', '2 invalid YAML'],
     ['a key twice in a rule', rules('exclude: [{ user: a, "user": b }]'), '4 invalid YAML: Map keys must be unique'],
+    ['endless nesting', `${'- '.repeat(20_000)}a\nb`, '1 invalid YAML: its lists or maps are nested too deeply'],
     ['an unknown key', 'policy: 1\nfeature: {}', '2 "feature" is unknown here'],
     ['an unknown kind', rules('maximum: []'), '4 "maximum" is not a kind of rule'],
     ['an unknown selector', rules('max: [{ usr: ann, count: 1 }]'), '4 "usr" is unknown in "max"'],

@@ -86,6 +86,16 @@ function textOf(node: Node | null): unknown {
   return typeof node.value === 'number' ? (node.source ?? String(node.value)) : node.value;
 }
 
+function parseYaml(text: string, lineCounter: LineCounter) {
+  try {
+    // A pretty error costs as much as its line is long, and one line can have thousands of errors.
+    return parseDocument(text, { lineCounter, uniqueKeys: false, prettyErrors: false });
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    throw invalidPolicy([{ line: 1, message: 'invalid YAML: its lists or maps are nested too deeply.' }]);
+  }
+}
+
 class PolicyReader {
   readonly issues: PolicyIssue[] = [];
   readonly names: WrittenName[] = [];
@@ -110,7 +120,7 @@ class PolicyReader {
       this.#fail(1, `the file has ${this.#text.length} characters, at most ${policyLimits.charsMax} are allowed.`);
       return empty;
     }
-    const contents = this.#parseYaml();
+    const contents = this.#contents();
     if (this.issues.length > 0) return empty;
     if (!isMap(contents)) {
       this.#fail(1, 'a policy begins with "policy: 1".');
@@ -156,10 +166,8 @@ class PolicyReader {
     return document;
   }
 
-  #parseYaml(): Node | null {
-    // A pretty error costs as much as its line is long, and one line can have thousands of errors.
-    const options = { lineCounter: this.#lines, uniqueKeys: false, prettyErrors: false };
-    const { contents, errors } = parseDocument(this.#text, options);
+  #contents(): Node | null {
+    const { contents, errors } = parseYaml(this.#text, this.#lines);
     const fail = (offset: number, message: string, advice = ''): void => {
       const { line, col } = this.#lines.linePos(offset);
       this.#fail(line, `invalid YAML: ${message.split('\n')[0]} at line ${line}, column ${col}:${advice}`);
