@@ -75,6 +75,11 @@ export interface Connection {
    */
   readonly tlsName?: string | undefined;
   /**
+   * A count that grows whenever bytes arrive, also those of a frame that is not complete yet. By it, servers tell a
+   * slow link from a dead one. If it is absent, they replace a dead link only after the transport's silence limit.
+   */
+  readonly heardBytes?: number | undefined;
+  /**
    * Sends one frame. Returns `false` once more than the high-water mark is buffered: then await
    * {@link Connection.drained} before sending more. Also returns `false` after the end, when the frame is dropped. The
    * only method that throws: `FRAME_TOO_LARGE` for a frame above the transport's `frameBytesMax`. The caller must not

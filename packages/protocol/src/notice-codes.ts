@@ -57,6 +57,25 @@ export const noticeCodes = {
     meaning: 'Two servers run, but have no link. They could not elect one of them if the third one failed.',
     advice: 'Repair the network between the two, and let the firewall pass their connections in both directions.',
   },
+  LINK_SLOW: {
+    severity: 'warning',
+    isPublic: true,
+    meaning: 'Round trips between two servers take so long that a failover could outlast the 10 s of a checkout.',
+    advice: 'Relieve the network between the two, or move one of them closer. Distant servers need `profile: wan`.',
+  },
+  LARGE_MESSAGES_LOST: {
+    severity: 'warning',
+    isPublic: true,
+    meaning: "Small messages between two servers arrive, but large ones don't. Each large message stalls their link.",
+    advice:
+      'Lower the MTU of both machines to that of the network between them, or let the firewalls pass ICMP "fragmentation needed" and "packet too big".',
+  },
+  SERVER_PAUSING: {
+    severity: 'warning',
+    isPublic: true,
+    meaning: "A server's process stands still so often that a failover could outlast the 10 s of a checkout.",
+    advice: 'Give it more CPU time and memory: check its CPU quota, swapping, and the load of its host.',
+  },
   CERTIFICATE_REFUSED: {
     severity: 'warning',
     isPublic: true,
@@ -165,7 +184,7 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning:
-      "A write to a server's disk takes longer than an election timeout: 1 s, or 4 s with `profile: wan`. The notice ends with the next fast write.",
+      "A write to a server's disk takes longer than 1 s (4 s with `profile: wan`), or its last seven writes were too slow for a failover. The notice ends once writes are fast again.",
     advice: 'Relieve or replace the disk of its data directory, and stop no other server meanwhile.',
   },
   CONTROL_GIVEN_UP: {

@@ -132,7 +132,7 @@ export class ServerRun {
 
   async #end(options: { readonly handover: boolean; readonly isLast: boolean; readonly why?: string }): Promise<void> {
     const { handover, isLast, why = 'this server is stopping' } = options;
-    const { status, hub, member, usage, peers, clock, activeClock, alerts } = this.#server;
+    const { status, hub, member, usage, peers, clock, activeClock, alerts, addressCheck } = this.#server;
     this.#stopping.abort(new LicError('STOPPED', 'The server is stopping.'));
     if (handover) {
       // If this server is the leader, clients learn of the next leader as soon as it is chosen.
@@ -142,7 +142,7 @@ export class ServerRun {
     }
     status.ending = { why, isRestarting: !isLast };
     this.#retry?.cancel();
-    for (const part of [...(member?.tasks ?? []), clock, activeClock, alerts]) part.stop();
+    for (const part of [...(member?.tasks ?? []), clock, activeClock, alerts, addressCheck]) part.stop();
     if (isLast) await this.#parts.supervisor.close();
     hub.closeAll();
     await (member === undefined ? this.#parts.backend.close() : member.consensus.stop());

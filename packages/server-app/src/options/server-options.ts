@@ -140,7 +140,10 @@ export interface CommonServerOptions extends LimitedOptions {
   adviceFor?(notice: Notice): string;
   /** Answers the query `site`. Default: it lists no triad. */
   site?(): Promise<Site>;
-  /** Whether status reports connect to the servers' addresses, to show where nothing listens. Default: false. */
+  /**
+   * Whether status reports show the servers' addresses that refuse connections. Default: false. They always show an
+   * address that has stopped answering.
+   */
   readonly checksAddresses?: boolean;
   /** Where notices are sent. Called each time, so the result may change. Default: nowhere. */
   alerts?(): AlertOptions;

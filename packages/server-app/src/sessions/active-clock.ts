@@ -73,6 +73,13 @@ export class ActiveClock extends PeriodicTask {
     return runningMs;
   }
 
+  /** By how much the checks of the last `withinMs` were late, ms. Each stall was at least that long. */
+  stallsMs(withinMs: number): readonly number[] {
+    const sinceMs = this.#runtime.monotonic() - withinMs;
+    const recent = this.#gaps.filter(({ endedMs }) => endedMs > sinceMs);
+    return recent.map(({ startedMs, endedMs }) => endedMs - startedMs + stalledTimerMs - this.#pollMs);
+  }
+
   /** The gap since the last check, if the next check is late. Its beginning counts as running, so that time passes. */
   #openGap(): readonly Period[] {
     const endedMs = this.#runtime.monotonic();

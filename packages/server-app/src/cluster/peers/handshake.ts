@@ -49,6 +49,8 @@ export interface HandshakeOptions {
   readonly dialled: PeerId | null;
   /** The first frame of an accepted connection, which has been read to tell a peer from a client. */
   readonly firstFrame?: Uint8Array;
+  /** A probe sends no refusal, which the peer would report as that of a link. */
+  readonly isProbe?: boolean;
   /** Aborts the handshake and closes the connection. */
   readonly signal?: AbortSignal;
 }
@@ -86,7 +88,7 @@ export async function runHandshake(options: HandshakeOptions): Promise<ProvenCon
   try {
     return await exchange(options, inbox);
   } catch (error) {
-    if (isLicError(error) && isSentToPeer(error.code))
+    if (isLicError(error) && isSentToPeer(error.code) && options.isProbe !== true)
       connection.send(encodeControl(frameType.refuse, { code: error.code }));
     connection.close();
     throw error;
@@ -243,7 +245,9 @@ function otherInstance(hello: Hello, instance: string | null): LicError {
 
 /** Codes that are sent to the other side, so that its administrator sees the cause as well. */
 function isSentToPeer(code: string): boolean {
-  return !['HANDSHAKE_CLOSED', 'HANDSHAKE_ABORTED'].includes(code) && !code.startsWith('PEER_SAYS_');
+  return (
+    !['HANDSHAKE_CLOSED', 'HANDSHAKE_ABORTED', 'HANDSHAKE_TIMEOUT'].includes(code) && !code.startsWith('PEER_SAYS_')
+  );
 }
 
 function refusedThere(frame: Uint8Array, peer: PeerId | null): LicError {

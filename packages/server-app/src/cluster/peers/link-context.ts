@@ -10,6 +10,8 @@ export interface LinkTimes {
    * Duplicate identity).
    */
   readonly probeMs: number;
+  /** The interval at which a link is checked for silence. */
+  readonly watchMs: number;
   readonly redialMinMs: number;
   readonly redialMaxMs: number;
   /** How long one dial may take until the transport is connected. */

@@ -17,7 +17,7 @@ import { peerLimits } from './peer-frames.ts';
 /** The owner of the links, as a dialler sees it. */
 export interface DiallerOwner {
   endpoint(): PeerEndpoint;
-  /** Whether a link is missing. */
+  /** Whether the link is missing or silent. */
   isNeeded(): boolean;
   /** Takes an authenticated connection. Resolves once it is used or closed. */
   take(proven: ProvenConnection): Promise<void>;
@@ -35,7 +35,7 @@ interface Route {
 /** Multiplies the first pause once a peer is gone, so that no dial takes CPU time from the election. */
 const goneFactor = 16;
 
-/** Dials the addresses of a peer round-robin, with exponential backoff, until there is a link. */
+/** Dials the addresses of a peer round-robin, with exponential backoff, until there is a link that works. */
 export class PeerDialler {
   readonly #context: LinkContext;
   readonly #owner: DiallerOwner;
@@ -74,7 +74,12 @@ export class PeerDialler {
 
   /** Dials at once, unless a dial is pending. */
   dial(): void {
-    if (!this.#owner.isNeeded() || this.#attempt !== undefined) return;
+    if (this.#attempt !== undefined) return;
+    if (!this.#owner.isNeeded()) {
+      // A silent link has recovered, so the failures of its replacement are outdated.
+      this.stop();
+      return;
+    }
     this.#redial?.cancel();
     const { refusals, times } = this.#context;
     const { id, name, addresses } = this.#owner.endpoint();
@@ -129,7 +134,7 @@ export class PeerDialler {
     }
     if (this.#attempt !== attempt) return;
     this.#attempt = undefined;
-    if (!this.#owner.isNeeded()) return;
+    if (!this.#owner.isNeeded()) return this.stop();
     const pauseMs = this.#pauseMs * (0.5 + randomFraction(runtime) / 2);
     this.#pauseMs = Math.min(this.#pauseMs * 2, times.redialMaxMs);
     this.#dialAfter(pauseMs);

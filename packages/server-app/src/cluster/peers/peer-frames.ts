@@ -11,14 +11,16 @@ export const peerLimits = {
   /** The longest time from an accepted connection to its link, ms. It ends connections that send one byte at a time. */
   handshakeMsMax: 3_000,
   /**
-   * How long a link may carry no data before the side that dialled replaces the link, ms. After a long network failure
-   * TCP retransmits only rarely, so a new connection delivers sooner.
+   * How long a link may carry no data before the side that dialled closes it, ms. Both sides try to replace a silent
+   * link much sooner: see `LinkWatch`.
    */
   silenceMsMax: 15_000,
   /** Accepted connections that are not authenticated yet. A further connection closes the oldest one. */
   handshakesMax: 64,
   /** One frame of a link in bytes, header included. */
   frameBytesMax: 16 * 1024 * 1024,
+  /** The large message of a probe, in bytes. It fills a whole packet even with jumbo frames. */
+  probeBytes: 12 * 1024,
   /** Channels on one link. */
   channelsMax: 64,
   channelNameCharsMax: 32,

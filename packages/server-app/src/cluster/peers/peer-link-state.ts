@@ -41,8 +41,9 @@ export class PeerLinkState implements LinkOwner {
     this.#isChooser = context.self.publicKey < endpoint.id;
     this.#dialler = new PeerDialler(context, {
       endpoint: () => this.endpoint,
-      isNeeded: () => this.#isRunning && this.#current === undefined,
-      take: (proven) => this.take(proven),
+      isNeeded: () => this.#isRunning && !this.isHeard,
+      // A paused peer answers on its old link before it completes a handshake, and keeps that link.
+      take: async (proven) => (this.isHeard ? proven.connection.close() : this.take(proven)),
       onRefused: (error, address) => this.#refuse(error, address),
       onUnreached: (error) => {
         if (isLicError(error, 'DIAL_REFUSED')) this.#onDialRefused();
@@ -58,9 +59,14 @@ export class PeerLinkState implements LinkOwner {
     return this.#current;
   }
 
-  /** Why the dials since the last link have failed. */
+  /** Whether there is a link, and it is not silent. */
+  get isHeard(): boolean {
+    return this.#current !== undefined && !this.#current.watch.isSilent;
+  }
+
+  /** Why the dials have failed since the peer was last heard. */
   get failure(): LinkFailure | undefined {
-    return this.#dialler.failure;
+    return this.isHeard ? undefined : this.#dialler.failure;
   }
 
   start(): void {
@@ -149,6 +155,11 @@ export class PeerLinkState implements LinkOwner {
     if (this.#current === link) this.#lose(link, { kind: 'protocol', message: error.message });
   }
 
+  /** The silent link stays in use until a new one is chosen, because its peer may merely be paused. */
+  onSilent(link: PhysicalLink): void {
+    if (this.#current === link) this.#dialler.dial();
+  }
+
   onEnd(link: PhysicalLink, reason: CloseReason): void {
     if (this.#current !== link) return;
     if (link.isLeaving && this.#isRunning) this.#awaitReplacement(link, reason);
@@ -223,7 +234,7 @@ export class PeerLinkState implements LinkOwner {
   }
 
   #show(link: PhysicalLink): void {
-    const { logger, channels, refusals } = this.#context;
+    const { logger, channels, refusals, times } = this.#context;
     const before = this.#current ?? this.#leaving?.link;
     this.#leaving?.timer.cancel();
     this.#leaving = undefined;
@@ -242,6 +253,7 @@ export class PeerLinkState implements LinkOwner {
 
     this.#current = link;
     link.isUp = true;
+    link.watch.start(times.watchMs);
     refusals.clear(this.endpoint.id);
     this.#setIdentityInUse(false);
     logger.info(`linked to ${this.endpoint.name}`, { peer: link.peer, bootId: link.bootId, remote: link.remote });

@@ -3,6 +3,7 @@ import type * as z from 'zod';
 import { setAnswerTimer } from './answer-timer.ts';
 import { ChannelView, type LinkCarrier, type LinkEnd } from './channel-view.ts';
 import type { ProvenConnection } from './handshake.ts';
+import { LinkWatch } from './link-watch.ts';
 import {
   channelSchema,
   dataHeaderBytes,
@@ -27,11 +28,15 @@ export interface LinkOwner {
   onInstance(link: PhysicalLink): void;
   /** The peer has violated the protocol, and the link is closed. */
   onBroken(link: PhysicalLink, error: LicError): void;
+  /** The link is open, but nothing arrives. Called repeatedly while that lasts. */
+  onSilent(link: PhysicalLink): void;
   /** The connection has closed. Called once. */
   onEnd(link: PhysicalLink, reason: CloseReason): void;
 }
 
 const nothing = new Uint8Array(0);
+/** The channel for the large message of a probe. Older servers take that message, but send no echo. */
+const probeChannel = 'probe';
 
 /**
  * One connection to an authenticated peer: carries named channels, answers probes, and passes notices on. Channels send
@@ -51,6 +56,7 @@ export class PhysicalLink implements LinkCarrier {
   isLeaving = false;
   /** The link is known to pass no proxy. */
   isDirect = false;
+  readonly watch: LinkWatch;
   readonly #proven: ProvenConnection;
   readonly #runtime: Runtime;
   readonly #owner: LinkOwner;
@@ -72,11 +78,17 @@ export class PhysicalLink implements LinkCarrier {
     this.#proven = proven;
     this.#runtime = runtime;
     this.#owner = owner;
+    this.watch = new LinkWatch(runtime, {
+      heardBytes: () => proven.connection.heardBytes,
+      ping: () => this.#control(frameType.ping, { id: this.#pings++ }),
+      onSilent: () => owner.onSilent(this),
+    });
   }
 
   /** Begins to read. */
   open(): void {
     this.#proven.connection.markAs?.('peer');
+    if (!this.isDialled) this.view(probeChannel).onFrame((payload) => this.sendProbe(payload));
     this.#proven.connection.onClose((reason) => this.#onClose(reason));
     this.#proven.receive((frame) => this.#receive(frame));
   }
@@ -93,7 +105,13 @@ export class PhysicalLink implements LinkCarrier {
 
   sendData(id: number, payload: Uint8Array): boolean {
     if (!this.isUp || this.isEnded) return false;
+    this.watch.noteSent(payload.length);
     return this.#proven.connection.send(encodeData(id, payload));
+  }
+
+  /** Sends the large message of a probe, or its echo, although the link is not up. A connection carries only one. */
+  sendProbe(payload: Uint8Array): void {
+    if (this.#outgoing === 0) this.#proven.connection.send(encodeData(this.announce(probeChannel), payload));
   }
 
   announce(name: string): number {
@@ -193,6 +211,7 @@ export class PhysicalLink implements LinkCarrier {
 
   #settle(): void {
     this.isEnded = true;
+    this.watch.stop();
     this.#isReady.open(false);
     this.#isUpThere.open(false);
     for (const settle of [...this.#pongs.values()]) settle(false);

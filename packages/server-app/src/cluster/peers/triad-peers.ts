@@ -14,6 +14,7 @@ import { ChannelRegistry } from './channel-registry.ts';
 import { type HandshakeSelf, runHandshake } from './handshake.ts';
 import type { LinkContext, LinkTimes } from './link-context.ts';
 import type { LinkFailure } from './link-failure.ts';
+import { type PathReading, probePath } from './path-probe.ts';
 import { randomFraction } from './peer-dialler.ts';
 import type { PeerEndpoint } from './peer-endpoint.ts';
 import { peerLimits } from './peer-frames.ts';
@@ -40,7 +41,11 @@ export interface TriadPeers extends PeerNetwork {
   /** Only these peers may have links from now on. A peer without addresses is not dialled. */
   setEndpoints(endpoints: readonly PeerEndpoint[]): void;
   isUp(peer: PeerId): boolean;
-  /** Why the peer can't be connected to; undefined while its link is up, and before a dial has failed. */
+  /** Whether the link is up, and has not gone silent. */
+  isHeard(peer: PeerId): boolean;
+  /** Tests the path to the peer on a new connection, and closes it. See {@link probePath}. */
+  probePath(peer: PeerId, connection: Connection): Promise<PathReading | undefined>;
+  /** Why the peer can't be connected to; undefined while it is heard, and before a dial has failed. */
   failureOf(peer: PeerId): LinkFailure | undefined;
   /** Whether the peer's process answers within two rounds and a round trip. A link without an answer is closed. */
   probe(peer: PeerId): Promise<boolean>;
@@ -83,6 +88,8 @@ export interface TriadPeersOptions {
    * with it.
    */
   readonly roundMs?: number;
+  /** How long a link may be quiet before it is pinged, and the ping before a new link is dialled; default five rounds. */
+  readonly watchMs?: number;
   /** The longest pause between two dials, ms; default ten rounds. */
   readonly redialMaxMs?: number;
   /** Returns the handler of meetings with other instances. Default: their servers are refused before any proof. */
@@ -145,7 +152,7 @@ class AuthenticatedPeers implements TriadPeers {
       self: this.#handshakeSelf,
       channels: this.#channels,
       refusals: this.#refusals,
-      times: this.#times(options.roundMs ?? baseTimes.roundMs, options.redialMaxMs),
+      times: this.#times(options),
       onLost: (peer) => {
         for (const listener of this.#lostListeners) listener(peer);
       },
@@ -182,6 +189,14 @@ class AuthenticatedPeers implements TriadPeers {
 
   isUp(peer: PeerId): boolean {
     return this.#linkStates.get(peer)?.current !== undefined;
+  }
+
+  isHeard(peer: PeerId): boolean {
+    return this.#linkStates.get(peer)?.isHeard === true;
+  }
+
+  probePath(peer: PeerId, connection: Connection): Promise<PathReading | undefined> {
+    return probePath(this.#context, peer, connection);
   }
 
   failureOf(peer: PeerId): LinkFailure | undefined {
@@ -287,10 +302,12 @@ class AuthenticatedPeers implements TriadPeers {
     }
   }
 
-  #times(roundMs: number, redialMaxMs = 10 * roundMs): LinkTimes {
+  #times(options: TriadPeersOptions): LinkTimes {
+    const { roundMs = baseTimes.roundMs, redialMaxMs = 10 * roundMs, watchMs = 5 * roundMs } = options;
     const scale = Math.max(1, roundMs / baseTimes.roundMs);
     return {
       probeMs: baseTimes.probeMs * scale,
+      watchMs,
       redialMinMs: Math.min(redialMaxMs, 25 * scale),
       redialMaxMs,
       dialMsMax,

@@ -10,6 +10,18 @@ export const reportedFailureSchema = z.object({ reason: z.string(), address: z.s
 
 export type ReportedFailure = z.infer<typeof reportedFailureSchema>;
 
+const pathFactsSchema = z.object({
+  peer: z.string(),
+  /** The peer's addresses that once answered, and now fail again and again although its link works. */
+  failures: z.array(reportedFailureSchema),
+  losesLargeMessages: z.boolean(),
+  /** 0 until the round trip is known. */
+  roundTripMs: z.number(),
+});
+
+/** What a server's repeated new connections have shown about its path to one peer. */
+export type PathFacts = z.infer<typeof pathFactsSchema>;
+
 /** The facts that a server reports to the others. A newer server may add fields. */
 export const serverFactsSchema = z.object({
   state: serverStateSchema,
@@ -51,8 +63,13 @@ export const serverFactsSchema = z.object({
       newer: z.array(z.string()),
     })
     .optional(),
-  /** The peers to which the server has no link, by key, each with the last failure. */
+  /** The peers to which the server has no link that works, by key, each with the last failure. */
   unlinked: z.array(z.object({ peer: z.string(), failure: reportedFailureSchema.optional() })).optional(),
+  paths: z.array(pathFactsSchema).optional(),
+  /** The mean duration of the last writes to the disk of the log, ms. */
+  writeMs: z.number().optional(),
+  /** Present if the process pauses again and again: the usual length of a pause, and the pauses' share of the time. */
+  pauses: z.object({ lengthMs: z.number(), share: z.number() }).optional(),
   /** False while the server waits for its rollback check. */
   isConfirmed: z.boolean().optional(),
   /** Whether an invalid certificate would keep the server out of the triad after a restart. */

@@ -55,6 +55,7 @@ export function composeCluster(
     scheme,
     bootId,
     roundMs: timing.roundMs,
+    watchMs: timing.electionTimeoutMinMs,
     rivals: (): RivalMeetings => meetings,
     // Both are set once the log is open.
     instance: null,

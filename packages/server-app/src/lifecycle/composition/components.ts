@@ -24,6 +24,7 @@ import type { WebPages } from '../../edge/clients/web-pages.ts';
 import type { AlertService } from '../../observe/alerts/alert-service.ts';
 import type { DemandWatch } from '../../observe/alerts/demand-watch.ts';
 import type { StatusService } from '../../observe/status/status-service.ts';
+import type { AddressCheck } from '../../observe/watchers/address-check.ts';
 import type { DiskWatch } from '../../observe/watchers/disk-watch.ts';
 import type { Readiness } from '../../observe/watchers/readiness.ts';
 import type { RelayWatch } from '../../observe/watchers/relay-watch.ts';
@@ -70,6 +71,7 @@ export interface ClusterComponents extends ServerContext {
 
 export interface ObserveComponents {
   readonly reports: StatusService;
+  readonly addressCheck: AddressCheck;
   readonly alerts: AlertService;
   readonly demand: DemandWatch;
   readonly relayWatch: RelayWatch;

@@ -3,6 +3,7 @@ import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
 import { AlertService } from '../../observe/alerts/alert-service.ts';
 import { DemandWatch } from '../../observe/alerts/demand-watch.ts';
 import { ownFacts } from '../../observe/status/own-facts.ts';
+import { repeatedPauses } from '../../observe/status/repeated-pauses.ts';
 import { StatusService } from '../../observe/status/status-service.ts';
 import { AddressCheck } from '../../observe/watchers/address-check.ts';
 import { choosesServer, RelayWatch } from '../../observe/watchers/relay-watch.ts';
@@ -15,6 +16,7 @@ export function composeObserve({ options, transports, context, usage, server }: 
   const rollbacks = new RollbackDetector({ options, runtime, logger, ledger, roster, peers, calls, status, usage });
   const demand = new DemandWatch({ options, runtime, ledger, clock });
   const relayWatch = new RelayWatch({ runtime, self, roster, status });
+  const addressCheck = new AddressCheck({ runtime, roster, peers, calls, transports });
   const reports = new StatusService({
     runtime,
     logger,
@@ -26,8 +28,7 @@ export function composeObserve({ options, transports, context, usage, server }: 
     clock,
     status,
     facts,
-    addresses:
-      options.checksAddresses === true ? new AddressCheck({ runtime, roster, peers, calls, transports }) : undefined,
+    addresses: options.checksAddresses === true ? addressCheck : undefined,
     control: () => server().member?.failback.gained,
     controlChanges: () => server().member?.failback.history.changes ?? [],
     notices: () => [
@@ -58,7 +59,7 @@ export function composeObserve({ options, transports, context, usage, server }: 
     demand,
     report: () => reports.brief(),
   });
-  return { reports, alerts, demand, relayWatch, rollbacks };
+  return { reports, addressCheck, alerts, demand, relayWatch, rollbacks };
 }
 
 /** The facts that this server reports to its peers. A component with notices about this server is listed here. */
@@ -78,5 +79,10 @@ export function factsOf(server: ComposedServer, supervisor: SupervisorHandle): P
   ];
   const notices = sources.flatMap((source) => source?.notices() ?? []);
   const plainPeers = peers.peers().filter((peer) => serverAddresses.isPlain(peers.remoteOf(peer) ?? ''));
-  return ownFacts(server, server.stateMachine, { notices, counts, plainPeers });
+  const measured = {
+    paths: server.addressCheck.paths(),
+    writeMs: member?.disk.meanWriteMs,
+    pauses: repeatedPauses(server.activeClock),
+  };
+  return ownFacts(server, server.stateMachine, { notices, counts, plainPeers, measured });
 }

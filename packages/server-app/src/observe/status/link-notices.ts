@@ -27,7 +27,7 @@ const explanations: Record<LinkFailureReason, (failure: ReportedFailure, server:
   }),
   silent: ({ address }, server) => ({
     text: `Connections to ${address} are accepted, but get no answer.`,
-    advice: `Check whether ${server} is paused, overloaded, or waiting for its disk.`,
+    advice: `Check whether ${server} is paused, overloaded, or waiting for its disk. If it is not, check the MTU: the network may drop large packets.`,
   }),
   'wrong-server': ({ address, detail }, server) => ({
     text: `The address ${address} leads to the wrong server: ${detail}`,

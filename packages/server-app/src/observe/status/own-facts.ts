@@ -14,6 +14,7 @@ export interface ComponentFacts {
   readonly counts: Pick<ConnectionCounts, 'all' | 'plain' | 'origins'>;
   /** Servers whose link has no TLS. */
   readonly plainPeers: readonly PeerId[];
+  readonly measured: Pick<ServerFacts, 'paths' | 'writeMs' | 'pauses'>;
 }
 
 type OwnFactsParts = Pick<ServerContext, 'options' | 'ledger' | 'license' | 'roster' | 'peers' | 'clock' | 'status'>;
@@ -22,7 +23,7 @@ type OwnFactsParts = Pick<ServerContext, 'options' | 'ledger' | 'license' | 'ros
 export async function ownFacts(
   context: OwnFactsParts,
   stateMachine: LedgerStateMachine,
-  { notices, counts, plainPeers }: ComponentFacts,
+  { notices, counts, plainPeers, measured }: ComponentFacts,
 ): Promise<ServerFacts> {
   const { options, status, clock, ledger, peers } = context;
   const { origins } = counts;
@@ -32,7 +33,8 @@ export async function ownFacts(
   }));
   const { state, trouble } = status.view();
   const consensus = status.consensus?.status();
-  const unlinked = peers.peers().filter((peer) => !peers.isUp(peer));
+  // A silent link counts as down once its replacement has failed.
+  const unlinked = peers.peers().filter((peer) => !peers.isUp(peer) || peers.failureOf(peer) !== undefined);
   return {
     state,
     pid: options.pid ?? null,
@@ -52,6 +54,7 @@ export async function ownFacts(
     diskFreeBytes: options.diskFreeBytes?.(),
     ledgerVersionMax: (options.ledgerVersions ?? ledgerVersions).max,
     unlinked: unlinked.map((peer) => ({ peer, failure: peers.failureOf(peer) })),
+    ...measured,
     isConfirmed: consensus?.localLog?.isConfirmed,
     isLockedOut: options.isLockedOut?.(),
     ...(options.acceptsPlain === true ? { plain: { clients: counts.plain, servers: plainPeers } } : {}),

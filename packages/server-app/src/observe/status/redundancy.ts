@@ -1,9 +1,11 @@
-import type { ConsensusPeerStatus, PeerId } from '@lic/interfaces';
+import type { ConsensusPeerStatus, ConsensusTiming, PeerId } from '@lic/interfaces';
 import { type Notice, notice, noticeAt } from '@lic/protocol';
 import { caughtUpEntriesMax } from '../../cluster/leadership/failback.ts';
 import type { PeerEndpoint } from '../../cluster/peers/peer-endpoint.ts';
 import type { PeerRoster } from '../../cluster/roster/peer-roster.ts';
+import { slowFailoverNotices } from './failover-time.ts';
 import { linkDownNotice } from './link-notices.ts';
+import { largeMessageNotices, type NamedPath, unreachableNotices } from './path-notices.ts';
 import type { KnownServer } from './report-notices.ts';
 
 /** The inputs of {@link redundancyOf}. */
@@ -11,6 +13,8 @@ export interface TriadFacts {
   readonly roster: Pick<PeerRoster, 'servers' | 'memberOf' | 'voters'>;
   /** The servers that have answered. */
   readonly gathered: ReadonlyMap<PeerId, KnownServer>;
+  readonly paths: readonly NamedPath[];
+  readonly timing: ConsensusTiming;
   /** What the leader had applied before it asked the others; 0 without a leader. */
   readonly leaderIndex: number;
   /** What the leader knows of its stand-bys; empty without a leader. */
@@ -24,7 +28,7 @@ export interface TriadFacts {
  * notices give the reasons that neither a server's state nor its own notices show.
  */
 export function redundancyOf(facts: TriadFacts): { readonly isDegraded: boolean; readonly notices: readonly Notice[] } {
-  const { roster, gathered, leaderIndex, followers, isLogShared } = facts;
+  const { roster, gathered, paths, leaderIndex, followers, isLogShared } = facts;
   const { servers } = roster;
   const lagging = servers.flatMap(({ id, name }) => {
     const isUnmatched = followers.some((one) => one.id === id && one.hasMatchedTerm === false);
@@ -38,9 +42,21 @@ export function redundancyOf(facts: TriadFacts): { readonly isDegraded: boolean;
     takesPart(gathered.get(id)) && (roster.memberOf(id) ?? 'voter') === 'voter';
   // A server that is being replaced counts in the quorum until it has left, and may be down.
   const hasOtherVoters = roster.voters.some((voter) => servers.every(({ id }) => id !== voter));
+  const faults = [...lagging, ...unreachableNotices(paths), ...slownessNotices(facts)];
+  const linkFaults = [...unlinked, ...largeMessageNotices(paths)];
   const isDegraded =
-    !servers.every(isFit) || hasOtherVoters || lagging.length > 0 || (unlinked.length > 0 && !isLogShared);
-  return { isDegraded, notices: [...lagging, ...unlinked] };
+    !servers.every(isFit) || hasOtherVoters || faults.length > 0 || (linkFaults.length > 0 && !isLogShared);
+  return { isDegraded, notices: [...faults, ...linkFaults] };
+}
+
+/** A single server has no failover, and with a shared log, that log's speed decides how long one takes. */
+function slownessNotices({ roster, gathered, paths, timing, isLogShared }: TriadFacts): readonly Notice[] {
+  if (isLogShared || roster.servers.length === 1) return [];
+  const servers = roster.servers.map(({ id, name }) => {
+    const known = gathered.get(id);
+    return { name, writeMs: known?.writeMs, pauses: known?.pauses };
+  });
+  return slowFailoverNotices({ timing, servers, paths });
 }
 
 /** Whether a server is the leader or could take over, and could be connected to again after a restart. */

@@ -31,7 +31,8 @@ export function refusalNotices(
     const cause = code.replace('PEER_SAYS_', '');
     // A replaced server dials until it is stopped, and the refusal is how it learns of its removal.
     const isReplaced = peer !== null && !roster.isServer(peer) && roster.find(peer) !== undefined;
-    if (isReplaced || misdirected.has(cause)) continue;
+    // A handshake times out if a server is paused. The notice about its link says so, and ends with the pause.
+    if (isReplaced || misdirected.has(cause) || cause === 'HANDSHAKE_TIMEOUT') continue;
     // The port of a server that dials differs for each connection.
     const host = address.replace(/^\w+:\/\//, '').replace(/:\d+$/, '');
     const who = peer !== null && roster.isServer(peer) ? `${roster.nameOf(peer)} at ${host}` : host;

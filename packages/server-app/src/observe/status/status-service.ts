@@ -24,6 +24,7 @@ import type { AddressCheck } from '../watchers/address-check.ts';
 import { withAcknowledgements } from './acknowledgements.ts';
 import { historyNotice } from './histories.ts';
 import { lostNotice } from './link-notices.ts';
+import { pathsOf, withMtuAdvice } from './path-notices.ts';
 import { redundancyOf } from './redundancy.ts';
 import { RenderedReport } from './rendered-report.ts';
 import { type KnownServer, noticesOfServer } from './report-notices.ts';
@@ -226,9 +227,12 @@ export class StatusService {
     const before = status.consensus?.status();
     const { gathered, lost } = await this.#gather();
     await this.#parts.nextQuerySlice?.();
+    const paths = pathsOf(roster.servers, gathered);
     const redundancy = redundancyOf({
       roster,
       gathered,
+      paths,
+      timing: this.#parts.timing,
       leaderIndex: isFresh ? (before?.appliedIndex ?? 0) : 0,
       // The answers took a round trip, in which a new leader has heard from its stand-bys.
       followers: isFresh ? (status.consensus?.status().peers ?? []) : [],
@@ -304,7 +308,7 @@ export class StatusService {
       sessions: summary.sessions,
       notices: notices.map(noticeLine),
       noticeDetails: withAcknowledgements(
-        withServerNotices({ quorum: isFresh, servers: rows }, [...lost, ...notices]),
+        withMtuAdvice(withServerNotices({ quorum: isFresh, servers: rows }, [...lost, ...notices]), paths),
         ledger.acknowledgements(),
       ),
     };

@@ -1,20 +1,18 @@
-import { errorCode, lookupFailureOf, type PeerId, type Transport } from '@lic/interfaces';
+import type { PeerId, Timer } from '@lic/interfaces';
 import * as z from 'zod';
-import { type LinkFailure, linkFailureOf } from '../../cluster/peers/link-failure.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
-import { type ReportedFailure, reportedFailureSchema } from '../../cluster/replica/server-facts.ts';
-import { schemeOf } from '../../cluster/roster/listening.ts';
+import { type PathFacts, type ReportedFailure, reportedFailureSchema } from '../../cluster/replica/server-facts.ts';
+import { type Dial, dialAddress, probeFirst, type VisitParts } from './address-visits.ts';
+import { PathHistory } from './path-history.ts';
 
-type Parts = Pick<ServerContext, 'runtime' | 'peers' | 'calls' | 'roster'> & {
-  readonly transports: readonly Transport[];
-};
+type Parts = Pick<ServerContext, 'calls' | 'roster'> & Omit<VisitParts, 'signal'>;
 
-/** How long a result is cached, ms: `open` if all addresses accepted a connection, `closed` if one did not. */
-const keptMs = { open: 60_000, closed: 5_000 } as const;
+/** The pause between two checks of a server, ms: `healthy` if the last check has met no fault. */
+const pauseMs = { healthy: 15_000, inDoubt: 5_000 } as const;
 /** How long a report waits for a dial, ms. The result of a slower dial goes into a later report. */
 const waitMs = 300;
 
-/** What new connections to a running server meet. */
+/** The refusals that new connections to a running server meet. */
 export interface AddressFindings {
   /** Its addresses at which nothing listens. */
   readonly closed: readonly string[];
@@ -29,40 +27,56 @@ const findingsSchema = z.union([
   z.array(z.string()).transform((closed) => ({ closed })),
 ]);
 
-/** The outcome of a failed dial. `code` is undefined if the failure does not show that the address is closed. */
-interface FailedDial {
-  readonly code: string | undefined;
-  readonly failure: LinkFailure;
-}
-
+/** The repeated check of one process of a server. */
 interface Check {
   /** The server's process and its addresses: the result is for these only. */
   readonly subject: string;
+  readonly addresses: readonly string[];
+  readonly ending: AbortController;
   found: AddressFindings;
-  untilMs: number;
-  settled: Promise<void>;
+  /** Resolves when the first dials have ended, or a report has waited long enough for them. */
+  settled?: Promise<void>;
+  next?: Timer;
 }
 
 /**
- * Dials the addresses that clients are given for a server. A peer link says nothing about these addresses, since that
- * server may have opened the link itself, and a link outlasts the certificates that it was made with.
+ * Connects anew to the addresses that clients are given for each linked server, again and again (guarantee F8 In
+ * sync). A link says nothing about new connections: the other server may have opened it, it outlasts certificates and
+ * the rules of firewalls, and it may never have carried a large message.
  */
 export class AddressCheck {
   readonly #parts: Parts;
   readonly #checks = new Map<PeerId, Check>();
+  readonly #histories = new Map<PeerId, PathHistory>();
+  #isStopped = false;
 
   constructor(parts: Parts) {
     this.#parts = parts;
-    parts.calls.handle('status.dialBack', async (params, from) => {
+    const { calls, peers } = parts;
+    calls.handle('status.dialBack', async (params, from) => {
       const found = await this.#seenFromHere(from);
       return params === null ? found.closed : found;
     });
+    peers.onChange(() => {
+      for (const peer of peers.peers()) this.#checkOf(peer);
+    });
   }
 
-  /** Never rejects. */
+  stop(): void {
+    this.#isStopped = true;
+    for (const id of this.#checks.keys()) this.#end(id);
+  }
+
+  /** What the repeated checks have shown about the paths to the linked servers. */
+  paths(): PathFacts[] {
+    const linked = [...this.#histories].filter(([peer]) => this.#parts.peers.isUp(peer));
+    return linked.map(([peer, { findings }]) => ({ peer, ...findings }));
+  }
+
+  /** The refusals at a server's addresses, for a report. Never rejects. */
   async check(id: PeerId): Promise<AddressFindings> {
     const { peers, calls } = this.#parts;
-    if (id !== peers.self) return peers.isUp(id) ? this.#seenFromHere(id) : nothingFound;
+    if (id !== peers.self) return this.#seenFromHere(id);
     if (peers.peers().length === 0) return { closed: (await this.#seenFromHere(id)).closed };
     // A machine may resolve its own name in another way than all others do.
     const checker = peers.peers().find((peer) => peers.isUp(peer));
@@ -71,52 +85,64 @@ export class AddressCheck {
   }
 
   async #seenFromHere(id: PeerId): Promise<AddressFindings> {
-    const { runtime, peers, roster } = this.#parts;
+    const check = this.#checkOf(id);
+    await check?.settled;
+    return check?.found ?? nothingFound;
+  }
+
+  /** Returns the server's check, which begins anew for another process or other addresses. An unlinked server has none. */
+  #checkOf(id: PeerId): Check | undefined {
+    const { peers, roster } = this.#parts;
     const addresses = roster.find(id)?.addresses ?? [];
     const subject = [peers.bootIdOf(id), ...addresses].join(' ');
     const known = this.#checks.get(id);
-    const check: Check =
-      known?.subject === subject
-        ? known
-        : { subject, found: nothingFound, untilMs: -Infinity, settled: Promise.resolve() };
+    if (known?.subject === subject) return known;
+    this.#end(id);
+    if (this.#isStopped || (id !== peers.self && !peers.isUp(id))) return undefined;
+    const check: Check = { subject, addresses, ending: new AbortController(), found: nothingFound };
     this.#checks.set(id, check);
-    if (runtime.monotonic() >= check.untilMs) {
-      const waited = new Promise<void>((resolve) => void runtime.setTimer(waitMs, resolve, { keepAlive: false }));
-      check.settled = Promise.race([this.#renew(check, addresses), waited]);
-    }
-    await check.settled;
-    return check.found;
+    void this.#run(id, check);
+    return check;
   }
 
-  async #renew(check: Check, addresses: readonly string[]): Promise<void> {
-    check.untilMs = Infinity;
-    const failures = await Promise.all(addresses.map((address) => this.#dial(address)));
-    // Servers need a route only to the first address, and a timeout may be that of a busy server.
-    const closed = addresses.filter(
-      (_, at) => failures[at]?.code === 'DIAL_REFUSED' || (at === 0 && failures[at]?.code === 'DIAL_FAILED'),
-    );
-    const refused = failures.find((one) => one?.failure.reason === 'certificate');
-    const refusal = failures.includes(undefined) ? undefined : refused?.failure;
-    check.found = { closed, refusal };
-    const isOpen = closed.length === 0 && refusal === undefined;
-    check.untilMs = this.#parts.runtime.monotonic() + (isOpen ? keptMs.open : keptMs.closed);
+  #end(id: PeerId): void {
+    const check = this.#checks.get(id);
+    check?.next?.cancel();
+    check?.ending.abort();
+    this.#checks.delete(id);
   }
 
-  /** Resolves to undefined if the connection was made. */
-  async #dial(address: string): Promise<FailedDial | undefined> {
-    const transport = this.#parts.transports.find(({ schemes }) => schemes.includes(schemeOf(address)));
-    let isAccepted = false;
-    const onAccepted = (): void => {
-      isAccepted = true;
+  /** Checks a server once, and sets the timer for the next time. */
+  async #run(id: PeerId, check: Check): Promise<void> {
+    const { runtime, peers } = this.#parts;
+    const parts = { ...this.#parts, signal: check.ending.signal };
+    const dials = check.addresses.map((address) => dialAddress(parts, address));
+    const dialled = Promise.all(dials).then((outcomes) => {
+      check.found = refusalsOf(outcomes);
+    });
+    check.settled ??= Promise.race([dialled, this.#wait()]);
+    const [visits] = await Promise.all([probeFirst(parts, id, dials), dialled]);
+    if (parts.signal.aborted) return;
+
+    const history = this.#histories.get(id) ?? new PathHistory();
+    this.#histories.set(id, history);
+    history.add(visits, peers.isHeard(id) ? 'heard' : 'silent');
+    const isInDoubt = history.isInDoubt || check.found.closed.length > 0 || check.found.refusal !== undefined;
+    const again = (): void => {
+      if (this.#checkOf(id) === check) void this.#run(id, check);
     };
-    try {
-      const connection = await transport?.dial(address, { takesAnyCertificate: true, isPeer: true, onAccepted });
-      connection?.close();
-      return undefined;
-    } catch (error) {
-      // A failure of this machine's resolver says nothing about the address.
-      const code = isAccepted || lookupFailureOf(error) === 'resolver-failed' ? undefined : errorCode(error);
-      return { code, failure: linkFailureOf(error, address, { isAccepted, isConnected: false }) };
-    }
+    check.next = runtime.setTimer(isInDoubt ? pauseMs.inDoubt : pauseMs.healthy, again, { keepAlive: false });
   }
+
+  #wait(): Promise<void> {
+    return new Promise((resolve) => void this.#parts.runtime.setTimer(waitMs, resolve, { keepAlive: false }));
+  }
+}
+
+function refusalsOf(dials: readonly Dial[]): AddressFindings {
+  // Servers need a route only to the first address.
+  const closed = dials.filter(({ code }, at) => code === 'DIAL_REFUSED' || (at === 0 && code === 'DIAL_FAILED'));
+  const failures = dials.map(({ failure }) => failure);
+  const refusal = failures.includes(undefined) ? undefined : failures.find((one) => one?.reason === 'certificate');
+  return { closed: closed.map(({ address }) => address), refusal };
 }

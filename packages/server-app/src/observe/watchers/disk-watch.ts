@@ -1,6 +1,7 @@
 import type { LocalLogStatus } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import type { MemberContext } from '../../cluster/replica/context.ts';
+import { failoverBudget } from '../../cluster/replica/failover-budget.ts';
 import { PeriodicTask } from '../../cluster/replica/periodic-task.ts';
 import type { ActiveClock } from '../../sessions/active-clock.ts';
 
@@ -39,6 +40,8 @@ export class DiskWatch extends PeriodicTask {
   #endedMs = -Infinity;
   /** When the first of the slow writes in a row began, monotonic ms. Undefined if the last write was fast. */
   #slowSinceMs: number | undefined;
+  /** The durations of as many recent writes as a failover needs, oldest first. */
+  #recentMs: readonly number[] = [];
   #probingSinceMs: number | null = null;
   #probedMs: number;
   /** The last step-down during an overdue write, until that write proves slow. */
@@ -68,15 +71,24 @@ export class DiskWatch extends PeriodicTask {
     return this.#parts.activeClock.runningMs({ ...write, startedMs: this.#slowSinceMs ?? write.startedMs });
   }
 
+  /** The mean duration of the last writes, ms. Undefined while a single write is too slow, which has its own notice. */
+  get meanWriteMs(): number | undefined {
+    if (this.#slowWrite() !== undefined) return undefined;
+    return Math.round(this.#recentMs.reduce((sum, ms) => sum + ms, 0) / failoverBudget.writes);
+  }
+
   notices(): readonly Notice[] {
     const { runtime, timing, activeClock } = this.#parts;
     const limit = `${timing.electionTimeoutMaxMs / 1_000} s`;
+    const harmlessMs = Math.min(failoverBudget.harmless.writeMs, timing.electionTimeoutMaxMs / 2);
     const notices: Notice[] = [];
     const write = this.#slowWrite();
     if (write !== undefined) {
       const seconds = (activeClock.runningMs(write) / 1_000).toFixed(1);
       const duration = write === this.#last ? `took ${seconds} s` : `has not ended after ${seconds} s`;
-      notices.push(notice('DISK_SLOW', `A write to its disk ${duration}. The triad needs less than ${limit}.`));
+      notices.push(
+        notice('DISK_SLOW', `A write to its disk ${duration}. Writes should take at most ${harmlessMs / 1_000} s.`),
+      );
     }
     if (this.#stepDown !== undefined && runtime.monotonic() - this.#stepDown.atMs < stepDownNoticeMs) {
       const when = new Date(this.#stepDown.wallMs).toISOString().slice(0, 19).replace('T', ' ');
@@ -88,7 +100,7 @@ export class DiskWatch extends PeriodicTask {
 
   protected run(): number {
     const { runtime, options, consensus } = this.#parts;
-    const isSlow = this.#slowWrite() !== undefined;
+    const isSlow = this.#slowWrite() !== undefined || this.#recentMs.some((ms) => ms > failoverBudget.harmless.writeMs);
     const isWriting = consensus.status().localLog?.writingSinceMs !== null || this.#probingSinceMs !== null;
     const isIdle = runtime.monotonic() - Math.max(this.#probedMs, this.#last?.endedMs ?? -Infinity) >= idleMs;
     const isUnknown = this.#endedMs > (this.#last?.endedMs ?? -Infinity);
@@ -129,8 +141,12 @@ export class DiskWatch extends PeriodicTask {
     if (write.endedMs <= this.#endedMs) return;
     this.#endedMs = write.endedMs;
     this.#confirmStepDown(write);
+    const { timing, activeClock } = this.#parts;
+    // One stalled write must not outweigh the fast ones that follow it.
+    const countedMs = Math.min(activeClock.runningMs(write), timing.electionTimeoutMaxMs);
+    this.#recentMs = [...this.#recentMs, countedMs].slice(-failoverBudget.writes);
     const isSlow = this.#isSlow(write);
-    if (!isSlow && write.endedMs - write.startedMs > this.#parts.timing.electionTimeoutMaxMs) return;
+    if (!isSlow && write.endedMs - write.startedMs > timing.electionTimeoutMaxMs) return;
     this.#last = write;
     this.#slowSinceMs = isSlow ? (this.#slowSinceMs ?? write.startedMs) : undefined;
   }

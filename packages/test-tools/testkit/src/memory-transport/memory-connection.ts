@@ -61,6 +61,7 @@ export function workLeftMs(runtime: ProcessRuntime): number {
 export class MemoryConnection implements Connection, Sender {
   readonly remote: RemoteEnd;
   readonly sourcePort: number | undefined;
+  heardBytes = 0;
   readonly #runtime: Runtime;
   readonly #limits: TransportLimits;
   readonly #costs: TransportCosts;
@@ -218,6 +219,7 @@ export class MemoryConnection implements Connection, Sender {
   #take(item: Item): void {
     if (item.kind === 'frame') {
       item.sender.release(item.byteCount);
+      this.heardBytes += item.byteCount;
       if (this.#isClosing) return;
       work(this.#runtime, this.#kibibytesMs(item.byteCount));
       const isTooLarge = item.byteCount > this.#limits.frameBytesMax;

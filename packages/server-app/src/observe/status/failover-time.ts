@@ -1,0 +1,64 @@
+import type { ConsensusTiming } from '@lic/interfaces';
+import { type Notice, notice, noticeAt } from '@lic/protocol';
+import { failoverBudget } from '../../cluster/replica/failover-budget.ts';
+import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
+import { type NamedPath, pairNotices } from './path-notices.ts';
+
+/** What a server has measured about its own speed. Older servers measure nothing. */
+export interface ServerSpeed extends Pick<ServerFacts, 'writeMs' | 'pauses'> {
+  readonly name: string;
+}
+
+/** The measurements that decide how long a failover would take. */
+export interface TriadSpeed {
+  readonly timing: ConsensusTiming;
+  readonly servers: readonly ServerSpeed[];
+  readonly paths: readonly NamedPath[];
+}
+
+const consequence = 'A failover could take longer than products wait.';
+
+/**
+ * Names the disks, paths and processes that are too slow together (guarantee F8 In sync). Each of them alone may be
+ * slower than its bound, as long as a failover would still end in time.
+ */
+export function slowFailoverNotices(speed: TriadSpeed): readonly Notice[] {
+  if (isFastEnough(speed)) return [];
+  const { timing, servers, paths } = speed;
+  // Custom timeouts may be too short even for values within the bounds.
+  const writeMsMax = Math.min(failoverBudget.harmless.writeMs, timing.electionTimeoutMaxMs / 2);
+  const roundTripMsMax = Math.min(failoverBudget.harmless.roundTripMs, timing.electionTimeoutMaxMs / 2);
+  const slowDisks = servers.filter(({ writeMs = 0 }) => writeMs > writeMsMax);
+  const longPaths = paths.filter(({ roundTripMs }) => roundTripMs > roundTripMsMax);
+  return [...slowDisks.map(diskNotice), ...pairNotices(longPaths, pathNotice), ...servers.flatMap(pauseNotices)];
+}
+
+function isFastEnough({ timing, servers, paths }: TriadSpeed): boolean {
+  const { writes, roundTrips, detectionMsMax, totalMs } = failoverBudget;
+  const writeMs = Math.max(0, ...servers.map((server) => server.writeMs ?? 0));
+  const roundTripMs = Math.max(0, ...paths.map((path) => path.roundTripMs));
+  const isVoteInTime = writeMs + roundTripMs < timing.electionTimeoutMaxMs;
+  const detectionMs = Math.min(timing.electionTimeoutMinMs, detectionMsMax);
+  const neededMs = detectionMs + writes * writeMs + roundTrips * roundTripMs;
+  return isVoteInTime && neededMs <= totalMs * runningShare(servers);
+}
+
+/** The share of the time in which both survivors run, if those are the two servers that pause most. */
+function runningShare(servers: readonly ServerSpeed[]): number {
+  const [worst = 0, second = 0] = servers.map(({ pauses }) => pauses?.share ?? 0).sort((a, b) => b - a);
+  return (1 - worst) * (1 - second);
+}
+
+function diskNotice({ name, writeMs }: ServerSpeed): Notice {
+  return noticeAt(name, notice('DISK_SLOW', `Writes to its disk take ${writeMs} ms on average. ${consequence}`));
+}
+
+function pathNotice(other: string, { roundTripMs }: NamedPath): Notice {
+  return notice('LINK_SLOW', `A round trip to ${other} takes ${roundTripMs} ms. ${consequence}`, { about: other });
+}
+
+function pauseNotices({ name, pauses }: ServerSpeed): readonly Notice[] {
+  if (pauses === undefined) return [];
+  const text = `Its process stands still ${Math.round(100 * pauses.share)} % of the time, in pauses of about ${pauses.lengthMs} ms.`;
+  return [noticeAt(name, notice('SERVER_PAUSING', `${text} ${consequence}`))];
+}

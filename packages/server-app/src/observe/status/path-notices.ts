@@ -1,0 +1,81 @@
+import type { PeerId } from '@lic/interfaces';
+import { type Notice, notice, noticeAt } from '@lic/protocol';
+import type { PeerEndpoint } from '../../cluster/peers/peer-endpoint.ts';
+import { peerLimits } from '../../cluster/peers/peer-frames.ts';
+import type { PathFacts, ReportedFailure, ServerFacts } from '../../cluster/replica/server-facts.ts';
+import { explainFailure } from './link-notices.ts';
+
+/** What one server has found about its path to another one. Both are given by name. */
+export interface NamedPath extends Omit<PathFacts, 'peer'> {
+  readonly from: string;
+  readonly to: string;
+}
+
+/** The findings of all servers that have answered. */
+export function pathsOf(
+  servers: readonly PeerEndpoint[],
+  gathered: ReadonlyMap<PeerId, Pick<ServerFacts, 'paths'>>,
+): readonly NamedPath[] {
+  return servers.flatMap((from) =>
+    servers.flatMap((to) => {
+      const path = gathered.get(from.id)?.paths?.find(({ peer }) => peer === to.id);
+      return path === undefined ? [] : [{ ...path, from: from.name, to: to.name }];
+    }),
+  );
+}
+
+/** Makes one notice for each pair of servers, with the same id whichever of the two has made the finding. */
+export function pairNotices(
+  paths: readonly NamedPath[],
+  noticeOf: (other: string, path: NamedPath) => Notice,
+): readonly Notice[] {
+  return distinct(
+    paths.map((path) => {
+      const { from, to } = path;
+      return from < to ? noticeAt(from, noticeOf(to, path)) : noticeAt(to, noticeOf(from, path));
+    }),
+  );
+}
+
+/** One notice for each server at whose addresses new connections keep failing, although its links work. */
+export function unreachableNotices(paths: readonly NamedPath[]): readonly Notice[] {
+  return distinct(
+    paths.flatMap(({ to, failures: [first] }) => (first === undefined ? [] : [noticeAt(to, unreachable(to, first))])),
+  );
+}
+
+function unreachable(server: string, failure: ReportedFailure): Notice {
+  if (failure.reason !== 'timeout') {
+    const { text, advice } = explainFailure(failure, server);
+    return notice('ADDRESS_UNREACHABLE', `Its open links work, but new ones fail. ${text}`, { advice });
+  }
+  const advice = 'Open the port in the firewalls, and check that the address leads to that machine.';
+  return notice('ADDRESS_UNREACHABLE', `Its open links work, but new connections to ${failure.address} time out.`, {
+    advice,
+  });
+}
+
+export function largeMessageNotices(paths: readonly NamedPath[]): readonly Notice[] {
+  const size = `${peerLimits.probeBytes / 1_024} KiB`;
+  const lossy = paths.filter(({ losesLargeMessages }) => losesLargeMessages);
+  return pairNotices(lossy, (other) => {
+    const text = `Small messages between it and ${other} arrive, but large ones (${size}) don't.`;
+    return notice('LARGE_MESSAGES_LOST', text, { about: other });
+  });
+}
+
+/**
+ * Gives the advice about the MTU to the notices that lost messages cause. A report's own messages are large, so the
+ * servers on such a path look lost, and the usual advice would be to start them.
+ */
+export function withMtuAdvice(notices: readonly Notice[], paths: readonly NamedPath[]): Notice[] {
+  const affected = paths.flatMap(({ from, to, losesLargeMessages }) => (losesLargeMessages ? [from, to] : []));
+  const isEffect = ({ code, server }: Notice): boolean =>
+    code === 'NO_QUORUM' ? affected.length > 0 : code === 'SERVER_LOST' && affected.some((name) => name === server);
+  const advice = 'Correct the MTU first: the network between the servers loses large messages.';
+  return notices.map((one) => (isEffect(one) ? { ...one, advice } : one));
+}
+
+function distinct(notices: readonly Notice[]): readonly Notice[] {
+  return notices.filter(({ id }, at) => notices.findIndex((other) => other.id === id) === at);
+}

@@ -1,0 +1,90 @@
+import {
+  type Connection,
+  errorCode,
+  lookupFailureOf,
+  type PeerId,
+  setServerTimer,
+  type Transport,
+} from '@lic/interfaces';
+import { linkFailureOf } from '../../cluster/peers/link-failure.ts';
+import type { ServerContext } from '../../cluster/replica/context.ts';
+import { schemeOf } from '../../cluster/roster/listening.ts';
+import type { Visit } from './path-history.ts';
+
+export interface VisitParts extends Pick<ServerContext, 'runtime' | 'peers'> {
+  readonly transports: readonly Transport[];
+  /** Ends the pending dials and probes. */
+  readonly signal: AbortSignal;
+}
+
+/** How long a dial may take, ms. Operating systems repeat a lost SYN after one second and after three. */
+const dialMsMax = 4_000;
+
+/** The outcome of a dial. Both `connection` and `failure` are absent if this server has no transport for the address. */
+export interface Dial extends Visit {
+  readonly connection?: Connection | undefined;
+  /** The code of a failure that may show that nothing listens at the address. */
+  readonly code?: string | undefined;
+}
+
+/** Opens a new connection, which the caller has to close. Never rejects. */
+export async function dialAddress({ runtime, transports, signal }: VisitParts, address: string): Promise<Dial> {
+  const transport = transports.find(({ schemes }) => schemes.includes(schemeOf(address)));
+  const attempt = new AbortController();
+  const abort = (): void => attempt.abort();
+  const limit = setServerTimer(runtime, dialMsMax, abort);
+  signal.addEventListener('abort', abort);
+  let isAccepted = false;
+  const onAccepted = (): void => {
+    isAccepted = true;
+  };
+  try {
+    const bounds = { signal: attempt.signal, onLookup: limit.onLookup, onAccepted };
+    const connection = await transport?.dial(address, { ...bounds, takesAnyCertificate: true, isPeer: true });
+    return { address, connection };
+  } catch (error) {
+    // A failure of this machine's resolver says nothing about the address.
+    const code = isAccepted || lookupFailureOf(error) === 'resolver-failed' ? undefined : errorCode(error);
+    const progress = { isAccepted, isConnected: false, isLate: attempt.signal.aborted };
+    return { address, code, failure: linkFailureOf(error, address, progress) };
+  } finally {
+    limit.cancel();
+    signal.removeEventListener('abort', abort);
+  }
+}
+
+/**
+ * Probes the path to a peer on the first connection that reaches it, and closes all connections. Another address may
+ * belong to a proxy that passes only clients. Never rejects.
+ */
+export async function probeFirst(
+  parts: VisitParts,
+  peer: PeerId,
+  dials: readonly Promise<Dial>[],
+): Promise<readonly Visit[]> {
+  const visits: Visit[] = [];
+  for (const pending of dials) {
+    const { address, connection, failure } = await pending;
+    const isDone = parts.signal.aborted || visits.some(({ reading }) => reading !== undefined);
+    const isProbed = connection !== undefined && peer !== parts.peers.self && !isDone;
+    visits.push(isProbed ? await probe(parts, peer, { address, connection }) : { address, failure });
+    connection?.close();
+  }
+  return visits;
+}
+
+async function probe(
+  { peers, signal }: VisitParts,
+  peer: PeerId,
+  { address, connection }: { readonly address: string; readonly connection: Connection },
+): Promise<Visit> {
+  const abort = (): void => connection.abort();
+  signal.addEventListener('abort', abort);
+  try {
+    return { address, reading: await peers.probePath(peer, connection) };
+  } catch (error) {
+    return { address, failure: linkFailureOf(error, address, { isAccepted: true, isConnected: true }) };
+  } finally {
+    signal.removeEventListener('abort', abort);
+  }
+}
