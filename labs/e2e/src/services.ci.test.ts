@@ -123,6 +123,24 @@ describe.skipIf(!canRun)('as another user (needs Linux and root)', () => {
     await expect.poll(() => server.lines.join('\n'), { timeout: 60_000 }).toMatch(failure);
   });
 
+  async function followOwnerAdvice(path: string): Promise<void> {
+    await inSite(`cd volume/data && ${used} && touch ${path} && chown 0 ${path} && chmod go= ${path}`);
+    await using server = start(serve);
+    const { advice } = JSON.parse(await server.line('It belongs to root, and this user has the id 7411'));
+    expect(server.lines.join('\n')).not.toContain('Repair the disk');
+    await server.stop('SIGTERM');
+    await inSite(advice.split('sudo ')[1]);
+    await using _repaired = await serving();
+  }
+
+  it("a start names the owner of root's file in the log, and its advice works", () => followOwnerAdvice('log/*1.seg'));
+
+  it.each(['.', 'log', 'log/owner.rec', 'admin.token', 'tls.pem', 'usage', 'usage/*.jsonl', 'disk.probe'])(
+    "a start names the owner of root's %s, and its advice works",
+    { tags: 'long' },
+    followOwnerAdvice,
+  );
+
   it('a user id without a name or a home can run an agent, explain and borrow', async () => {
     await using _server = await serving();
     const options = { uid: namelessId };

@@ -23,6 +23,7 @@ import { fileRefusals } from '../../files/read-file.ts';
 import { writeOnce } from '../../output/background-output.ts';
 import { otherMachineAdvice } from '../../site/by-key/other-machine.ts';
 import { processPuller } from '../../site/by-key/process-puller.ts';
+import { deniedFiles, isDenial } from '../../site/setup/denied-files.ts';
 import { siteView } from '../../site/vendors/site-view.ts';
 import { untilInterrupted } from '../../system/interrupted.ts';
 import { whenParentIsGone } from '../../system/parent-process.ts';
@@ -84,7 +85,12 @@ export async function becomeServer(options: ServeOptions, onListening?: () => vo
     });
     return { server, reread: rereads };
   };
-  const { server, reread } = await retryStartup(compose, { runtime, logger, stopped, retriesStart });
+  const { server, reread } = await retryStartup(compose, { runtime, logger, stopped, retriesStart }).catch(
+    async (error: unknown) => {
+      if (isDenial(error)) await logDeniedFiles(config, logger);
+      throw error;
+    },
+  );
   // The configuration may have changed after it was read.
   if (hasEarlyHangUp) void reread.next();
   const started = server.start();
@@ -96,11 +102,14 @@ export async function becomeServer(options: ServeOptions, onListening?: () => vo
     if (code === 'ENOENT' || (fileRefusals as readonly string[]).includes(code))
       await asConfigError('license', config.license.join(', '), 'the signed license file', started);
     const advice = code === 'HOST_ID_MISMATCH' ? await otherMachineAdvice(options.config, config) : undefined;
-    logger.error('this server could not start', { code, reason: errorMessage(error), advice });
+    const denied = isDenial(error) ? await deniedFiles(config) : undefined;
+    logger.error('this server could not start', { code, reason: errorMessage(error), advice, ...denied });
     // systemd does not restart the service after exit code 2.
     const needsAdministrator = code === 'ADDRESS_INVALID' || advice !== undefined;
     return await exitSoon(needsAdministrator ? 2 : 1, runtime);
   }
+  // A start needs only some of the files, and must not wait for the disk of the usage record.
+  void logDeniedFiles(config, logger);
   // Node's own listener writes synchronously. There is none with `--no-warnings`.
   if (process.listenerCount('warning') > 0)
     process.removeAllListeners('warning').on('warning', (warning) => logger.warn('Node warns', { err: warning }));
@@ -114,6 +123,11 @@ export async function becomeServer(options: ServeOptions, onListening?: () => vo
   const code = await runServer(server, { logger, stopped, timing: config.profile });
   // Clients that don't close their connections would keep the process alive.
   return await exitSoon(code, runtime);
+}
+
+async function logDeniedFiles(config: ServerConfig, logger: LevelledLogger): Promise<void> {
+  const denied = await deniedFiles(config);
+  if (denied !== undefined) logger.error('this server may not use files of its data directory', { ...denied });
 }
 
 /**

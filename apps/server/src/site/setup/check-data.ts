@@ -30,7 +30,7 @@ export async function checkData(config: ServerConfig): Promise<readonly Finding[
   const errors = results.flatMap((result) => (result.status === 'rejected' ? [failed('data', result.reason)] : []));
   const isOpen = process.platform !== 'win32' && (found.mode & S_IWOTH) !== 0;
   return [
-    ...(errors.length > 0 ? errors : [passed('data', `${data} can be written`)]),
+    ...(errors.length > 0 ? errors : [passed('data', `${data} can be written`), ...(await checkOtherFiles(data))]),
     ...(isOpen ? [warning('data', `Every user can write ${data}. Run chmod o-rwx ${data}`)] : []),
   ];
 }
@@ -42,7 +42,7 @@ async function statIfPresent(path: string): Promise<Stats | undefined> {
   } catch (error) {
     const code = errorCode(error);
     if (code === 'ENOTDIR') throw new LicError(code, `A part of the path ${path} is not a directory.`);
-    if (code !== 'ENOENT') throw refusal(error, 'reach', path);
+    if (code !== 'ENOENT') throw await refusal(error, 'reach', path);
     if ((await lstat(path).catch(() => undefined)) === undefined) return undefined;
     throw new LicError(code, `${path} is a link to something that does not exist.`);
   }
@@ -52,17 +52,26 @@ async function nearestDirectory(path: string): Promise<string> {
   return dirname(path) === path || (await statIfPresent(path)) !== undefined ? path : nearestDirectory(dirname(path));
 }
 
-function refusal(error: unknown, verb: string, path: string): LicError {
+async function refusal(error: unknown, verb: string, path: string): Promise<LicError> {
   const code = errorCode(error);
-  // A server that was once started as root leaves files that its own user can't use.
-  const advice = code === 'EROFS' ? 'It is in a read-only mount.' : 'Check its owner, and who runs the server.';
+  const advice = code === 'EROFS' ? 'It is in a read-only mount.' : await ownerAdvice(path);
   return new LicError(code, `This user can't ${verb} ${path}. ${advice}`);
 }
 
+/** A server that was once started as root leaves files that its own user can't use. */
+async function ownerAdvice(path: string): Promise<string> {
+  const general = 'Check its owner, and who runs the server.';
+  const own = process.geteuid?.();
+  const found = await stat(path).catch(() => undefined);
+  if (own === undefined || found === undefined || found.uid === own) return general;
+  const owner = found.uid === 0 ? 'root' : `the user with id ${found.uid}`;
+  return `${general} It belongs to ${owner}, and this user has the id ${own}.`;
+}
+
 async function checkAccess(path: string, mode: number): Promise<void> {
-  await access(path, mode).catch((error: unknown) => {
+  await access(path, mode).catch(async (error: unknown) => {
     // A running server deletes files.
-    if (errorCode(error) !== 'ENOENT') throw refusal(error, (mode & W_OK) === 0 ? 'read' : 'write', path);
+    if (errorCode(error) !== 'ENOENT') throw await refusal(error, (mode & W_OK) === 0 ? 'read' : 'write', path);
   });
 }
 
@@ -104,6 +113,18 @@ async function checkUsage(data: string): Promise<void> {
   const directory = usageDirectory(data);
   const newest = (await namesIn(directory)).findLast((name) => readUsageFileName(name) !== undefined);
   if (newest !== undefined) await checkAccess(join(directory, newest), R_OK | W_OK);
+}
+
+/** A server starts without these files, but then lacks older usage records, a pulled license, or its disk probe. */
+async function checkOtherFiles(data: string): Promise<readonly Finding[]> {
+  try {
+    for (const directory of [data, usageDirectory(data)])
+      for (const entry of await readdir(directory, { withFileTypes: true }).catch(() => []))
+        if (entry.isFile()) await checkAccess(join(directory, entry.name), R_OK);
+    return [];
+  } catch (error) {
+    return [{ ...failed('data', error), level: 'warning' }];
+  }
 }
 
 async function checkSpace(directory: string, { consensus }: ServerConfig): Promise<void> {

@@ -7,7 +7,7 @@ export interface Finding {
   /** The configuration key. */
   readonly key: string;
   readonly text: string;
-  /** Set for errors. */
+  /** Set if an error is the cause. */
   readonly code?: string;
 }
 
