@@ -19,6 +19,11 @@ export interface OpenFile {
    */
   sync(options?: { readonly inPlace?: boolean }): Promise<void>;
   sizeBytes(): Promise<number>;
+  /**
+   * Whether opening `path` would give this file. False only if that is certain: the file was removed, moved, replaced,
+   * or is out of this user's reach. Never rejects.
+   */
+  isAt?(path: string): Promise<boolean>;
   /** Idempotent. */
   close(): Promise<void>;
 }

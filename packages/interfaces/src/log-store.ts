@@ -122,6 +122,11 @@ export interface LogStore {
    * recovery: a new owner's record, and {@link LogStore.salvage} if the store is damaged. Changes nothing.
    */
   checkRoom?(purpose: 'copy' | 'recovery'): Promise<void>;
+  /**
+   * The paths of the files that were removed or replaced from outside, so that the next {@link LogStore.open} would not
+   * find what was written. The store keeps taking writes then. Changes nothing, and rejects if it can't tell.
+   */
+  lostFiles?(): Promise<readonly string[]>;
   /** Removes everything. The store is empty and usable then, for example to resync after damage. */
   wipe(): Promise<void>;
   /**

@@ -199,6 +199,14 @@ export const noticeCodes = {
     meaning: 'A server has no space for its log, so it neither votes nor acknowledges.',
     advice: 'Make space, but delete nothing in the directory `log`. The server continues automatically.',
   },
+  LOG_FILES_LOST: {
+    severity: 'critical',
+    isPublic: true,
+    meaning:
+      "Files of a running server's log were removed, moved or replaced. It keeps serving, but a restart may lose its data.",
+    advice:
+      'Stop no server before you have run `lic backup FILE`. If the files were moved, move them back. If the notice stays and two other servers are healthy, restart this one without its directory `log`. Otherwise stop all servers, move each `log` away, run `lic restore FILE -c CONFIG` on one, and start all.',
+  },
   LOG_LINES_DROPPED: {
     severity: 'warning',
     isPublic: true,
@@ -209,7 +217,7 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning: "A server can't write its usage record. Seats are still granted.",
-    advice: 'Check the free space and the permissions of the directory `usage` in its data directory.',
+    advice: 'Check the free space, and the owner and permissions of the directory `usage` and its files.',
   },
   USAGE_INCOMPLETE: {
     severity: 'info',

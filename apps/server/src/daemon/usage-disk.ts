@@ -40,6 +40,7 @@ export class UsageDisk {
       write: (...args) => this.#queue(() => file.write(...args)),
       sync: () => this.#queue(() => file.sync()),
       sizeBytes: () => this.#queue(() => file.sizeBytes()),
+      isAt: (path) => this.#queue(async () => (await file.isAt?.(path)) ?? true),
       close: () => this.#queue(() => file.close()),
     };
   }

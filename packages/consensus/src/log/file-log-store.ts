@@ -1,4 +1,4 @@
-import { resolve as resolvePath } from 'node:path';
+import { join, resolve as resolvePath } from 'node:path';
 import type {
   FileSystem,
   LogStore,
@@ -10,13 +10,19 @@ import type {
   StoreDamage,
   Timer,
 } from '@lic/interfaces';
-import { currentProcess, lockDirectory, nodeFileSystem, type ProcessIdentity } from '@lic/replication/internal';
+import {
+  currentProcess,
+  isOutOfReach,
+  lockDirectory,
+  nodeFileSystem,
+  type ProcessIdentity,
+} from '@lic/replication/internal';
 import { runtime as realRuntime } from '@lic/runtime';
 import { bytesOfWrite, type LogWriter } from './log-writer.ts';
 import { recordFileBytesMax } from './record-file.ts';
 import { readParts } from './snapshot-files.ts';
 import { StoreDirectory } from './store-directory.ts';
-import { FinalFailure, storeClosed, storeDamaged, storeError, storeMisuse } from './store-errors.ts';
+import { FinalFailure, storeClosed, storeDamaged, storeDetached, storeError, storeMisuse } from './store-errors.ts';
 import { checkStoreOptions } from './store-options.ts';
 
 /** Options of {@link fileLogStore}. */
@@ -80,7 +86,7 @@ class FileLogStore implements LogStore {
   #damage: StoreDamage | undefined;
   #unlock: (() => Promise<void>) | undefined;
   #storeDirectory: StoreDirectory | undefined;
-  /** The writer of the log. Undefined while the store is closed or damaged. */
+  /** The writer of the log. Undefined while the store is closed, damaged or being wiped. */
   #writer: LogWriter | undefined;
   #queue: Operation[] = [];
   #isPumping = false;
@@ -145,6 +151,7 @@ class FileLogStore implements LogStore {
   saveSnapshot(meta: SnapshotMeta, chunks: AsyncIterable<Uint8Array>, history?: Uint8Array): Promise<void> {
     if (this.#state !== 'open') return Promise.reject(storeClosed(this.#directory));
     let isOfCaller = false;
+    const checkAttached = (): Promise<void> => this.#checkAttached();
     const guarded = async function* (): AsyncGenerator<Uint8Array> {
       try {
         yield* chunks;
@@ -152,12 +159,14 @@ class FileLogStore implements LogStore {
         isOfCaller = true;
         throw error;
       }
+      // A large snapshot takes seconds, and gets its name next.
+      await checkAttached();
     };
     // The snapshot begins after all earlier calls. Later writes may overtake it.
     const turn = this.#enqueue({ after: undefined, run: () => Promise.resolve() });
     const saved = Promise.all([turn, this.#snapshots]).then(() =>
       this.#attempt(
-        () => this.#openDirectory.saveSnapshot(meta, guarded(), history),
+        () => checkAttached().then(() => this.#openDirectory.saveSnapshot(meta, guarded(), history)),
         () => isOfCaller,
       ),
     );
@@ -194,6 +203,7 @@ class FileLogStore implements LogStore {
       run: async () => {
         const { newestIndex, reserveIndex } = this.#openDirectory;
         if (throughIndex > newestIndex) throw misplaced(`compact(${throughIndex})`, newestIndex);
+        await this.#checkAttached();
         await this.#openWriter.compact(Math.min(throughIndex, reserveIndex ?? throughIndex));
       },
     });
@@ -204,6 +214,7 @@ class FileLogStore implements LogStore {
       run: async () => {
         const { newestIndex } = this.#openDirectory;
         if (meta.index !== newestIndex) throw misplaced(`resetTo(${meta.index})`, newestIndex);
+        await this.#checkAttached();
         await this.#openWriter.reset(meta.index, meta.term);
         await this.#openDirectory.dropReserve();
       },
@@ -223,6 +234,7 @@ class FileLogStore implements LogStore {
       run: async () => {
         if (kept.byteLength > recordFileBytesMax)
           throw storeMisuse(`The owner's record has ${kept.byteLength} bytes; at most ${recordFileBytesMax} are kept.`);
+        await this.#checkAttached();
         await this.#openDirectory.saveOwner(kept);
       },
     });
@@ -260,13 +272,31 @@ class FileLogStore implements LogStore {
     });
   }
 
+  async lostFiles(): Promise<readonly string[]> {
+    const writer = this.#writer;
+    if (writer === undefined) return [];
+    const needed = (): readonly string[] => [...writer.segmentNames, ...this.#openDirectory.fileNames];
+    const neededBefore = needed();
+    const detached = await writer.detachedNames();
+    const present = await this.#fileSystem.list(this.#directory).catch((error: unknown): string[] => {
+      if (isOutOfReach(error)) return [];
+      throw error;
+    });
+    if (this.#writer !== writer) return [];
+    // Other calls run meanwhile. They create a file before it is needed, and remove it after it is not.
+    const missing = needed().filter((name) => neededBefore.includes(name) && !present.includes(name));
+    return [...new Set([...detached, ...missing])].sort().map((name) => join(this.#directory, name));
+  }
+
   wipe(): Promise<void> {
     return this.#enqueue({
       despiteDamage: true,
       run: async () => {
+        await this.#checkAttached();
         await this.#openDirectory.beginWipe();
         try {
           await this.#writer?.close();
+          this.#writer = undefined;
           const { storeDirectory, writer } = await this.#openDirectory.wipe();
           this.#storeDirectory = storeDirectory;
           this.#writer = writer;
@@ -315,6 +345,10 @@ class FileLogStore implements LogStore {
   get #openWriter(): LogWriter {
     if (this.#writer === undefined) throw storeClosed(this.#directory);
     return this.#writer;
+  }
+
+  async #checkAttached(): Promise<void> {
+    if (await this.#writer?.isDetached()) throw storeDetached(this.#directory);
   }
 
   /** Why an operation is refused when it reaches the head of the queue. Operations called before `close` still run. */
@@ -400,6 +434,8 @@ class FileLogStore implements LogStore {
       await deed();
     } catch (error) {
       if (isOfCaller()) throw error;
+      // The directory may have gone during the operation, which is no failure of the disk.
+      if (isOutOfReach(error) && !(error instanceof FinalFailure)) await this.#checkAttached();
       const described = storeError(this.#directory, error);
       if (described.code === 'STORE_FAILED' && !described.retryable) this.#failure ??= described;
       throw this.#failure ?? described;

@@ -15,7 +15,7 @@ import {
 import type { LogTail, UsedSegment } from './log-recovery.ts';
 import { SegmentFiles, segmentName } from './segment-files.ts';
 import { encodeSegmentHeader, segmentHeaderBytes, votedForCharactersMax } from './segment-header.ts';
-import { storeGap, storeMisuse } from './store-errors.ts';
+import { storeDetached, storeGap, storeMisuse } from './store-errors.ts';
 import { rewriteTail } from './tail-rewrite.ts';
 
 /** The state that each write changes: where the log begins and ends, term and vote. */
@@ -76,7 +76,7 @@ export class LogWriter {
     this.#state = start.state;
     this.#fileSystem = start.fileSystem;
     this.#directory = start.directory;
-    this.#files = new SegmentFiles(start.fileSystem, start.directory, start.segmentBytes);
+    this.#files = new SegmentFiles({ ...start, isDetached: () => this.isDetached() });
     this.#segments = start.segments.map((segment) => ({ ...segment }));
     this.#current = current;
     this.#batch = start.tail?.batch ?? 0;
@@ -111,6 +111,30 @@ export class LogWriter {
   /** Whether the commit index has risen since the last footer or seal was encoded. */
   get hasNewCommit(): boolean {
     return this.#hasNewCommit;
+  }
+
+  /** The names of the segments that the log needs. */
+  get segmentNames(): readonly string[] {
+    return this.#segments.map(({ number }) => segmentName(number));
+  }
+
+  /** The names of the open segments whose paths no longer lead to them. It may overlap with other calls. */
+  async detachedNames(): Promise<readonly string[]> {
+    const names: string[] = [];
+    for (const segment of [this.#current, this.#files.prepared]) {
+      if (segment?.file.isAt === undefined) continue;
+      const name = segmentName(segment.number);
+      if (!(await segment.file.isAt(join(this.#directory, name)))) names.push(name);
+    }
+    return names;
+  }
+
+  /**
+   * Whether the directory lacks an open segment. No file may be created or removed there then: a directory with new
+   * entries, but without the votes, would look complete at the next start.
+   */
+  async isDetached(): Promise<boolean> {
+    return (await this.detachedNames()).length > 0;
   }
 
   /** Raises the commit index of the next footer or seal. */
@@ -212,6 +236,7 @@ export class LogWriter {
   async #move(current: CurrentSegment): Promise<void> {
     const { number, sizeBytes, isFresh } = current;
     const offset = isFresh ? 0 : current.offset;
+    if (await this.isDetached()) throw storeDetached(this.#directory);
     await closeQuietly(current.file);
     await rewriteTail(this.#fileSystem, this.#directory, {
       number,

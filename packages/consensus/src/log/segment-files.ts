@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { FileSystem, OpenFile } from '@lic/interfaces';
 import { closeQuietly, FileInDoubt, removeIfThere, syncFile, writeFully } from '@lic/replication/internal';
+import { storeDetached } from './store-errors.ts';
 
 /** A segment that is ready to be written: durably full of zeros. */
 export interface ReadySegment {
@@ -35,6 +36,24 @@ export async function writeZeros(file: OpenFile, from: number, to: number): Prom
     await writeFully(file, zeros, Math.min(zeros.byteLength, to - at), at);
 }
 
+/** Takes the place of a segment that a detached log can't create. Like a removed file, it keeps nothing for a restart. */
+const discardingFile: OpenFile = {
+  read: () => Promise.resolve(0),
+  write: (_buffer, _from, length) => Promise.resolve(length),
+  sync: () => Promise.resolve(),
+  sizeBytes: () => Promise.resolve(0),
+  isAt: () => Promise.resolve(false),
+  close: () => Promise.resolve(),
+};
+
+interface SegmentFilesOptions {
+  readonly fileSystem: FileSystem;
+  readonly directory: string;
+  readonly segmentBytes: number;
+  /** See `LogWriter.isDetached`. */
+  readonly isDetached: () => Promise<boolean>;
+}
+
 /**
  * Prepares segments before they are used. A sync of existing blocks costs a third less than one that also grows the
  * file, and a full disk is noticed before it is written to.
@@ -43,29 +62,41 @@ export class SegmentFiles {
   readonly #fileSystem: FileSystem;
   readonly #directory: string;
   readonly #segmentBytes: number;
+  readonly #isDetached: () => Promise<boolean>;
+  #prepared: ReadySegment | undefined;
   #number = 0;
   #preparing: Promise<ReadySegment | { readonly error: unknown }> | undefined;
   #isStopping = false;
   /** Segments that still have to be removed. */
   readonly #obsolete = new Set<number>();
 
-  constructor(fileSystem: FileSystem, directory: string, segmentBytes: number) {
+  constructor({ fileSystem, directory, segmentBytes, isDetached }: SegmentFilesOptions) {
     this.#fileSystem = fileSystem;
     this.#directory = directory;
     this.#segmentBytes = segmentBytes;
+    this.#isDetached = isDetached;
+  }
+
+  /** The next segment, once it is ready. */
+  get prepared(): ReadySegment | undefined {
+    return this.#prepared;
   }
 
   /** Prepares segment `number` in the background, or reuses the file if it exists. */
   prepare(number: number, exists = false): void {
     this.#number = number;
-    this.#preparing = (exists ? this.#reuse() : this.#make()).catch((error: unknown) => ({ error }));
+    this.#prepared = undefined;
+    this.#preparing = (exists ? this.#reuse() : this.#make()).then(
+      (ready) => (this.#prepared = ready),
+      (error: unknown) => ({ error }),
+    );
   }
 
   /** Returns the prepared segment, of at least `bytesMin`. May be called again after an error of the file system. */
   async take(bytesMin: number): Promise<ReadySegment> {
     let ready = await this.#preparing;
     // An attempt that failed in the background may succeed now.
-    if (ready === undefined || 'error' in ready) ready = await this.#make();
+    if (ready === undefined || 'error' in ready) ready = await this.#makeOrDiscard();
     this.#preparing = Promise.resolve(ready);
     const large = await this.extend(ready, bytesMin).catch(async (error: unknown) => {
       if (error instanceof FileInDoubt) {
@@ -117,8 +148,19 @@ export class SegmentFiles {
     return this.#make();
   }
 
+  /** A detached log must take writes, or the server could not sign the backup that saves its data. */
+  async #makeOrDiscard(): Promise<ReadySegment> {
+    try {
+      return await this.#make();
+    } catch (error) {
+      if (!(await this.#isDetached())) throw error;
+      return { number: this.#number, file: discardingFile, sizeBytes: this.#segmentBytes };
+    }
+  }
+
   /** Creates a zero-filled segment. It gets its name only when complete, so a short segment always means truncation. */
   async #make(): Promise<ReadySegment> {
+    if (await this.#isDetached()) throw storeDetached(this.#directory);
     const temporary = join(this.#directory, preparingName);
     // A file whose sync failed is not used again.
     await removeIfThere(this.#fileSystem, temporary);

@@ -77,6 +77,14 @@ export class StoreDirectory {
     return this.#owner?.slice();
   }
 
+  /** The names of its snapshots and records. */
+  get fileNames(): readonly string[] {
+    const names = this.#snapshots.map(({ name }) => name);
+    if (this.#owner !== undefined) names.push('owner.rec');
+    if (this.#history !== undefined) names.push('history.rec');
+    return names;
+  }
+
   async saveOwner(record: Uint8Array): Promise<void> {
     await writeRecordFile(this.#fileSystem, this.#directory, { kind: 'owner', record });
     this.#owner = record;

@@ -57,6 +57,15 @@ function storeBlocked(directory: string, cause: unknown): LicError {
   );
 }
 
+/** The refusal to change a directory that no longer has the open segments. It ends if they are moved back. */
+export function storeDetached(directory: string): LicError {
+  return new LicError(
+    'STORE_BLOCKED',
+    `The files of the log in ${directory} are gone or replaced, so no file is created or removed there.`,
+    { retryable: true, details: { directory } },
+  );
+}
+
 /** The error for a failed sync with a temporary cause. It is unknown whether the write is on disk. */
 function storeInDoubt(directory: string, cause: unknown): LicError {
   return new LicError(

@@ -14,7 +14,11 @@ export interface FileLine {
 }
 
 /** Yields the lines of a file between two offsets. An incomplete last line is left out. */
-export async function* linesOf(file: OpenFile, fromByte: number, endByte: number): AsyncGenerator<FileLine> {
+export async function* linesOf(
+  file: Pick<OpenFile, 'read'>,
+  fromByte: number,
+  endByte: number,
+): AsyncGenerator<FileLine> {
   const decoder = new TextDecoder();
   let rest = new Uint8Array(0);
   let restAt = fromByte;
@@ -80,7 +84,7 @@ export async function isTornLine(file: OpenFile, fromByte: number): Promise<bool
  * Where record `n` begins in a file. If it is missing or damaged: where the record before it ends. Damage may have
  * split or joined lines.
  */
-export async function offsetOf(file: OpenFile, n: number, endByte: number): Promise<number> {
+export async function offsetOf(file: Pick<OpenFile, 'read'>, n: number, endByte: number): Promise<number> {
   let before = { n: 0, toByte: 0 };
   for await (const { text, fromByte, toByte } of linesOf(file, 0, endByte)) {
     const found = numberOf(text);

@@ -1,5 +1,5 @@
 import { type AddedLine, chainStart, hashesOf, readUsageFileName, usageFileName } from '@lic/core';
-import type { FileSystem, OpenFile } from '@lic/interfaces';
+import { errorCode, type FileSystem, LicError, type OpenFile } from '@lic/interfaces';
 import { oldUsageFiles } from './old-files.ts';
 import { QuarantinedFiles } from './quarantined-files.ts';
 import {
@@ -131,17 +131,25 @@ export class UsageDirectory {
     }
   }
 
-  /** Reads a page of lines that begins with this record. */
+  /**
+   * Reads a page of lines that begins with this record. If its file was removed, throws `USAGE_FILE_GONE`, whose
+   * `details.next` is the first record of the next file, if there is one.
+   */
   async read(from: number): Promise<UsagePage> {
     const lines: string[] = [];
     let chars = 0;
     const { first, records } = this;
-    if (from >= first && from <= records)
+    if (from < first || from > records) return { first, records, lines };
+    try {
       for await (const { text } of this.#linesFrom(from)) {
         lines.push(text);
         chars += text.length;
         if (chars >= pageCharsMax) break;
       }
+    } catch (error) {
+      if (errorCode(error) !== 'ENOENT') throw error;
+      if (lines.length === 0) throw this.#fileGone(from);
+    }
     return { first, records, lines };
   }
 
@@ -179,6 +187,12 @@ export class UsageDirectory {
 
   async close(): Promise<void> {
     await this.#close();
+  }
+
+  #fileGone(n: number): LicError {
+    const next = this.#files.find(({ first }) => first > n)?.first;
+    const message = `The file with usage record ${n} is no longer in ${this.#path}.`;
+    return new LicError('USAGE_FILE_GONE', message, { details: next === undefined ? {} : { next } });
   }
 
   async #appendToOne(lines: readonly AddedLine[]): Promise<void> {
@@ -256,7 +270,7 @@ export class UsageDirectory {
   async *#linesIn(file: RecordFile, n: number): AsyncGenerator<FileLine> {
     const endByte = file === this.#files.at(-1) ? this.#bytes : await this.#sizeOf(file);
     const known = this.#offsets.get(n);
-    const reading = await this.#fileSystem.open(this.#pathOf(file.name), 'read');
+    const reading = await this.#openToRead(file);
     try {
       let fromByte = 0;
       if (known?.name === file.name) fromByte = known.at;
@@ -268,6 +282,18 @@ export class UsageDirectory {
     } finally {
       await reading.close();
     }
+  }
+
+  /** If the newest file was removed or replaced, only the descriptor that writes it still leads to its records. */
+  async #openToRead(file: RecordFile): Promise<Pick<OpenFile, 'read' | 'close'>> {
+    const path = this.#pathOf(file.name);
+    const writing = file === this.#files.at(-1) ? this.#writing : undefined;
+    if (writing?.isAt === undefined || (await writing.isAt(path))) return this.#fileSystem.open(path, 'read');
+    return {
+      read: (...args) =>
+        this.#writing === writing ? writing.read(...args) : Promise.reject(this.#fileGone(file.first)),
+      close: () => Promise.resolve(),
+    };
   }
 
   #remember(n: number, name: string, at: number): void {

@@ -3,6 +3,7 @@ export { lockDirectory } from './disk/directory-lock.ts';
 export { DiskError, FileInDoubt } from './disk/disk-errors.ts';
 export {
   closeQuietly,
+  isOutOfReach,
   isUnreadable,
   nodeFileSystem,
   ReadFailure,

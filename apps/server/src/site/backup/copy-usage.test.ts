@@ -1,6 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
+import { LicError } from '@lic/interfaces';
 import { expect, it } from 'vitest';
-import { copyUsage, type DamagedCopy, type UsageCopy } from './copy-usage.ts';
+import { copyUsage, type DamagedCopy, goneRecordsLine, type UsageCopy } from './copy-usage.ts';
 
 const example = new URL('../../../../../examples/usage-record/', import.meta.url);
 const names = (await readdir(example)).filter((name) => name.endsWith('.jsonl')).sort();
@@ -32,4 +33,13 @@ it('copies the records that keepDays has left on any server, and calls none of t
 it('ends at the record of the ledger, and fails if no server answers', async () => {
   expect((await copied([keeping('a', 1)], 4)).lines).toEqual(all.slice(0, 4));
   await expect(copied([down])).rejects.toThrow('no answer');
+});
+
+it('takes the records of a removed file from another server, or marks their place', async () => {
+  const next = firstDay.length + 1;
+  const gone = new LicError('ADMIN_FAILED', 'It is gone.', { details: { reason: 'USAGE_FILE_GONE', next } });
+  const whole = keeping('b', 1);
+  const lacking: UsageCopy = { server: 'a', read: (from) => (from < next ? Promise.reject(gone) : whole.read(from)) };
+  expect((await copied([lacking, whole])).lines).toEqual(all);
+  expect((await copied([lacking, down])).lines).toEqual([goneRecordsLine, ...secondDay]);
 });

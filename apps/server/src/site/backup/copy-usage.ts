@@ -1,8 +1,12 @@
 import { chainStart } from '@lic/core';
+import { isLicError } from '@lic/interfaces';
 import type { VerbResult } from '@lic/protocol/api';
 import { type ChainEnd, endAt, followers, markOf, nextReadable } from '@lic/server-app';
 
 type UsagePage = VerbResult<'usage'>;
+
+/** Stands in a backup for records whose file no server has any more. Readers see it as a damaged line. */
+export const goneRecordsLine = '{"gone":"The files of these usage records were removed from the running servers."}';
 
 /** One server's copy of the usage record. */
 export interface UsageCopy {
@@ -57,11 +61,23 @@ export async function* copyUsage(
 async function readNext(copies: readonly UsageCopy[], end: ChainEnd, failures: Map<UsageCopy, unknown>) {
   const unusable = new Map<UsageCopy, UsagePage>();
   for (const copy of copies.filter((one) => !failures.has(one))) {
-    const page = await copy.read(end.records + 1).catch((error: unknown) => void failures.set(copy, error));
+    const page = await readOrSkip(copy, end.records + 1).catch((error: unknown) => void failures.set(copy, error));
     if (page === undefined) continue;
     const lines = followers(page.lines, end);
     if (lines.length > 0) return { lines, unusable };
     unusable.set(copy, page);
   }
   return { lines: [], unusable };
+}
+
+/** A removed file counts as damage, so that the ledger can be saved from servers that have lost their data directories. */
+async function readOrSkip(copy: UsageCopy, from: number): Promise<UsagePage> {
+  try {
+    return await copy.read(from);
+  } catch (error) {
+    if (!isLicError(error) || error.details['reason'] !== 'USAGE_FILE_GONE') throw error;
+    const { next } = error.details;
+    const first = typeof next === 'number' && next > from ? next : Number.POSITIVE_INFINITY;
+    return { first, records: first, lines: [goneRecordsLine] };
+  }
 }

@@ -4,6 +4,7 @@ import type { BackupHead } from '@lic/protocol/api';
 import { markOf } from '@lic/server-app';
 import { plain, print, printError } from '../../output/print.ts';
 import { invalidBackup, ledgerChunksIn, readBackupHead, usageRecordIn } from './backup-file.ts';
+import { goneRecordsLine } from './copy-usage.ts';
 
 /** A backup that has been read completely, and whose ledger is intact. */
 export interface Backup {
@@ -51,7 +52,7 @@ export async function readBackup(path: string): Promise<Backup> {
   });
   if (ledger.hash() !== head.stateHash) throw invalidBackup(path, 'its ledger has another state hash than its head.');
   const { records, hash } = ledger.usage();
-  if (records > 0 && markOf(last)?.hash !== hash)
+  if (records > 0 && last !== goneRecordsLine && markOf(last)?.hash !== hash)
     throw invalidBackup(path, `its usage record does not end with record ${records} of its ledger.`);
   return { head, ledger, ledgerBytes, usageBytes, usageRecords, usage, damage: records === 0 ? null : usage.broken };
 }

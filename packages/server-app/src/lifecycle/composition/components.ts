@@ -26,6 +26,7 @@ import type { DemandWatch } from '../../observe/alerts/demand-watch.ts';
 import type { StatusService } from '../../observe/status/status-service.ts';
 import type { AddressCheck } from '../../observe/watchers/address-check.ts';
 import type { DiskWatch } from '../../observe/watchers/disk-watch.ts';
+import type { LogFilesWatch } from '../../observe/watchers/log-files-watch.ts';
 import type { Readiness } from '../../observe/watchers/readiness.ts';
 import type { RelayWatch } from '../../observe/watchers/relay-watch.ts';
 import type { RollbackDetector } from '../../observe/watchers/rollback-detector.ts';
@@ -111,6 +112,7 @@ export interface Member extends MemberContext, MemberClusterComponents {
   readonly signer: UsageSigner;
   readonly directory: DirectorySync;
   readonly disk: DiskWatch;
+  readonly logFiles: LogFilesWatch;
   readonly readiness: Readiness;
   /** Components that run in the background. They are started before consensus, and stopped before it. */
   readonly tasks: readonly { start?(): void; stop(): void }[];

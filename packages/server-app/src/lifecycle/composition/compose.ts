@@ -5,6 +5,7 @@ import { AcknowledgementSweeper } from '../../observe/status/acknowledgement-swe
 import { DiskWatch } from '../../observe/watchers/disk-watch.ts';
 import { IncidentRecorder } from '../../observe/watchers/incident-recorder.ts';
 import { LicenseNoticeLog } from '../../observe/watchers/license-notice-log.ts';
+import { LogFilesWatch } from '../../observe/watchers/log-files-watch.ts';
 import { Readiness } from '../../observe/watchers/readiness.ts';
 import { ActiveClock } from '../../sessions/active-clock.ts';
 import { BorrowService } from '../../sessions/borrow-service.ts';
@@ -102,6 +103,7 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
   const noticeLog = new LicenseNoticeLog({ options, runtime, logger, timing, ledger, license, clock, consensus });
   const disk = new DiskWatch({ options, runtime, timing, consensus, activeClock });
   const readiness = new Readiness({ runtime, timing, status, consensus }, disk);
+  const logFiles = new LogFilesWatch({ runtime, logger, store: options.store });
   const sweeper = new AcknowledgementSweeper({ runtime, logger, ledger, status, propose, reports, demand });
   // A hosted server raises the ledger version when it wakes, but one that wakes during an upgrade may never sleep again.
   const awaitsUpgrade = (options.ledgerVersions ?? ledgerVersions).max < ledgerVersions.max;
@@ -119,6 +121,7 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
           signer,
           directory,
           localActions,
+          logFiles,
           noticeLog,
           disk,
           readiness,
@@ -127,7 +130,19 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
           rollbacks,
           ...detectors,
         ];
-  const member = { ...context, ...cluster, term, admin, signer, directory, disk, readiness, checkForOlderCopy, tasks };
+  const member = {
+    ...context,
+    ...cluster,
+    term,
+    admin,
+    signer,
+    directory,
+    disk,
+    logFiles,
+    readiness,
+    checkForOlderCopy,
+    tasks,
+  };
   followConsensus(server, member);
   return member;
 }

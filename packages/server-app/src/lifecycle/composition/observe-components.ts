@@ -71,6 +71,7 @@ export function factsOf(server: ComposedServer, supervisor: SupervisorHandle): P
     member?.states,
     member?.directory,
     member?.disk,
+    member?.logFiles,
     usage,
     administrators,
     alerts,

@@ -1,4 +1,5 @@
 import {
+  type BigIntStats,
   close,
   fdatasync,
   fdatasyncSync,
@@ -131,12 +132,38 @@ function openFile(descriptor: number, clock?: Pick<Runtime, 'monotonic'>): OpenF
       usualSyncMs += averageWeight * (clock.monotonic() - startedMs - usualSyncMs);
     },
     sizeBytes: async () => (await call<{ size: number }>((done) => fstat(descriptor, done))).size,
+    async isAt(path) {
+      const isSame = await isFileAt(descriptor, path).catch((error: unknown) => !isOutOfReach(error));
+      // After a close, another file may have the descriptor.
+      return isSame || closing !== undefined;
+    },
     close() {
       // Closes only once, because another file may have the descriptor by now.
       closing ??= call((done) => close(descriptor, done));
       return closing;
     },
   };
+}
+
+/** Opens the path, since on Windows `stat` and `fstat` may give different numbers for one file. */
+async function isFileAt(descriptor: number, path: string): Promise<boolean> {
+  const statsOf = (one: number): Promise<BigIntStats> => call((done) => fstat(one, { bigint: true }, done));
+  const other = await call<number>((done) => open(path, 'r', done));
+  try {
+    const own = await statsOf(descriptor);
+    const found = await statsOf(other);
+    // Wine reports the device 0 for a file that was renamed while it was open, as each segment is.
+    const isSameDevice = own.dev === found.dev || process.platform === 'win32';
+    return isSameDevice && own.ino === found.ino;
+  } finally {
+    await call((done) => close(other, done));
+  }
+}
+
+/** Whether an error shows that this user finds nothing at a path. Windows also denies access to a busy file. */
+export function isOutOfReach(error: unknown): boolean {
+  const code = errorCode(error);
+  return code === 'ENOENT' || code === 'ENOTDIR' || (code === 'EACCES' && process.platform !== 'win32');
 }
 
 function call<Value>(start: (done: (error: Error | null, value?: Value) => void) => void): Promise<Value> {

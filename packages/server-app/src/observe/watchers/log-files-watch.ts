@@ -1,0 +1,53 @@
+import type { LogStore } from '@lic/interfaces';
+import { type Notice, notice } from '@lic/protocol';
+import type { ServerContext } from '../../cluster/replica/context.ts';
+import { PeriodicTask } from '../../cluster/replica/periodic-task.ts';
+
+const pollMs = 2_000;
+
+interface LogFilesWatchParts extends Pick<ServerContext, 'runtime' | 'logger'> {
+  /** Undefined with a shared log. */
+  readonly store: Pick<LogStore, 'lostFiles'> | undefined;
+}
+
+/**
+ * Finds out whether a restart would still find the log. Writes can't show that, because they succeed on an open file
+ * that has been removed. The server keeps serving, since its memory may have the last copy of the data.
+ */
+export class LogFilesWatch extends PeriodicTask {
+  readonly #parts: LogFilesWatchParts;
+  #lost: readonly string[] = [];
+  /** A disk that hangs must take only one thread of the pool. */
+  #isChecking = false;
+
+  constructor(parts: LogFilesWatchParts) {
+    super(parts.runtime, pollMs);
+    this.#parts = parts;
+  }
+
+  notices(): readonly Notice[] {
+    const [first, ...others] = this.#lost;
+    if (first === undefined) return [];
+    const files = others.length === 0 ? first : `${first} and ${others.length} more`;
+    return [notice('LOG_FILES_LOST', `Files of its log are gone or replaced: ${files}. A restart may lose its data.`)];
+  }
+
+  protected run(): number {
+    if (!this.#isChecking) void this.#check();
+    return pollMs;
+  }
+
+  async #check(): Promise<void> {
+    const { store, logger } = this.#parts;
+    const before = this.#lost;
+    this.#isChecking = true;
+    const lost = await store?.lostFiles?.().catch(() => undefined);
+    this.#isChecking = false;
+    if (lost === undefined || this.isStopped) return;
+    this.#lost = lost;
+    if (before.length === 0)
+      for (const { code, advice } of this.notices())
+        logger.error('files of the log are gone or replaced', { code, files: lost, advice });
+    else if (lost.length === 0) logger.info('the log has all its files again');
+  }
+}
