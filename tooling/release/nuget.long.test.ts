@@ -6,6 +6,7 @@ import { createInterface } from 'node:readline';
 import { bindingFeatures, dotnet } from '@lic/support/bindings-build';
 import { installedC, missingForC } from '@lic/support/c-build';
 import { fromChild } from '@lic/support/children';
+import { slowProfileSetting } from '@lic/support/patient-profile';
 import { inRepository } from '@lic/support/repository';
 import { runLic } from '@lic/support/run-lic';
 import { outputOf } from '@lic/support/shell';
@@ -48,7 +49,7 @@ beforeAll(async () => {
   // With long timeouts, the compilers can't cause a failover.
   triad = await TriadUnderTest.start(
     [...bindingFeatures, { name: 'spare', version: '1.0', count: 3 }],
-    ['profile=wan'],
+    [slowProfileSetting],
     'tls',
   );
   const trial = [{ name: 'one', version: '12.0', count: 1, days: 30 }];

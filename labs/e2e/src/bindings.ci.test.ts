@@ -14,6 +14,7 @@ import {
 } from '@lic/support/bindings-build';
 import { needs } from '@lic/support/built-once';
 import { installedC } from '@lic/support/c-build';
+import { slowProfileSetting } from '@lic/support/patient-profile';
 import { products } from '@lic/support/products';
 import { inRepository } from '@lic/support/repository';
 import { runLic } from '@lic/support/run-lic';
@@ -27,7 +28,7 @@ let triad: TriadUnderTest;
 
 beforeAll(async () => {
   // With long timeouts, the compilers can't cause a failover.
-  triad = await TriadUnderTest.start(bindingFeatures, ['profile=wan'], 'tls');
+  triad = await TriadUnderTest.start(bindingFeatures, [slowProfileSetting], 'tls');
 }, timeout);
 afterAll(() => triad?.[Symbol.asyncDispose]());
 

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execFileAsync, spawnSync } from '@lic/support/children';
 import { HostingVendor } from '@lic/support/hosting-vendor';
+import { slowProfileSetting } from '@lic/support/patient-profile';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -50,7 +51,7 @@ describe.skipIf(!hasVenv)(
       // Only the tests are copied, so that they import the installed package.
       await cp(join(sources, 'tests'), directory.at('tests'), { recursive: true });
       // With long timeouts, a busy machine causes no election.
-      triad = await TriadUnderTest.start(features, ['profile=wan'], 'tls');
+      triad = await TriadUnderTest.start(features, [slowProfileSetting], 'tls');
     });
     afterAll(async () => {
       await triad[Symbol.asyncDispose]();

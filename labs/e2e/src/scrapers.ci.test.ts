@@ -2,6 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createClient } from '@lic/client';
 import { lic } from '@lic/server/src/testing/printed.ts';
+import { slowProfileSetting } from '@lic/support/patient-profile';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';
 import { tcp } from '@lic/transport-tcp';
@@ -36,7 +37,7 @@ async function sums(ranks = [1, 2, 3]): Promise<(series: string) => number> {
 beforeAll(async () => {
   // With the long timeouts of this profile a busy machine causes no elections or repeats, which would change the
   // counts.
-  triad = await TriadUnderTest.start(features, ['profile=wan']);
+  triad = await TriadUnderTest.start(features, [slowProfileSetting]);
   const identity = { user: 'annika', host: 'ws-17' };
   client = createClient({
     servers: triad.addresses('tcp'),

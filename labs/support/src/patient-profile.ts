@@ -10,3 +10,9 @@ export const patientProfile = { round: '100ms', electionTimeoutMin: '5s', electi
 
 /** The options of `lic triad` that set {@link patientProfile}. A later `--set` replaces it. */
 export const patientOptions = ['--set', `profile=${JSON.stringify(patientProfile)}`] as const;
+
+/** The profile for tests on a busy machine that wait for an election, or whose clients should repeat requests late. */
+export const slowProfile = { round: '400ms', electionTimeoutMin: '2s', electionTimeoutMax: '4s' } as const;
+
+/** The {@link slowProfile} as the value of `--set`. */
+export const slowProfileSetting = `profile=${JSON.stringify(slowProfile)}`;

@@ -5,6 +5,7 @@ import { type Directory, LicError } from '@lic/interfaces';
 import { type AdminRequest, adminRequestSchema, isPublicVerb, noticesOf } from '@lic/protocol';
 import { resultSchemaOf } from '@lic/protocol/api';
 import { askHttp, listenTo } from '@lic/support/http-client';
+import { slowProfile } from '@lic/support/patient-profile';
 import { until } from '@lic/support/waiting';
 import { ws } from '@lic/transport-ws';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -66,7 +67,7 @@ async function administer(request: AdminRequest, token = secret): Promise<unknow
 }
 
 beforeAll(async () => {
-  triad = await InProcessTriad.start(features, { profile: 'wan' });
+  triad = await InProcessTriad.start(features, { profile: slowProfile });
   await triad.stop(2);
   const own = { vendor: 'acme', vendorKeys: [], servers: [], isOwn: true };
   await triad.start(2, {}, async (ownReport) => ({ triads: await surveyTriads([own], [], ownReport) }));

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { connectTo } from '@lic/client';
 import { joinLicenses, type LicenseFeature, parseLicense, signLicense } from '@lic/core';
 import { builtRelease } from '@lic/support/build-release';
+import { slowProfile } from '@lic/support/patient-profile';
 import type { Release } from '@lic/support/releases';
 import { adminTokenPath } from '@lic/support/triad-status';
 import { type ServersOptions, TriadUnderTest } from '@lic/support/triad-under-test';
@@ -132,7 +133,7 @@ async function setUp(kind: TriadKind, otherKeys: readonly string[]): Promise<Par
   // On a busy machine the margin keeps a seat with a short lease, and the profile keeps the leader. It also keeps
   // clients from repeating a request before a second has passed.
   if (kind === 'shared')
-    return { scheme: 'wss', hiddenScheme: 'tls', settings: { ...settings, margin: '4s', profile: 'wan' } };
+    return { scheme: 'wss', hiddenScheme: 'tls', settings: { ...settings, margin: '4s', profile: slowProfile } };
   if (kind === 'exclusive')
     return { scheme: 'tls', settings: { ...settings, vendorKey: ['../vendor/vendor.pub', ...otherKeys] } };
   const { lic } = await builtRelease(kind.commit);

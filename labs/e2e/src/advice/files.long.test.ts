@@ -3,6 +3,7 @@ import { copyFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { startWebhook } from '@lic/server/src/testing/alert-receivers.ts';
 import { lic } from '@lic/server/src/testing/printed.ts';
+import { slowProfile } from '@lic/support/patient-profile';
 import { sh } from '@lic/support/shell';
 import { startSlapd, whyNoSlapd } from '@lic/support/slapd';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
@@ -36,7 +37,7 @@ async function issue(name: string, days: number): Promise<{ cert: string; key: s
 const trusted = { ...(await issue('trusted', 365)), ca: directory.at('trusted.pem') };
 
 beforeAll(async () => {
-  const settings = { failback: 'sticky', profile: 'wan', tls: trusted };
+  const settings = { failback: 'sticky', profile: slowProfile, tls: trusted };
   triad = await TriadUnderTest.startServers({ features: [compare], scheme: 'tls', settings });
 });
 afterAll(async () => {

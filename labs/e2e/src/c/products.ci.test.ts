@@ -7,6 +7,7 @@ import { cSources, installedC } from '@lic/support/c-build';
 import { spawnSync } from '@lic/support/children';
 import { vendor } from '@lic/support/fake-server';
 import { freeBasePort } from '@lic/support/free-ports';
+import { slowProfileSetting } from '@lic/support/patient-profile';
 import { runLic } from '@lic/support/run-lic';
 import { outputOf } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
@@ -89,7 +90,7 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
   beforeAll(async () => {
     directory = await TemporaryDirectory.make();
     // With long timeouts, leadership does not move on a busy machine.
-    triad = await TriadUnderTest.start(features, ['profile=wan'], 'tls');
+    triad = await TriadUnderTest.start(features, [slowProfileSetting], 'tls');
     writeFileSync(directory.at('policy'), JSON.stringify({ policy: 1, features: { brief: { idle: '1s' } } }));
     await triad.healthyLeader();
     const applied = await runLic(['policy', 'apply', directory.at('policy'), '--dir', triad.triadPath]);

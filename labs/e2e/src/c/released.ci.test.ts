@@ -7,6 +7,7 @@ import { connect, createServer, type TlsOptions } from 'node:tls';
 import { cSources } from '@lic/support/c-build';
 import { freeBasePort } from '@lic/support/free-ports';
 import { RunningProcess } from '@lic/support/lic-process';
+import { slowProfileSetting } from '@lic/support/patient-profile';
 import { inRepository } from '@lic/support/repository';
 import { sh } from '@lic/support/shell';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
@@ -70,7 +71,7 @@ async function greets(options: TlsOptions): Promise<boolean> {
 describe.skipIf(missing !== '')(titled('the released C libraries for linux-x64', missing), () => {
   beforeAll(async () => {
     build = await releasedBuild('linux-x64', ['hold', 'unit', 'allocations']);
-    triad = await TriadUnderTest.start([{ name: 'solve', version: '1.0', count: 100 }], ['profile=wan'], 'tls');
+    triad = await TriadUnderTest.start([{ name: 'solve', version: '1.0', count: 100 }], [slowProfileSetting], 'tls');
     prefix = await unpackedRelease('linux-x64', triad.directory);
     await triad.healthyLeader();
     writeFileSync(join(triad.directory, 'ca.pem'), await certify('ed25519'));

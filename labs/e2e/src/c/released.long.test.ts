@@ -2,6 +2,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { cSources } from '@lic/support/c-build';
+import { slowProfileSetting } from '@lic/support/patient-profile';
 import { inRepository } from '@lic/support/repository';
 import { outputOf, sh } from '@lic/support/shell';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
@@ -57,7 +58,7 @@ const run = (...lines: readonly string[]): Promise<string> =>
 
 describe.skipIf(missing !== '')(titled('the released C libraries', missing), { timeout }, () => {
   beforeAll(async () => {
-    triad = await TriadUnderTest.start([{ name: 'solve', version: '1.0', count: 100 }], ['profile=wan'], 'tls');
+    triad = await TriadUnderTest.start([{ name: 'solve', version: '1.0', count: 100 }], [slowProfileSetting], 'tls');
     await triad.healthyLeader();
   });
   afterAll(() => triad?.[Symbol.asyncDispose]());

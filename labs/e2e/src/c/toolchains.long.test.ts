@@ -1,6 +1,7 @@
 // The C client with software that Debian 12 does not have.
 import { existsSync } from 'node:fs';
 import { cSources, installedC, missingForC } from '@lic/support/c-build';
+import { slowProfileSetting } from '@lic/support/patient-profile';
 import { inRepository } from '@lic/support/repository';
 import { sh } from '@lic/support/shell';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
@@ -14,7 +15,7 @@ const timeout = 600_000;
 let triad: TriadUnderTest;
 
 beforeAll(async () => {
-  triad = await TriadUnderTest.start([{ name: 'solve', version: '1.0', count: 3 }], ['profile=wan'], 'tls');
+  triad = await TriadUnderTest.start([{ name: 'solve', version: '1.0', count: 3 }], [slowProfileSetting], 'tls');
   await triad.healthyLeader();
 }, timeout);
 afterAll(() => triad?.[Symbol.asyncDispose]());

@@ -1,5 +1,6 @@
 import { type Grant, isDenialError } from '@lic/client';
 import { freeBasePort } from '@lic/support/free-ports';
+import { slowProfile } from '@lic/support/patient-profile';
 import { type Slapd, startSlapd, whyNoSlapd } from '@lic/support/slapd';
 import { until } from '@lic/support/waiting';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -30,7 +31,7 @@ describe.skipIf(missing !== '')(`a company with two vendors${missing}`, { timeou
     slapd = await startSlapd({ groups: { design: ['dora'] } });
     provider = await TestProvider.start();
     // With long timeouts, six servers and a browser on two cores cause no failover of their own.
-    const settings = { profile: 'wan', directory: { ...slapd.config, every: '1s' }, signIn: provider.settings };
+    const settings = { profile: slowProfile, directory: { ...slapd.config, every: '1s' }, signIn: provider.settings };
     company = await Company.start([{ name: 'solver', version: '1.0', count: 4 }], settings);
   }, 180_000);
   afterAll(async () => {

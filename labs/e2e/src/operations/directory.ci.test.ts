@@ -3,6 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Client } from '@lic/client';
 import { readBackup } from '@lic/server/src/site/backup/read-backup.ts';
+import { slowProfileSetting } from '@lic/support/patient-profile';
 import { runLic } from '@lic/support/run-lic';
 import { type Slapd, slapdBase, startSlapd, whyNoSlapd } from '@lic/support/slapd';
 import { sleep, until } from '@lic/support/waiting';
@@ -67,7 +68,7 @@ describe.skipIf(missing)(`groups from OpenLDAP${missing}`, { timeout }, () => {
     });
     await slapd.modify(`dn: cn=design,${slapdBase}\nchangetype: modify\nadd: member\nmember: cn=layout,${slapdBase}\n`);
     const features = ['compare', 'viewer'].map((name) => ({ name, version: '1.0', count: 2 }));
-    site = await Site.start(features, ['failback=sticky', 'profile=wan']);
+    site = await Site.start(features, ['failback=sticky', slowProfileSetting]);
   }, timeout);
   afterAll(() => Promise.all([site?.[Symbol.asyncDispose](), slapd?.[Symbol.asyncDispose]()]), timeout);
 

@@ -5,6 +5,7 @@ import { gunzipSync } from 'node:zlib';
 import { type Client, createClient } from '@lic/client';
 import { InProcessTriad } from '@lic/server/src/testing/in-process-triad.ts';
 import { lic } from '@lic/server/src/testing/printed.ts';
+import { slowProfile } from '@lic/support/patient-profile';
 import { hasProxies } from '@lic/support/proxy-programs';
 import { outputOf } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
@@ -32,7 +33,7 @@ async function checkOutBehind(proxy: RunningHaproxy, { vendorKey }: InProcessTri
 
 async function startTriad(): Promise<InProcessTriad> {
   const features = [{ name: 'compare', version: '1.0', count: 5 }];
-  const settings = { lease: '10s', failback: 'auto', profile: 'wan', failbackAfter: '8s' } as const;
+  const settings = { lease: '10s', failback: 'auto', profile: slowProfile, failbackAfter: '8s' } as const;
   const triad = await InProcessTriad.start(features, { ...settings, trustedProxies: ['127.0.0.1'] }, { tls: true });
   await writeCertificates(
     triad.folder,

@@ -9,6 +9,7 @@ import { lic } from '@lic/server/src/testing/printed.ts';
 import type { Tunnel } from '@lic/sockets/node';
 import { freeBasePort } from '@lic/support/free-ports';
 import { askHttp, type HttpRequest, listenTo } from '@lic/support/http-client';
+import { slowProfile } from '@lic/support/patient-profile';
 import { hasProxies, startProxy, withValues } from '@lic/support/proxy-programs';
 import { outputOf } from '@lic/support/shell';
 import { until } from '@lic/support/waiting';
@@ -54,7 +55,7 @@ const startHaproxy = (changes: Readonly<Record<string, string>> = {}) =>
 describe.skipIf(!hasProxies)('proxies (needs nginx, libnginx-mod-stream, haproxy and tinyproxy-bin)', () => {
   beforeAll(async () => {
     // With `plain`, the port of wss also stands for the ws address that nginx connects to.
-    const overrides = { trustedProxies: ['127.0.0.0/30'], plain: 'accept' as const, profile: 'wan' as const };
+    const overrides = { trustedProxies: ['127.0.0.0/30'], plain: 'accept' as const, profile: slowProfile };
     triad = await InProcessTriad.start([{ name: 'compare', version: '1.0', count: 50 }], overrides, { tls: true });
     await writeFile(triad.folder.at('policy.yaml'), policy);
     expect(await triad.lic('policy', 'apply', triad.folder.at('policy.yaml'))).toMatchObject({ code: 0 });

@@ -1,5 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { InProcessTriad } from '@lic/server/src/testing/in-process-triad.ts';
+import { slowProfile } from '@lic/support/patient-profile';
 import { until } from '@lic/support/waiting';
 import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
 import { SlurmCluster } from './slurm-cluster.ts';
@@ -25,7 +26,7 @@ export class SlurmLab {
   constructor() {
     beforeAll(async () => {
       // With long timeouts, a burst of jobs on two cores causes no election.
-      this.#triad = await InProcessTriad.start(features, { profile: 'wan' });
+      this.#triad = await InProcessTriad.start(features, { profile: slowProfile });
       await this.#triad.lic('admin', 'add', 'slurm', '-o', this.#triad.folder.at('slurm.secret'));
     }, timeout);
     afterAll(() => this.#triad?.[Symbol.asyncDispose](), timeout);

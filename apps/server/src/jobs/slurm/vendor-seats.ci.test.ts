@@ -1,4 +1,5 @@
 import { readFile, writeFile } from 'node:fs/promises';
+import { slowProfile } from '@lic/support/patient-profile';
 import { tcp } from '@lic/transport-tcp';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { InProcessTriad } from '../../testing/in-process-triad.ts';
@@ -18,7 +19,7 @@ const byHost = { free: 3, allowed: Infinity, max: Infinity };
 
 let triad: InProcessTriad;
 beforeAll(async () => {
-  triad = await InProcessTriad.start([{ name: 'solver', version: '1.0', count: 5 }], { profile: 'wan' });
+  triad = await InProcessTriad.start([{ name: 'solver', version: '1.0', count: 5 }], { profile: slowProfile });
   await writeFile(triad.folder.at('policy.yaml'), JSON.stringify({ policy: 1, features: { solver } }));
   expect(await triad.lic('policy', 'apply', triad.folder.at('policy.yaml'))).toMatchObject({ code: 0 });
 });
