@@ -216,7 +216,7 @@ export interface Formation {
 }
 
 /**
- * Timeouts by network profile. `lan`: 100 / 500 / 1000; `wan`: four times that (guarantee
+ * Timeouts by network profile. `lan`: 100 / 500 / 1000; `wan`: 400 / 1000 / 4000 (guarantee
  * F3 Detecting a loss).
  */
 export interface ConsensusTiming {

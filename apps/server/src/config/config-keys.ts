@@ -175,7 +175,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
       profile: timingSchema.prefault('lan').meta({
         type: 'text or object',
         description:
-          'Timing of the consensus engine. `lan` has a heartbeat round every 100 ms and an election timeout of 500–1000 ms. `wan` has four times those values. ' +
+          'Timing of the consensus engine. `lan` has a heartbeat round every 100 ms and an election timeout of 500–1000 ms. `wan` has 400 ms and 1–4 s. A silent leader is replaced after the minimum. ' +
           'For other values, write `{round, electionTimeoutMin, electionTimeoutMax}` with 2 × round ≤ min < max.',
       }),
       lease: durationSchema(leaseMsMax)

@@ -28,7 +28,7 @@ it('fills in defaults', () => {
 });
 
 it.each([
-  ['wan', { roundMs: 400, electionTimeoutMinMs: 2_000, electionTimeoutMaxMs: 4_000 }],
+  ['wan', { roundMs: 400, electionTimeoutMinMs: 1_000, electionTimeoutMaxMs: 4_000 }],
   [
     { round: '50ms', electionTimeoutMin: '250ms', electionTimeoutMax: '0.5s' },
     { roundMs: 50, electionTimeoutMinMs: 250, electionTimeoutMaxMs: 500 },

@@ -4,7 +4,7 @@ import type { Server } from '@lic/server-app';
 
 /** How long after its start a server first checks whether it is a stand-by, and how often it checks again. */
 const checkEveryMs = 5_000;
-/** With longer election timeouts than those of `wan`, the operator does not count milliseconds of a failover. */
+/** With a longer minimum election timeout, the operator does not count milliseconds of a failover. */
 const electionTimeoutMsMax = 2_000;
 
 /** The parts of {@link warmUpAsStandby}. */

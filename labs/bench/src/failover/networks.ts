@@ -23,10 +23,13 @@ function tunedAlike(heartbeatMs: number, electionMs: number): Tuning {
   };
 }
 
+/** Both systems have the timeouts of the profile `lan`. */
+export const equalTuning: Tuning = tunedAlike(100, 500);
+
 /** The timeouts under which frozen leaders are compared on loopback. */
 export const tunings: readonly Tuning[] = [
   { name: 'each with its defaults', profile: 'lan', etcd: etcdDefaults },
-  tunedAlike(100, 500),
+  equalTuning,
   tunedAlike(10, 100),
 ];
 

@@ -1,7 +1,7 @@
 import { spread } from '@lic/support/quantiles';
 import type { Goal, Report } from '../report/report.ts';
 import type { FailoverPlan, Failovers } from './failovers.ts';
-import { loopback, type Network, type Tuning } from './networks.ts';
+import { equalTuning, loopback, type Network, type Tuning } from './networks.ts';
 
 /** The name of a fault's rows in a report. */
 export function failoverName(fault: keyof FailoverPlan, network: Network): string {
@@ -16,9 +16,13 @@ export const freezeName = ({ name }: Tuning): string => `frozen leader, ${name}`
 export function reportFreezes(tuning: Tuning, all: readonly Failovers[], report: Report): void {
   for (const { of, freezes: samples } of all)
     report.add({ of, what: freezeName(tuning), unit: 'ms', ...spread(samples), samples });
+  if (tuning !== equalTuning) return;
+  const medianOf = (name: string): number => spread(all.find(({ of }) => of === name)?.freezes ?? []).median;
+  const ratio = spread([medianOf('triad') / medianOf('etcd')]);
+  report.compare({ what: 'frozen leader ÷ etcd with equal timeouts, median', unit: '' }, ratio, { atMost: 0.9 });
 }
 
-/** The goals after a kill, as shares of etcd's time. A frozen leader has none, since it only compares timeouts. */
+/** The goals after a kill, as shares of etcd's time. */
 const shareOfEtcd = { median: 1 / 2, worst: 2 / 3 } as const;
 
 /** Adds the times of all contenders to the report, and compares this build with its goals. */
@@ -41,9 +45,10 @@ export function reportFailovers(network: Network, all: readonly Failovers[], rep
       report.compare({ what: `${what}${where}`, transport, unit }, spread([value]), goal);
     compare('kill -9 → next checkout ÷ etcd, median', own.median / etcd.median, { atMost: shareOfEtcd.median });
     compare('kill -9 → next checkout ÷ etcd, worst', own.max / etcd.max, { atMost: shareOfEtcd.worst });
+    const freezeGoal = network === loopback ? { below: 1_000 } : { atMost: 1_500 };
+    compare('silent cut → next command, median', spread(freezes).median, freezeGoal, 'ms');
     if (network !== loopback) continue;
     compare('kill -9 → next checkout, median', own.median, { atMost: 100 }, 'ms');
     compare('kill -9 → next checkout, worst', own.max, { atMost: 300 }, 'ms');
-    compare('silent cut → next command, median', spread(freezes).median, { below: 1_000 }, 'ms');
   }
 }

@@ -4,6 +4,7 @@ import {
   countOwnVote,
   electionAt,
   forgetLeader,
+  leaderMissedAt,
   onPreVote,
   onTimeoutNow,
   onVote,
@@ -302,7 +303,7 @@ function ready(raft: Raft): Ready {
 function wakeAt(raft: Raft): number {
   if (raft.state.role === 'leader') return nextRoundAt(raft);
   // The leader is forgotten after that instant, not at it.
-  return Math.min(electionAt(raft), leaderExpiresAt(raft) + 1, rollbackCheckAt(raft));
+  return Math.min(electionAt(raft), leaderMissedAt(raft), leaderExpiresAt(raft) + 1, rollbackCheckAt(raft));
 }
 
 /** When the rollback check repeats its questions, or stops waiting for the last peer. */

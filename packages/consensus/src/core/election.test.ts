@@ -217,9 +217,9 @@ describe('a pre-vote', () => {
     const c = at1({ id: 'c', leader: 'a' });
     c.advance(499);
     c.deliver('b', preVote({ target: 'c-1' }));
+    expect(c.take('b')).toMatchObject([{ granted: false }]);
     c.advance(1);
-    c.deliver('b', preVote({ target: 'c-1' }));
-    expect(c.take('b', 'preVoteReply')).toMatchObject([{ granted: false }, { granted: true }]);
+    expect(c.take('b')).toMatchObject([{ granted: true }]);
   });
 
   it('is not rejected for a leader that is known only indirectly, despite a recent message from its predecessor', () => {
@@ -396,7 +396,9 @@ describe('a follower whose link to the leader closed', () => {
   ])('campaigns itself at once if the other %s', (_, fields, afterMs) => {
     const b = at1({ id: 'b', leader: 'a' });
     b.deliver('c', preVote({ target: 'b-1', position: 0, ...fields }));
-    b.advance(afterMs);
+    b.advance(afterMs / 2);
+    b.deliver('a', { type: 'round', term: 1, round: 1, commit: 0, acknowledged: [] });
+    b.advance(afterMs / 2);
     b.takeAll();
     b.step({ kind: 'peerLost', peer: 'a' });
     expect(b.take('c')).toMatchObject(
@@ -415,6 +417,14 @@ describe('a follower whose link to the leader closed', () => {
 });
 
 describe('rank and eligibility', () => {
+  it.each(['b', 'c'])('follower %s waits only the minimum election timeout for a silent leader', (id) => {
+    const follower = at1({ id, leader: 'a' });
+    follower.advance(499);
+    expect(follower.takeAll()).toEqual([]);
+    follower.advance(1);
+    expect(follower.take('a')).toMatchObject([{ type: 'preVote' }]);
+  });
+
   it('the better rank waits less, always within the bounds', () => {
     for (let seed = 0; seed < 50; seed += 1) {
       const waits = ['a', 'b', 'c'].map((id) => {

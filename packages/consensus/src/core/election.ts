@@ -64,9 +64,21 @@ function hasRecentLeader(raft: Raft): boolean {
   return state.leader !== null && state.now - state.heardAt < raft.config.timing.electionTimeoutMinMs;
 }
 
+/**
+ * When a follower treats its leader's silence like a closed link. It needs no random wait: the other follower grants
+ * the pre-vote only once it misses the leader too, and precedence prevents a split vote.
+ */
+export function leaderMissedAt(raft: Raft): number {
+  const { state, config } = raft;
+  const hasHeardLeader = state.leader !== null && state.heardAt > Number.NEGATIVE_INFINITY;
+  if (!hasHeardLeader || !state.electable || !canCampaign(raft)) return Number.POSITIVE_INFINITY;
+  return Math.max(state.heardAt + config.timing.electionTimeoutMinMs, graceEnd(state));
+}
+
 /** Handles a tick of a follower or candidate. */
 export function tickElection(raft: Raft): void {
   const { state } = raft;
+  if (state.now >= leaderMissedAt(raft)) beginFastRetries(raft);
   if (state.now > leaderExpiresAt(raft)) setLeader(state, null);
   if (state.toAsk.size > 0 && state.now >= state.askedWitnessesAt + raft.config.timing.electionTimeoutMinMs)
     sendRollbackChecks(raft);
@@ -84,10 +96,16 @@ export function tickElection(raft: Raft): void {
 export function forgetLeader(raft: Raft, peer: PeerId): void {
   const { state } = raft;
   if (state.role === 'leader' || state.leader !== peer) return;
+  beginFastRetries(raft);
+  tickElection(raft);
+}
+
+/** Forgets the leader, and makes a pre-vote due without a wait for the election timer. */
+function beginFastRetries(raft: Raft): void {
+  const { state } = raft;
   setLeader(state, null);
   state.urgentUntil = state.now + raft.config.timing.electionTimeoutMaxMs;
   state.askAt = grantRefused(raft) ? state.now + preVoteRetryMs : state.now;
-  tickElection(raft);
 }
 
 function forEachOtherVoter(raft: Raft, ask: (id: PeerId, incarnation: string) => void): void {

@@ -68,11 +68,11 @@ describe('a kill of the leader costs one election, and at most 9 round trips and
   it.each(seeds(24))('with unequal round trips, seed %i', (seed) => expectQuickFailover(unequal(seed)));
 });
 
-describe('a frozen leader costs one election, which begins within an election timeout', () => {
+describe('a frozen leader costs one election, which begins after the minimum election timeout', () => {
   it.each(seeds(8))('with unequal round trips, seed %i', async (seed) => {
     const setting = unequal(seed);
     const { elections, electedMs, longestMs } = await failOver(setting, (leader) => leader.kill({ seenAs: 'silence' }));
     expect(elections).toBe(1);
-    expect(electedMs).toBeLessThanOrEqual(setting.timing.electionTimeoutMaxMs + 4 * longestMs + 4 * setting.syncMs);
+    expect(electedMs).toBeLessThanOrEqual(setting.timing.electionTimeoutMinMs + 4 * longestMs + 4 * setting.syncMs);
   });
 });
