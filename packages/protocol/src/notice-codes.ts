@@ -73,7 +73,7 @@ export const noticeCodes = {
   SERVER_PAUSING: {
     severity: 'warning',
     isPublic: true,
-    meaning: "A server's process stands still so often that a failover could outlast the 10 s of a checkout.",
+    meaning: "A server's process stands still again and again, which causes elections and delays a failover.",
     advice: 'Give it more CPU time and memory: check its CPU quota, swapping, and the load of its host.',
   },
   CERTIFICATE_REFUSED: {
@@ -184,7 +184,7 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning:
-      "A write to a server's disk takes longer than 1 s (4 s with `profile: wan`), or its last seven writes were too slow for a failover. The notice ends once writes are fast again.",
+      "A write to a server's disk takes longer than 1 s (4 s with `profile: wan`), or its last ten writes were too slow for a failover. The notice ends once writes are fast again.",
     advice: 'Relieve or replace the disk of its data directory, and stop no other server meanwhile.',
   },
   CONTROL_GIVEN_UP: {

@@ -1,12 +1,17 @@
-// A real stand-by whose syncs `strace` delays. After fast syncs it syncs on its event loop, so the first slow one freezes it.
+// Real servers whose syncs `strace` delays. After fast syncs a server syncs on its event loop, so the first slow one freezes it.
 import { spawn } from 'node:child_process';
 import { lic } from '@lic/server/src/testing/printed.ts';
 import { spawnSync } from '@lic/support/children';
+import { licCommand } from '@lic/support/lic-process';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';
 import { expect, it } from 'vitest';
 
 const timeout = 120_000;
+
+/** The options with which `strace` delays each sync. */
+const delaying = (by: string): string[] =>
+  `-f -e trace=fdatasync -e inject=fdatasync:delay_enter=${by} -o /dev/null`.split(' ');
 
 it('a stand-by with slow syncs is not in sync and not ready, until its disk is fast', { timeout }, async ({ skip }) => {
   skip(spawnSync('strace', ['-o', '/dev/null', 'true']).status !== 0, 'needs strace');
@@ -21,8 +26,7 @@ it('a stand-by with slow syncs is not in sync and not ready, until its disk is f
     (await fetch(`${triad.addresses('ws', rank)[0]?.replace('ws:', 'http:')}/ready`)).status;
   expect(await ready(slow)).toBe(200);
 
-  const delay = ['-e', 'trace=fdatasync', '-e', 'inject=fdatasync:delay_enter=3s', '-o', '/dev/null'];
-  const tracer = spawn('strace', ['-f', ...delay, '-p', String(triad.pidOf(slow))]);
+  const tracer = spawn('strace', [...delaying('3s'), '-p', String(triad.pidOf(slow))]);
   try {
     await new Promise((resolve) => tracer.stderr.once('data', resolve));
     // Any entry of the log will do.
@@ -37,4 +41,22 @@ it('a stand-by with slow syncs is not in sync and not ready, until its disk is f
   }
   await until('it is ready', async () => (await ready(slow)) === 200);
   await until('the triad is in sync', async () => (await run('status')).stdout.startsWith('In sync'));
+});
+
+it('servers with syncs of 450 ms are in sync, and survive a kill', { timeout, tags: 'long' }, async ({ skip }) => {
+  skip(spawnSync('strace', ['-o', '/dev/null', 'true']).status !== 0, 'needs strace');
+  await using triad = await TriadUnderTest.startServers({
+    features: [{ name: 'compare', version: '1.0', count: 5 }],
+    settings: { failback: 'sticky', profile: 'lan' },
+    // With -D the server is the child of this process, so that it can be killed.
+    commandOf: () => ['strace', '-D', '--seccomp-bpf', ...delaying('450ms'), ...licCommand],
+  });
+  await using holder = triad.run('desktop', 'checkout', 'compare', '--json');
+  await holder.line('"granted":true');
+  triad.killServer(await triad.healthyLeader());
+  await using newcomer = triad.run('desktop', 'checkout', 'compare', '--json');
+  expect(JSON.parse(await newcomer.line('"granted"'))).toMatchObject({ granted: true });
+  await holder.line('"resumed"');
+  expect(holder.lines.join()).not.toMatch(/lost|ended/);
+  expect((await triad.status()).grants).toHaveLength(2);
 });

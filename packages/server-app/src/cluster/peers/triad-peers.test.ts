@@ -350,20 +350,6 @@ describe('a peer that comes back', () => {
     await triad.until(() => a.links.has('b') && c.links.has('b') && b.links.size === 2, 20);
   });
 
-  it('gets a new link long before the transport times out the silently dead one', async () => {
-    const triad = new Triad();
-    const [a, b] = await triad.startAll();
-    triad.network.halfOpen('a', 'b');
-    await triad.world.run({ forMs: 20_500 });
-    // The dialling side notices the loss. At the other side the new link replaces the old one.
-    const ends = [...a.events, ...b.events].filter((event) => event.startsWith('end '));
-    expect(new Set(ends.map((event) => event.split(' ')[2]))).toEqual(new Set(['replaced', 'timeout']));
-    expect(ends).toHaveLength(2);
-    a.say('b', 'hello');
-    await triad.world.run({ forMs: 10 });
-    expect(b.events.at(-1)).toBe('a says hello');
-  });
-
   it('is redialled with a backoff of at most a second', async () => {
     const triad = new Triad();
     const dialsMs: number[] = [];

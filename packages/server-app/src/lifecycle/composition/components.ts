@@ -30,6 +30,7 @@ import type { LogFilesWatch } from '../../observe/watchers/log-files-watch.ts';
 import type { Readiness } from '../../observe/watchers/readiness.ts';
 import type { RelayWatch } from '../../observe/watchers/relay-watch.ts';
 import type { RollbackDetector } from '../../observe/watchers/rollback-detector.ts';
+import type { SlowestDisk } from '../../observe/watchers/slowest-disk.ts';
 import type { ServerOptions } from '../../options/server-options.ts';
 import type { ActiveClock } from '../../sessions/active-clock.ts';
 import type { LeadershipTerm } from '../../sessions/leadership-term.ts';
@@ -113,6 +114,7 @@ export interface Member extends MemberContext, MemberClusterComponents {
   readonly directory: DirectorySync;
   readonly disk: DiskWatch;
   readonly logFiles: LogFilesWatch;
+  readonly slowestDisk: SlowestDisk;
   readonly readiness: Readiness;
   /** Components that run in the background. They are started before consensus, and stopped before it. */
   readonly tasks: readonly { start?(): void; stop(): void }[];

@@ -7,6 +7,7 @@ import { IncidentRecorder } from '../../observe/watchers/incident-recorder.ts';
 import { LicenseNoticeLog } from '../../observe/watchers/license-notice-log.ts';
 import { LogFilesWatch } from '../../observe/watchers/log-files-watch.ts';
 import { Readiness } from '../../observe/watchers/readiness.ts';
+import { SlowestDisk } from '../../observe/watchers/slowest-disk.ts';
 import { ActiveClock } from '../../sessions/active-clock.ts';
 import { BorrowService } from '../../sessions/borrow-service.ts';
 import type { LeadershipTerm } from '../../sessions/leadership-term.ts';
@@ -102,6 +103,7 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
   const { checkForOlderCopy, detectors } = watchDataDirectory(context, joined, parts);
   const noticeLog = new LicenseNoticeLog({ options, runtime, logger, timing, ledger, license, clock, consensus });
   const disk = new DiskWatch({ options, runtime, timing, consensus, activeClock });
+  const slowestDisk = new SlowestDisk({ runtime, timing, peers: context.peers, calls }, disk);
   const readiness = new Readiness({ runtime, timing, status, consensus }, disk);
   const logFiles = new LogFilesWatch({ runtime, logger, store: options.store });
   const sweeper = new AcknowledgementSweeper({ runtime, logger, ledger, status, propose, reports, demand });
@@ -124,6 +126,7 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
           logFiles,
           noticeLog,
           disk,
+          slowestDisk,
           readiness,
           sweeper,
           new IncidentRecorder({ options, runtime, logger, self, ledger, calls, status, propose }),
@@ -138,6 +141,7 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
     signer,
     directory,
     disk,
+    slowestDisk,
     logFiles,
     readiness,
     checkForOlderCopy,

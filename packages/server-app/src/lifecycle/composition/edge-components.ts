@@ -65,7 +65,9 @@ export function composeEdge(
     handlers: {
       welcome: (hello, connection) => {
         if (hello.receipt !== undefined) rollbacks.shown(hello.receipt);
-        return makeWelcome(context, { relays, returnTimes: sessions()?.returnEstimate.times }, hello, connection);
+        const returnTimes = sessions()?.returnEstimate.times;
+        const slowestWriteMs = server().member?.slowestDisk.writeMs ?? 0;
+        return makeWelcome(context, { relays, returnTimes, slowestWriteMs }, hello, connection);
       },
       greeted: (link, welcome) => {
         link.shownLicense = signerGuard.shown(welcome.licenseHash);

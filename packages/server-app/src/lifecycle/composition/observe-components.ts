@@ -83,7 +83,8 @@ export function factsOf(server: ComposedServer, supervisor: SupervisorHandle): P
   const measured = {
     paths: server.addressCheck.paths(),
     writeMs: member?.disk.meanWriteMs,
-    pauses: repeatedPauses(server.activeClock),
+    // Pauses matter only for elections, and a single server has none.
+    pauses: peers.peers().length > 0 ? repeatedPauses(server.activeClock) : undefined,
   };
   return ownFacts(server, server.stateMachine, { notices, counts, plainPeers, measured });
 }

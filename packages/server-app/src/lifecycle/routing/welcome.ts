@@ -23,6 +23,8 @@ const hostedRepeatAfterMs = { usual: 1_000, overloaded: 2_000 };
  */
 const repeatPerSessionMs = 1;
 const repeatAfterMsMax = 5_000;
+/** Clients also wait as long as the slowest disk takes for a write, up to this limit, ms. */
+const slowDiskWaitMsMax = 1_000;
 
 /** The size of a challenge, which is large enough that no two connections get the same one. */
 const challengeBytes = 32;
@@ -34,6 +36,13 @@ type WelcomeParts = Pick<
   'options' | 'runtime' | 'timing' | 'self' | 'bootId' | 'ledger' | 'license' | 'roster' | 'peers' | 'status'
 >;
 
+interface WelcomeFacts {
+  readonly relays: Pick<Relays, 'isOpen'>;
+  readonly returnTimes: ReturnTimes | undefined;
+  /** See `SlowestDisk.writeMs`. */
+  readonly slowestWriteMs: number;
+}
+
 /**
  * Answers a hello with a welcome, which contains the client's nonce signed by this server's identity key
  * (docs/reference/protocol.md, Hello and welcome). The license's text is left out where the client has verified it
@@ -41,7 +50,7 @@ type WelcomeParts = Pick<
  */
 export async function makeWelcome(
   context: WelcomeParts,
-  { relays, returnTimes }: { readonly relays: Pick<Relays, 'isOpen'>; readonly returnTimes: ReturnTimes | undefined },
+  { relays, returnTimes, slowestWriteMs }: WelcomeFacts,
   hello: HelloMessage,
   { certificateSha256, remote: { origin } }: Pick<Connection, 'remote' | 'certificateSha256'>,
 ): Promise<WelcomeMessage> {
@@ -76,7 +85,11 @@ export async function makeWelcome(
     ...(status.isAvoided ? { avoid: true } : {}),
     servers: servers.flatMap((endpoint) => hintOf(endpoint) ?? []).map(forPage),
     settings: {
-      repeatAfterMs: Math.max(leastRepeatAfterMs(context), Math.min(impatientMs, repeatAfterMsMax)),
+      repeatAfterMs: Math.max(
+        leastRepeatAfterMs(context),
+        Math.min(slowestWriteMs, slowDiskWaitMsMax),
+        Math.min(impatientMs, repeatAfterMsMax),
+      ),
       leaseMs: summary.settings?.leaseMs ?? options.settings.leaseMs,
       ...returnTimes,
     },

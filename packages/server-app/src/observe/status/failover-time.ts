@@ -57,8 +57,15 @@ function pathNotice(other: string, { roundTripMs }: NamedPath): Notice {
   return notice('LINK_SLOW', `A round trip to ${other} takes ${roundTripMs} ms. ${consequence}`, { about: other });
 }
 
+/** Names the servers whose pauses may have caused an election, or a missing answer to a report. */
+export function longPauseNotices({ timing, servers }: TriadSpeed): readonly Notice[] {
+  return servers
+    .filter(({ pauses }) => (pauses?.lengthMs ?? 0) > timing.electionTimeoutMinMs / 2)
+    .flatMap(pauseNotices);
+}
+
 function pauseNotices({ name, pauses }: ServerSpeed): readonly Notice[] {
   if (pauses === undefined) return [];
-  const text = `Its process stands still ${Math.round(100 * pauses.share)} % of the time, in pauses of about ${pauses.lengthMs} ms.`;
-  return [noticeAt(name, notice('SERVER_PAUSING', `${text} ${consequence}`))];
+  const text = `Its process stands still for at least ${Math.round(100 * pauses.share)} % of the time, in pauses of ${pauses.lengthMs} ms or more.`;
+  return [noticeAt(name, notice('SERVER_PAUSING', text))];
 }

@@ -3,7 +3,7 @@ import { type Notice, notice, noticeAt } from '@lic/protocol';
 import { caughtUpEntriesMax } from '../../cluster/leadership/failback.ts';
 import type { PeerEndpoint } from '../../cluster/peers/peer-endpoint.ts';
 import type { PeerRoster } from '../../cluster/roster/peer-roster.ts';
-import { slowFailoverNotices } from './failover-time.ts';
+import { longPauseNotices, slowFailoverNotices, type TriadSpeed } from './failover-time.ts';
 import { linkDownNotice } from './link-notices.ts';
 import { largeMessageNotices, type NamedPath, unreachableNotices } from './path-notices.ts';
 import type { KnownServer } from './report-notices.ts';
@@ -42,21 +42,23 @@ export function redundancyOf(facts: TriadFacts): { readonly isDegraded: boolean;
     takesPart(gathered.get(id)) && (roster.memberOf(id) ?? 'voter') === 'voter';
   // A server that is being replaced counts in the quorum until it has left, and may be down.
   const hasOtherVoters = roster.voters.some((voter) => servers.every(({ id }) => id !== voter));
-  const faults = [...lagging, ...unreachableNotices(paths), ...slownessNotices(facts)];
+  const speed = speedOf(facts);
+  // A single server has no failover, and with a shared log, that log's speed decides how long one takes.
+  const slow = isLogShared || servers.length === 1 ? [] : slowFailoverNotices(speed);
+  const faults = [...lagging, ...unreachableNotices(paths), ...slow];
   const linkFaults = [...unlinked, ...largeMessageNotices(paths)];
   const isDegraded =
     !servers.every(isFit) || hasOtherVoters || faults.length > 0 || (linkFaults.length > 0 && !isLogShared);
-  return { isDegraded, notices: [...faults, ...linkFaults] };
+  const mayBePaused = slow.length === 0 && (isDegraded || leaderIndex === 0);
+  return { isDegraded, notices: [...faults, ...linkFaults, ...(mayBePaused ? longPauseNotices(speed) : [])] };
 }
 
-/** A single server has no failover, and with a shared log, that log's speed decides how long one takes. */
-function slownessNotices({ roster, gathered, paths, timing, isLogShared }: TriadFacts): readonly Notice[] {
-  if (isLogShared || roster.servers.length === 1) return [];
+function speedOf({ roster, gathered, paths, timing }: TriadFacts): TriadSpeed {
   const servers = roster.servers.map(({ id, name }) => {
     const known = gathered.get(id);
     return { name, writeMs: known?.writeMs, pauses: known?.pauses };
   });
-  return slowFailoverNotices({ timing, servers, paths });
+  return { timing, servers, paths };
 }
 
 /** Whether a server is the leader or could take over, and could be connected to again after a restart. */

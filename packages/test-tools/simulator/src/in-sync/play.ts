@@ -14,6 +14,8 @@ import { isWithinBounds, type Scenario } from './scenario.ts';
 
 /** How long the triad is healthy before the conditions begin, ms. */
 const healthyMs = 5_000;
+/** A busy triad gets a rush of checkouts from shortly before the status until the end of a failover, ms. */
+const rushMs = { before: 3_000, after: 8_000 };
 /** How long holders are watched after the loss, ms: longer than their hold. */
 const watchedMs = 80_000;
 /** How long a notice may outlast its condition, ms. */
@@ -83,8 +85,7 @@ class InSyncRun {
   async play(): Promise<void> {
     await this.#startHealthy();
     const endConditions = this.#imposeConditions();
-    if (this.#scenario.isBusy) void this.#products.work(this.#cluster.world.nowMs + lastingMs);
-    await this.#cluster.run(lastingMs);
+    await this.#letConditionsLast();
     const verdict = await this.#readStatus();
     this.#expectNoFalseAlarm(verdict);
     if (verdict.isInSync) {
@@ -122,6 +123,16 @@ class InSyncRun {
       this.trace.add('conditions', 'end');
       for (const undo of undos) undo();
     };
+  }
+
+  async #letConditionsLast(): Promise<void> {
+    const cluster = this.#cluster;
+    const { isBusy } = this.#scenario;
+    const workEndMs = cluster.world.nowMs + lastingMs + rushMs.after;
+    if (isBusy) void this.#products.work(workEndMs, 'usual');
+    await cluster.run(lastingMs - rushMs.before);
+    if (isBusy) void this.#products.work(workEndMs, 'rush');
+    await cluster.run(rushMs.before);
   }
 
   async #readStatus(): Promise<Verdict> {

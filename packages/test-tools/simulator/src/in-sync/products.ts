@@ -6,10 +6,11 @@ import type { Trace } from '../simulation/trace.ts';
 
 /** How long a checkout looks for a leader by default, ms (guarantee F4 Finding control). */
 const checkoutMsMax = 10_000;
-const workPauseMs = 2_000;
+/** The pause between two operations of the worker, ms. */
+const workPauseMs = { usual: 4_000, rush: 100 };
 
 /** The products' hosts. The holders keep a seat throughout, and the newcomer connects only after the loss. */
-export const productHosts = ['idle-holder', 'holder', 'worker', 'newcomer'] as const;
+export const productHosts = ['idle-holder', 'holder', 'worker', 'rusher', 'newcomer'] as const;
 
 /** The products of a run, and what has gone wrong for them. */
 export class Products {
@@ -30,14 +31,14 @@ export class Products {
     for (const event of ['lost', 'ended'] as const) grant?.on(event, () => this.#note(host, `its seat is ${event}`));
   }
 
-  /** Takes and returns seats until the world's time is `untilMs`. */
-  async work(untilMs: number): Promise<void> {
+  /** Takes and returns seats until the world's time is `untilMs`. In a rush, a slow disk is never idle. */
+  async work(untilMs: number, pace: keyof typeof workPauseMs): Promise<void> {
     const { world } = this.#cluster;
     const runtime = world.runtime('work');
     while (world.nowMs < untilMs) {
-      const grant = await this.#checkout('worker');
+      const grant = await this.#checkout(pace === 'rush' ? 'rusher' : 'worker');
       await grant?.[Symbol.asyncDispose]();
-      await sleep(runtime, workPauseMs);
+      await sleep(runtime, workPauseMs[pace]);
     }
   }
 

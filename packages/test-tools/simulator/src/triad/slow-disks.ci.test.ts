@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ScriptedSession } from '../cluster/scripted-session.ts';
+import { triad } from './in-sync.test.fixture.ts';
 
 /** The shortest lease that a license can have. */
 const features = [{ name: 'compare', version: '12.0', count: 'uncounted' as const, leaseSeconds: 10 }];
@@ -64,4 +65,17 @@ describe('servers whose disks are all slow', { timeout: 120_000 }, () => {
     expect(events.resumed).toBeGreaterThan(0);
     expect(events).toMatchObject({ lost: 0, ended: 0 });
   });
+});
+
+it("a client's resume is not superseded by its own repeat if a failover makes commits wait for a slow disk", async () => {
+  const cluster = await triad({ features, segmentBytes: 1_024 * 1_024 });
+  const clients = Array.from({ length: 3 }, () => cluster.client());
+  const grants = await cluster.during(Promise.all(clients.map((client) => client.checkout('compare'))));
+  let resumes = 0;
+  for (const grant of grants) grant.on('resumed', () => void resumes++);
+  cluster.server(3).syncMs = 650;
+  await cluster.run(25_000);
+  cluster.server(1).kill();
+  await cluster.during(Promise.all(clients.map((client) => client.checkout('compare'))));
+  expect(resumes).toBe(clients.length);
 });

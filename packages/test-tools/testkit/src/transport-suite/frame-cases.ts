@@ -186,6 +186,19 @@ export function frameCases({ cases: { describe, it }, capabilities, withWorld }:
     );
 
     it(
+      'counts the bytes that arrive, or counts none',
+      'A count that grows whenever bytes arrive',
+      withWorld(async (world) => {
+        const { dialed, accepted } = await connect(world);
+        const before = accepted.connection.heardBytes;
+        if (before === undefined) return;
+        dialed.connection.send(someBytes(3));
+        await world.run(accepted.received(1));
+        expect((accepted.connection.heardBytes ?? 0) > before).toBe(true);
+      }),
+    );
+
+    it(
       'reports one source port at both ends, which another connection does not have, or reports none',
       'If both sides see the same port, no proxy is between',
       withWorld(async (world) => {

@@ -137,6 +137,11 @@ export const transportMutants: readonly Mutant<Wrap>[] = [
     noticedBy: ['reports one source port'],
   },
   {
+    deed: 'has a count of bytes that never grows',
+    broken: broken({ connection: () => ({ heardBytes: 0 }) }),
+    noticedBy: ['counts the bytes that arrive'],
+  },
+  {
     deed: 'makes certificates up',
     broken: broken({ connection: () => ({ certificateSha256: 'ab'.repeat(32) }) }),
     noticedBy: ['reports the certificate that the other'],
