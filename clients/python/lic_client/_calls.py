@@ -44,7 +44,7 @@ class Call:
         self.body, self.timeout_s, self.wait_until = body, timeout_s, wait_until
         # When it was first sent, and how many calls were sent before it.
         self.sent_at = self.order = math.inf
-        self.deadline = math.inf
+        self.began_at = self.deadline = math.inf
         # For the caller's thread: positions in the queue, then the result.
         self.updates: SimpleQueue[int | Message | LicenseError] = SimpleQueue()
         # Wakes a caller that can't block on `updates`. It must neither block nor raise.
@@ -127,6 +127,7 @@ class Calls:
         if call.is_abandoned:
             return
         call.is_displaced = False
+        call.began_at = min(call.began_at, self._clock().monotonic)
         call.deadline = min(call.deadline, self._clock().monotonic + call.timeout_s)
         self.unsent.append(call)
         self.awaited[call] = None
@@ -172,13 +173,14 @@ class Calls:
 
     def poll(
         self,
-        unavailable: Callable[[], LicenseError],
+        unavailable: Callable[[float], LicenseError],
         is_bound: bool,
         welcomed_at: float = -math.inf,
         resolved_at: float = -math.inf,
     ) -> None:
         """Hands out the grants that are covered and have a confirmed lease, and fails overdue calls.
 
+        `unavailable` makes the error for a call that has waited so many seconds.
         `welcomed_at` is when the leader has sent its welcome, and infinite while a server owes one.
         `resolved_at` is the same for the resolver's answer to a slow lookup.
         """
@@ -188,7 +190,7 @@ class Calls:
             if call.holdings and all(one.cover is not None and one.state != "lost" for one in call.holdings):
                 self.finish(call, {})
             elif call.body["t"] == "consume" and now >= call.sent_at + CONSUME_S_MAX:
-                self._fail(call, unavailable())
+                self._fail(call, unavailable(now - call.began_at))
             elif now < call.deadline:
                 continue
             elif call in self.postponed:
@@ -196,9 +198,9 @@ class Calls:
                 call.deadline = math.inf
                 self.add(call)
             elif call in self.queued.values():
-                self._fail(call, wait_over(call) if is_bound else unavailable())
+                self._fail(call, wait_over(call) if is_bound else unavailable(now - call.began_at))
             elif self._is_overdue(call, now, welcomed_at, resolved_at):
-                self._fail(call, unavailable())
+                self._fail(call, unavailable(now - call.began_at))
 
     def answered(self, call: Call, answer: Message) -> None:
         self._answered_at, self._answered_order = self._clock().monotonic, call.order

@@ -9,7 +9,7 @@ from functools import partial
 from typing import Callable
 
 from ._addresses import Address, parse_address
-from ._advice import SIGN_IN_ADVICE
+from ._advice import SIGN_IN_ADVICE, stall_advice
 from ._encoding import Message, random_fraction
 from ._fetch import Fetch
 from ._link import Dialler, Link
@@ -46,6 +46,8 @@ class _Server:
         self.dialled_at = self.failed_at = -math.inf
         self.pause_s = 0.0
         self.has_other_protocol = False
+        # Its last connection was accepted, and the handshake has timed out.
+        self._has_stalled = False
         # Its last connection was given up as silent.
         self.may_be_frozen = False
         # The term in which it was the leader when that happened.
@@ -54,6 +56,12 @@ class _Server:
     @property
     def trusted(self) -> Link | None:
         return self.link if self.link is not None and self.link.welcome else None
+
+    @property
+    def is_stalled(self) -> bool:
+        """Whether it has accepted a connection, whose handshake is pending or has timed out."""
+        is_pending = self.link is not None and self.link.accepted_at is not None and not self.link.welcome
+        return self._has_stalled or (is_pending and not self.has_other_protocol)
 
     def close(self) -> None:
         self.close_second()
@@ -90,7 +98,7 @@ class _Server:
 
     def note_answer(self) -> None:
         self.failure, self.pause_s, self.failed_at = None, 0, -math.inf
-        self.has_other_protocol = self.may_be_frozen = False
+        self.has_other_protocol = self.may_be_frozen = self._has_stalled = False
         self.silent_term = None
 
     def fail(self, link: Link, error: Exception, now: float) -> None:
@@ -99,6 +107,7 @@ class _Server:
         self.failure, self.failed_at = as_failure(error), now
         is_first_answer = link.accepted_at is not None and not link.welcome
         self.has_other_protocol = is_first_answer and isinstance(self.failure, OtherProtocol)
+        self._has_stalled = is_first_answer and isinstance(error, TimeoutError)
         self.pause_s = min(max(2 * self.pause_s, REDIAL_S_MIN), REDIAL_S_MAX) * (1 - random_fraction() / 4)
 
 
@@ -265,12 +274,17 @@ class Servers:
             for server in self._servers.values()
         )
 
-    def failure(self, silent: Link | None = None) -> LicenseError:
-        """Why a call has no answer, with the state of each address. The `silent` link says nothing about its server."""
+    def failure(self, silent: Link | None = None, waited_s: float | None = None) -> LicenseError:
+        """Why a call has no answer, with the state of each address. The `silent` link says nothing about its server.
+
+        A call whose time is over passes `waited_s`, and also blames the handshakes that are pending.
+        """
         is_hosted = self._dialler.prove is not None
         answering = self._answering(silent)
         states = {str(server.address): _state_of(server, is_hosted) for server in self._servers.values()}
         states.update({str(link.address): "no answer" for link in self.links if link not in answering})
+        stalled = [server for server in self._servers.values() if waited_s is not None and server.is_stalled]
+        states.update({str(server.address): "accepted the connection, but did not answer" for server in stalled})
         tried = "; ".join(f"{address}: {state}" for address, state in states.items())
         details: Message = {"servers": states}
         if answering and is_hosted:
@@ -289,6 +303,8 @@ class Servers:
         unconnected = [server for server in self._servers.values() if server.trusted is None]
         if unconnected and all(server.has_other_protocol for server in unconnected):
             tried += f". {SIGN_IN_ADVICE}"
+        if stalled and waited_s is not None:
+            tried = f"{stall_advice(waited_s)} {tried}"
         return Unavailable("NO_SERVER", f"No license server could be reached. {tried}", details)
 
     def _answering(self, silent: Link | None) -> list[Link]:

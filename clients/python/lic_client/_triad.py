@@ -157,8 +157,8 @@ class Triad:
         if not self.has_working_link and not self.calls.awaited:
             self._servers.cancel_swallowed_dials(self._clock().monotonic)
 
-    def _failure(self) -> LicenseError:
-        return self._servers.failure(silent=self._link if self._silence.is_silent else None)
+    def _failure(self, waited_s: float) -> LicenseError:
+        return self._servers.failure(silent=self._link if self._silence.is_silent else None, waited_s=waited_s)
 
     def _receive(self, link: Link, message: Message) -> None:
         self._outage = None

@@ -157,7 +157,8 @@ class Player:
         if not isinstance(update, int):
             listed = update.get("features", ()) if isinstance(update, dict) else ()
             features = [f"{one.feature} {one.version}" for one in listed]
-            self._observe({"t": "result", "call": name, "code": getattr(update, "code", "OK"), "features": features})
+            outcome = {"code": getattr(update, "code", "OK"), "message": getattr(update, "message", "")}
+            self._observe({"t": "result", "call": name, **outcome, "features": features})
         if isinstance(update, dict) and call.seats:
             seat = self._seats[name] = Seat(call.seats[0], DirectOwner(self._router.release))
             self._router.watchers.add(Seats([seat]), lambda _: self._changed(name, seat))
@@ -178,8 +179,10 @@ class Player:
             self.do_send(observation["link"], answer)
 
     def _matching(self, pattern: Message) -> list[Message]:
-        fields = self._resolve(pattern).items()
-        return [one for one in self._observed if all(one.get(name) == value for name, value in fields)]
+        fields = self._resolve(pattern)
+        parts = fields.pop("says", ())
+        equal = (one for one in self._observed if all(one.get(name) == value for name, value in fields.items()))
+        return [one for one in equal if all(part in one.get("message", "") for part in parts)]
 
     def _resolve(self, value: object) -> Any:
         if isinstance(value, dict):

@@ -1,6 +1,8 @@
+import { once } from 'node:events';
 import { chmod, readFile, writeFile } from 'node:fs/promises';
+import { type AddressInfo, createServer } from 'node:net';
 import { modeOf, TemporaryDirectory } from '@lic/support/temporary-directory';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { loadOrMakeAdminToken } from '../config/admin-token.ts';
 import { lic } from '../testing/printed.ts';
 
@@ -150,6 +152,24 @@ it('generates an admin token once, readable only by its owner', async () => {
   expect(await loadOrMakeAdminToken(data)).toBe(token);
   expect(await modeOf(directory.at('data', 'admin.token'))).toBe(0o600);
 });
+
+it.for(['status', 'recover'])(
+  'lic %s says that connections were accepted, but got no answer',
+  { tags: 'slow' },
+  async (command) => {
+    const silent = createServer((socket) => socket.resume().on('error', () => {})).listen(0, '127.0.0.1');
+    onTestFinished(() => void silent.close());
+    await once(silent, 'listening');
+    const { port } = silent.address() as AddressInfo;
+    const addresses = ['tcp', 'tls', 'ws', 'wss'].map((scheme) => `${scheme}://127.0.0.1:${port}`);
+    const key = 'ed25519:iojj3XQJ8ZX9UtstPLpdcspnCb8dlBIb83SIAbQPb1w';
+    const { stdout, stderr } = await lic(command, '--servers', addresses.join(), '--vendor-key', key);
+    for (const address of addresses)
+      expect(stdout + stderr).toMatch(
+        new RegExp(`${address} accepted the connection, but did not answer within 2 s.*paused.*MTU`),
+      );
+  },
+);
 
 it('reports that no server could be reached, and exits with 1', async () => {
   const key = 'ed25519:iojj3XQJ8ZX9UtstPLpdcspnCb8dlBIb83SIAbQPb1w';

@@ -188,7 +188,8 @@ static void give_up(struct engine *engine, struct call *call) {
   } else if (engine->session.is_busy) {
     fail(&call->error, "BUSY", "The license server is overloaded. Try again later.");
   } else {
-    outage_explain(&engine->servers, &engine->access, engine->gave_up_ms, &call->error);
+    int64_t waited_ms = engine->clock->now.monotonic_ms - call->began_ms;
+    outage_explain(&engine->servers, &engine->access, engine->gave_up_ms, waited_ms, &call->error);
   }
   calls_abandon(&engine->calls, call);
 }

@@ -76,10 +76,14 @@ void link_accepted(struct link *link) { enter(link, LINK_ACCEPTED, HANDSHAKE_MS_
 
 void link_dialing_again(struct link *link) { enter(link, LINK_DIALING, CONNECT_MS_MAX); }
 
+void link_fail_for_silence(struct link *link) {
+  bool is_stalled = link_awaits_welcome(link);
+  link_fail(link, "NO_SERVER", link_silence(link));
+  link->failure.is_stalled = is_stalled;
+}
+
 void link_check_timeout(struct link *link) {
-  if (link_is_open(link) && clock_reached(link->clock, link->stage_until_ms)) {
-    link_fail(link, "NO_SERVER", link_silence(link));
-  }
+  if (link_is_open(link) && clock_reached(link->clock, link->stage_until_ms)) link_fail_for_silence(link);
 }
 
 void link_send(struct link *link, struct buffer *message) {
@@ -109,7 +113,7 @@ void link_fail(struct link *link, const char *code, const char *message) {
   link_close(link);
   text_copy(link->failure.code, sizeof link->failure.code, code);
   text_copy(link->failure.message, sizeof link->failure.message, message);
-  link->failure.is_foreign = link->failure.is_other_protocol = false;
+  link->failure.is_foreign = link->failure.is_other_protocol = link->failure.is_stalled = false;
   link->failure.at_ms = link->clock->now.monotonic_ms;
   link->pause_ms = lesser(greater(2 * link->pause_ms, PAUSE_MS_MIN), PAUSE_MS_MAX);
   link->pause_ms -= crypto_random_up_to(link->pause_ms / 4);

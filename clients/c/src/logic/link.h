@@ -68,6 +68,8 @@ struct link_failure {
   bool is_foreign;
   /** The peer has answered with something other than this protocol, as a hotel's login page does. */
   bool is_other_protocol;
+  /** The connection was accepted, and its handshake has timed out. */
+  bool is_stalled;
 };
 
 /** Times are monotonic. */
@@ -131,6 +133,9 @@ void link_close(struct link *link);
 
 /** Closes the link, and makes the next dial wait. */
 void link_fail(struct link *link, const char *code, const char *message);
+
+/** The same for a dial or a handshake that has taken too long. */
+void link_fail_for_silence(struct link *link);
 
 /** The same for a peer that has answered with something other than this protocol. */
 void link_fail_for_protocol(struct link *link, const char *message);

@@ -71,7 +71,7 @@ void servers_replace(struct servers *servers, const struct address_list *list) {
 void servers_give_up(struct servers *servers, struct link *silent) {
   struct link *fresh = servers_list(servers, silent) ? add_link(servers) : NULL;
   if (fresh == NULL) {
-    link_fail(silent, "NO_SERVER", "no answer");
+    link_fail_for_silence(silent);
     return;
   }
   silent->role = LINK_GIVEN_UP;
@@ -196,7 +196,7 @@ static void replace_silent_dials(struct servers *servers, const struct search *s
     if (!servers_list(servers, link) || !link_awaits_welcome(link)) continue;
     if (!clock_reached(servers->clock, servers_redial_at_ms(link, search->redials_since_ms))) continue;
     if (has_given_up(servers, &link->address)) {
-      link_fail(link, "NO_SERVER", "no answer");
+      link_fail_for_silence(link);
     } else {
       servers_give_up(servers, link);
     }

@@ -58,10 +58,21 @@ void write_resolved(struct buffer *out, const char *key, const struct json *valu
   }
 }
 
+static bool says(const struct json *observation, const struct json *parts) {
+  for (size_t i = 0; i < parts->count; i++) {
+    if (strstr(json_text_or(observation, "message", ""), parts->items[i].text) == NULL) return false;
+  }
+  return true;
+}
+
+static bool has_field(const struct json *observation, const struct json *field) {
+  if (strcmp(field->key, "says") == 0) return says(observation, field);
+  return json_equal(json_member(observation, field->key), field->type == JSON_NULL ? NULL : field);
+}
+
 static bool matches(const struct json *observation, const struct json *pattern) {
   for (size_t i = 0; i < pattern->count; i++) {
-    const struct json *field = &pattern->items[i];
-    if (!json_equal(json_member(observation, field->key), field->type == JSON_NULL ? NULL : field)) return false;
+    if (!has_field(observation, &pattern->items[i])) return false;
   }
   return true;
 }

@@ -66,6 +66,7 @@ static void observe_result(const struct use_of_client *use, const lic_error *err
   struct buffer text = observation_begin("result");
   json_put_text(&text, "call", use->name);
   json_put_text(&text, "code", error->status == LIC_OK ? "OK" : error->code);
+  if (error->status != LIC_OK) json_put_text(&text, "message", error->message);
   if (use->call != NULL && use->call->kind == CALL_STATUS && error->status == LIC_OK) {
     json_open(&text, "features", '[');
     about_list(&(struct listing){put_feature, &text}, world.client->triads->engine.issuer.license, NULL, 0,

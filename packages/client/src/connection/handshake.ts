@@ -23,6 +23,7 @@ import { ClientError } from '../errors.ts';
 import { base64url } from '../logic/entropy.ts';
 import type { KnownLicenses } from '../logic/grants/known-license.ts';
 import type { LinkFailure } from '../logic/inputs.ts';
+import { stallAdvice, stalledState } from '../stall-advice.ts';
 import { handshakeStages } from './handshake-stages.ts';
 import { answerProcessCheck } from './process-checks.ts';
 import { type Send, sendSigned } from './send-signed.ts';
@@ -71,20 +72,16 @@ export async function openConnection(address: string, parts: HandshakeParts): Pr
   const limit = new AbortController();
   const giveUp = (): void => limit.abort(signal.reason);
   let startedMs = runtime.monotonic();
+  let isAccepted = false;
   const giveUpAfter = (msMax: number): Timer =>
     runtime.setTimer(
       msMax - (runtime.monotonic() - startedMs),
-      () =>
-        limit.abort(
-          new ClientError(
-            'TIMEOUT',
-            `${address} did not answer within ${msMax / 1000} s. Check that the server runs and that no firewall blocks it.`,
-          ),
-        ),
+      () => limit.abort(isAccepted ? stalled(address, msMax) : unanswered(address, msMax)),
       { keepAlive },
     );
   let timer = giveUpAfter(timeoutMs);
   const onAccepted = (): void => {
+    isAccepted = true;
     timer.cancel();
     timer = giveUpAfter(acceptedTimeoutMs);
     parts.onAccepted?.();
@@ -105,6 +102,8 @@ export async function openConnection(address: string, parts: HandshakeParts): Pr
       onAccepted,
       onLookup,
     });
+    // A browser's transport does not call `onAccepted`.
+    isAccepted = true;
     limit.signal.throwIfAborted();
     connection.setKeepAlive(keepAlive);
     const nonce = base64url(runtime.random(32));
@@ -153,6 +152,15 @@ export async function openConnection(address: string, parts: HandshakeParts): Pr
     signal.removeEventListener('abort', giveUp);
   }
 }
+
+const unanswered = (address: string, waitedMs: number): ClientError =>
+  new ClientError(
+    'TIMEOUT',
+    `${address} did not answer within ${waitedMs / 1000} s. Check that the server runs and that no firewall blocks it.`,
+  );
+
+const stalled = (address: string, waitedMs: number): ClientError =>
+  new ClientError('TIMEOUT', `${address} ${stalledState} within ${waitedMs / 1000} s. ${stallAdvice}`);
 
 /** The proof of a hello. The server is not verified yet, so the proof is valid only with the certificate shown. */
 function proved(access: Access, nonce: string, { remote }: Connection, address: string): { id: string; proof: string } {

@@ -280,7 +280,7 @@ export class ClientLogic {
     this.#deadlines.expire(nowMs, this.#session);
     if (nowMs >= this.#sessionEnds.deadlineMs(this.#settings.leaseMs)) {
       // The checkins were not confirmed: the seats become free when their hold has passed.
-      this.#checkins.failAll(this.#deadlines.noLeader());
+      this.#checkins.expire(nowMs, 0, (waitedMs) => this.#deadlines.noLeader(waitedMs));
       // The session may still be opened there, and the result of a queued checkout names no session.
       for (const { id, hasBindingOut } of this.#links.all())
         if (hasBindingOut || id === this.#session.binding?.link) this.#linkInputs.drop(id, 'no answer within a lease');

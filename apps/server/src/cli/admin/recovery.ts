@@ -1,6 +1,6 @@
 import { type AdminRequest, type StatusReport, soleSurvivor } from '@lic/protocol';
 import { print, printError, style } from '../../output/print.ts';
-import { askStatus, bestReport } from '../../remote/requests.ts';
+import { askStatus, bestReport, describeFailure, type StatusAnswer } from '../../remote/requests.ts';
 import { type KnownServer, resolveAccess, resolveServers } from '../../remote/server-list.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { type AdminOptions, admin, administer } from './admin.ts';
@@ -85,14 +85,16 @@ async function send(
 }
 
 async function troubledServer(options: AdminOptions): Promise<string | undefined> {
-  const troubled = (await serverStates(options)).filter(({ trouble }) => trouble !== undefined);
+  const troubled = serverStates(await askServers(options)).filter(({ trouble }) => trouble !== undefined);
   if (troubled.length > 1) throw usageError(`Which server? ${listed(troubled)}.`);
   return troubled[0]?.name;
 }
 
 /** The server with two processes. Without a name, the request would be about whichever server receives it. */
 async function duplicatedServer(keep: true | string, options: AdminOptions): Promise<string | undefined> {
-  const [first, ...more] = (await serverStates(options)).filter(({ trouble }) => trouble?.includes('IDENTITY_IN_USE'));
+  const [first, ...more] = serverStates(await askServers(options)).filter(({ trouble }) =>
+    trouble?.includes('IDENTITY_IN_USE'),
+  );
   // A boot id of another server would make the peers refuse the process that receives the request.
   if (more.length > 0 || (first === undefined && keep !== true))
     throw usageError('Name the server whose process is to be kept.');
@@ -101,17 +103,22 @@ async function duplicatedServer(keep: true | string, options: AdminOptions): Pro
 
 /** The only reachable server, not counting empty ones. If several may have data, the user must name one. */
 async function serverToRecover(options: AdminOptions): Promise<string> {
-  const reachable = (await serverStates(options)).filter(({ state }) => state !== 'unreachable');
+  const answers = await askServers(options);
+  const reachable = serverStates(answers).filter(({ state }) => state !== 'unreachable');
   const [first, ...more] = reachable;
-  if (first === undefined) throw usageError('No server could be reached. Start the server that you want to recover.');
+  if (first === undefined) {
+    const reasons = answers.flatMap((answer) => ('error' in answer ? [describeFailure(answer.error)] : []));
+    throw usageError(
+      ['No server could be reached. The server that you want to recover must run and answer.', ...reasons].join('\n'),
+    );
+  }
   const only = more.length === 0 ? first : soleSurvivor(reachable);
   if (only === undefined) throw usageError(`Name the server to recover: ${listed(reachable)}.`);
   return only.name;
 }
 
 /** Each server as it describes itself. Without a quorum, one server's report lacks the servers that it can't reach. */
-async function serverStates(options: AdminOptions): Promise<StatusReport['servers']> {
-  const answers = await askStatus(await resolveServers(options), await resolveAccess(options));
+function serverStates(answers: readonly StatusAnswer[]): StatusReport['servers'] {
   const reports = answers.flatMap((answer) => ('report' in answer ? [answer.report] : []));
   const best = bestReport(answers)?.servers ?? [];
   return best.map(
@@ -120,6 +127,10 @@ async function serverStates(options: AdminOptions): Promise<StatusReport['server
         .flatMap(({ servers }) => servers)
         .find(({ name, state }) => name === server.name && state !== 'unreachable') ?? server,
   );
+}
+
+async function askServers(options: AdminOptions): Promise<readonly StatusAnswer[]> {
+  return askStatus(await resolveServers(options), await resolveAccess(options));
 }
 
 function listed(servers: StatusReport['servers']): string {

@@ -1,7 +1,7 @@
 import { lookupLimits } from '@lic/interfaces';
 import type { ServersKind } from '../inputs.ts';
 import type { Failure } from '../outputs.ts';
-import { noLeaderFailure, noServerFailure, permanentFailure } from '../servers/failures.ts';
+import { noLeaderFailure, noServerFailure, permanentFailure, secondsText } from '../servers/failures.ts';
 import type { ServerLinks } from '../servers/server-links.ts';
 import type { Session } from '../session.ts';
 import { busyWaitFactor } from '../timing.ts';
@@ -60,8 +60,10 @@ export class CallDeadlines {
     const waitMs = this.#waitMs;
     const permanent = session.bound === null ? permanentFailure(links) : undefined;
     if (permanent !== undefined) this.failAll(permanent, session);
-    checkouts.expire(nowMs, waitMs, this.#unhealthySinceMs, session, (request) => this.#failureOf(request, session));
-    const noLeader = (): Failure => this.noLeader();
+    checkouts.expire(nowMs, waitMs, this.#unhealthySinceMs, session, (request, waitedMs) =>
+      this.#failureOf(request, session, waitedMs),
+    );
+    const noLeader = (waitedMs: number): Failure => this.noLeader(waitedMs);
     if (sessionless.size > 0) sessionless.expire(nowMs, waitMs, noLeader);
     // The requests continue in the background.
     checkins.expire(nowMs, waitMs, noLeader);
@@ -88,16 +90,15 @@ export class CallDeadlines {
     this.#parts.sessionless.failAll(failure);
   }
 
-  noLeader(): Failure {
-    return noLeaderFailure(this.#parts.links, this.#serverWaitMs, this.#parts.kind());
+  noLeader(waitedMs: number): Failure {
+    return noLeaderFailure(this.#parts.links, waitedMs, this.#parts.kind());
   }
 
-  #failureOf({ refusal }: Request, session: Session): Failure {
-    const { links, controlWaitMs, kind } = this.#parts;
-    if (session.bound === null || refusal?.code !== 'BUSY') return noLeaderFailure(links, controlWaitMs, kind());
+  #failureOf({ refusal }: Request, session: Session, waitedMs: number): Failure {
+    if (session.bound === null || refusal?.code !== 'BUSY') return this.noLeader(waitedMs);
     return {
       code: 'BUSY',
-      message: `The license server was overloaded for ${controlWaitMs / 1000} s: ${refusal.message} Try again later.`,
+      message: `The license server was overloaded for ${secondsText(waitedMs)}: ${refusal.message} Try again later.`,
     };
   }
 

@@ -35,11 +35,11 @@ export class Checkins {
   }
 
   /** Fails the calls that have waited for `waitMs`. */
-  expire(nowMs: number, waitMs: number, failureOf: () => Failure): void {
+  expire(nowMs: number, waitMs: number, failureOf: (waitedMs: number) => Failure): void {
     if (nowMs < this.nextDeadlineMs(waitMs)) return;
     for (const [call, startedMs] of this.#startedMs.entries()) {
       if (nowMs < startedMs + waitMs) return;
-      this.#fail(call, failureOf());
+      this.#fail(call, failureOf(nowMs - startedMs));
     }
   }
 

@@ -272,7 +272,7 @@ export class Checkouts {
     controlWaitMs: number,
     unhealthySinceMs: number | null,
     session: Session,
-    failureOf: (request: Request) => Failure,
+    failureOf: (request: Request, waitedMs: number) => Failure,
   ): void {
     if (nowMs < this.#nextDeadlineMs) return;
     let nextMs = Infinity;
@@ -287,7 +287,8 @@ export class Checkouts {
         nextMs = Math.min(nextMs, seekEndMs, waitMs);
         continue;
       }
-      const failure = nowMs >= waitMs ? waitOver(checkout.wanted) : failureOf(checkout.request);
+      const sinceMs = checkout.isQueued ? (unhealthySinceMs ?? nowMs) : checkout.seekingSinceMs;
+      const failure = nowMs >= waitMs ? waitOver(checkout.wanted) : failureOf(checkout.request, nowMs - sinceMs);
       this.#emit({ kind: 'failed', call: checkout.call, failure });
       this.abandon(checkout.call, session);
     }

@@ -134,11 +134,11 @@ export class SessionlessRequests {
     }
   }
 
-  expire(nowMs: number, waitMs: number, failureOf: () => Failure): void {
+  expire(nowMs: number, waitMs: number, failureOf: (waitedMs: number) => Failure): void {
     for (const pending of [...this.#pending]) {
       if (nowMs < pending.startedMs + waitMs) continue;
       const isUnanswered = pending.link !== null && !isRepeatable(pending);
-      this.#fail(pending, isUnanswered ? timeout(pending.body.t, waitMs) : failureOf());
+      this.#fail(pending, isUnanswered ? timeout(pending.body.t, waitMs) : failureOf(nowMs - pending.startedMs));
     }
   }
 

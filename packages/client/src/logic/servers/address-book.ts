@@ -39,7 +39,7 @@ export interface Endpoint {
   dialledMs: number;
   /** When the address last got a second dial beside a silent one, monotonic ms. */
   secondDialledMs: number;
-  /** When the machine accepted the pending dial, monotonic ms; null if it has not. */
+  /** When the machine accepted the last dial, monotonic ms; null if it has not. */
   acceptedMs: number | null;
   /** Whether to dial without waiting for other dials, because the server was named as leader or its link is dead. */
   isUrgent: boolean;
@@ -91,6 +91,15 @@ export class AddressBook {
   /** The last failure of each address that has no connection. */
   failures(): { readonly address: string; readonly code: string; readonly message: string }[] {
     return this.#endpoints.flatMap(({ address, failure }) => (failure === null ? [] : [{ address, ...failure }]));
+  }
+
+  /** The addresses that have accepted their last dial, whose handshake is pending or has timed out. */
+  stalled(isOpen: (link: LinkId) => boolean): readonly string[] {
+    const isUnanswered = ({ link, failure }: Endpoint): boolean =>
+      link === null ? failure !== null && timeoutCodes.has(failure.code) : !isOpen(link);
+    return this.#endpoints
+      .filter((endpoint) => endpoint.acceptedMs !== null && !endpoint.isStranger && isUnanswered(endpoint))
+      .map(({ address }) => address);
   }
 
   /** Since when a dial to every address has failed, monotonic ms. */

@@ -1,10 +1,15 @@
 import { signInAdvice } from '../../sign-in-advice.ts';
+import { stallAdvice, stalledState } from '../../stall-advice.ts';
 import type { ServersKind } from '../inputs.ts';
 import type { Failure } from '../outputs.ts';
 import type { ServerLinks } from './server-links.ts';
 
 /** Failures that waiting does not fix. */
 const permanentCodes = ['SERVER_NOT_TRUSTED', 'PROTOCOL_UNSUPPORTED', 'CRYPTO_UNSUPPORTED', 'ADDRESS_INVALID'] as const;
+
+/** A measured wait, without the few milliseconds by which a timer is late. */
+export const secondsText = (ms: number): string =>
+  `${ms < 10_000 ? Math.round(ms / 100) / 10 : Math.round(ms / 1000)} s`;
 
 /** The failure for calls if every address has the same permanent error; otherwise undefined. */
 export function permanentFailure(links: ServerLinks): Failure | undefined {
@@ -21,16 +26,17 @@ export function permanentFailure(links: ServerLinks): Failure | undefined {
 export function noLeaderFailure(links: ServerLinks, waitedMs: number, kind: ServersKind): Failure {
   const permanent = permanentFailure(links);
   if (permanent !== undefined) return permanent;
+  const within = ` within ${secondsText(waitedMs)}`;
   const servers = links.all();
   // Stand-bys owe no answer, so nothing shows that a change of networks has ended their connections too.
   const hasSilentLeader = servers.some(({ isStale, state }) => isStale && state === 'in-control');
   const isCutOff = servers.every(({ isStale, state }) => isStale || (hasSilentLeader && state === 'standby'));
-  if (kind === 'hosted' || isCutOff) return noServerFailure(links, ` within ${waitedMs / 1000} s`);
+  if (kind === 'hosted' || isCutOff) return noServerFailure(links, within, links.stalled());
   const states = servers.map(({ server, state, isStale }) => `${server.name} is ${isStale ? 'silent' : state}`);
   return {
     code: 'NO_QUORUM',
     message:
-      `No server was in control within ${waitedMs / 1000} s (${states.join(', ')}). New seats are granted once the ` +
+      `No server was in control${within} (${states.join(', ')}). New seats are granted once the ` +
       'servers have a quorum, such as two of three; held seats are kept. See lic status, then try again.' +
       links.lookups.advice(),
     details: { servers: servers.map(({ server, state }) => ({ name: server.name, state })) },
@@ -38,17 +44,24 @@ export function noLeaderFailure(links: ServerLinks, waitedMs: number, kind: Serv
 }
 
 /** Why no server was reached, for each address. */
-export function noServerFailure(links: ServerLinks, within = ''): Failure {
-  const servers = [...links.lookups.withPending(links.failures())];
+export function noServerFailure(links: ServerLinks, within = '', stalled: readonly string[] = []): Failure {
+  const servers = [
+    ...stalled.map((address) => ({ address, code: 'TIMEOUT', message: stalledState })),
+    ...links.lookups.withPending(links.failures()).filter(({ address }) => !stalled.includes(address)),
+  ];
   for (const { address } of links.all()) {
     const isListed = servers.some((failure) => failure.address === address);
     if (!isListed) servers.push({ address, code: 'TIMEOUT', message: 'the server has not served the request' });
   }
+  const advice =
+    stalled.length > 0
+      ? `A connection was accepted, but got no answer. ${stallAdvice}`
+      : 'Check the addresses and the network, then try again.';
   const tried = servers.map(({ address, message }) => `${address}: ${message}`);
   return {
     code: 'NO_SERVER',
     message:
-      `No license server could be reached${within}. Check the addresses and the network, then try again.` +
+      `No license server could be reached${within}. ${advice}` +
       (links.areAllStrangers ? ` ${signInAdvice}` : '') +
       (tried.length === 0 ? '' : ` Tried ${tried.join('; ')}`),
     details: { servers },

@@ -119,6 +119,11 @@ export class ServerLinks {
     return this.#addresses.failures();
   }
 
+  /** The addresses that have accepted a connection, and have sent no welcome. */
+  stalled(): readonly string[] {
+    return this.#addresses.stalled((link) => this.#open.has(link));
+  }
+
   /** Since when a dial to every address has failed, monotonic ms; -Infinity while a server is connected. */
   get unreachableSinceMs(): number {
     return this.hasOpen ? -Infinity : this.#addresses.unreachableSinceMs;

@@ -1,6 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Fields } from './format.ts';
 
+function hasField(observation: Fields, key: string, value: unknown): boolean {
+  if (key === 'says') return (value as string[]).every((part) => String(observation['message']).includes(part));
+  return isDeepStrictEqual(observation[key] ?? null, value);
+}
+
 /** What the client has done and no step has expected yet, and the names that steps refer to. */
 export class Observations {
   readonly #values: Fields;
@@ -22,9 +27,7 @@ export class Observations {
   /** Removes and returns the oldest match. */
   take(pattern: Fields): Fields | undefined {
     const wanted = Object.entries(pattern).map(([key, value]) => [key, this.resolve(value)] as const);
-    const at = this.#list.findIndex((one) =>
-      wanted.every(([key, value]) => isDeepStrictEqual(one[key] ?? null, value)),
-    );
+    const at = this.#list.findIndex((one) => wanted.every(([key, value]) => hasField(one, key, value)));
     return at < 0 ? undefined : this.#list.splice(at, 1)[0];
   }
 

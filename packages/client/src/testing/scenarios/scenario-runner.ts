@@ -89,7 +89,7 @@ export class ScenarioRunner {
     else {
       const result = step.call === 'features' ? this.#features() : this.#call(step).then(() => ({}));
       void result
-        .catch((error: unknown) => ({ code: errorCode(error) }))
+        .catch((error: unknown) => ({ code: errorCode(error), message: errorMessage(error) }))
         .then((fields) => this.#observations.add({ t: 'result', call: step.as, code: 'OK', ...fields }));
     }
   }

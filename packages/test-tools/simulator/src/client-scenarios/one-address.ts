@@ -14,7 +14,7 @@ import {
   send,
   wait,
 } from './steps.ts';
-import { leaseMs } from './values.ts';
+import { leaseMs, setup } from './values.ts';
 
 const hello = { t: 'hello', server: 1 };
 
@@ -33,6 +33,12 @@ const outlastsFreeze = (lostDials: number): Steps => [
   wait(2 * leaseMs),
   holds('a', true),
 ];
+
+/** The checkout `a` fails at the end of the longer wait, with the true time and the state of these servers. */
+function failsAsStalled(...servers: readonly number[]): Steps {
+  const states = servers.map((server) => `${setup.servers[server - 1]}: accepted the connection, but did not answer`);
+  return expect({ t: 'result', call: 'a', code: 'NO_SERVER', says: [' 30 s.', 'paused', 'MTU', ...states] });
+}
 
 /** Scenarios in which an address accepts a connection, and sends no welcome. */
 export const oneAddressScenarios: readonly Scenario[] = [
@@ -74,6 +80,25 @@ export const oneAddressScenarios: readonly Scenario[] = [
       expect({ t: 'hello', server: 2 }, { withinMs: 3_400 }),
       start('leader2'),
       expect({ t: 'checkout', server: 2 }, { withinMs: 23_000 }),
+    ],
+  },
+  {
+    name: 'a call whose handshakes all stall says so, and how long it has waited',
+    guarantees: ['D4'],
+    steps: [[1, 2, 3].map((server) => listen(server, 'accept')), checkout('a'), wait(29_900), failsAsStalled(1, 2, 3)],
+  },
+  {
+    name: 'a stalled handshake is reported instead of an earlier refusal',
+    guarantees: ['D4'],
+    steps: [checkout('a'), wait(1_000), listen(2, 'accept'), wait(28_900), failsAsStalled(2)],
+  },
+  {
+    name: 'a call that no machine has accepted blames no MTU',
+    guarantees: ['D4'],
+    steps: [
+      listen(1, 'ignore'),
+      checkout('a'),
+      allowAllBut(31_000, { t: 'result', says: ['MTU'] }, { t: 'result', says: ['accepted'] }),
     ],
   },
   {

@@ -49,7 +49,10 @@ final class Observations {
   }
 
   private static boolean matches(JsonObject observation, JsonObject pattern) {
-    return pattern.names().stream()
+    if (!pattern.textsIfAny("says").stream().allMatch(observation.text("message", "")::contains)) {
+      return false;
+    }
+    return pattern.without("says").names().stream()
         .allMatch(
             name ->
                 JsonWriter.canonical(pattern.value(name))

@@ -186,16 +186,16 @@ final class Product implements AutoCloseable, GrantedSeat.Owner {
     String name = step.text("as");
     try {
       seats.put(name, BorrowedSeat.open(file, wanted(step), vendor, host, clocks, threads));
-      result(name, "OK");
+      succeeded(name);
     } catch (LicenseException error) {
-      result(name, error.code());
+      failed(name, error);
     }
   }
 
   private void updated(JsonObject step, Call call, Call.Update update) {
     String name = step.text("as");
     if (update instanceof Call.Failed failed) {
-      result(name, failed.error().code());
+      failed(name, failed.error());
     } else if (step.has("call", "features")) {
       List<String> features =
           call.license().entitlements().features(new Source(Source.Kind.SERVER)).stream()
@@ -207,7 +207,7 @@ final class Product implements AutoCloseable, GrantedSeat.Owner {
               .with("code", "OK")
               .with("features", features));
     } else if (update instanceof Call.Done done) {
-      result(name, "OK");
+      succeeded(name);
       if (!done.holdings().isEmpty()) {
         LicensedSeat seat =
             retakes
@@ -229,8 +229,13 @@ final class Product implements AutoCloseable, GrantedSeat.Owner {
     }
   }
 
-  private void result(String call, String code) {
-    seen.list.add(Observations.of("result").with("call", call).with("code", code));
+  private void succeeded(String call) {
+    seen.list.add(Observations.of("result").with("call", call).with("code", "OK"));
+  }
+
+  private void failed(String call, LicenseException error) {
+    JsonObject result = Observations.of("result").with("call", call);
+    seen.list.add(result.with("code", error.code()).with("message", error.getMessage()));
   }
 
   private static Claim.Wanted wanted(JsonObject step) {

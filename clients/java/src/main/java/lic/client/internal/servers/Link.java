@@ -53,6 +53,7 @@ public final class Link implements Connection.Listener {
   private boolean wasUsed;
   private boolean isGivenUp;
   private boolean isForeign;
+  private boolean hasStalled;
   private LicenseException failure;
 
   Link(Address address, Dialer dialer, Clocks clocks) {
@@ -157,6 +158,7 @@ public final class Link implements Connection.Listener {
     if (welcome == null
         && failure == null
         && step.reached(dialled.monotonicMs() + HANDSHAKE_MS_MAX)) {
+      hasStalled = isAccepted;
       failed("no answer");
     }
   }
@@ -240,6 +242,11 @@ public final class Link implements Connection.Listener {
   /** Whether the link has failed on an answer that was not from a license server. */
   boolean isForeign() {
     return isForeign;
+  }
+
+  /** Whether the connection was accepted, and its handshake has timed out. */
+  boolean hasStalled() {
+    return hasStalled;
   }
 
   double controlSinceMs() {

@@ -30,6 +30,9 @@ final class Server {
   /** Whether the {@link #failure} was an answer in another protocol. */
   boolean isForeign;
 
+  /** Whether the {@link #failure} was the timeout of an accepted connection's handshake. */
+  private boolean hasStalled;
+
   /** When this was last known as an address of a connected leader. */
   double ledAtMs = -Double.MAX_VALUE;
 
@@ -64,6 +67,15 @@ final class Server {
     return link != null && link.isLookingUp() && failure == null;
   }
 
+  /** Whether the address has accepted a connection, whose handshake is pending or has timed out. */
+  boolean isStalled() {
+    if (isReady() || hasFailedPermanently()) {
+      return false;
+    }
+    boolean isPending = link != null && link.isAccepted();
+    return failure == null ? isPending : hasStalled || isPending && !isForeign;
+  }
+
   /** Whether the last link has failed in a way that waiting does not change. */
   boolean hasFailedPermanently() {
     return failure != null
@@ -78,6 +90,7 @@ final class Server {
     pauseMs = doubledMs * (1 - random.nextDouble() / 4);
     failure = link.failure();
     isForeign = link.isForeign();
+    hasStalled = link.hasStalled();
     failedAtMs = nowMs;
     link = null;
     seen = null;

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.Random;
 import lic.client.LicenseException;
 import lic.client.internal.time.Step;
@@ -251,7 +252,12 @@ public final class Servers {
 
   /** Why a call has no answer, with the state of each address. */
   public LicenseException failure() {
-    return Unavailable.of(servers.values(), dialer.isHosted());
+    return Unavailable.of(servers.values(), dialer.isHosted(), OptionalDouble.empty());
+  }
+
+  /** The same for a call whose time is over, which also blames the handshakes that are pending. */
+  public LicenseException failureAfter(double waitedMs) {
+    return Unavailable.of(servers.values(), dialer.isHosted(), OptionalDouble.of(waitedMs));
   }
 
   private void dial(Server server, Step step) {

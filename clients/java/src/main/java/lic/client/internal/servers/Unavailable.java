@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.stream.Collectors;
 import lic.client.LicenseException;
 
@@ -13,6 +14,8 @@ public final class Unavailable {
   public static final String SIGN_IN =
       " If this network wants a sign-in, as in a hotel, sign in with a browser.";
 
+  private static final String STALLED = "accepted the connection, but did not answer";
+
   private Unavailable() {}
 
   /** The error while the server answers that it is overloaded. */
@@ -21,18 +24,18 @@ public final class Unavailable {
     return new LicenseException("BUSY", server + " is overloaded. Try again later.");
   }
 
-  /** The error with the state of each address. */
-  static LicenseException of(Collection<Server> servers, boolean isHosted) {
+  /** The error with the state of each address. A call that ends early has no waiting time. */
+  static LicenseException of(
+      Collection<Server> servers, boolean isHosted, OptionalDouble waitedMs) {
     List<Server> answering = servers.stream().filter(one -> isAnswering(one, servers)).toList();
+    List<Server> stalled =
+        servers.stream().filter(one -> waitedMs.isPresent() && one.isStalled()).toList();
     var states = new LinkedHashMap<String, Object>();
     for (Server server : servers) {
       String state = answering.contains(server) ? stateOf(server, isHosted) : problemOf(server);
-      states.put(server.address.toString(), state);
+      states.put(server.address.toString(), stalled.contains(server) ? STALLED : state);
     }
-    String tried =
-        states.entrySet().stream()
-            .map(one -> one.getKey() + ": " + one.getValue())
-            .collect(Collectors.joining("; ", " Tried ", ""));
+    String tried = listOf(states);
     Map<String, Object> details = Map.of("servers", states);
     if (answering.stream().anyMatch(server -> server.link.control().isLeader())) {
       return new LicenseException(
@@ -57,12 +60,27 @@ public final class Unavailable {
     }
     List<Server> unconnected = servers.stream().filter(one -> !one.isReady()).toList();
     boolean areForeign = unconnected.stream().allMatch(one -> one.failure != null && one.isForeign);
+    String advice =
+        stalled.isEmpty()
+            ? "Check the addresses and the network."
+            : stallAdvice(waitedMs.getAsDouble());
     return new LicenseException(
         "NO_SERVER",
-        "No license server could be reached. Check the addresses and the network."
-            + (areForeign ? SIGN_IN : "")
-            + tried,
+        "No license server could be reached. " + advice + (areForeign ? SIGN_IN : "") + tried,
         details);
+  }
+
+  private static String listOf(Map<String, Object> states) {
+    return states.entrySet().stream()
+        .map(one -> one.getKey() + ": " + one.getValue())
+        .collect(Collectors.joining("; ", " Tried ", ""));
+  }
+
+  private static String stallAdvice(double waitedMs) {
+    return "The call has waited "
+        + Math.round(waitedMs / 1000)
+        + " s. A connection was accepted, but got no answer. The server may be paused or"
+        + " overloaded, or the network drops large packets: on a VPN, try a lower MTU.";
   }
 
   /** Stand-bys owe no answer, so the connections to those of a silent leader may be dead too. */

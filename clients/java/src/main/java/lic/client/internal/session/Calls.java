@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.DoubleFunction;
 import java.util.function.Supplier;
 import lic.client.LicenseException;
 import lic.client.Seat;
@@ -165,7 +166,8 @@ final class Calls {
   }
 
   /** Hands out the grants that have a confirmed lease, and ends the calls that are overdue. */
-  void poll(Step step, boolean isBound, Progress progress, Supplier<LicenseException> unavailable) {
+  void poll(
+      Step step, boolean isBound, Progress progress, DoubleFunction<LicenseException> unavailable) {
     for (Call call : List.copyOf(awaited)) {
       call.othersAnswered(answeredMs);
       if (call.isConfirmed(step.now())) {
@@ -365,7 +367,7 @@ final class Calls {
   }
 
   private void overdue(
-      Call call, boolean isBound, Supplier<LicenseException> unavailable, Moment now) {
+      Call call, boolean isBound, DoubleFunction<LicenseException> unavailable, Moment now) {
     if (postponed.remove(call)) {
       call.deadlineMs = Double.POSITIVE_INFINITY;
       ask(call, now);
@@ -382,7 +384,7 @@ final class Calls {
               "No seat of \"" + feature + "\" became free in time.",
               Map.of("feature", feature)));
     } else {
-      fail(call, unavailable.get());
+      fail(call, unavailable.apply(now.monotonicMs() - call.startedMs));
     }
   }
 

@@ -282,9 +282,9 @@ public final class ClientLogic {
     }
   }
 
-  private LicenseException unavailable() {
+  private LicenseException unavailable(double waitedMs) {
     return isConnected() && session.isBusy()
         ? Unavailable.busy(dialer.isHosted())
-        : servers.failure();
+        : servers.failureAfter(waitedMs);
   }
 }
