@@ -225,6 +225,8 @@ export class LicenseService {
     const known = this.#verified.get(text);
     if (known !== undefined) return known;
     const pause = text.length < longTextChars ? undefined : () => this.#pause();
+    // Decoding the request or the log entry has taken a while already.
+    if (pause !== undefined) await pause();
     const found = await verifyLoggedLicenses(text, this.#options.vendorKey, pause);
     if (found.license.servers.length === 0)
       throw new LicError(
