@@ -14,6 +14,7 @@ import { StateHashMonitor } from '../../cluster/members/state-hash-monitor.ts';
 import { createPeerCalls } from '../../cluster/peers/peer-calls.ts';
 import { createTriadPeers } from '../../cluster/peers/triad-peers.ts';
 import type { MemberContext, ServerContext } from '../../cluster/replica/context.ts';
+import { prepareInSlices } from '../../cluster/replica/preparation-slices.ts';
 import { restartAsIs } from '../../cluster/replica/restart-request.ts';
 import { identityInUseText, ServerStatus } from '../../cluster/replica/server-status.ts';
 import { RivalMeetings } from '../../cluster/rivals/rival-meetings.ts';
@@ -43,6 +44,7 @@ export function composeCluster(
   const ledger = createLedger({
     verifyLicense: (text) => license.verifyOne(text),
     readLicense: (text) => license.readLicense(text),
+    runInSlices: (work) => prepareInSlices(runtime, work),
     ...(options.ledgerVersions && { versions: options.ledgerVersions }),
   });
   const serverAddresses = new ServerAddresses(identity.publicKey, transports, options);
