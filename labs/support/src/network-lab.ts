@@ -92,6 +92,12 @@ export class NetworkLab implements Disposable {
     this.#slowed.add(port);
   }
 
+  /** Sets the MTU of the router's ports, which silently drop larger packets from the hosts. */
+  setRouterMtu(bytes: number): void {
+    for (const host of this.#hosts.values())
+      ip('-n', this.#router, 'link', 'set', this.#portOf(host), 'mtu', String(bytes));
+  }
+
   /** Removes all cuts and delays. */
   heal(): void {
     for (const way of this.#cuts) ip('-n', this.#router, 'rule', 'del', 'blackhole', ...way.split(' '));

@@ -67,9 +67,11 @@ it('no checkout fails when the open connections between the servers die silently
 
 it.for(['tcp', 'tls'] as const)('the status names the MTU if jumbo frames are dropped, over %s', async (scheme) => {
   using lab = new NetworkLab([...serverNames, 'desktop']);
-  // The router's ports keep their MTU of 1 500. Without segmentation offload, they see each packet's true size.
+  lab.setRouterMtu(9_000);
+  // Without segmentation offload, the router sees each packet's true size.
   for (const name of serverNames) runOn(lab, name, 'ip link set eth0 mtu 9000 gso_max_segs 1');
   await using triad = await start(lab, scheme);
+  lab.setRouterMtu(1_500);
   const policy = join(triad.directory, 'policy.yaml');
   writeFileSync(policy, `# ${'x'.repeat(3_000)}\nrules: []\n`);
   await using _applying = triad.run('desktop', 'policy', 'apply', policy, '--yes');

@@ -28,7 +28,8 @@ it('all advice names the MTU if the messages of the report itself are lost', asy
   for (const from of cluster.servers)
     for (const to of cluster.servers) cluster.network.dropLargeFrames(from.name, to.name, 600);
   await cluster.run(35_000);
-  const { noticeDetails = [] } = await cluster.status(cluster.server(2));
+  const leader = await cluster.leader();
+  const { noticeDetails = [] } = await cluster.status(cluster.server((leader.rank % 3) + 1));
   expect(noticeDetails.map(({ code }) => code)).toEqual(expect.arrayContaining(['NO_QUORUM', 'SERVER_LOST']));
   expect(noticeDetails.filter(({ advice }) => !advice.includes('MTU'))).toEqual([]);
 });
