@@ -37,6 +37,7 @@ export {
 export type { SurplusView } from './ledger/contract/views.ts';
 export type { Holding, HoldingViews, Shortage } from './ledger/queries/holdings.ts';
 export { builtInFacts } from './license/servers/host-id.ts';
+export { timelineLossesInSteps } from './license/timeline/timeline-losses.ts';
 export { startText } from './license/validity.ts';
 export { groupChangesInSteps } from './policy/group-changes.ts';
 export { listedIssues } from './policy/issues.ts';

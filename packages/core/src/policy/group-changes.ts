@@ -1,4 +1,4 @@
-import { allSteps } from './all-steps.ts';
+import { allSteps } from '../steps/all-steps.ts';
 import type { PolicyDocument } from './document.ts';
 import { distinctNames, memberFolding } from './user-names.ts';
 

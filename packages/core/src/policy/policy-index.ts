@@ -1,4 +1,4 @@
-import { allSteps } from './all-steps.ts';
+import { allSteps } from '../steps/all-steps.ts';
 import type { Asker, PolicyDocument, PolicyRule, SettingKind } from './document.ts';
 import { foldCase } from './fold-case.ts';
 import { membershipsOf } from './name-table.ts';

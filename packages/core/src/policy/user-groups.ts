@@ -1,5 +1,5 @@
 import type { DirectoryMember } from '@lic/interfaces';
-import { allSteps } from './all-steps.ts';
+import { allSteps } from '../steps/all-steps.ts';
 import type { PolicyDocument } from './document.ts';
 import { membershipsOf, type NameTable } from './name-table.ts';
 import { UserNames } from './user-names.ts';

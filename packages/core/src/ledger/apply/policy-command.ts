@@ -1,5 +1,5 @@
-import { allSteps } from '../../policy/all-steps.ts';
 import { isBorrowerKind, type PolicyDocument } from '../../policy/document.ts';
+import { allSteps } from '../../steps/all-steps.ts';
 import { seatsOf } from '../borrows/borrow-records.ts';
 import type { PolicyCommand } from '../commands/commands.ts';
 import {

@@ -1,12 +1,12 @@
 import { IndexedHeap, LicError } from '@lic/interfaces';
 import type { License } from '../../license/license.ts';
 import { parseLicense } from '../../license/parse-license.ts';
-import { allSteps } from '../../policy/all-steps.ts';
 import type { PolicyDocument } from '../../policy/document.ts';
 import { membershipsOf } from '../../policy/name-table.ts';
 import { PolicyIndex } from '../../policy/policy-index.ts';
 import { UserGroups } from '../../policy/user-groups.ts';
 import { UserNames } from '../../policy/user-names.ts';
+import { allSteps } from '../../steps/all-steps.ts';
 import { UsageChain } from '../../usage/usage-chain.ts';
 import { IdIndex } from '../collections/id-index.ts';
 import { RecordTable } from '../collections/record-table.ts';

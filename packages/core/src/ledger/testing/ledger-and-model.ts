@@ -1,4 +1,4 @@
-import { allSteps } from '../../policy/all-steps.ts';
+import { allSteps } from '../../steps/all-steps.ts';
 import { encodeCommand } from '../commands/command-codec.ts';
 import type { LedgerCommand } from '../commands/commands.ts';
 import type { LedgerReply, LedgerResult } from '../contract/replies.ts';

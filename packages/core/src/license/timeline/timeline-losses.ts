@@ -1,3 +1,4 @@
+import { allSteps } from '../../steps/all-steps.ts';
 import { compareParsed } from '../feature-versions.ts';
 import { type SeatStep, type SeatTimeline, stepCount } from './seat-timelines.ts';
 import { type Supply, suppliesOf } from './supplies.ts';
@@ -27,22 +28,39 @@ export interface TimelineLoss extends Pick<SeatTimeline, 'feature' | 'metered'> 
  * Units can be replaced only by units of the same period.
  */
 export function timelineLosses(before: readonly SeatTimeline[], after: readonly SeatTimeline[]): TimelineLoss[] {
+  return allSteps(timelineLossesInSteps(before, after));
+}
+
+/** Like {@link timelineLosses}, for a server, which must not block. */
+export function* timelineLossesInSteps(
+  before: readonly SeatTimeline[],
+  after: readonly SeatTimeline[],
+): Generator<void, TimelineLoss[]> {
   const features = new Map<string, Compared[]>();
-  for (const supply of [...comparedOf(before, 'before'), ...comparedOf(after, 'after')]) {
-    const key = `${supply.feature} ${supply.timeline.metered}`;
-    const supplies = features.get(key);
-    if (supplies === undefined) features.set(key, [supply]);
-    else supplies.push(supply);
+  for (const side of [comparedOf(before, 'before'), comparedOf(after, 'after')])
+    for (const supply of side) {
+      const key = `${supply.feature} ${supply.timeline.metered}`;
+      const supplies = features.get(key);
+      if (supplies === undefined) features.set(key, [supply]);
+      else supplies.push(supply);
+      yield;
+    }
+  const losses: TimelineLoss[] = [];
+  for (const supplies of features.values()) {
+    const loss = lossOf(supplies.sort((a, b) => compareParsed(b, a)));
+    if (loss !== undefined) losses.push(loss);
+    yield;
   }
-  const losses = [...features.values()].flatMap((supplies) => {
-    supplies.sort((a, b) => compareParsed(b, a));
-    const loss = firstLoss(supplies, stepCount);
-    if (!supplies.some(({ timeline }) => timeline.steps.some(({ overdraft }) => overdraft))) return loss ?? [];
-    const ofOverdraft = firstLoss(supplies, (step) => stepCount(step) + (step.overdraft ?? 0));
-    if (ofOverdraft === undefined || (loss !== undefined && loss.atMs <= ofOverdraft.atMs)) return loss ?? [];
-    return { ...ofOverdraft, withOverdraft: true as const };
-  });
   return losses.sort((a, b) => a.atMs - b.atMs);
+}
+
+/** The earliest loss of one feature, of seats or of overdraft. */
+function lossOf(supplies: readonly Compared[]): TimelineLoss | undefined {
+  const loss = firstLoss(supplies, stepCount);
+  if (!supplies.some(({ timeline }) => timeline.steps.some(({ overdraft }) => overdraft))) return loss;
+  const ofOverdraft = firstLoss(supplies, (step) => stepCount(step) + (step.overdraft ?? 0));
+  if (ofOverdraft === undefined || (loss !== undefined && loss.atMs <= ofOverdraft.atMs)) return loss;
+  return { ...ofOverdraft, withOverdraft: true };
 }
 
 /** A supply of one of the two sets. */
@@ -50,8 +68,8 @@ interface Compared extends Supply {
   readonly side: 'before' | 'after';
 }
 
-function comparedOf(timelines: readonly SeatTimeline[], side: Compared['side']): Compared[] {
-  return timelines.flatMap(suppliesOf).map((supply) => ({ ...supply, side }));
+function* comparedOf(timelines: readonly SeatTimeline[], side: Compared['side']): Generator<Compared> {
+  for (const timeline of timelines) for (const supply of suppliesOf(timeline)) yield { ...supply, side };
 }
 
 /**

@@ -9,9 +9,8 @@ import {
   seatTimelines,
   summarizeLicenses,
   type TimelineLoss,
-  timelineLosses,
 } from '@lic/core';
-import { startText } from '@lic/core/internal';
+import { startText, timelineLossesInSteps } from '@lic/core/internal';
 import type { TimelineChange } from '@lic/protocol/api';
 import type { ReloadSides } from './reload-preview.ts';
 
@@ -27,7 +26,7 @@ export function* compareTimelines(sides: Sides): Generator<void, Omit<TimelineCh
   yield;
   const after = seatTimelines(sides.filesAfter, timeMs);
   yield;
-  const losses = timelineLosses(before, after);
+  const losses = yield* timelineLossesInSteps(before, after);
   yield;
   return {
     timelines: changedTimelines(before, after),
