@@ -217,9 +217,9 @@ describe('a pre-vote', () => {
     const c = at1({ id: 'c', leader: 'a' });
     c.advance(499);
     c.deliver('b', preVote({ target: 'c-1' }));
-    expect(c.take('b')).toMatchObject([{ granted: false }]);
+    expect(c.take('b', 'preVoteReply')).toMatchObject([{ granted: false }]);
     c.advance(1);
-    expect(c.take('b')).toMatchObject([{ granted: true }]);
+    expect(c.take('b', 'preVoteReply')).toMatchObject([{ granted: true }]);
   });
 
   it('is not rejected for a leader that is known only indirectly, despite a recent message from its predecessor', () => {
@@ -419,10 +419,14 @@ describe('a follower whose link to the leader closed', () => {
 describe('rank and eligibility', () => {
   it.each(['b', 'c'])('follower %s waits only the minimum election timeout for a silent leader', (id) => {
     const follower = at1({ id, leader: 'a' });
+    // The timer of a server that has just started is shorter.
+    follower.state.timeoutMs = lanTiming.electionTimeoutMaxMs;
     follower.advance(499);
     expect(follower.takeAll()).toEqual([]);
     follower.advance(1);
     expect(follower.take('a')).toMatchObject([{ type: 'preVote' }]);
+    // The other follower may still hear the leader, so this one keeps relaying its clients.
+    expect(follower.state.leader).toBe('a');
   });
 
   it('the better rank waits less, always within the bounds', () => {

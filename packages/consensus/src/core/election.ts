@@ -96,14 +96,18 @@ export function tickElection(raft: Raft): void {
 export function forgetLeader(raft: Raft, peer: PeerId): void {
   const { state } = raft;
   if (state.role === 'leader' || state.leader !== peer) return;
+  setLeader(state, null);
   beginFastRetries(raft);
   tickElection(raft);
 }
 
-/** Forgets the leader, and makes a pre-vote due without a wait for the election timer. */
+/**
+ * Makes a pre-vote due without a wait for the election timer. A silent leader stays known, so that one late round
+ * disturbs no client of this server.
+ */
 function beginFastRetries(raft: Raft): void {
   const { state } = raft;
-  setLeader(state, null);
+  state.heardAt = Number.NEGATIVE_INFINITY;
   state.urgentUntil = state.now + raft.config.timing.electionTimeoutMaxMs;
   state.askAt = grantRefused(raft) ? state.now + preVoteRetryMs : state.now;
 }

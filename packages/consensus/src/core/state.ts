@@ -221,7 +221,7 @@ export interface RaftState {
   positions: number;
   links: Map<PeerId, LinkState>;
 
-  /** When the last message from `leader` arrived; -Infinity if none has, or its link has closed. */
+  /** When the last message from `leader` arrived; -Infinity if none has, its link has closed, or it is missed. */
   heardAt: number;
   /** When a leader was last known, directly or from another server. */
   leaderKnownAt: number;
