@@ -5,7 +5,7 @@ import type { Server } from '@lic/server-app';
 /** How long after its start a server first checks whether it is a stand-by, and how often it checks again. */
 const checkEveryMs = 5_000;
 /** With a longer minimum election timeout, the operator does not count milliseconds of a failover. */
-const electionTimeoutMsMax = 2_000;
+const electionTimeoutMsMax = 3_000;
 
 /** The parts of {@link warmUpAsStandby}. */
 export interface WarmUpParts {

@@ -66,7 +66,7 @@ export class ServerRun {
   /** Opens the log, listens, and begins to join the triad. If that fails, it ends the run and throws. */
   async start(): Promise<void> {
     const { backend, supervisor } = this.#parts;
-    const { license, roster, peers, clock, activeClock, alerts } = this.#server;
+    const { license, roster, peers, clock, activeClock, alerts, addressCheck } = this.#server;
     try {
       const { license: initial, throughIndex } = await backend.open(license);
       license.initial = initial;
@@ -75,7 +75,7 @@ export class ServerRun {
       if (backend.instance !== null) peers.setInstance(backend.instance);
       this.#isOpen = true;
       await supervisor.open();
-      for (const part of [peers, clock, activeClock, alerts]) part.start();
+      for (const part of [peers, clock, activeClock, alerts, addressCheck]) part.start();
       this.#join().then(this.#settleJoined.resolve, (error: unknown) => this.#joinFailed(error));
     } catch (error) {
       await this.#end({ handover: false, isLast: false });

@@ -5,7 +5,8 @@ import { peerLimits } from './peer-frames.ts';
 export interface WatchedLink {
   /** See `Connection.heardBytes`. */
   heardBytes(): number | undefined;
-  ping(): void;
+  /** Resolves to whether the pong has arrived. */
+  ping(): Promise<boolean>;
   /** Called at each check at which the link is silent. */
   onSilent(): void;
 }
@@ -20,7 +21,7 @@ const quietChecksMax = 2;
  * elapsed time, so that a pause of this process is not mistaken for silence of the peer.
  *
  * A slow link that carries a snapshot is not silent. Its receiver counts bytes instead of whole frames, and its sender
- * leaves the decision to the receiver.
+ * leaves the decision to the receiver until a pong shows that the large frames have arrived.
  */
 export class LinkWatch {
   readonly #runtime: Runtime;
@@ -69,6 +70,12 @@ export class LinkWatch {
     this.#checkedBytes = heardBytes;
     this.#quietChecks = isQuiet ? this.#quietChecks + 1 : 0;
     if (this.isSilent) this.#link.onSilent();
-    else if (isQuiet) this.#link.ping();
+    else if (isQuiet || isSendingBulk) void this.#ping();
+  }
+
+  async #ping(): Promise<void> {
+    const bulkSentMs = this.#bulkSentMs;
+    const isAnswered = await this.#link.ping();
+    if (isAnswered && this.#bulkSentMs === bulkSentMs) this.#bulkSentMs = -Infinity;
   }
 }

@@ -6,7 +6,7 @@ import { type LinkOwner, PhysicalLink } from './physical-link.ts';
 
 /** What a new connection has shown about the path to a peer. */
 export interface PathReading {
-  readonly roundTripMs: number;
+  readonly roundTripMs?: number;
   /** `unknown`: the connection ended before the answer was overdue. */
   readonly largeMessage: 'arrived' | 'lost' | 'unknown';
 }

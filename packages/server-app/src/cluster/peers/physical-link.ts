@@ -80,7 +80,7 @@ export class PhysicalLink implements LinkCarrier {
     this.#owner = owner;
     this.watch = new LinkWatch(runtime, {
       heardBytes: () => proven.connection.heardBytes,
-      ping: () => this.#control(frameType.ping, { id: this.#pings++ }),
+      ping: () => this.answers(peerLimits.silenceMsMax),
       onSilent: () => owner.onSilent(this),
     });
   }

@@ -81,6 +81,16 @@ describe.each([
     },
   );
 
+  it('a link that dies after large frames have arrived is replaced as quickly', async () => {
+    const { network, servers, run, ends } = await pair();
+    servers[from].say(to, 'x'.repeat(64 * 1024));
+    servers[to].say(from, 'x'.repeat(64 * 1024));
+    await run(600);
+    network.halfOpen(from, to);
+    await run(2_000);
+    expect(ends()).toEqual(['end b replaced', 'end a replaced']);
+  });
+
   it('a link outlasts a pause of the peer', async () => {
     const { servers, run, ends } = await pair();
     servers[to].runtime.pause();

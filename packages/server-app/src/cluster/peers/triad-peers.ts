@@ -104,6 +104,8 @@ export function createTriadPeers(options: TriadPeersOptions): TriadPeers {
 /** Timeouts of a profile with rounds of 100 ms. They grow with the rounds of slower profiles. */
 const baseTimes = { roundMs: 100, probeMs: 200, lossMinMs: 10, lossMaxMs: 30 } as const;
 const dialMsMax = 2_000;
+/** Whatever the election timeout, a dead link has to be replaced within the 10 s of a checkout. */
+const watchMsMax = 2_000;
 
 class AuthenticatedPeers implements TriadPeers {
   readonly self: PeerId;
@@ -307,7 +309,7 @@ class AuthenticatedPeers implements TriadPeers {
     const scale = Math.max(1, roundMs / baseTimes.roundMs);
     return {
       probeMs: baseTimes.probeMs * scale,
-      watchMs,
+      watchMs: Math.min(watchMs, watchMsMax),
       redialMinMs: Math.min(redialMaxMs, 25 * scale),
       redialMaxMs,
       dialMsMax,

@@ -5,7 +5,7 @@ export const failoverBudget = {
   /** The round trips that follow each other, with those of a client's handshakes. */
   roundTrips: 12,
   /** A longer election timeout is the administrator's own choice, and counts only up to this length, ms. */
-  detectionMsMax: 2_000,
+  detectionMsMax: 1_500,
   /** A checkout looks for a leader for 10 s. The rest is a margin for the timers of clients, ms. */
   totalMs: 9_000,
   /** A failover ends in time even if all of these values hold at once, so no notice names a smaller one. */

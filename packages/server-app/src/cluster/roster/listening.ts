@@ -48,6 +48,6 @@ export function reachableAt(written: readonly string[], { encrypted, acceptsPlai
   return [...new Set([...withTls, ...(acceptsPlain ? plain : [])])];
 }
 
-function withScheme(address: string, scheme = schemeOf(address)): string {
+export function withScheme(address: string, scheme = schemeOf(address)): string {
   return `${scheme}${address.slice(schemeOf(address).length)}`;
 }

@@ -10,6 +10,7 @@ it.each([
   { writeMs: 700, roundTripMs: 1, ids: [] },
   { writeMs: 1, roundTripMs: 400, ids: [] },
   { writeMs: 1, roundTripMs: 1, pauses, ids: [] },
+  { writeMs: 1, roundTripMs: 1, pauses: { lengthMs: 10_000, share: 0.75 }, ids: ['SERVER_PAUSING@b'] },
   { writeMs: 3_900, roundTripMs: 1, ids: ['DISK_SLOW@b'] },
   { writeMs: 1, roundTripMs: 800, ids: ['LINK_SLOW/b@a'] },
   { writeMs: 700, roundTripMs: 400, ids: ['DISK_SLOW@b', 'LINK_SLOW/b@a'] },

@@ -40,7 +40,9 @@ function isFastEnough({ timing, servers, paths }: TriadSpeed): boolean {
   const isVoteInTime = writeMs + roundTripMs < timing.electionTimeoutMaxMs;
   const detectionMs = Math.min(timing.electionTimeoutMinMs, detectionMsMax);
   const neededMs = detectionMs + writes * writeMs + roundTrips * roundTripMs;
-  return isVoteInTime && neededMs <= totalMs * runningShare(servers);
+  // A survivor may begin a pause at the moment of the loss.
+  const pauseMs = Math.max(0, ...servers.map(({ pauses }) => pauses?.lengthMs ?? 0));
+  return isVoteInTime && neededMs <= (totalMs - pauseMs) * runningShare(servers);
 }
 
 /** The share of the time in which both survivors run, if those are the two servers that pause most. */

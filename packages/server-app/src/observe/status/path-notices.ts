@@ -1,7 +1,6 @@
 import type { PeerId } from '@lic/interfaces';
 import { type Notice, notice, noticeAt } from '@lic/protocol';
 import type { PeerEndpoint } from '../../cluster/peers/peer-endpoint.ts';
-import { peerLimits } from '../../cluster/peers/peer-frames.ts';
 import type { PathFacts, ReportedFailure, ServerFacts } from '../../cluster/replica/server-facts.ts';
 import { explainFailure } from './link-notices.ts';
 
@@ -56,10 +55,9 @@ function unreachable(server: string, failure: ReportedFailure): Notice {
 }
 
 export function largeMessageNotices(paths: readonly NamedPath[]): readonly Notice[] {
-  const size = `${peerLimits.probeBytes / 1_024} KiB`;
   const lossy = paths.filter(({ losesLargeMessages }) => losesLargeMessages);
   return pairNotices(lossy, (other) => {
-    const text = `Small messages between it and ${other} arrive, but large ones (${size}) don't.`;
+    const text = `Small messages between it and ${other} arrive, but large ones don't.`;
     return notice('LARGE_MESSAGES_LOST', text, { about: other });
   });
 }
@@ -71,7 +69,9 @@ export function largeMessageNotices(paths: readonly NamedPath[]): readonly Notic
 export function withMtuAdvice(notices: readonly Notice[], paths: readonly NamedPath[]): Notice[] {
   const affected = paths.flatMap(({ from, to, losesLargeMessages }) => (losesLargeMessages ? [from, to] : []));
   const isEffect = ({ code, server }: Notice): boolean =>
-    code === 'NO_QUORUM' ? affected.length > 0 : code === 'SERVER_LOST' && affected.some((name) => name === server);
+    code === 'NO_QUORUM'
+      ? affected.length > 0
+      : ['SERVER_LOST', 'LINK_DOWN'].includes(code) && affected.some((name) => name === server);
   const advice = 'Correct the MTU first: the network between the servers loses large messages.';
   return notices.map((one) => (isEffect(one) ? { ...one, advice } : one));
 }

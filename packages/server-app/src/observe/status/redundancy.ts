@@ -45,7 +45,9 @@ export function redundancyOf(facts: TriadFacts): { readonly isDegraded: boolean;
   const speed = speedOf(facts);
   // A single server has no failover, and with a shared log, that log's speed decides how long one takes.
   const slow = isLogShared || servers.length === 1 ? [] : slowFailoverNotices(speed);
-  const faults = [...lagging, ...unreachableNotices(paths), ...slow];
+  // A server with a closed address has that notice already.
+  const closed = servers.filter(({ id }) => (gathered.get(id)?.closed.length ?? 0) > 0).map(({ name }) => name);
+  const faults = [...lagging, ...unreachableNotices(paths.filter(({ to }) => !closed.includes(to))), ...slow];
   const linkFaults = [...unlinked, ...largeMessageNotices(paths)];
   const isDegraded =
     !servers.every(isFit) || hasOtherVoters || faults.length > 0 || (linkFaults.length > 0 && !isLogShared);

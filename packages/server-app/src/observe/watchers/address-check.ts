@@ -5,7 +5,7 @@ import { type PathFacts, type ReportedFailure, reportedFailureSchema } from '../
 import { type Dial, dialAddress, probeFirst, type VisitParts } from './address-visits.ts';
 import { PathHistory } from './path-history.ts';
 
-type Parts = Pick<ServerContext, 'calls' | 'roster'> & Omit<VisitParts, 'signal'>;
+type Parts = Pick<ServerContext, 'runtime' | 'peers' | 'calls' | 'roster'> & Pick<VisitParts, 'transports'>;
 
 /** The pause between two checks of a server, ms: `healthy` if the last check has met no fault. */
 const pauseMs = { healthy: 15_000, inDoubt: 5_000 } as const;
@@ -40,7 +40,7 @@ interface Check {
 }
 
 /**
- * Connects anew to the addresses that clients are given for each linked server, again and again (guarantee F8 In
+ * Connects anew to the addresses that clients are given for each running server, again and again (guarantee F8 In
  * sync). A link says nothing about new connections: the other server may have opened it, it outlasts certificates and
  * the rules of firewalls, and it may never have carried a large message.
  */
@@ -57,9 +57,12 @@ export class AddressCheck {
       const found = await this.#seenFromHere(from);
       return params === null ? found.closed : found;
     });
-    peers.onChange(() => {
-      for (const peer of peers.peers()) this.#checkOf(peer);
-    });
+    peers.onChange(() => this.start());
+  }
+
+  /** Begins the checks of the peers that have none. */
+  start(): void {
+    for (const peer of this.#parts.peers.peers()) this.#checkOf(peer);
   }
 
   stop(): void {
@@ -67,10 +70,10 @@ export class AddressCheck {
     for (const id of this.#checks.keys()) this.#end(id);
   }
 
-  /** What the repeated checks have shown about the paths to the linked servers. */
+  /** What the repeated checks have shown about the paths to the running servers. */
   paths(): PathFacts[] {
-    const linked = [...this.#histories].filter(([peer]) => this.#parts.peers.isUp(peer));
-    return linked.map(([peer, { findings }]) => ({ peer, ...findings }));
+    const running = [...this.#histories].filter(([peer]) => this.#mayRun(peer));
+    return running.map(([peer, { findings }]) => ({ peer, ...findings }));
   }
 
   /** The refusals at a server's addresses, for a report. Never rejects. */
@@ -85,20 +88,23 @@ export class AddressCheck {
   }
 
   async #seenFromHere(id: PeerId): Promise<AddressFindings> {
+    const { peers } = this.#parts;
+    if (id !== peers.self && !peers.isUp(id)) return nothingFound;
     const check = this.#checkOf(id);
     await check?.settled;
     return check?.found ?? nothingFound;
   }
 
-  /** Returns the server's check, which begins anew for another process or other addresses. An unlinked server has none. */
+  /** Returns the server's check, which begins anew for another process or other addresses. A removed server has none. */
   #checkOf(id: PeerId): Check | undefined {
     const { peers, roster } = this.#parts;
     const addresses = roster.find(id)?.addresses ?? [];
     const subject = [peers.bootIdOf(id), ...addresses].join(' ');
     const known = this.#checks.get(id);
-    if (known?.subject === subject) return known;
+    const isWanted = !this.#isStopped && (id === peers.self || peers.peers().includes(id));
+    if (isWanted && known?.subject === subject) return known;
     this.#end(id);
-    if (this.#isStopped || (id !== peers.self && !peers.isUp(id))) return undefined;
+    if (!isWanted) return undefined;
     const check: Check = { subject, addresses, ending: new AbortController(), found: nothingFound };
     this.#checks.set(id, check);
     void this.#run(id, check);
@@ -116,7 +122,7 @@ export class AddressCheck {
   async #run(id: PeerId, check: Check): Promise<void> {
     const { runtime, peers } = this.#parts;
     const parts = { ...this.#parts, signal: check.ending.signal };
-    const dials = check.addresses.map((address) => dialAddress(parts, address));
+    const dials = this.#mayRun(id) ? check.addresses.map((address) => dialAddress(parts, address)) : [];
     const dialled = Promise.all(dials).then((outcomes) => {
       check.found = refusalsOf(outcomes);
     });
@@ -127,11 +133,18 @@ export class AddressCheck {
     const history = this.#histories.get(id) ?? new PathHistory();
     this.#histories.set(id, history);
     history.add(visits, peers.isHeard(id) ? 'heard' : 'silent');
-    const isInDoubt = history.isInDoubt || check.found.closed.length > 0 || check.found.refusal !== undefined;
+    const isRefused = check.found.closed.length > 0 || check.found.refusal !== undefined;
+    const isInDoubt = history.isInDoubt || isRefused || dials.length === 0;
     const again = (): void => {
       if (this.#checkOf(id) === check) void this.#run(id, check);
     };
     check.next = runtime.setTimer(isInDoubt ? pauseMs.inDoubt : pauseMs.healthy, again, { keepAlive: false });
+  }
+
+  /** A server without a link may run too, if its machine accepts connections whose handshakes then stall. */
+  #mayRun(id: PeerId): boolean {
+    const { peers } = this.#parts;
+    return id === peers.self || peers.isUp(id) || peers.failureOf(id)?.reason === 'silent';
   }
 
   #wait(): Promise<void> {

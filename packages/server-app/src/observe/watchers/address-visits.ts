@@ -8,10 +8,11 @@ import {
 } from '@lic/interfaces';
 import { linkFailureOf } from '../../cluster/peers/link-failure.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
-import { schemeOf } from '../../cluster/roster/listening.ts';
+import { schemeOf, schemePairsOf, withScheme } from '../../cluster/roster/listening.ts';
 import type { Visit } from './path-history.ts';
 
-export interface VisitParts extends Pick<ServerContext, 'runtime' | 'peers'> {
+export interface VisitParts extends Pick<ServerContext, 'runtime'> {
+  readonly peers: Pick<ServerContext['peers'], 'self' | 'probePath'>;
   readonly transports: readonly Transport[];
   /** Ends the pending dials and probes. */
   readonly signal: AbortSignal;
@@ -23,6 +24,8 @@ const dialMsMax = 4_000;
 /** The outcome of a dial. Both `connection` and `failure` are absent if this server has no transport for the address. */
 export interface Dial extends Visit {
   readonly connection?: Connection | undefined;
+  /** Whether the other machine has accepted a dial that has then failed. */
+  readonly isAccepted?: boolean;
   /** The code of a failure that may show that nothing listens at the address. */
   readonly code?: string | undefined;
 }
@@ -46,7 +49,7 @@ export async function dialAddress({ runtime, transports, signal }: VisitParts, a
     // A failure of this machine's resolver says nothing about the address.
     const code = isAccepted || lookupFailureOf(error) === 'resolver-failed' ? undefined : errorCode(error);
     const progress = { isAccepted, isConnected: false, isLate: attempt.signal.aborted };
-    return { address, code, failure: linkFailureOf(error, address, progress) };
+    return { address, code, isAccepted, failure: linkFailureOf(error, address, progress) };
   } finally {
     limit.cancel();
     signal.removeEventListener('abort', abort);
@@ -64,13 +67,33 @@ export async function probeFirst(
 ): Promise<readonly Visit[]> {
   const visits: Visit[] = [];
   for (const pending of dials) {
-    const { address, connection, failure } = await pending;
+    const dial = await pending;
     const isDone = parts.signal.aborted || visits.some(({ reading }) => reading !== undefined);
-    const isProbed = connection !== undefined && peer !== parts.peers.self && !isDone;
-    visits.push(isProbed ? await probe(parts, peer, { address, connection }) : { address, failure });
-    connection?.close();
+    visits.push(isDone || peer === parts.peers.self ? dial : await examine(parts, peer, dial));
+    dial.connection?.close();
   }
   return visits;
+}
+
+async function examine(parts: VisitParts, peer: PeerId, { address, connection, failure }: Dial): Promise<Visit> {
+  if (connection !== undefined) return probe(parts, peer, { address, connection });
+  const isLarge = failure?.reason === 'silent' && (await losesTlsHandshake(parts, peer, address));
+  return isLarge ? { address, reading: { largeMessage: 'lost' } } : { address, failure };
+}
+
+/**
+ * Finds out why a TLS handshake has stalled. With a post-quantum key or a certificate chain, that handshake is itself
+ * a large message. A small one without TLS tells the causes apart: a running server answers it or hangs up, and a
+ * paused one stays silent.
+ */
+async function losesTlsHandshake(parts: VisitParts, peer: PeerId, tlsAddress: string): Promise<boolean> {
+  const pair = [...schemePairsOf(parts.transports)].find(([, withTls]) => withTls === schemeOf(tlsAddress));
+  if (pair === undefined) return false;
+  const address = withScheme(tlsAddress, pair[0]);
+  const { connection, failure, isAccepted } = await dialAddress(parts, address);
+  if (connection === undefined) return isAccepted === true && failure?.reason === 'other';
+  const visit = await probe(parts, peer, { address, connection });
+  return visit.failure?.reason === 'other' || visit.reading?.largeMessage === 'lost';
 }
 
 async function probe(

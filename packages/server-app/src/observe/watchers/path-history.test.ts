@@ -15,7 +15,7 @@ function findingsOf(visits: readonly Visit[], peer: 'heard' | 'silent' = 'heard'
   return history.findings;
 }
 
-it.each(['timeout', 'silent', 'wrong-server'] as const)('reports three failures in a row: %s', (reason) => {
+it.each(['timeout', 'silent', 'wrong-server', 'other'] as const)('reports three failures in a row: %s', (reason) => {
   expect(findingsOf([answered(), ...thrice(failed(reason))]).failures).toMatchObject([{ reason, address }]);
 });
 
@@ -26,6 +26,19 @@ it.each([
   ['refuses the probe', [answered(), ...thrice(failed('handshake'))]],
 ])('reports no address that %s', (_, visits) => {
   expect(findingsOf(visits).failures).toEqual([]);
+});
+
+it('reports a name that has always led to the wrong server, unless another address leads to the right one', () => {
+  expect(findingsOf(thrice(failed('wrong-server'))).failures).toHaveLength(1);
+  const history = new PathHistory();
+  for (const visit of thrice(failed('wrong-server')))
+    history.add([visit, { ...answered(), address: 'tls://direct:7411' }], 'heard');
+  expect(history.findings.failures).toEqual([]);
+});
+
+it('forgets readings that three checks could not repeat', () => {
+  const findings = findingsOf([...thrice(lossy), ...thrice(failed('handshake'))]);
+  expect(findings).toEqual({ failures: [], losesLargeMessages: false, roundTripMs: 0 });
 });
 
 it('reports no address of a peer that is silent on its link too', () => {

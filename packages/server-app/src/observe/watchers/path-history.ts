@@ -3,10 +3,10 @@ import type { PathReading } from '../../cluster/peers/path-probe.ts';
 import type { PathFacts } from '../../cluster/replica/server-facts.ts';
 
 /** A fault counts once this many checks in a row have met it, because a single check may have met a busy server. */
-export const checksInRow = 3;
+const checksInRow = 3;
 
 /** The failures that count only at an address that has answered before. Refusals are reported at once. */
-const lastingReasons: ReadonlySet<LinkFailureReason> = new Set(['timeout', 'silent', 'wrong-server']);
+const lastingReasons: ReadonlySet<LinkFailureReason> = new Set(['timeout', 'silent', 'other']);
 
 /** The outcome of a new connection to one address of a peer. */
 export interface Visit {
@@ -22,6 +22,7 @@ export class PathHistory {
   #failures = new Map<string, { readonly failure: LinkFailure; readonly count: number }>();
   #roundTripsMs: readonly number[] = [];
   #largeMessagesLost = 0;
+  #checksWithoutReading = 0;
 
   get findings(): Omit<PathFacts, 'peer'> {
     const lasting = [...this.#failures.values()].filter(({ count }) => count >= checksInRow);
@@ -40,17 +41,35 @@ export class PathHistory {
 
   /** Adds a check. Unless the peer is `heard` on its link, it may be down, and failures say nothing about its addresses. */
   add(visits: readonly Visit[], peer: 'heard' | 'silent'): void {
+    const reading = visits.find((visit) => visit.reading !== undefined)?.reading;
     const before = this.#failures;
     this.#failures = new Map();
     for (const { address, failure } of visits) {
-      if (failure === undefined) this.#answered.add(address);
-      else if (peer === 'heard' && this.#answered.has(address) && lastingReasons.has(failure.reason))
+      if (failure === undefined) {
+        this.#answered.add(address);
+        continue;
+      }
+      const hasStoppedAnswering = this.#answered.has(address) && lastingReasons.has(failure.reason);
+      // If another address leads to the peer, this one may be that of a load balancer.
+      const isWrongName = failure.reason === 'wrong-server' && reading === undefined;
+      if (peer === 'heard' && (hasStoppedAnswering || isWrongName))
         this.#failures.set(address, { failure, count: (before.get(address)?.count ?? 0) + 1 });
     }
-    const reading = visits.find((visit) => visit.reading !== undefined)?.reading;
-    if (reading === undefined) return;
-    this.#roundTripsMs = [...this.#roundTripsMs, reading.roundTripMs].slice(-checksInRow);
-    if (reading.largeMessage === 'arrived') this.#largeMessagesLost = 0;
-    if (reading.largeMessage === 'lost') this.#largeMessagesLost += 1;
+    if (reading === undefined) this.#ageReadings();
+    else this.#addReading(reading);
+  }
+
+  #addReading({ roundTripMs, largeMessage }: PathReading): void {
+    this.#checksWithoutReading = 0;
+    if (roundTripMs !== undefined) this.#roundTripsMs = [...this.#roundTripsMs, roundTripMs].slice(-checksInRow);
+    if (largeMessage === 'arrived') this.#largeMessagesLost = 0;
+    if (largeMessage === 'lost') this.#largeMessagesLost += 1;
+  }
+
+  #ageReadings(): void {
+    this.#checksWithoutReading += 1;
+    if (this.#checksWithoutReading < checksInRow) return;
+    this.#roundTripsMs = [];
+    this.#largeMessagesLost = 0;
   }
 }

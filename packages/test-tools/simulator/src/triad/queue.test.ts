@@ -175,8 +175,9 @@ describe('a queue entry that ends in the batch of the request that lists it', { 
   const outdated = { t: 'error', code: 'BUSY', details: { reason: 'OUTDATED' } };
 
   it('is not reported as queued to a repeated checkout on another connection', async () => {
-    const cluster = await Cluster.start({ features: one });
+    const cluster = await Cluster.start({ features: one, latency: { minMs: 1, maxMs: 1 } });
     const leader = await cluster.leader();
+    for (const server of cluster.servers) server.syncMs = 4;
     const [a] = (await sessions(cluster, leader, 1)) as [ScriptedSession];
     const answers: Answer[] = [];
     for (let offsetMs = 0; offsetMs < 6; offsetMs += 0.25) {
@@ -186,6 +187,9 @@ describe('a queue entry that ends in the batch of the request that lists it', { 
       await b.repeat(message, 1);
       b.link = await cluster.link(leader);
       a.link.send({ t: 'checkin', ...a.nextRequest(), grant: seat.id });
+      await cluster.run(1);
+      // While the disks write this request, the next commands gather in one batch.
+      a.link.send(a.checkoutMessage());
       await cluster.run(offsetMs);
       // An HTTP caller repeats its checkout as the same attempt, so the epoch stays.
       answers.push(await b.repeat(message, 1));
