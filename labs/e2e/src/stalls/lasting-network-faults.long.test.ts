@@ -73,8 +73,8 @@ it.for(['tcp', 'tls'] as const)('the status names the MTU if jumbo frames are dr
   await using triad = await start(lab, scheme);
   lab.setRouterMtu(1_500);
   const policy = join(triad.directory, 'policy.yaml');
-  writeFileSync(policy, `# ${'x'.repeat(3_000)}\nrules: []\n`);
-  await using _applying = triad.run('desktop', 'policy', 'apply', policy, '--yes');
+  writeFileSync(policy, `policy: 1\n# ${'x'.repeat(3_000)}\nrules: []\n`);
+  await using _applying = triad.run('desktop', 'policy', 'apply', policy);
   // Each path is found by itself, and each server has two.
   const text = await statusWith(triad, /LARGE_MESSAGES_LOST.*LARGE_MESSAGES_LOST/s);
   expect(text).toMatch(/Small messages .* arrive,\s+but\s+large\s+ones.*MTU/s);
