@@ -54,11 +54,13 @@ it('refuses a second process, finishes a request when it stops, and takes --rest
 
   const { token } = (await served.activate(key, 1)).body;
   const slow = request(`${served.url}/v1/activate`, { method: 'POST', headers: { expect: '100-continue' } });
+  const answered = once(slow, 'response');
   await once(slow, 'continue');
   service.signal('SIGTERM');
   await service.line('the service stops');
   expect((await served.ask('/health')).status).toBe(503);
-  const [answer] = (await once(slow.end(JSON.stringify(activation(key, 1))), 'response')) as [IncomingMessage];
+  slow.end(JSON.stringify(activation(key, 1)));
+  const [answer] = (await answered) as [IncomingMessage];
   expect(answer.resume().statusCode).toBe(200);
   expect(await service.ended()).toBe(0);
 

@@ -31,6 +31,10 @@ const commonHeaders = {
   'x-content-type-options': 'nosniff',
 };
 
+function rejectAsStopping(): Promise<Response> {
+  return Promise.reject(new LicError('ACTIVATION_UNAVAILABLE', 'The service is stopping.'));
+}
+
 /** One port of the service, without its socket: it admits, routes and answers requests, and finishes them at a stop. */
 export class HttpPort {
   readonly #options: HttpPortOptions;
@@ -94,8 +98,10 @@ export class HttpPort {
       return refusal;
     };
     const admission = isFromHosting?.(exchange) === true ? this.#hostingAdmission : this.#admission;
+    // This is decided on arrival, so that a stop also finishes the requests that wait for their turn.
+    const respond = this.#isClosed ? rejectAsStopping : () => this.#route({ exchange, refuse }, path, methods);
     const response = await admission
-      .admit(exchange.address, () => this.#route({ exchange, refuse }, path, methods))
+      .admit(exchange.address, respond)
       .catch((error: unknown) => refusalResponse(refuse(error)));
     onAnswer?.(knownPath, code, runtime.monotonic() - beganMs);
     if (response.status === 405) response.headers.set('allow', methods.join(', '));
@@ -103,7 +109,6 @@ export class HttpPort {
   }
 
   async #route(call: Call, path: string, methods: readonly string[]): Promise<Response> {
-    if (this.#isClosed) throw new LicError('ACTIVATION_UNAVAILABLE', 'The service is stopping.');
     if (methods.length === 0) throw new LicError('NOT_FOUND', 'There is no such path: /openapi.json lists all.');
     // Node leaves out the body of an answer to HEAD.
     const method = call.exchange.method === 'HEAD' ? 'GET' : call.exchange.method;
