@@ -29,7 +29,7 @@ it('a stand-by rehearses once, some seconds after its start, and only while it s
 });
 
 it('a server that is still forming rehearses once it is a stand-by', async () => {
-  const { world, inspection, rehearse } = started('forming');
+  const { world, inspection, rehearse } = started('forming', 3_000);
   await world.run({ forMs: 60_000 });
   expect(rehearse).not.toHaveBeenCalled();
   inspection.state = 'standby';
@@ -39,7 +39,7 @@ it('a server that is still forming rehearses once it is a stand-by', async () =>
 
 it.each([
   ['a leader', 'in-control', 500],
-  ['a stand-by with long election timeouts', 'standby', 5_000],
+  ['a stand-by with long election timeouts', 'standby', 3_001],
 ] as const)('%s does not rehearse', async (_, state, electionTimeoutMinMs) => {
   const { world, rehearse } = started(state, electionTimeoutMinMs);
   await world.run({ forMs: 60_000 });

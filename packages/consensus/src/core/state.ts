@@ -221,7 +221,10 @@ export interface RaftState {
   positions: number;
   links: Map<PeerId, LinkState>;
 
-  /** When the last message from `leader` arrived; -Infinity if none has, its link has closed, or it is missed. */
+  /**
+   * When the last message from `leader` arrived. It is -Infinity if none has, if the link has closed, or if the leader
+   * has been silent for the minimum election timeout.
+   */
   heardAt: number;
   /** When a leader was last known, directly or from another server. */
   leaderKnownAt: number;
@@ -235,8 +238,8 @@ export interface RaftState {
    */
   graceUntil?: number;
   /**
-   * After the link to the leader has closed, rejected pre-votes are retried until `urgentUntil`. The next retry is due
-   * at `askAt`.
+   * After the link to the leader has closed or gone silent, rejected pre-votes are retried until `urgentUntil`. The next
+   * retry is due at `askAt`.
    */
   urgentUntil: number;
   askAt: number;

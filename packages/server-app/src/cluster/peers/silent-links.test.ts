@@ -37,14 +37,14 @@ function throttled(counting: 'counts bytes' | 'counts no bytes'): Change {
 }
 
 /** Two linked servers, of which `a` chooses among links. */
-async function pair(change: Change = (connection) => connection) {
+async function pair(change: Change = (connection) => connection, watchMs = 500) {
   const world = createVirtualWorld({ seed: 1 });
   const network = createMemoryNetwork({ world, latency: { minMs: 5, maxMs: 5 } });
   const members = await makeMembers(ed25519Scheme, 2);
   const start = async (host: string, at: number) => {
     const runtime = world.runtime(host);
     const transport = changing(network.transport(host), change);
-    const server = await startPeers({ scheme: ed25519Scheme, members, at, runtime, transport });
+    const server = await startPeers({ scheme: ed25519Scheme, members, at, runtime, transport, watchMs });
     return { ...server, runtime, transport: transport({ runtime, logger: server.logger }) };
   };
   const servers = { a: await start('a', 0), b: await start('b', 1) };
@@ -88,6 +88,13 @@ describe.each([
     await run(600);
     network.halfOpen(from, to);
     await run(2_000);
+    expect(ends()).toEqual(['end b replaced', 'end a replaced']);
+  });
+
+  it("a link that dies is replaced within a checkout's wait, however long the election timeout is", async () => {
+    const { network, run, ends } = await pair(undefined, 60_000);
+    network.halfOpen(from, to);
+    await run(7_000);
     expect(ends()).toEqual(['end b replaced', 'end a replaced']);
   });
 

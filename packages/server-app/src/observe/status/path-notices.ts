@@ -10,6 +10,8 @@ export interface NamedPath extends Omit<PathFacts, 'peer'> {
   readonly to: string;
 }
 
+const mtuAdvice = 'Correct the MTU first: the network between the servers loses large messages.';
+
 /** The findings of all servers that have answered. */
 export function pathsOf(
   servers: readonly PeerEndpoint[],
@@ -39,13 +41,17 @@ export function pairNotices(
 /** One notice for each server at whose addresses new connections keep failing, although its links work. */
 export function unreachableNotices(paths: readonly NamedPath[]): readonly Notice[] {
   return distinct(
-    paths.flatMap(({ to, failures: [first] }) => (first === undefined ? [] : [noticeAt(to, unreachable(to, first))])),
+    paths.flatMap((path) => path.failures.map((failure) => noticeAt(path.to, unreachable(path, failure)))),
   );
 }
 
-function unreachable(server: string, failure: ReportedFailure): Notice {
+function unreachable({ to, losesLargeMessages }: NamedPath, failure: ReportedFailure): Notice {
+  if (losesLargeMessages && failure.reason === 'silent')
+    return notice('ADDRESS_UNREACHABLE', `Its open links work, but new connections to ${failure.address} stall.`, {
+      advice: mtuAdvice,
+    });
   if (failure.reason !== 'timeout') {
-    const { text, advice } = explainFailure(failure, server);
+    const { text, advice } = explainFailure(failure, to);
     return notice('ADDRESS_UNREACHABLE', `Its open links work, but new ones fail. ${text}`, { advice });
   }
   const advice = 'Open the port in the firewalls, and check that the address leads to that machine.';
@@ -67,13 +73,13 @@ export function largeMessageNotices(paths: readonly NamedPath[]): readonly Notic
  * servers on such a path look lost, and the usual advice would be to start them.
  */
 export function withMtuAdvice(notices: readonly Notice[], paths: readonly NamedPath[]): Notice[] {
-  const affected = paths.flatMap(({ from, to, losesLargeMessages }) => (losesLargeMessages ? [from, to] : []));
-  const isEffect = ({ code, server }: Notice): boolean =>
-    code === 'NO_QUORUM'
-      ? affected.length > 0
-      : ['SERVER_LOST', 'LINK_DOWN'].includes(code) && affected.some((name) => name === server);
-  const advice = 'Correct the MTU first: the network between the servers loses large messages.';
-  return notices.map((one) => (isEffect(one) ? { ...one, advice } : one));
+  const lossy = paths.filter(({ losesLargeMessages }) => losesLargeMessages);
+  return notices.map((one) => (lossy.some((path) => isEffectOf(path, one)) ? { ...one, advice: mtuAdvice } : one));
+}
+
+function isEffectOf({ from, to }: NamedPath, { code, id, server }: Notice): boolean {
+  if (code === 'SERVER_LOST') return server === from || server === to;
+  return code === 'NO_QUORUM' || id === `LINK_DOWN/${from}@${to}` || id === `LINK_DOWN/${to}@${from}`;
 }
 
 function distinct(notices: readonly Notice[]): readonly Notice[] {

@@ -72,7 +72,7 @@ export class AddressCheck {
 
   /** What the repeated checks have shown about the paths to the running servers. */
   paths(): PathFacts[] {
-    const running = [...this.#histories].filter(([peer]) => this.#mayRun(peer));
+    const running = [...this.#histories].filter(([peer]) => this.#mayBeRunning(peer));
     return running.map(([peer, { findings }]) => ({ peer, ...findings }));
   }
 
@@ -122,7 +122,7 @@ export class AddressCheck {
   async #run(id: PeerId, check: Check): Promise<void> {
     const { runtime, peers } = this.#parts;
     const parts = { ...this.#parts, signal: check.ending.signal };
-    const dials = this.#mayRun(id) ? check.addresses.map((address) => dialAddress(parts, address)) : [];
+    const dials = this.#mayBeRunning(id) ? check.addresses.map((address) => dialAddress(parts, address)) : [];
     const dialled = Promise.all(dials).then((outcomes) => {
       check.found = refusalsOf(outcomes);
     });
@@ -142,7 +142,7 @@ export class AddressCheck {
   }
 
   /** A server without a link may run too, if its machine accepts connections whose handshakes then stall. */
-  #mayRun(id: PeerId): boolean {
+  #mayBeRunning(id: PeerId): boolean {
     const { peers } = this.#parts;
     return id === peers.self || peers.isUp(id) || peers.failureOf(id)?.reason === 'silent';
   }

@@ -1,29 +1,33 @@
-import { type DialOptions, LicError, type Transport } from '@lic/interfaces';
+import { type Connection, type DialOptions, LicError, type Transport } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';
 import { dialAddress, probeFirst } from './address-visits.ts';
 
-const address = 'wss://lic2:7412';
-
 it.each([
-  ['a running server has lost a large message', 'answers', { reading: { largeMessage: 'lost' } }],
-  ['a paused server has not', 'is silent', { failure: { reason: 'silent' } }],
-])('a TLS handshake that stalls at %s', async (_, withoutTls, visit) => {
+  ['a running server has lost a large message', ['stalls', 'opens', 'stalls'], 'lost'],
+  ['a paused server has lost none', ['stalls', 'stalls'], undefined],
+  ['a server whose pause then ends has lost none', ['stalls', 'opens', 'opens'], undefined],
+  ['the proxy of a paused server has lost none', ['stalls', 'is rejected'], undefined],
+])('a TLS handshake that stalls at %s', async (_, dials, largeMessage) => {
   const world = createVirtualWorld({ seed: 1 });
+  const hangUp = new LicError('HANDSHAKE_CLOSED', 'socket hang up');
   const transport: Transport = {
     schemes: ['ws', 'wss'],
     withTls: { ws: 'wss' },
     listen: () => Promise.reject(new Error('not needed')),
-    dial: (to, { onAccepted, signal }: DialOptions = {}) =>
-      new Promise((_resolve, reject) => {
+    dial: (_address, { onAccepted, signal }: DialOptions = {}) =>
+      new Promise((resolve, reject) => {
         onAccepted?.();
         signal?.addEventListener('abort', () => reject(new Error('aborted')));
-        if (to === 'ws://lic2:7412' && withoutTls === 'answers') reject(new LicError('DIAL_FAILED', 'socket hang up'));
+        const dial = dials.shift();
+        if (dial === 'opens') resolve({ close() {} } as Connection);
+        if (dial === 'is rejected') reject(hangUp);
       }),
   };
-  const peers = { self: 'a', probePath: () => Promise.resolve(undefined) };
+  const peers = { self: 'a', probePath: () => Promise.reject(hangUp) };
   const parts = { runtime: world.runtime('a'), peers, transports: [transport], signal: new AbortController().signal };
-  const visits = probeFirst(parts, 'b', [dialAddress(parts, address)]);
+  const visits = probeFirst(parts, 'b', [dialAddress(parts, 'wss://lic2:7412')]);
   await world.run({ forMs: 10_000 });
-  expect(await visits).toMatchObject([visit]);
+  const [visit] = await visits;
+  expect([visit?.failure?.reason, visit?.reading?.largeMessage]).toEqual(['silent', largeMessage]);
 });

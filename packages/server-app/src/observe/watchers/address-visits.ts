@@ -24,8 +24,6 @@ const dialMsMax = 4_000;
 /** The outcome of a dial. Both `connection` and `failure` are absent if this server has no transport for the address. */
 export interface Dial extends Visit {
   readonly connection?: Connection | undefined;
-  /** Whether the other machine has accepted a dial that has then failed. */
-  readonly isAccepted?: boolean;
   /** The code of a failure that may show that nothing listens at the address. */
   readonly code?: string | undefined;
 }
@@ -49,7 +47,7 @@ export async function dialAddress({ runtime, transports, signal }: VisitParts, a
     // A failure of this machine's resolver says nothing about the address.
     const code = isAccepted || lookupFailureOf(error) === 'resolver-failed' ? undefined : errorCode(error);
     const progress = { isAccepted, isConnected: false, isLate: attempt.signal.aborted };
-    return { address, code, isAccepted, failure: linkFailureOf(error, address, progress) };
+    return { address, code, failure: linkFailureOf(error, address, progress) };
   } finally {
     limit.cancel();
     signal.removeEventListener('abort', abort);
@@ -77,8 +75,8 @@ export async function probeFirst(
 
 async function examine(parts: VisitParts, peer: PeerId, { address, connection, failure }: Dial): Promise<Visit> {
   if (connection !== undefined) return probe(parts, peer, { address, connection });
-  const isLarge = failure?.reason === 'silent' && (await losesTlsHandshake(parts, peer, address));
-  return isLarge ? { address, reading: { largeMessage: 'lost' } } : { address, failure };
+  const isHandshakeLost = failure?.reason === 'silent' && (await losesTlsHandshake(parts, peer, address));
+  return isHandshakeLost ? { address, failure, reading: { largeMessage: 'lost' } } : { address, failure };
 }
 
 /**
@@ -90,10 +88,15 @@ async function losesTlsHandshake(parts: VisitParts, peer: PeerId, tlsAddress: st
   const pair = [...schemePairsOf(parts.transports)].find(([, withTls]) => withTls === schemeOf(tlsAddress));
   if (pair === undefined) return false;
   const address = withScheme(tlsAddress, pair[0]);
-  const { connection, failure, isAccepted } = await dialAddress(parts, address);
-  if (connection === undefined) return isAccepted === true && failure?.reason === 'other';
+  const { connection } = await dialAddress(parts, address);
+  // A rejected dial proves nothing: it may be the answer of a proxy whose server is paused.
+  if (connection === undefined) return false;
   const visit = await probe(parts, peer, { address, connection });
-  return visit.failure?.reason === 'other' || visit.reading?.largeMessage === 'lost';
+  if (visit.failure?.reason !== 'other') return visit.reading?.largeMessage === 'lost';
+  // The server has hung up, so it runs. But a pause may have ended just now.
+  const again = await dialAddress(parts, tlsAddress);
+  again.connection?.close();
+  return again.failure?.reason === 'silent';
 }
 
 async function probe(
