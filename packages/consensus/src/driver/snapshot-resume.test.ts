@@ -6,14 +6,14 @@ import type { SnapshotChunk } from '../core/messages.ts';
 import { decodeMessage } from '../wire/codec.ts';
 import { encodeConfiguration } from '../wire/configuration.ts';
 import { SnapshotReceiver } from './snapshot-receiver.ts';
-import { SnapshotSender, snapshotChunksInFlightMax } from './snapshot-sender.ts';
+import { SnapshotSender, snapshotReadsInFlightMax } from './snapshot-sender.ts';
 
 const config = encodeConfiguration([{ id: 'a', incarnation: 'a-1', voter: true }]);
 const meta: SnapshotMeta = { index: 9, term: 2, config };
 const pieceCount = 20;
 
-/** Leader `a` with a snapshot of 20 chunks, and `c`, on a link of one millisecond that loses what it is told to. */
-async function setUp() {
+/** Leader `a` with a snapshot of 20 pieces, and `c`, on a link of one millisecond that loses what it is told to. */
+async function setUp({ pieceBytes = 0, bytesPerMs = Infinity } = {}) {
   const world = createVirtualWorld({ seed: 'snapshot resume' });
   const runtime = world.runtime('a');
   const from = createMemoryLogStore(new MemoryDisk(), { runtime, syncMs: 1 });
@@ -22,7 +22,7 @@ async function setUp() {
   await world.settle();
   await opened;
   const chunks = async function* () {
-    for (let each = 0; each < pieceCount; each += 1) yield Buffer.from(`piece ${each};`);
+    for (let each = 0; each < pieceCount; each += 1) yield Buffer.from(`piece ${each};`.padEnd(pieceBytes));
   };
   const saved = from.saveSnapshot(meta, chunks());
   await world.run({ forMs: 50 });
@@ -40,6 +40,7 @@ async function setUp() {
     onReceived: (of) => received.push(of),
   });
   const ends: string[] = [];
+  let linkFreeAt = 0;
   const begin = () => {
     const link: PeerLink = {
       peer: 'c',
@@ -47,7 +48,9 @@ async function setUp() {
       send: (frame) => {
         const chunk = decodeMessage(frame) as SnapshotChunk;
         sent.push(chunk.sequence);
-        if (!isLost(chunk.sequence)) runtime.setTimer(1, () => receiver.onChunk('a', chunk, true));
+        linkFreeAt = Math.max(linkFreeAt, runtime.monotonic()) + frame.length / bytesPerMs;
+        const delayMs = linkFreeAt - runtime.monotonic() + 1;
+        if (!isLost(chunk.sequence)) runtime.setTimer(delayMs, () => receiver.onChunk('a', chunk, true));
         return true;
       },
       drained: async () => {},
@@ -85,6 +88,17 @@ describe('a snapshot transfer', () => {
     expect([received, ends, await stored()]).toEqual([[meta], ['sent 9'], pieceCount]);
   });
 
+  it.each([1_000, 256])('sends nothing twice on a link of %i kbit/s', async (kbitPerSecond) => {
+    const { world, sent, ends, begin, stored } = await setUp({
+      pieceBytes: 256 * 1_024,
+      bytesPerMs: kbitPerSecond / 8,
+    });
+    begin();
+    await world.run({ until: () => ends.length > 0, forMs: 200_000 });
+    expect([ends, await stored()]).toEqual([['sent 9'], pieceCount]);
+    expect(sent).toEqual([...new Set(sent)]);
+  });
+
   it('resumes after a broken link without resending what is on disk', async () => {
     const { world, sent, received, ends, begin, stored, lose } = await setUp();
     const first = begin();
@@ -98,8 +112,8 @@ describe('a snapshot transfer', () => {
     await world.run({ forMs: 200 });
     const again = sent.slice(before);
     expect(again[0]).toBe(0);
-    expect(again[1]).toBeGreaterThanOrEqual(before - snapshotChunksInFlightMax - 1);
-    expect(sent.length).toBeLessThanOrEqual(pieceCount + 2 + snapshotChunksInFlightMax);
+    expect(again[1]).toBeGreaterThanOrEqual(before - snapshotReadsInFlightMax - 1);
+    expect(sent.length).toBeLessThanOrEqual(pieceCount + 2 + snapshotReadsInFlightMax);
     expect([received, ends, await stored()]).toEqual([[meta], ['the link closed', 'sent 9'], pieceCount]);
   });
 
@@ -110,7 +124,7 @@ describe('a snapshot transfer', () => {
     begin();
     await world.run({ forMs: 3_000 });
     expect([received, ends, await stored()]).toEqual([[meta], ['sent 9'], pieceCount]);
-    expect(sent.length).toBeLessThanOrEqual(pieceCount + 2 + snapshotChunksInFlightMax);
+    expect(sent.length).toBeLessThanOrEqual(pieceCount + 2 + snapshotReadsInFlightMax);
   });
 
   it('is aborted by the receiver after 10 s of silence, and by the sender without answers', async () => {

@@ -4,10 +4,15 @@ import type { SnapshotReply } from '../core/messages.ts';
 import { encodeMessage } from '../wire/codec.ts';
 
 /**
- * The maximum number of chunks in flight to one peer. Each has at most 256 KiB, and is kept until the peer has it on
- * disk.
+ * The maximum number of reads from the store that are in flight to one peer. Each has at most 256 KiB, and is kept
+ * until the peer has it on disk.
  */
-export const snapshotChunksInFlightMax = 4;
+export const snapshotReadsInFlightMax = 4;
+/**
+ * The maximum size of a chunk on the link. A chunk must cross a slow link within {@link snapshotResendMs}, or its
+ * copies fill the link and the transfer times out. This size takes 1 s at 256 kbit/s.
+ */
+const chunkBytesMax = 32 * 1_024;
 /** The timeout of a transfer that makes no progress. */
 export const snapshotIdleMsMax = 10_000;
 /** The time after which unacknowledged chunks are sent again. */
@@ -112,18 +117,22 @@ export class SnapshotSender {
     this.index = meta.index;
     let sequence = 0;
     let checksum = 0;
-    for await (const data of snapshot.chunks) {
-      if (sequence === 1) await this.#waitForAck(0);
-      else await this.#waitForAck(sequence - snapshotChunksInFlightMax);
-      if (this.#isOver) return;
-      checksum = crc32(data, checksum);
-      if (sequence > this.#acknowledged) {
-        await this.#sendChunk(
-          sequence,
-          encodeMessage({ type: 'snapshot', term, meta, sequence, checksum: null, data }),
-        );
+    const lastSequenceOfReads: number[] = [];
+    for await (const read of snapshot.chunks) {
+      const awaitedSequence = lastSequenceOfReads.at(-snapshotReadsInFlightMax) ?? -1;
+      for (const data of chunksOf(read)) {
+        await this.#waitForAck(sequence === 1 ? 0 : awaitedSequence);
+        if (this.#isOver) return;
+        checksum = crc32(data, checksum);
+        if (sequence > this.#acknowledged) {
+          await this.#sendChunk(
+            sequence,
+            encodeMessage({ type: 'snapshot', term, meta, sequence, checksum: null, data }),
+          );
+        }
+        sequence += 1;
       }
-      sequence += 1;
+      lastSequenceOfReads.push(sequence - 1);
     }
     if (this.#isOver) return;
     const end = { sequence, checksum, data: new Uint8Array(0) };
@@ -131,4 +140,9 @@ export class SnapshotSender {
     await this.#waitForAck(sequence);
     if (this.#finish()) this.#parts.onSent(meta.index);
   }
+}
+
+function* chunksOf(bytes: Uint8Array): Generator<Uint8Array> {
+  for (let offset = 0; offset < bytes.length; offset += chunkBytesMax)
+    yield bytes.subarray(offset, offset + chunkBytesMax);
 }
