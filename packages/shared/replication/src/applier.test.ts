@@ -3,15 +3,15 @@ import { ListMachine } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
 import { Applier } from './applier.ts';
 
-/** A clock that advances by a millisecond with each read, and timers that the test fires. */
-function slowRuntime(): Runtime & { readonly timers: (() => void)[] } {
+/** A clock that advances by `stepMs` with each read, and timers that the test fires. */
+function slowRuntime(stepMs: number): Runtime & { readonly timers: (() => void)[] } {
   let now = 0;
   const timers: (() => void)[] = [];
   return {
     timers,
     now: () => now,
     monotonic: () => {
-      now += 1;
+      now += stepMs;
       return now;
     },
     setTimer: (_, callback) => {
@@ -22,8 +22,8 @@ function slowRuntime(): Runtime & { readonly timers: (() => void)[] } {
   };
 }
 
-function setUp(machine = new ListMachine()) {
-  const runtime = slowRuntime();
+function setUp(machine = new ListMachine(), stepMs = 1) {
+  const runtime = slowRuntime(stepMs);
   const told: string[] = [];
   const applier = new Applier(machine, runtime, {
     onResult: (entry, result) => told.push(`${entry.index}=${result}`),
@@ -54,6 +54,17 @@ describe('applying', () => {
     }
     expect(machine.list.length).toBe(10_000);
     expect(turns).toBeGreaterThan(10);
+  });
+
+  it.each(['a', 'slow:a'])('yields after the single command %s, if that has used up the time slice', async (text) => {
+    const { runtime, applier } = setUp(new ListMachine(), 50);
+    applier.add([command(1, text), command(2, 'b')]);
+    applier.run();
+    await Promise.resolve();
+    await Promise.resolve();
+    expect(applier.index).toBe(1);
+    runtime.timers.shift()?.();
+    expect([applier.index, runtime.timers]).toEqual([2, []]);
   });
 
   it('waits for the preparation of one command before it prepares the next', async () => {

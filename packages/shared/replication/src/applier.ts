@@ -2,7 +2,6 @@ import { errorMessage, type LogEntry, type Runtime, type StateMachine } from '@l
 
 /** The time slice for applying commands, after which the applier yields to the event loop. Milliseconds. */
 const sliceMs = 10;
-const entriesBetweenClockReads = 64;
 
 /** The events of an {@link Applier}, in log order. */
 export interface ApplierEvents<Result> {
@@ -87,7 +86,6 @@ export class Applier<Result> {
     this.#isBusy = true;
     const began = this.#runtime.monotonic();
     const before = this.index;
-    let untilClock = entriesBetweenClockReads;
     let isWaiting = false;
     while (!isWaiting && !this.#isStopped && !this.#isSuspended) {
       const item = this.#queue[0];
@@ -104,6 +102,12 @@ export class Applier<Result> {
         this.#events.onBatchEnd?.(item);
         continue;
       }
+      // The clock is read for each entry, since any command may also end a thousand grants or queue entries.
+      if (this.index > before && this.#runtime.monotonic() - began > sliceMs) {
+        isWaiting = true;
+        this.#runtime.setTimer(0, () => this.#continue());
+        break;
+      }
       this.#at += 1;
       // A newer snapshot than the one that was asked for may have been restored.
       if (entry.index <= this.index) continue;
@@ -119,12 +123,6 @@ export class Applier<Result> {
         continue;
       }
       isWaiting = !this.#apply(entry);
-      untilClock -= 1;
-      if (untilClock > 0 || isWaiting) continue;
-      untilClock = entriesBetweenClockReads;
-      if (this.#runtime.monotonic() - began <= sliceMs) continue;
-      isWaiting = true;
-      this.#runtime.setTimer(0, () => this.#continue());
     }
     if (!isWaiting) this.#isBusy = false;
     if (this.index > before && !this.#isStopped) this.#events.onApplied(this.index);
@@ -166,7 +164,12 @@ export class Applier<Result> {
         return;
       }
       this.#events.onApplied(entry.index);
-      this.#events.onPreparedApplied?.(this.#runtime.monotonic() - beganMs);
+      const tookMs = this.#runtime.monotonic() - beganMs;
+      this.#events.onPreparedApplied?.(tookMs);
+      if (tookMs > sliceMs && this.queued.length > 0) {
+        this.#runtime.setTimer(0, () => this.#continue());
+        return;
+      }
     }
     this.#continue();
   }
