@@ -1,10 +1,10 @@
 import type { AdminRequest, StatusReport } from '@lic/protocol';
 import type { NewBorrow } from './borrow/borrowing.ts';
 import type { BorrowStore } from './borrow/stored-borrow.ts';
-import type { Consumed } from './consumed.ts';
-import type { Listenable } from './emitter.ts';
-import type { Grant } from './grant.ts';
-import type { LicensedFeature } from './licensed-features.ts';
+import type { Consumed } from './calls/consumed.ts';
+import type { Listenable } from './events/emitter.ts';
+import type { Grant } from './grants/grant.ts';
+import type { LicensedFeature } from './licenses/licensed-features.ts';
 import type { ClientEvent } from './logic/outputs.ts';
 import type { BookOptions, BorrowOptions, CheckoutOptions, ConsumeOptions, FeatureRequest } from './options/options.ts';
 

@@ -3,7 +3,7 @@ import type { LicError, Runtime, TransportFactory } from '@lic/interfaces';
 import { describe, expect, test } from 'vitest';
 import { createClient } from './client.ts';
 import type { Client } from './client-interface.ts';
-import { isDenialError } from './errors.ts';
+import { isDenialError } from './errors/errors.ts';
 import type { ClientOptions } from './options/options.ts';
 import { type ServedTriad, serveTriad } from './testing/served-triad.ts';
 

@@ -4,15 +4,19 @@ import { runtime as platformRuntime } from '@lic/runtime';
 import { BorrowedGrants } from './borrow/borrowed-grants.ts';
 import { Borrowing, borrowings, type NewBorrow } from './borrow/borrowing.ts';
 import type { BorrowStore } from './borrow/stored-borrow.ts';
+import type { Consumed } from './calls/consumed.ts';
+import { Delivery } from './calls/delivery.ts';
+import { type CallOptions, PendingCalls } from './calls/pending-calls.ts';
 import type { AdminResult, ClientEvents, ProductClient } from './client-interface.ts';
 import { Driver, entropyBytes } from './connection/driver.ts';
+import { redirects } from './connection/redirects.ts';
+import { Route } from './connection/route.ts';
 import { type Trust, trustIn } from './connection/trust.ts';
-import type { Consumed } from './consumed.ts';
-import { Delivery } from './delivery.ts';
-import { Emitter } from './emitter.ts';
-import { ClientError, closedError } from './errors.ts';
-import type { Grant, GrantParts } from './grant.ts';
-import { type LicensedFeature, listFeatures } from './licensed-features.ts';
+import { ClientError, closedError } from './errors/errors.ts';
+import { Emitter } from './events/emitter.ts';
+import type { Grant, GrantParts } from './grants/grant.ts';
+import { RetakenGrants } from './grants/retaken-grants.ts';
+import { type LicensedFeature, listFeatures } from './licenses/licensed-features.ts';
 import { ClientLogic } from './logic/client-logic.ts';
 import { base64url } from './logic/entropy.ts';
 import type { CallId, Clocks, SessionlessRequest, Wanted } from './logic/inputs.ts';
@@ -47,10 +51,6 @@ import { checkedRevoked } from './options/revoked.ts';
 import { knownOrigins } from './options/servers-origin.ts';
 import { chooseTransports } from './options/transport-choice.ts';
 import { checkedTrust } from './options/vendor-keys.ts';
-import { type CallOptions, PendingCalls } from './pending-calls.ts';
-import { redirects } from './redirects.ts';
-import { RetakenGrants } from './retaken-grants.ts';
-import { Route } from './route.ts';
 
 /**
  * Creates a client that takes seats from license servers, under Node or in a browser.

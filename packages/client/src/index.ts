@@ -16,15 +16,15 @@ export type { NewBorrow } from './borrow/borrowing.ts';
 export type { EarlyReturn } from './borrow/early-return.ts';
 export { type Borrowed, type OpenBorrow, type OpenBorrowOptions, openBorrow } from './borrow/open-borrow.ts';
 export type { BorrowStore } from './borrow/stored-borrow.ts';
+export type { Consumed } from './calls/consumed.ts';
 export { createClient } from './client.ts';
 export type { AdminResult, BookingClient, Client, ClientEvents, ProductClient } from './client-interface.ts';
 export { type ConnectOptions, connectTo, type ServerConnection } from './connection/direct.ts';
-export type { Consumed } from './consumed.ts';
-export type { Listenable } from './emitter.ts';
-export { type ClientErrorCode, clientErrorCodes } from './error-codes.ts';
-export { ClientError, DenialError, isDenialError } from './errors.ts';
-export type { Grant, GrantEvents, SeatSource } from './grant.ts';
-export type { LicensedFeature } from './licensed-features.ts';
+export { type ClientErrorCode, clientErrorCodes } from './errors/error-codes.ts';
+export { ClientError, DenialError, isDenialError } from './errors/errors.ts';
+export type { Listenable } from './events/emitter.ts';
+export type { Grant, GrantEvents, SeatSource } from './grants/grant.ts';
+export type { LicensedFeature } from './licenses/licensed-features.ts';
 export type { GrantState } from './logic/grants/holding.ts';
 export type {
   BookOptions,

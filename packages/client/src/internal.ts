@@ -1,5 +1,6 @@
 // Code for Node that only the `lic` command uses. It may change in any version.
 
+export { redirects } from './connection/redirects.ts';
 export { keyVariable, pauseOf } from './node/activation/hosted-key.ts';
 export {
   type HostedChoice,
@@ -11,4 +12,3 @@ export { type HostedRecord, parseHostedRecord } from './node/activation/hosted-r
 export { postToVendor } from './node/activation/post-to-vendor.ts';
 export { checkedVendorUrl } from './node/activation/vendor-request.ts';
 export { HostedWays } from './node/sources/hosted-ways.ts';
-export { redirects } from './redirects.ts';

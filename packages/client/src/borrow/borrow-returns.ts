@@ -1,9 +1,9 @@
 import { type BorrowToken, type VendorKeys, verifyBorrowToken } from '@lic/core';
 import { isLicError, LicError, type Runtime } from '@lic/interfaces';
 import { encodeClientMessage, isLongerThan, protocolLimits } from '@lic/protocol';
-import { ClientError } from '../errors.ts';
+import { ClientError } from '../errors/errors.ts';
 import type { SessionlessRequest } from '../logic/inputs.ts';
-import { runSerially } from '../run-serially.ts';
+import { runSerially } from '../stores/run-serially.ts';
 import { earlyReturnOf } from './early-return.ts';
 import { believedWallMs, stopUsing, tokenIn } from './open-borrow.ts';
 import {

@@ -1,6 +1,6 @@
 import type { BorrowToken, EndReason, VendorKeys } from '@lic/core';
 import { errorMessage, isLicError, type Logger, type Runtime } from '@lic/interfaces';
-import { type Grant, HeldGrant } from '../grant.ts';
+import { type Grant, HeldGrant } from '../grants/grant.ts';
 import { type Holding, newHolding } from '../logic/grants/holding.ts';
 import type { WantedFeature } from '../logic/inputs.ts';
 import type { Revoked } from '../options/options.ts';

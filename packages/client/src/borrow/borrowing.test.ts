@@ -8,7 +8,7 @@ import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { createClient } from '../client.ts';
 import type { Client } from '../client-interface.ts';
-import { DenialError } from '../errors.ts';
+import { DenialError } from '../errors/errors.ts';
 import { fileBorrowStore } from '../node.ts';
 import { memoryStore } from '../testing/borrow-stores.ts';
 import { delayedStore } from '../testing/delayed-store.ts';

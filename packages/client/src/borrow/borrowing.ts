@@ -1,10 +1,10 @@
 import { type BorrowToken, isSameHostName, type VendorKeys } from '@lic/core';
 import { isLicError, LicError, type Runtime } from '@lic/interfaces';
-import { isDenialError } from '../errors.ts';
+import { isDenialError } from '../errors/errors.ts';
 import { base64url } from '../logic/entropy.ts';
 import type { SessionlessRequest, Wanted, WantedFeature } from '../logic/inputs.ts';
 import type { Revoked } from '../options/options.ts';
-import { runSerially } from '../run-serially.ts';
+import { runSerially } from '../stores/run-serially.ts';
 import { BorrowReturns } from './borrow-returns.ts';
 import { type BorrowEnd, checkClock } from './clock-check.ts';
 import { type EarlyReturn, earlyReturnOf } from './early-return.ts';

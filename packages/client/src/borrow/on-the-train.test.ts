@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { createClient } from '../client.ts';
-import { recordedPastEndMsMax } from '../recorded-time.ts';
+import { recordedPastEndMsMax } from '../stores/recorded-time.ts';
 import { fullDisk } from '../testing/borrow-stores.ts';
 import { delayedStore } from '../testing/delayed-store.ts';
 import { serveTriad } from '../testing/served-triad.ts';

@@ -1,13 +1,13 @@
 import { type BorrowToken, borrowTimeMs, type VendorKeys } from '@lic/core';
 import { LicError, type Runtime, type Timer } from '@lic/interfaces';
 import { runtime as platformRuntime } from '@lic/runtime';
-import { clockedAbort } from '../clocked-abort.ts';
+import { clockedAbort } from '../grants/clocked-abort.ts';
 import { closeWaitMs } from '../logic/timing.ts';
 import { checkName, checkRelease, checkStore } from '../options/arguments.ts';
 import type { Revoked } from '../options/options.ts';
 import { checkedRevoked } from '../options/revoked.ts';
 import { checkedKeys } from '../options/vendor-keys.ts';
-import { expiredOrWrongClock, recordedPastEndMsMax } from '../recorded-time.ts';
+import { expiredOrWrongClock, recordedPastEndMsMax } from '../stores/recorded-time.ts';
 import { type BorrowStore, loadBorrow, type StoredBorrow, saveBorrow } from './stored-borrow.ts';
 import { type VerifiedBorrow, verifiedBorrow } from './verified-borrow.ts';
 

@@ -1,5 +1,5 @@
 import { errorCode, LicError } from '@lic/interfaces';
-import { throwStoreFailed } from '../errors.ts';
+import { throwStoreFailed } from '../errors/errors.ts';
 
 /**
  * Keeps a borrow between runs of a product: in a file (`fileBorrowStore` of `lic/node`), a database or a browser's

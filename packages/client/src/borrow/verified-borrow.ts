@@ -9,7 +9,7 @@ import {
   type VendorKeys,
   verifyBorrowToken,
 } from '@lic/core';
-import { ClientError } from '../errors.ts';
+import { ClientError } from '../errors/errors.ts';
 import type { Revoked } from '../options/options.ts';
 import { findRevoked } from '../options/revoked.ts';
 

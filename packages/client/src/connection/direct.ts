@@ -9,7 +9,7 @@ import type {
 } from '@lic/protocol';
 import { runtime as platformRuntime } from '@lic/runtime';
 import type { AdminResult } from '../client-interface.ts';
-import { ClientError } from '../errors.ts';
+import { ClientError } from '../errors/errors.ts';
 import { checkAccess } from '../options/arguments.ts';
 import { checkedLogger } from '../options/client-logger.ts';
 import {

@@ -19,11 +19,11 @@ import {
   type ServerMessage,
   type WelcomeMessage,
 } from '@lic/protocol';
-import { ClientError } from '../errors.ts';
+import { ClientError } from '../errors/errors.ts';
+import { stallAdvice, stalledState } from '../errors/stall-advice.ts';
 import { base64url } from '../logic/entropy.ts';
 import type { KnownLicenses } from '../logic/grants/known-license.ts';
 import type { LinkFailure } from '../logic/inputs.ts';
-import { stallAdvice, stalledState } from '../stall-advice.ts';
 import { handshakeStages } from './handshake-stages.ts';
 import { answerProcessCheck } from './process-checks.ts';
 import { type Send, sendSigned } from './send-signed.ts';

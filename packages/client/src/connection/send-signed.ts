@@ -1,6 +1,6 @@
 import type { Connection } from '@lic/interfaces';
 import { type ClientMessage, encodeClientMessage, type WelcomeMessage, withProof } from '@lic/protocol';
-import { ClientError } from '../errors.ts';
+import { ClientError } from '../errors/errors.ts';
 
 /** A connection whose handshake is complete. */
 export interface VerifiedConnection {

@@ -1,4 +1,4 @@
-import { ClientError } from '../errors.ts';
+import { ClientError } from '../errors/errors.ts';
 
 const defaultPorts: Readonly<Record<string, number>> = { tls: 7411, tcp: 7411, wss: 7412, ws: 7412 };
 const portMax = 65_535;

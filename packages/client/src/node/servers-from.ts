@@ -1,5 +1,5 @@
 import { isLicError } from '@lic/interfaces';
-import { orError } from '../errors.ts';
+import { orError } from '../errors/errors.ts';
 import { checkOptions } from '../options/arguments.ts';
 import { namesOf } from '../options/option-names.ts';
 import { knownOrigins } from '../options/servers-origin.ts';

@@ -2,8 +2,8 @@ import { readFileSync, statSync } from 'node:fs';
 import { dirname, posix, resolve, win32 } from 'node:path';
 import { errorCode, errorMessage } from '@lic/interfaces';
 import { serversVariable } from '@lic/protocol';
-import { ClientError } from '../errors.ts';
-import { textOfFile } from '../license-texts.ts';
+import { ClientError } from '../errors/errors.ts';
+import { textOfFile } from '../licenses/license-texts.ts';
 import { mustBe } from '../options/arguments.ts';
 import { homeDirectory } from './directories.ts';
 

@@ -2,7 +2,7 @@ import { releaseMs } from '@lic/core';
 import type { Access } from '@lic/core/internal';
 import { type BorrowMessage, protocolLimits } from '@lic/protocol';
 import type { BorrowStore } from '../borrow/stored-borrow.ts';
-import { ClientError } from '../errors.ts';
+import { ClientError } from '../errors/errors.ts';
 import type { WantedFeature } from '../logic/inputs.ts';
 import { optionNames } from './option-names.ts';
 import type { BorrowOptions, CheckoutOptions, ClientOptions, FeatureRequest, Identity } from './options.ts';

@@ -1,5 +1,5 @@
 import { type LogFields, type Logger, silentLogger } from '@lic/interfaces';
-import { callBack } from '../call-back.ts';
+import { callBack } from '../events/call-back.ts';
 import { checkMethods } from './arguments.ts';
 import type { ClientLogger } from './options.ts';
 

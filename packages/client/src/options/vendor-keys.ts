@@ -1,6 +1,6 @@
 import { readVendorKeys, type VendorKeys } from '@lic/core';
 import { errorMessage } from '@lic/interfaces';
-import { ClientError } from '../errors.ts';
+import { ClientError } from '../errors/errors.ts';
 import type { TrustOptions } from './options.ts';
 
 /** The vendor's keys. Throws `INVALID_ARGUMENT` for text that is not a key, such as the name of its file. */

@@ -1,8 +1,8 @@
 import type { TransportFactory } from '@lic/interfaces';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { stacksPerSecondMax } from '../calls/stack-budget.ts';
 import { createClient } from '../client.ts';
 import type { Client } from '../client-interface.ts';
-import { stacksPerSecondMax } from '../stack-budget.ts';
 import { servedProduct } from '../testing/product.ts';
 
 const naming = (argument: string, words: string) => ({

@@ -3,7 +3,7 @@ import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
 import type { BorrowStore } from '../borrow/stored-borrow.ts';
 import { isObject } from '../options/arguments.ts';
 import type { Identity } from '../options/options.ts';
-import { runSerially } from '../run-serially.ts';
+import { runSerially } from '../stores/run-serially.ts';
 import type { TimeRecord } from './local-time.ts';
 
 /** The machine that a {@link LicenseStore} is on. Under Node, use `thisMachine` of `lic/node`. */

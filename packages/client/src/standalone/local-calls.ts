@@ -1,9 +1,9 @@
 import { type Denial, encodeBase64url } from '@lic/core';
 import { LicError, type Runtime } from '@lic/interfaces';
+import { describeConsumed } from '../calls/consumed.ts';
 import type { Client } from '../client-interface.ts';
-import { describeConsumed } from '../consumed.ts';
-import { DenialError } from '../errors.ts';
-import type { Grant } from '../grant.ts';
+import { DenialError } from '../errors/errors.ts';
+import type { Grant } from '../grants/grant.ts';
 import { checkCall, checkedRequest, checkedSeveral, checkOperation } from '../options/arguments.ts';
 import type { LocalGrants, Outcome } from './local-grants.ts';
 import { waitForSeat } from './wait-for-seat.ts';

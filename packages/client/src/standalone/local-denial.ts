@@ -1,5 +1,5 @@
 import { type Denial, type DenialCode, denialCodes, type License } from '@lic/core';
-import { dayText } from '../recorded-time.ts';
+import { dayText } from '../stores/recorded-time.ts';
 import type { Machine } from './license-store.ts';
 import { isTrial } from './local-time.ts';
 import { shownHostId } from './shown-host-id.ts';

@@ -1,10 +1,10 @@
 import type { EndReason, GrantView, LedgerReply, License } from '@lic/core';
 import { errorMessage, type Timer } from '@lic/interfaces';
-import { ClientError } from '../errors.ts';
-import { type Grant, type GrantParts, HeldGrant, type SeatSource } from '../grant.ts';
+import { ClientError } from '../errors/errors.ts';
+import { type Grant, type GrantParts, HeldGrant, type SeatSource } from '../grants/grant.ts';
 import { type Holding, newHolding } from '../logic/grants/holding.ts';
 import { closeAgainWaitMs, closeWaitMs } from '../logic/timing.ts';
-import { runSerially } from '../run-serially.ts';
+import { runSerially } from '../stores/run-serially.ts';
 import { grantsIn, type LedgerTransaction, poolOf, type SeatRequest } from './ledger-transaction.ts';
 import type { StoredLedger } from './stored-ledger.ts';
 

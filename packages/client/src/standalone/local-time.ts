@@ -1,6 +1,6 @@
 import { featureGraceEndMs, type License, unpackFeatures, withFirstUse } from '@lic/core';
 import { LicError } from '@lic/interfaces';
-import { dayText } from '../recorded-time.ts';
+import { dayText } from '../stores/recorded-time.ts';
 
 /** The largest clock change that does not count as a jump, ms. A wrong time zone causes a smaller one. */
 const stepMsMax = 86_400_000;

@@ -2,9 +2,9 @@ import { ed25519Scheme, hostBindingOf, type LicenseFeature, licenseLimits, signL
 import { dayMs, silentLogger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, test, vi } from 'vitest';
-import type { Grant } from '../grant.ts';
+import type { Grant } from '../grants/grant.ts';
 import { thisMachine } from '../node.ts';
-import { runSerially } from '../run-serially.ts';
+import { runSerially } from '../stores/run-serially.ts';
 import { fullDisk } from '../testing/borrow-stores.ts';
 import { delayedStore } from '../testing/delayed-store.ts';
 import { type OpenLicenseOptions, openLicense } from './open-license.ts';

@@ -10,9 +10,9 @@ import {
 } from '@lic/core';
 import { LicError, type Runtime } from '@lic/interfaces';
 import { runtime as platformRuntime } from '@lic/runtime';
-import { ClientError } from '../errors.ts';
-import { dateOf } from '../grant.ts';
-import { oneLicenseIn } from '../license-texts.ts';
+import { ClientError } from '../errors/errors.ts';
+import { dateOf } from '../grants/grant.ts';
+import { oneLicenseIn } from '../licenses/license-texts.ts';
 import { checkIdentity, checkMethods, checkOptions, mustBe } from '../options/arguments.ts';
 import { checkedLogger } from '../options/client-logger.ts';
 import { namesOf } from '../options/option-names.ts';

@@ -1,6 +1,6 @@
 import { errorCode, errorMessage, type Logger } from '@lic/interfaces';
-import { throwStoreFailed } from '../errors.ts';
-import { runSerially } from '../run-serially.ts';
+import { throwStoreFailed } from '../errors/errors.ts';
+import { runSerially } from '../stores/run-serially.ts';
 import { formatStore, type LicenseStore, parseStore, type StoredLicense, updateLicense } from './license-store.ts';
 
 /** The stores that a license may use. */

@@ -1,6 +1,6 @@
 import type { Runtime } from '@lic/interfaces';
-import { DenialError, isDenialError } from '../errors.ts';
-import type { Grant } from '../grant.ts';
+import { DenialError, isDenialError } from '../errors/errors.ts';
+import type { Grant } from '../grants/grant.ts';
 import type { CheckoutOptions } from '../options/options.ts';
 
 /** A waiting checkout tries again after this time, ms. */

@@ -1,5 +1,5 @@
 import type { ErrorMessage, ServerMessage } from '@lic/protocol';
-import type { ClientErrorCode } from '../../error-codes.ts';
+import type { ClientErrorCode } from '../../errors/error-codes.ts';
 import type { CallId, LinkId, SessionlessRequest } from '../inputs.ts';
 import type { Emit, Failure } from '../outputs.ts';
 import type { ServerLink, ServerLinks } from '../servers/server-links.ts';

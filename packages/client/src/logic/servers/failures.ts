@@ -1,5 +1,5 @@
-import { signInAdvice } from '../../sign-in-advice.ts';
-import { stallAdvice, stalledState } from '../../stall-advice.ts';
+import { signInAdvice } from '../../errors/sign-in-advice.ts';
+import { stallAdvice, stalledState } from '../../errors/stall-advice.ts';
 import type { ServersKind } from '../inputs.ts';
 import type { Failure } from '../outputs.ts';
 import type { ServerLinks } from './server-links.ts';

@@ -1,10 +1,10 @@
 import { setMaxListeners } from 'node:events';
 import { type HostFacts, hostBindingOf, keyIdOf, readVendorKeys } from '@lic/core';
 import { errorMessage, isLicError, LicError, type Logger } from '@lic/interfaces';
-import { closedError, orError } from '../../errors.ts';
+import { closedError, orError } from '../../errors/errors.ts';
 import { invalid, mustBe } from '../../options/arguments.ts';
 import type { Identity } from '../../options/options.ts';
-import { runSerially } from '../../run-serially.ts';
+import { runSerially } from '../../stores/run-serially.ts';
 import { reworded } from '../sources/key-advice.ts';
 import type { LicenseFile } from '../sources/license-files.ts';
 import { thisMachine } from '../this-machine.ts';

@@ -1,5 +1,5 @@
 import { errorMessage, LicError, type Logger, type Runtime } from '@lic/interfaces';
-import { runSerially } from '../../run-serially.ts';
+import { runSerially } from '../../stores/run-serially.ts';
 import type { Activation } from './activation.ts';
 import type { Attempt, Attempts } from './attempts.ts';
 import {

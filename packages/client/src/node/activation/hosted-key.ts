@@ -1,6 +1,6 @@
 import { errorCode, errorMessage, isLicError, LicError, type Runtime } from '@lic/interfaces';
 import { serversVariable } from '@lic/protocol';
-import { ClientError } from '../../errors.ts';
+import { ClientError } from '../../errors/errors.ts';
 import type { HostedRecord } from './hosted-record.ts';
 import { refreshTiming } from './refresh-schedule.ts';
 

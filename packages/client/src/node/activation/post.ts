@@ -5,7 +5,7 @@ import { errorCode, errorMessage, LicError, type Runtime } from '@lic/interfaces
 import { isLoopbackUrl } from '@lic/interfaces/internal';
 import { runtime as platformRuntime } from '@lic/runtime';
 import { connectTo, readBody, sendRequest } from '@lic/sockets/internal';
-import { signInAdvice } from '../../sign-in-advice.ts';
+import { signInAdvice } from '../../errors/sign-in-advice.ts';
 import { answerBytesMax, fieldsIn } from './record.ts';
 import { type Outcome, setbackOfAnswer, setbackOfError, withRepeats } from './repeats.ts';
 import { serviceDialers } from './service-dialers.ts';

@@ -1,4 +1,4 @@
-import { dayText } from '../../recorded-time.ts';
+import { dayText } from '../../stores/recorded-time.ts';
 import { reworded } from '../sources/key-advice.ts';
 import type { Failure, Failures } from '../sources/source-failures.ts';
 import type { Attempts } from './attempts.ts';

@@ -11,9 +11,9 @@ import {
 } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
 import { claimedVendor } from '../../connection/trust.ts';
-import { orError } from '../../errors.ts';
-import type { SeatSource } from '../../grant.ts';
-import { licensesIn, oneLicenseIn } from '../../license-texts.ts';
+import { orError } from '../../errors/errors.ts';
+import type { SeatSource } from '../../grants/grant.ts';
+import { licensesIn, oneLicenseIn } from '../../licenses/license-texts.ts';
 import type { Revoked } from '../../options/options.ts';
 import { checkNotRevoked, checkUsableHere } from '../../standalone/open-license.ts';
 import { shownHostId } from '../../standalone/shown-host-id.ts';

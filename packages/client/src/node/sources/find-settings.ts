@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { isLicError, type LicError } from '@lic/interfaces';
-import { orError } from '../../errors.ts';
+import { orError } from '../../errors/errors.ts';
 import { invalid, mustBe } from '../../options/arguments.ts';
 import { knownOrigins } from '../../options/servers-origin.ts';
 import type { TransportChoice } from '../../options/transport-choice.ts';

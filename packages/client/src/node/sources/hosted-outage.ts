@@ -1,7 +1,7 @@
 import type { LicError } from '@lic/interfaces';
-import { ClientError } from '../../errors.ts';
+import { ClientError } from '../../errors/errors.ts';
+import { signInAdvice } from '../../errors/sign-in-advice.ts';
 import type { LinkFailure } from '../../logic/inputs.ts';
-import { signInAdvice } from '../../sign-in-advice.ts';
 import { type HostedKey, pauseOf, refusalOf, type Verdict } from '../activation/hosted-key.ts';
 import { inspectionAdvice } from './hosted-ways.ts';
 

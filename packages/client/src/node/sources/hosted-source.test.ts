@@ -6,7 +6,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { createClient } from '../../client.ts';
 import type { ProductClient } from '../../client-interface.ts';
 import { connectTo } from '../../connection/direct.ts';
-import type { Grant } from '../../grant.ts';
+import type { Grant } from '../../grants/grant.ts';
 import { serveTriad } from '../../testing/served-triad.ts';
 import { hostedTiming, VariableKey } from '../activation/hosted-key.ts';
 import type { HostedRecord } from '../activation/hosted-record.ts';

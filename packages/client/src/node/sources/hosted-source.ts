@@ -1,7 +1,7 @@
 import { isLicError, type LicError } from '@lic/interfaces';
 import type { ProductClient } from '../../client-interface.ts';
-import { ClientError, closedError } from '../../errors.ts';
-import { type Destination, redirects } from '../../redirects.ts';
+import { type Destination, redirects } from '../../connection/redirects.ts';
+import { ClientError, closedError } from '../../errors/errors.ts';
 import {
   type HostedKey,
   hostedTiming,

@@ -10,7 +10,7 @@ import {
 } from '@lic/interfaces';
 import { isLoopbackUrl } from '@lic/interfaces/internal';
 import { handshakeStages } from '../../connection/handshake-stages.ts';
-import { signInAdvice } from '../../sign-in-advice.ts';
+import { signInAdvice } from '../../errors/sign-in-advice.ts';
 import type { VendorProxy } from '../activation/vendor-request.ts';
 
 /** How long the first way may take for its TLS handshake before the other is tried too, ms. */

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { endText, featureGraceEndMs, type License, licenseLimits, unpackFeatures } from '@lic/core';
 import { errorMessage, isLicError, LicError, type Runtime } from '@lic/interfaces';
 import { mustBe } from '../../options/arguments.ts';
-import { dayText } from '../../recorded-time.ts';
+import { dayText } from '../../stores/recorded-time.ts';
 import { makeMachineDirectory, makeUserDirectory } from '../directories.ts';
 import { fileLicenseStore } from '../file-stores.ts';
 import { isVendorName, licenseDirectories } from '../setting-locations.ts';

@@ -1,6 +1,6 @@
 import { LicError } from '@lic/interfaces';
-import { DenialError, isDenialError } from '../../errors.ts';
-import type { SeatSource } from '../../grant.ts';
+import { DenialError, isDenialError } from '../../errors/errors.ts';
+import type { SeatSource } from '../../grants/grant.ts';
 
 /** Whether a source is the license file of an activation, also of another machine or product. */
 export const isActivatedFile = ({ path = '' }: SeatSource): boolean => /[\\/]activated-[^\\/]*\.lic$/.test(path);

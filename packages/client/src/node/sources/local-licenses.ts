@@ -1,6 +1,6 @@
 import type { License } from '@lic/core';
 import { isLicError } from '@lic/interfaces';
-import type { SeatSource } from '../../grant.ts';
+import type { SeatSource } from '../../grants/grant.ts';
 import { type CheckedLicense, checkLicenses, type LicenseChecks } from './check-licenses.ts';
 import type { LicenseFile } from './license-files.ts';
 import { type LocalSourceParts, localSource } from './local-source.ts';

@@ -1,7 +1,7 @@
 import { encodeBase64url, entitlementsOf, type License } from '@lic/core';
 import type { Logger, Runtime } from '@lic/interfaces';
-import type { SeatSource } from '../../grant.ts';
-import { listFeatures } from '../../licensed-features.ts';
+import type { SeatSource } from '../../grants/grant.ts';
+import { listFeatures } from '../../licenses/licensed-features.ts';
 import type { Identity } from '../../options/options.ts';
 import { localCalls } from '../../standalone/local-calls.ts';
 import { LocalGrants } from '../../standalone/local-grants.ts';

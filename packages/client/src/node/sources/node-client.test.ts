@@ -5,7 +5,7 @@ import { errorCode, LicError } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { isFinalDenial } from '../../retaken-grants.ts';
+import { isFinalDenial } from '../../grants/retaken-grants.ts';
 import { serveTriad } from '../../testing/served-triad.ts';
 import { testDirectory } from '../../testing/test-directory.ts';
 import { directoryFilesMax } from './license-files.ts';

@@ -1,5 +1,5 @@
-import { closedError } from '../../errors.ts';
-import { runSerially } from '../../run-serially.ts';
+import { closedError } from '../../errors/errors.ts';
+import { runSerially } from '../../stores/run-serially.ts';
 import type { Activations } from '../activation/activations.ts';
 import type { HostedKey } from '../activation/hosted-key.ts';
 import type { FoundSetting } from './find-settings.ts';

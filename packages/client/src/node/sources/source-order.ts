@@ -1,9 +1,9 @@
 import { isLicError, type LicError } from '@lic/interfaces';
 import { BorrowedGrants } from '../../borrow/borrowed-grants.ts';
 import type { ProductClient } from '../../client-interface.ts';
-import { ClientError, isDenialError } from '../../errors.ts';
-import type { Grant } from '../../grant.ts';
-import type { LicensedFeature } from '../../licensed-features.ts';
+import { ClientError, isDenialError } from '../../errors/errors.ts';
+import type { Grant } from '../../grants/grant.ts';
+import type { LicensedFeature } from '../../licenses/licensed-features.ts';
 import { checkCall, checkedRequest, checkStore } from '../../options/arguments.ts';
 import type { CheckoutOptions } from '../../options/options.ts';
 import { waitForSeat } from '../../standalone/wait-for-seat.ts';

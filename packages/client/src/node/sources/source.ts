@@ -1,6 +1,6 @@
 import type { LicError } from '@lic/interfaces';
 import type { ProductClient } from '../../client-interface.ts';
-import type { SeatSource } from '../../grant.ts';
+import type { SeatSource } from '../../grants/grant.ts';
 import type { ActivationCalls } from '../activation/activation.ts';
 
 export type SourceCalls = Pick<ProductClient, 'checkout' | 'checkoutAll' | 'consume' | 'features' | 'close'>;

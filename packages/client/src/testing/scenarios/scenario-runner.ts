@@ -3,7 +3,7 @@ import { errorCode, errorMessage } from '@lic/interfaces';
 import { type OpenBorrow, openBorrow } from '../../borrow/open-borrow.ts';
 import { createClient } from '../../client.ts';
 import type { ProductClient } from '../../client-interface.ts';
-import type { Grant } from '../../grant.ts';
+import type { Grant } from '../../grants/grant.ts';
 import { memoryStore } from '../borrow-stores.ts';
 import { type Call, checkKnown, type ScenarioFile, type Setup, type Step } from './format.ts';
 import { Observations } from './observations.ts';

@@ -1,6 +1,6 @@
 import { ed25519Scheme, signLicense } from '@lic/core';
 import { isLicError } from '@lic/interfaces';
-import { orError } from '../../errors.ts';
+import { orError } from '../../errors/errors.ts';
 import { checkLicenses } from '../../node/sources/check-licenses.ts';
 import { parseSetting } from '../../node/sources/setting.ts';
 

@@ -1,7 +1,7 @@
 import { type LicError, type Runtime, SmallMap, type Timer } from '@lic/interfaces';
-import type { Holding } from './logic/grants/holding.ts';
-import type { Servers } from './logic/inputs.ts';
-import type { GrantEvent } from './logic/outputs.ts';
+import type { Holding } from '../logic/grants/holding.ts';
+import type { Servers } from '../logic/inputs.ts';
+import type { GrantEvent } from '../logic/outputs.ts';
 import type { Destination, Redirectable } from './redirects.ts';
 
 /** How often a client with a lost seat lets its owner look whether the servers have moved, ms. */

@@ -1,8 +1,8 @@
 import { type Runtime, SmallMap } from '@lic/interfaces';
-import { errorOf } from './errors.ts';
-import type { CallId } from './logic/inputs.ts';
-import type { Failure } from './logic/outputs.ts';
-import type { CheckoutOptions } from './options/options.ts';
+import { errorOf } from '../errors/errors.ts';
+import type { CallId } from '../logic/inputs.ts';
+import type { Failure } from '../logic/outputs.ts';
+import type { CheckoutOptions } from '../options/options.ts';
 import { StackBudget } from './stack-budget.ts';
 
 export type CallOptions = Pick<CheckoutOptions, 'signal' | 'onQueued'>;

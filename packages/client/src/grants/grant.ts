@@ -1,10 +1,10 @@
 import type { EndReason, SeatsTaken } from '@lic/core';
 import type { Logger, Runtime } from '@lic/interfaces';
+import { Emitter, type Listenable } from '../events/emitter.ts';
+import type { GrantState, Holding, SeatSource } from '../logic/grants/holding.ts';
+import type { GrantEvent } from '../logic/outputs.ts';
+import { namesOf } from '../options/option-names.ts';
 import { clockedAbort } from './clocked-abort.ts';
-import { Emitter, type Listenable } from './emitter.ts';
-import type { GrantState, Holding, SeatSource } from './logic/grants/holding.ts';
-import type { GrantEvent } from './logic/outputs.ts';
-import { namesOf } from './options/option-names.ts';
 
 export type { SeatSource };
 

@@ -1,7 +1,7 @@
 import { errorCode, type Runtime, type TransportFactory } from '@lic/interfaces';
 import { expect, test } from 'vitest';
-import { createClient } from './client.ts';
-import { type ServedTriad, serveTriad } from './testing/served-triad.ts';
+import { createClient } from '../client.ts';
+import { type ServedTriad, serveTriad } from '../testing/served-triad.ts';
 
 /** A client, and the timers, dials and connections that it has open. */
 function watchedClient({ world, network, addresses, vendorKey }: ServedTriad, host: string) {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { defaultTiming } from './logic/timing.ts';
-import type { CheckoutOptions } from './options/options.ts';
-import { delayedStore } from './testing/delayed-store.ts';
-import { servedProduct } from './testing/product.ts';
+import { defaultTiming } from '../logic/timing.ts';
+import type { CheckoutOptions } from '../options/options.ts';
+import { delayedStore } from '../testing/delayed-store.ts';
+import { servedProduct } from '../testing/product.ts';
 
 const noServer = { code: 'NO_SERVER' };
 const { controlWaitMs } = defaultTiming;

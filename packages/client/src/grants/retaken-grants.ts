@@ -1,7 +1,7 @@
 import { errorMessage, isLicError, type Logger, type Runtime, type Timer } from '@lic/interfaces';
+import type { Holding } from '../logic/grants/holding.ts';
+import type { CheckoutOptions } from '../options/options.ts';
 import { type Grant, HeldGrant } from './grant.ts';
-import type { Holding } from './logic/grants/holding.ts';
-import type { CheckoutOptions } from './options/options.ts';
 
 /** The end reasons after which a seat is taken again, because nobody meant to end the grant. */
 const accidents = new Set(['reclaimed', 'disconnected', 'sessionEnded', 'recovered']);

@@ -1,5 +1,5 @@
 import { compareVersions, type Entitlements } from '@lic/core';
-import { dateOf, type SeatSource } from './grant.ts';
+import { dateOf, type SeatSource } from '../grants/grant.ts';
 
 /** A feature that a verified license provides. */
 export interface LicensedFeature {

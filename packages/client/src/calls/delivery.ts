@@ -1,11 +1,11 @@
 import { SmallMap } from '@lic/interfaces';
-import { callBack } from './call-back.ts';
+import { callBack } from '../events/call-back.ts';
+import { type GrantParts, HeldGrant } from '../grants/grant.ts';
+import type { Holding } from '../logic/grants/holding.ts';
+import type { CallId } from '../logic/inputs.ts';
+import type { CallOutput, ClientEvent, GrantEvent } from '../logic/outputs.ts';
+import { withOrigin } from '../options/servers-origin.ts';
 import { describeConsumed } from './consumed.ts';
-import { type GrantParts, HeldGrant } from './grant.ts';
-import type { Holding } from './logic/grants/holding.ts';
-import type { CallId } from './logic/inputs.ts';
-import type { CallOutput, ClientEvent, GrantEvent } from './logic/outputs.ts';
-import { withOrigin } from './options/servers-origin.ts';
 import type { Call, PendingCalls } from './pending-calls.ts';
 
 export interface DeliveryParts {

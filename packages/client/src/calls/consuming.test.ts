@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { createClient } from './client.ts';
-import type { Client } from './client-interface.ts';
-import { DenialError } from './errors.ts';
-import { type ServedTriad, serveTriad } from './testing/served-triad.ts';
+import { createClient } from '../client.ts';
+import type { Client } from '../client-interface.ts';
+import { DenialError } from '../errors/errors.ts';
+import { type ServedTriad, serveTriad } from '../testing/served-triad.ts';
 
 async function serving(): Promise<ServedTriad> {
   const served = await serveTriad([

@@ -1,9 +1,9 @@
 import { lookupLimits, NameCache, type Resolver, type TransportFactory } from '@lic/interfaces';
 import { expect, test } from 'vitest';
-import { createClient } from './client.ts';
-import { connectTo } from './connection/direct.ts';
-import { defaultTiming } from './logic/timing.ts';
-import { servedProduct } from './testing/product.ts';
+import { createClient } from '../client.ts';
+import { defaultTiming } from '../logic/timing.ts';
+import { servedProduct } from '../testing/product.ts';
+import { connectTo } from './direct.ts';
 
 /** A product whose resolver needs `lookupMs` for each name, and then answers, unless `isDown`. */
 async function behindResolver(lookupMs: number) {

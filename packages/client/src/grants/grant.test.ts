@@ -1,8 +1,8 @@
 import { inspect } from 'node:util';
 import { silentLogger } from '@lic/interfaces';
 import { describe, expect, test, vi } from 'vitest';
-import { createClient } from './client.ts';
-import { servedProduct } from './testing/product.ts';
+import { createClient } from '../client.ts';
+import { servedProduct } from '../testing/product.ts';
 
 describe('the signal of a grant agrees with holds', () => {
   test.each<[string, (signal: AbortSignal) => void]>([

@@ -1,8 +1,8 @@
 import { type DenialCodeEntry, denialCodes } from '@lic/core';
 import { errorMessage, isLicError, LicError } from '@lic/interfaces';
 import type { WireDenial } from '@lic/protocol';
+import type { Failure } from '../logic/outputs.ts';
 import { type ClientErrorCode, clientErrorCodes } from './error-codes.ts';
-import type { Failure } from './logic/outputs.ts';
 
 /**
  * A failure of the client other than a denial, such as an unreachable server or an invalid argument.

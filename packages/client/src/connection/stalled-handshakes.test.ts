@@ -1,7 +1,7 @@
 import type { TransportFactory } from '@lic/interfaces';
 import { expect, test } from 'vitest';
-import { createClient } from './client.ts';
-import { serveTriad } from './testing/served-triad.ts';
+import { createClient } from '../client.ts';
+import { serveTriad } from '../testing/served-triad.ts';
 
 /** Drops all that the client sends. A browser's transport does not report that a connection was accepted. */
 function stalling(factory: TransportFactory, platform: 'node' | 'browser'): TransportFactory {
