@@ -1,6 +1,7 @@
 // Code that only lic's own packages use. It may change in any version.
 export { asideName } from './aside-name.ts';
 export { type DraftFileSystem, replaceAtomically } from './atomic-replacement.ts';
+export { type AnswerTimeout, BlockedTime, blockAdvice, blockLimits, setAnswerTimeout } from './blocked-time.ts';
 export { claimAt, nameIn, whyNoRole } from './claims.ts';
 export { isLoopback, isLoopbackUrl } from './loopback.ts';
 export { pastedSecret } from './pasted-secret.ts';
