@@ -74,7 +74,10 @@ export interface Client extends Listenable<ClientEvents>, AsyncDisposable {
    * Resolves to the operation's result. Losing the seat does not interrupt the operation, so it should watch
    * {@link Grant.signal}.
    *
-   * @throws The errors of {@link Client.checkout}, and whatever `operation` throws.
+   * The operation runs once, and starts only with half of the lease left. If the process has stalled since the
+   * request, the client first confirms the seat, or checks out again if the seat was reclaimed.
+   *
+   * @throws The errors of {@link Client.checkout}, `GRANT_ENDED`, and whatever `operation` throws.
    * @example
    * ```js
    * const result = await client.withLicense('compare', ({ signal }) => compare(left, right, { signal }));

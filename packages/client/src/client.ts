@@ -16,6 +16,7 @@ import { ClientError, closedError } from './errors/errors.ts';
 import { Emitter } from './events/emitter.ts';
 import type { Grant, GrantParts } from './grants/grant.ts';
 import { RetakenGrants } from './grants/retaken-grants.ts';
+import { withLicenseOf } from './grants/with-license.ts';
 import { type LicensedFeature, listFeatures } from './licenses/licensed-features.ts';
 import { ClientLogic } from './logic/client-logic.ts';
 import { base64url } from './logic/entropy.ts';
@@ -28,7 +29,6 @@ import {
   checkedEnd,
   checkedRequest,
   checkedSeveral,
-  checkOperation,
   checkOptions,
   checkStore,
   invalid,
@@ -156,6 +156,12 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
       wake: () => this.#driver.input({ kind: 'wake' }),
       active: (held) => this.#logic.active(held, this.#driver.clocks()),
       checkin: (id) => this.#checkin(id),
+      leases: {
+        isFresh: (held) => this.#logic.isFresh(held, this.#checkedClocks()),
+        confirm: ({ id }, signal) =>
+          this.#call((call) => this.#driver.input({ kind: 'confirm', call, grant: id }), { signal }),
+        blockedMs: () => this.#logic.blockedInLeaseMs,
+      },
     };
     const delivery = new Delivery({
       calls: this.#calls,
@@ -262,14 +268,13 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
     await this.#borrowing.present(store);
   }
 
-  async withLicense<Result>(
+  withLicense<Result>(
     feature: string,
     operation: (grant: Grant) => Promise<Result> | Result,
     options?: CheckoutOptions,
   ): Promise<Result> {
-    checkOperation(operation);
-    await using grant = await this.checkout(feature, options);
-    return await operation(grant);
+    const parts = { runtime: this.#runtime, checkout: this.#take.bind(this), retaken: this.#retaken };
+    return withLicenseOf(parts)(feature, operation, options);
   }
 
   async status(options: { readonly token?: string } = {}): Promise<StatusReport> {

@@ -54,6 +54,11 @@ export class BlockedTime {
     const { totalMs, longestMs } = this.since(startMs);
     return startMs + Math.min(totalMs, longestMs + blockLimits.extensionMsMax);
   }
+
+  /** The sentences of {@link blockAdvice} for a wait that has failed. */
+  advice(startMs: number, nowMs: number): string {
+    return blockAdvice(this.since(startMs).totalMs, nowMs - startMs);
+  }
 }
 
 /** A long timeout checks its thread only this many times, because thousands of connections may wait at once. */
@@ -86,7 +91,7 @@ export function setAnswerTimeout(
     dueMs = runtime.monotonic() + delayMs;
     timer = runtime.setTimer(delayMs, check, options);
   };
-  const expire = (): void => onTimeout(blockAdvice(blocked.since(startMs).totalMs, runtime.monotonic() - startMs));
+  const expire = (): void => onTimeout(blocked.advice(startMs, runtime.monotonic()));
   const check = (): void => {
     const isLate = blocked.noteLateness(dueMs, runtime.monotonic());
     const leftMs = timeoutMs - waitedMs();

@@ -1,4 +1,5 @@
 import type { Runtime, TransportFactory } from '@lic/interfaces';
+import { setAnswerTimeout } from '@lic/interfaces/internal';
 import type {
   AdminRequest,
   ClientMessage,
@@ -116,9 +117,9 @@ export async function connectTo(address: string, options: ConnectOptions): Promi
   const ask = (compose: (id: number) => ClientMessage): Promise<ServerMessage> =>
     new Promise((resolve, reject) => {
       const id = nextId++;
-      const timer = runtime.setTimer(answerTimeoutMs, () => {
+      const timer = setAnswerTimeout(runtime, answerTimeoutMs, (advice) => {
         waiting.delete(id);
-        reject(new ClientError('TIMEOUT', `${address} did not answer within ${answerTimeoutMs / 1000} s.`));
+        reject(new ClientError('TIMEOUT', `${advice}${address} did not answer within ${answerTimeoutMs / 1000} s.`));
       });
       waiting.set(id, {
         resolve: (message) => {

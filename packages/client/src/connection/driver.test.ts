@@ -1,4 +1,5 @@
 import { type Runtime, silentLogger } from '@lic/interfaces';
+import { BlockedTime } from '@lic/interfaces/internal';
 import { describe, expect, test } from 'vitest';
 import type { ClientLogic } from '../logic/client-logic.ts';
 import { Driver } from './driver.ts';
@@ -25,6 +26,8 @@ function setUp(wakeMs: number) {
   };
   const logic = {
     entropyLeft: Infinity,
+    blocked: new BlockedTime(),
+    wouldHideLoss: () => false,
     step: ({ kind }: { readonly kind: string }) => {
       inputs.push(kind);
       return [];

@@ -16,9 +16,6 @@ import type { Trust } from './trust.ts';
 /** How many random bytes the logic gets at a time. */
 export const entropyBytes = 4 * entropyBytesMin;
 
-/** The lateness of a timer from which the process counts as having been suspended, ms. */
-const stallMsMin = 50;
-
 /** The logic, and the effects that the driver connects it to. */
 export interface DriverParts {
   readonly runtime: Runtime;
@@ -60,6 +57,7 @@ export class Driver {
   #isWanted = true;
   #isUnrefPending = false;
   #timer: Timer | undefined;
+  /** When the timer is due, monotonic ms. If that is long past, the thread has been blocked. */
   #timerAtMs = Infinity;
   /** Removes the exit handler, which is installed while the client may hold seats. */
   #cancelExit: (() => void) | undefined;
@@ -80,14 +78,24 @@ export class Driver {
     this.#isBusy = true;
     const { logic, runtime } = this.#parts;
     for (let next = this.#inputs.shift(); next !== undefined; next = this.#inputs.shift()) {
-      if (logic.entropyLeft < entropyBytesMin)
-        logic.step({ kind: 'entropy', bytes: runtime.random(entropyBytes) }, this.clocks());
-      this.#outputs = logic.step(next, this.clocks()).values();
-      for (const output of this.#outputs) this.#carryOut(output);
+      if (logic.wouldHideLoss(next, runtime.monotonic())) this.#step({ kind: 'wake' });
+      this.#step(next);
     }
     this.#isBusy = false;
     if (this.#links.size === 0) this.#unwatchExit();
     this.#arm();
+  }
+
+  #step(input: Input): void {
+    const { logic, runtime } = this.#parts;
+    const clocks = this.clocks();
+    logic.blocked.noteLateness(this.#timerAtMs, clocks.monotonicMs);
+    if (logic.entropyLeft < entropyBytesMin)
+      logic.step({ kind: 'entropy', bytes: runtime.random(entropyBytes) }, clocks);
+    this.#outputs = logic.step(input, clocks).values();
+    for (const output of this.#outputs) this.#carryOut(output);
+    // A listener of the product may have blocked the thread, while no timer was set.
+    logic.blocked.noteLateness(clocks.monotonicMs, runtime.monotonic());
   }
 
   #carryOut(output: Output): void {
@@ -280,21 +288,26 @@ export class Driver {
     const isDone = wakeMs === Infinity && this.#links.size === 0;
     if (wakeMs >= this.#timerAtMs && !isDone) return;
     this.#timer?.cancel();
-    this.#timerAtMs = wakeMs;
+    this.#timerAtMs = Infinity;
     if (isDone) return;
-    const { runtime } = this.#parts;
-    const wake = (): void => {
+    const wake = (): void => this.input({ kind: 'wake' });
+    this.#setTimer(wakeMs, (isLate) => {
+      // After a block the missing answers may already be in the socket: read them first.
+      if (isLate) this.#setTimer(wakeMs, wake);
+      else wake();
+    });
+  }
+
+  #setTimer(atMs: number, callback: (isLate: boolean) => void): void {
+    const { logic, runtime } = this.#parts;
+    const nowMs = runtime.monotonic();
+    const dueMs = Math.max(atMs, nowMs);
+    const fire = (): void => {
       this.#timerAtMs = Infinity;
-      this.input({ kind: 'wake' });
+      callback(logic.blocked.noteLateness(dueMs, runtime.monotonic()));
     };
+    this.#timerAtMs = dueMs;
     // At least a millisecond: shorter waits may be rounded to 0 and repeat forever.
-    const delayMs = Math.max(1, Math.ceil(wakeMs - runtime.monotonic()));
-    const dueMs = runtime.monotonic() + delayMs;
-    const wakeOrReadFirst = (): void => {
-      // After a suspension the missing answers may already be in the socket: read them first.
-      if (runtime.monotonic() - dueMs < stallMsMin) wake();
-      else this.#timer = runtime.setTimer(1, wake, { keepAlive: this.#keepAlive });
-    };
-    this.#timer = runtime.setTimer(delayMs, wakeOrReadFirst, { keepAlive: this.#keepAlive });
+    this.#timer = runtime.setTimer(Math.max(1, Math.ceil(dueMs - nowMs)), fire, { keepAlive: this.#keepAlive });
   }
 }

@@ -8,9 +8,9 @@ import {
   LicError,
   type LookupListener,
   type Runtime,
-  type Timer,
   type Transport,
 } from '@lic/interfaces';
+import { type AnswerTimeout, setAnswerTimeout } from '@lic/interfaces/internal';
 import {
   decodeServerMessage,
   type ErrorMessage,
@@ -71,24 +71,26 @@ export async function openConnection(address: string, parts: HandshakeParts): Pr
   const { runtime, transport, trust, agent, timeoutMs, acceptedTimeoutMs = timeoutMs, keepAlive, signal } = parts;
   const limit = new AbortController();
   const giveUp = (): void => limit.abort(signal.reason);
-  let startedMs = runtime.monotonic();
   let isAccepted = false;
-  const giveUpAfter = (msMax: number): Timer =>
-    runtime.setTimer(
-      msMax - (runtime.monotonic() - startedMs),
-      () => limit.abort(isAccepted ? stalled(address, msMax) : unanswered(address, msMax)),
+  const giveUpAfter = (msMax: number, waitedMs = 0): AnswerTimeout =>
+    setAnswerTimeout(
+      runtime,
+      msMax - waitedMs,
+      (advice) => {
+        const reason = isAccepted ? stalled(address, msMax) : unanswered(address, msMax);
+        limit.abort(new ClientError('TIMEOUT', advice + reason));
+      },
       { keepAlive },
     );
   let timer = giveUpAfter(timeoutMs);
   const onAccepted = (): void => {
     isAccepted = true;
     timer.cancel();
-    timer = giveUpAfter(acceptedTimeoutMs);
+    timer = giveUpAfter(acceptedTimeoutMs, timer.waitedMs());
     parts.onAccepted?.();
   };
   const onLookup: LookupListener = (state) => {
     timer.cancel();
-    startedMs = runtime.monotonic();
     if (state === 'resolved') timer = giveUpAfter(timeoutMs);
     parts.onLookup?.(state);
   };
@@ -153,14 +155,11 @@ export async function openConnection(address: string, parts: HandshakeParts): Pr
   }
 }
 
-const unanswered = (address: string, waitedMs: number): ClientError =>
-  new ClientError(
-    'TIMEOUT',
-    `${address} did not answer within ${waitedMs / 1000} s. Check that the server runs and that no firewall blocks it.`,
-  );
+const unanswered = (address: string, waitedMs: number): string =>
+  `${address} did not answer within ${waitedMs / 1000} s. Check that the server runs and that no firewall blocks it.`;
 
-const stalled = (address: string, waitedMs: number): ClientError =>
-  new ClientError('TIMEOUT', `${address} ${stalledState} within ${waitedMs / 1000} s. ${stallAdvice}`);
+const stalled = (address: string, waitedMs: number): string =>
+  `${address} ${stalledState} within ${waitedMs / 1000} s. ${stallAdvice}`;
 
 /** The proof of a hello. The server is not verified yet, so the proof is valid only with the certificate shown. */
 function proved(access: Access, nonce: string, { remote }: Connection, address: string): { id: string; proof: string } {

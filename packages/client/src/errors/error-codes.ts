@@ -37,6 +37,11 @@ export const clientErrorCodes = {
   SERVERS_NOT_CONFIGURED: { retryable: false },
   /** The server in control was overloaded for as long as the call waited. */
   BUSY: { retryable: true },
+  /**
+   * The grant of `withLicense` ended before the operation began, so the operation has not run. `details.reason` is the
+   * code of the grant's `ended` event.
+   */
+  GRANT_ENDED: { retryable: false },
   /** The client was closed. */
   CLOSED: { retryable: false },
   /** The server refused the request permanently; `details.code` is the server's code. */

@@ -141,6 +141,18 @@ export interface GrantParts {
   wake?(): void;
   active?(holding: Holding): void;
   checkin(grant: string): Promise<void>;
+  /** Absent for borrowed seats, which have no lease. */
+  readonly leases?: Leases;
+}
+
+/** The renewal of leases, by servers or in a license store. */
+export interface Leases {
+  /** Whether the grant is held, and has half of its lease left. */
+  isFresh(holding: Holding): boolean;
+  /** Resolves once the grant is fresh or has ended. Calls that await the same renewal resolve in their order. */
+  confirm(holding: Holding, signal: AbortSignal | undefined): Promise<void>;
+  /** How long the thread has been blocked since the last renewal, ms. */
+  blockedMs(): number;
 }
 
 const eventNames = namesOf<GrantEvents>({ reconnecting: true, resumed: true, moving: true, lost: true, ended: true });
@@ -165,7 +177,23 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
 
   /** The record behind a grant of this package. */
   static holdingOf(grant: Grant): Holding {
-    if (#holding in grant) return grant.#holding;
+    return HeldGrant.#of(grant).#holding;
+  }
+
+  /** Whether an operation may start on the grant now. */
+  static isFresh(grant: Grant): boolean {
+    const held = HeldGrant.#of(grant);
+    return held.#parts.leases?.isFresh(held.#holding) ?? held.ended === undefined;
+  }
+
+  /** Waits as {@link Leases.confirm} does. */
+  static async confirm(grant: Grant, signal: AbortSignal | undefined): Promise<void> {
+    const held = HeldGrant.#of(grant);
+    await held.#parts.leases?.confirm(held.#holding, signal);
+  }
+
+  static #of(grant: Grant): HeldGrant {
+    if (#holding in grant) return grant;
     throw new TypeError('Not a grant.');
   }
 
@@ -296,9 +324,22 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
   /** Applies and emits an event of the logic. */
   handle(event: GrantEvent): void {
     if (this.#abort !== undefined && !this.#parts.holds(this.#holding)) this.#abortSignal();
-    if (event.type === 'lost' || (event.type === 'ended' && event.code !== 'checkedIn'))
-      this.#parts.logger.warn('a seat is not held any more', { grant: this.id, feature: this.feature, ...event });
+    if (event.type === 'lost' || (event.type === 'ended' && event.code !== 'checkedIn')) this.#logLoss(event);
     this.emit(event.type, event);
+  }
+
+  #logLoss(event: GrantEvent): void {
+    const { logger, leases } = this.#parts;
+    const fields = { grant: this.id, feature: this.feature, ...event };
+    const blockedMs = event.type === 'lost' ? Math.round(leases?.blockedMs() ?? 0) : 0;
+    const message = 'a seat is not held any more';
+    // A shorter block delays no more than one heartbeat.
+    if (blockedMs < this.leaseMs / 4) logger.warn(message, fields);
+    else
+      logger.warn(`${message}: the thread was blocked or suspended for at least ${blockedMs} ms`, {
+        ...fields,
+        blockedMs,
+      });
   }
 
   /** Aborts the current signal. Returns whether there was one to abort. */

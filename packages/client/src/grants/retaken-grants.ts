@@ -3,10 +3,14 @@ import type { Holding } from '../logic/grants/holding.ts';
 import type { CheckoutOptions } from '../options/options.ts';
 import { type Grant, HeldGrant } from './grant.ts';
 
-/** The end reasons after which a seat is taken again, because nobody meant to end the grant. */
 const accidents = new Set(['reclaimed', 'disconnected', 'sessionEnded', 'recovered']);
 const finalDenials = new Set(['EXPIRED', 'UNKNOWN_FEATURE', 'VERSION_NOT_LICENSED', 'EXCLUDED', 'NOT_INCLUDED']);
 const retryMs = 10_000;
+
+/** Whether nobody meant to end a grant, so that its seat may be taken again. */
+export function isAccident(code: End['code']): boolean {
+  return accidents.has(code);
+}
 
 /** Whether a denial stops the retries. An expired trial's denial does not, while servers may come back. */
 export function isFinalDenial(error: unknown): boolean {
@@ -88,7 +92,7 @@ export class RetakenGrants {
     const onEnded = (): void => {
       const end = current.ended;
       if (end === undefined) return;
-      if (accidents.has(end.code) || (end.code === 'expired' && this.#parts.isRefreshable?.(current))) {
+      if (isAccident(end.code) || (end.code === 'expired' && this.#parts.isRefreshable?.(current))) {
         this.#pending.add(finish);
         setLost(true);
         void retake(end);

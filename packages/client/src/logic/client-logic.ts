@@ -1,7 +1,9 @@
+import { BlockedTime, blockLimits } from '@lic/interfaces/internal';
 import type { Identity } from '../options/options.ts';
 import { CallDeadlines } from './calls/call-deadlines.ts';
 import { Checkins } from './calls/checkins.ts';
 import { type CheckoutCall, Checkouts } from './calls/checkouts.ts';
+import { Confirmations } from './calls/confirmations.ts';
 import { SessionlessRequests } from './calls/sessionless-requests.ts';
 import { Closing } from './closing.ts';
 import { Entropy } from './entropy.ts';
@@ -28,7 +30,9 @@ export interface LogicOptions extends Servers {
 }
 
 /** The inputs with which the product begins to wait for a server. */
-const callKinds: ReadonlySet<Input['kind']> = new Set(['checkout', 'checkin', 'ask', 'close']);
+const callKinds: ReadonlySet<Input['kind']> = new Set(['checkout', 'checkin', 'confirm', 'ask', 'close']);
+/** The inputs and messages that may end a grant, and never renew a lease. */
+const endingKinds: ReadonlySet<string> = new Set(['checkin', 'close', 'ending', 'ended', 'heartbeatRefused', 'error']);
 
 /**
  * The behaviour of a client as a pure function of its inputs (docs/internals/architecture.md, Rules that make it
@@ -36,6 +40,8 @@ const callKinds: ReadonlySet<Input['kind']> = new Set(['checkout', 'checkin', 'a
  * {@link ClientLogic.nextWakeMs} says when it needs a `wake`.
  */
 export class ClientLogic {
+  /** The times in which the client could not listen, which the driver records before each step. */
+  readonly blocked = new BlockedTime();
   readonly #options: LogicOptions;
   readonly #entropy = new Entropy();
   readonly #links: ServerLinks;
@@ -49,6 +55,7 @@ export class ClientLogic {
   readonly #context: { -readonly [Key in keyof HandlerContext]: HandlerContext[Key] };
   #outputs: Output[] = [];
   readonly #checkins: Checkins;
+  readonly #confirmations: Confirmations;
   readonly #deadlines: CallDeadlines;
   readonly #fetches: LicenseFetches;
   readonly #linkInputs: LinkInputs;
@@ -69,15 +76,19 @@ export class ClientLogic {
     this.#serversKind = options.kind ?? 'own';
     this.#entropy.fill(entropy);
     const emit = (output: Output) => void this.#outputs.push(output);
-    this.#links = new ServerLinks({ ...options, entropy: this.#entropy, emit });
-    this.#checkouts = new Checkouts(emit);
-    this.#checkins = new Checkins(emit);
-    this.#sessionless = new SessionlessRequests(emit, () => this.#nextId++);
+    const { blocked } = this;
+    this.#links = new ServerLinks({ ...options, entropy: this.#entropy, emit, blocked });
+    this.#checkouts = new Checkouts(emit, blocked);
+    this.#checkins = new Checkins(emit, blocked);
+    this.#confirmations = new Confirmations(emit, blocked);
+    this.#sessionless = new SessionlessRequests(emit, blocked, () => this.#nextId++);
     this.#deadlines = new CallDeadlines({
       links: this.#links,
       checkouts: this.#checkouts,
       checkins: this.#checkins,
+      confirmations: this.#confirmations,
       sessionless: this.#sessionless,
+      blocked,
       controlWaitMs: options.timing.controlWaitMs,
       kind: () => this.#serversKind,
     });
@@ -129,6 +140,8 @@ export class ClientLogic {
       nextSteerMs(this.#view(), nowMs),
       session.holdings.nextCheckMs(nowMs),
       this.#deadlines.nextMs,
+      // Only a late wake-up shows that the thread was blocked.
+      this.#deadlines.isRunning ? nowMs + blockLimits.checkEveryMs : Infinity,
       this.#fetches.nextMs,
       session.bound === null && session.binding?.isOpening !== true ? Infinity : session.requests.nextRepeatMs(),
       beatDueMs(this.#context, this.#settings.leaseMs),
@@ -144,6 +157,21 @@ export class ClientLogic {
 
   holds(holding: Holding, clocks: Clocks): boolean {
     return this.#session.holdings.holds(holding, clocks);
+  }
+
+  isFresh(holding: Holding, clocks: Clocks): boolean {
+    return this.#session.holdings.isFresh(holding, clocks);
+  }
+
+  /** How long the thread has been blocked since the leases were last renewed, ms. */
+  get blockedInLeaseMs(): number {
+    return this.blocked.since(this.#session.holdings.confirmedMs).totalMs;
+  }
+
+  /** Whether `input` may end a grant whose `lost` is overdue. The logic then needs a `wake` first (guarantee L4 Lost). */
+  wouldHideLoss(input: Input, nowMs: number): boolean {
+    const mayEndGrants = endingKinds.has(input.kind === 'message' ? input.message.t : input.kind);
+    return mayEndGrants && this.#session.holdings.nextCheckMs(nowMs) <= nowMs;
   }
 
   /** Whether the machine has slept since the last step. The logic then needs a `wake` at once. */
@@ -167,10 +195,15 @@ export class ClientLogic {
         break;
       case 'abandon':
         this.#checkouts.abandon(input.call, this.#session);
+        this.#confirmations.abandon(input.call);
         this.#sessionless.abandon(input.call);
         break;
       case 'checkin':
         this.#checkin(input.call, input.grant);
+        break;
+      case 'confirm':
+        this.#confirmations.begin(input.call, input.grant, nowMs);
+        this.#resetBackoffIfUnserved();
         break;
       case 'ask':
         this.#sessionless.ask(input.call, input.body, nowMs);
@@ -254,6 +287,7 @@ export class ClientLogic {
     if (this.#session.holdings.checkLeases(this.#clocks)) this.#afterSleep(nowMs);
     if (this.#moving !== null && (nowMs >= this.#moving.untilMs || this.#session.bound?.link !== this.#moving.from))
       this.#moving = null;
+    if (this.#confirmations.size > 0) this.#confirmations.resolve(this.#session.holdings, this.#clocks);
     this.#expire(nowMs);
     if (this.#isClosed) return;
     const view = this.#view();
@@ -280,7 +314,7 @@ export class ClientLogic {
     this.#deadlines.expire(nowMs, this.#session);
     if (nowMs >= this.#sessionEnds.deadlineMs(this.#settings.leaseMs)) {
       // The checkins were not confirmed: the seats become free when their hold has passed.
-      this.#checkins.expire(nowMs, 0, (waitedMs) => this.#deadlines.noLeader(waitedMs));
+      this.#checkins.expire(nowMs, 0, (waitedMs) => this.#deadlines.noLeader(waitedMs, nowMs));
       // The session may still be opened there, and the result of a queued checkout names no session.
       for (const { id, hasBindingOut } of this.#links.all())
         if (hasBindingOut || id === this.#session.binding?.link) this.#linkInputs.drop(id, 'no answer within a lease');
@@ -319,7 +353,8 @@ export class ClientLogic {
   #newSession(): Session {
     const { identity, booking } = this.#options;
     const emit = (output: Output) => void this.#outputs.push(output);
-    return new Session({ entropy: this.#entropy, identity, booking, emit, nextId: () => this.#nextId++ });
+    const nextId = (): number => this.#nextId++;
+    return new Session({ entropy: this.#entropy, blocked: this.blocked, identity, booking, emit, nextId });
   }
 
   #newContext(): HandlerContext {
@@ -327,6 +362,7 @@ export class ClientLogic {
       links: this.#links,
       checkouts: this.#checkouts,
       checkins: this.#checkins,
+      confirmations: this.#confirmations,
       sessionless: this.#sessionless,
       reconnectDelay: this.#reconnectDelay,
       entropy: this.#entropy,

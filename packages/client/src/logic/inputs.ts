@@ -104,6 +104,8 @@ export type Input =
   /** The product aborted a checkout; the driver has rejected its promise. */
   | { readonly kind: 'abandon'; readonly call: CallId }
   | { readonly kind: 'checkin'; readonly call: CallId; readonly grant: string }
+  /** The product waits until the grant has half of its lease left, or has ended. */
+  | { readonly kind: 'confirm'; readonly call: CallId; readonly grant: string }
   | { readonly kind: 'ask'; readonly call: CallId; readonly body: SessionlessRequest }
   /** The servers have moved. */
   | { readonly kind: 'redirect'; readonly servers: Servers }

@@ -3,6 +3,7 @@ import type { ErrorMessage, ServerMessage, WireGrant } from '@lic/protocol';
 import { busyBackoffMs } from './calls/busy-backoff.ts';
 import type { Checkins } from './calls/checkins.ts';
 import type { Answered, Checkouts } from './calls/checkouts.ts';
+import type { Confirmations } from './calls/confirmations.ts';
 import { numbersOf, type Request } from './calls/request-queue.ts';
 import type { SessionlessRequests } from './calls/sessionless-requests.ts';
 import type { Entropy } from './entropy.ts';
@@ -17,6 +18,7 @@ export interface HandlerContext {
   readonly links: ServerLinks;
   readonly checkouts: Checkouts;
   readonly checkins: Checkins;
+  readonly confirmations: Confirmations;
   readonly sessionless: SessionlessRequests;
   readonly reconnectDelay: ReconnectDelay;
   readonly clocks: Clocks;

@@ -20,7 +20,7 @@ export function needOf(context: HandlerContext, closing: Closing | null): Need {
   if (closing !== null) return 'close';
   if (holdings.size > 0 && holdings.isSkewed && !isLost) return 'sleep';
   if (context.checkins.size > 0) return 'checkin';
-  if (context.checkouts.wantedCount > 0 || context.sessionless.size > 0) return 'call';
+  if (context.checkouts.wantedCount + context.confirmations.size + context.sessionless.size > 0) return 'call';
   return isLost ? 'lost' : 'none';
 }
 

@@ -20,13 +20,14 @@ export type ClientEvent =
   | { readonly type: 'serverRefused'; readonly address: string; readonly code: string; readonly message: string };
 
 /** Why a call failed. The driver converts it to an error. */
-export type Failure =
-  | { readonly code: 'DENIED'; readonly denial: WireDenial }
-  | {
-      readonly code: ClientErrorCode;
-      readonly message: string;
-      readonly details?: Readonly<Record<string, unknown>>;
-    };
+export type Failure = { readonly code: 'DENIED'; readonly denial: WireDenial } | ClientFailure;
+
+/** A failure other than a denial. */
+export interface ClientFailure {
+  readonly code: ClientErrorCode;
+  readonly message: string;
+  readonly details?: Readonly<Record<string, unknown>>;
+}
 
 /** The status of a queued checkout. */
 export interface QueueStatus {

@@ -1,4 +1,5 @@
 import { SmallMap } from '@lic/interfaces';
+import type { BlockedTime } from '@lic/interfaces/internal';
 import type { CheckoutMessage, ClientMessage, ResumeMessage } from '@lic/protocol';
 import type { Identity } from '../options/options.ts';
 import { RequestQueue } from './calls/request-queue.ts';
@@ -26,6 +27,7 @@ interface Binding extends BoundLink {
 
 export interface SessionParts {
   readonly entropy: Entropy;
+  readonly blocked: BlockedTime;
   readonly identity: Identity;
   readonly booking?: string | undefined;
   readonly emit: Emit;
@@ -102,11 +104,11 @@ export class Session {
     return this.#mayHaveNewerEpoch || this.#resumesOut.size > 0;
   }
 
-  /** When the oldest unanswered message was sent, monotonic ms; Infinity if there is none. */
+  /** Since when the client has listened for an answer in vain, monotonic ms; Infinity if it awaits none. */
   awaitedSinceMs(): number {
     const boundMs =
       this.#bound === null ? Infinity : Math.min(this.requests.oldestOutMs(), this.heartbeats.oldestOutMs());
-    return Math.min(boundMs, this.#binding?.sentMs ?? Infinity);
+    return this.#parts.blocked.shift(Math.min(boundMs, this.#binding?.sentMs ?? Infinity));
   }
 
   /** Binds the session to `link`: a new session by its first request, else by a resume. */
@@ -137,7 +139,7 @@ export class Session {
   /** Renews the leases, after a quorum has confirmed a message that was sent at `sentMs`. */
   confirm(sentMs: number, clocks: Clocks, extensionMs?: number): void {
     this.#noQuorumSinceMs = Infinity;
-    this.#roundTripMs = clocks.monotonicMs - sentMs;
+    this.#roundTripMs = clocks.monotonicMs - this.#parts.blocked.shift(sentMs);
     this.holdings.confirm(sentMs, clocks, extensionMs);
     if (this.#bound !== null) this.holdings.resumed();
   }

@@ -4,7 +4,8 @@ import { describeConsumed } from '../calls/consumed.ts';
 import type { Client } from '../client-interface.ts';
 import { DenialError } from '../errors/errors.ts';
 import type { Grant } from '../grants/grant.ts';
-import { checkCall, checkedRequest, checkedSeveral, checkOperation } from '../options/arguments.ts';
+import { withLicenseOf } from '../grants/with-license.ts';
+import { checkCall, checkedRequest, checkedSeveral } from '../options/arguments.ts';
 import type { LocalGrants, Outcome } from './local-grants.ts';
 import { waitForSeat } from './wait-for-seat.ts';
 
@@ -42,11 +43,7 @@ export function localCalls(local: LocalGrants, runtime: Runtime): Seats {
       if (grants.length === 0) throw denialError(denialIn(reply));
       return grants;
     },
-    async withLicense(feature, operation, options) {
-      checkOperation(operation);
-      await using grant = await checkout(feature, options);
-      return await operation(grant);
-    },
+    withLicense: withLicenseOf({ runtime, checkout }),
     async consume(feature, options = {}) {
       checkCall('consume', options);
       const consumption = encodeBase64url(runtime.random(16));

@@ -1,5 +1,5 @@
 import type { EndReason, GrantView, LedgerReply, License } from '@lic/core';
-import { errorMessage, type Timer } from '@lic/interfaces';
+import { errorMessage, LicError, type Timer } from '@lic/interfaces';
 import { ClientError } from '../errors/errors.ts';
 import { type Grant, type GrantParts, HeldGrant, type SeatSource } from '../grants/grant.ts';
 import { type Holding, newHolding } from '../logic/grants/holding.ts';
@@ -10,6 +10,8 @@ import type { StoredLedger } from './stored-ledger.ts';
 
 /** The longest interval between two renewals, so that the store knows the last use even with a long lease, ms. */
 const renewalMsMax = 60_000;
+/** How many renewals a confirmation tries, if half of the lease has passed before each one is saved. */
+const confirmingRenewalsMax = 3;
 
 interface LocalGrant {
   readonly holding: Holding;
@@ -48,7 +50,11 @@ export class LocalGrants {
   /** License time of the last saved transaction. */
   #renewedMs = -Infinity;
   #timer: Timer | undefined;
+  /** When the timer is due, monotonic ms. */
+  #timerAtMs = Infinity;
   #isRenewing = false;
+  /** The renewal that operations wait for before they start. */
+  #confirmation: Promise<void> | undefined;
   /** Removes the exit handler, which is installed while the store has seats of this client. */
   #cancelExit: (() => void) | undefined;
   /** How many seats of this client the store has. */
@@ -89,7 +95,7 @@ export class LocalGrants {
         resolve();
       });
     });
-    for (const held of this.#held) this.#end(held, 'checkedIn');
+    for (const held of this.#held) this.#checkIn(held);
     return this.#closed;
   }
 
@@ -145,7 +151,14 @@ export class LocalGrants {
       stateOf: () => (holding.end !== null ? 'ended' : this.#holds(held) ? 'holding' : 'lost'),
       wake: () => this.#wake(),
       checkin: async () => {
-        if (this.#end(held, 'checkedIn')) await this.#release();
+        if (!this.#held.has(held)) return;
+        this.#checkIn(held);
+        await this.#release();
+      },
+      leases: {
+        isFresh: () => this.#isFresh(held),
+        confirm: () => this.#confirm(held),
+        blockedMs: () => Math.max(0, runtime.monotonic() - this.#timerAtMs),
       },
     });
     const held: LocalGrant = { holding, grant, view, endMs: endOf(view, transaction) };
@@ -153,12 +166,38 @@ export class LocalGrants {
     return grant;
   }
 
-  /** Ends a grant. Returns whether it was held. */
-  #end(held: LocalGrant, code: EndReason): boolean {
-    if (!this.#held.delete(held)) return false;
+  #isFresh(held: LocalGrant): boolean {
+    return this.#holds(held) && this.#stored.nowMs() <= this.#renewedMs + held.holding.leaseMs / 2;
+  }
+
+  #confirm(held: LocalGrant): Promise<void> {
+    this.#confirmation ??= runSerially(this, () => this.#renewUntilFresh(held)).finally(() => {
+      this.#confirmation = undefined;
+    });
+    return this.#confirmation;
+  }
+
+  async #renewUntilFresh(held: LocalGrant): Promise<void> {
+    for (let renewals = 0; this.#held.has(held) && !this.#isFresh(held); renewals++) {
+      if (renewals === confirmingRenewalsMax)
+        throw new LicError(
+          'STORE_FAILED',
+          'Each write of the license store takes more than half of the lease. Check its disk, and whether this program blocks its thread.',
+        );
+      await this.#transact();
+    }
+  }
+
+  /** Ends a grant for the product, after the `lost` that a blocked thread has delayed (guarantee L4 Lost). */
+  #checkIn(held: LocalGrant): void {
+    if (!this.#holds(held)) this.#emitDueEvents();
+    this.#end(held, 'checkedIn');
+  }
+
+  #end(held: LocalGrant, code: EndReason): void {
+    if (!this.#held.delete(held)) return;
     held.holding.end = { code };
     held.grant.handle({ type: 'ended', code });
-    return true;
   }
 
   #holds(held: LocalGrant): boolean {
@@ -203,6 +242,7 @@ export class LocalGrants {
       const eventMs = held.holding.isLost ? held.endMs : this.#heldUntilMs(held);
       waitMs = Math.min(waitMs, held.holding.leaseMs / 4, renewalMsMax, eventMs - nowMs);
     }
+    this.#timerAtMs = runtime.monotonic() + waitMs;
     this.#timer = runtime.setTimer(Math.max(1, waitMs), () => this.#wake(), { keepAlive });
   }
 

@@ -44,6 +44,40 @@ function eventsOf(grant: Grant): readonly string[] {
   return events;
 }
 
+describe('a product that blocks its thread', () => {
+  test('gets `lost` and a log line for an operation that outlasts the lease', async () => {
+    const { start } = await machineWith({});
+    const warn = vi.fn();
+    const { withLicense, runtime } = await start(0, { logger: { ...silentLogger, warn } });
+    const events = await withLicense('compare', (grant) => {
+      runtime.work(100_000);
+      return eventsOf(grant);
+    });
+    expect(events).toEqual(['lost', 'ended']);
+    expect(warn.mock.calls[0]?.[0]).toContain('blocked or suspended for at least 85000 ms');
+  });
+
+  test.each([
+    [1, 'granted'],
+    [4, 'STORE_FAILED'],
+  ])('during %i writes renews the lease before the operation: %s', async (blocks, outcome) => {
+    const { start, store } = await machineWith({});
+    const { withLicense, close, runtime } = await start();
+    const { save } = store;
+    let writes = 0;
+    store.save = (...args) => {
+      if (writes++ < blocks) runtime.work(40_000);
+      return save(...args);
+    };
+    const call = withLicense('compare', (grant) => {
+      runtime.work(29_000);
+      expect(grant.holds).toBe(true);
+    });
+    expect(await codeOf(call)).toBe(outcome);
+    await close();
+  });
+});
+
 describe('a trial', () => {
   test('lasts for its days from the first use, then for its grace period', { tags: 'slow' }, async () => {
     const { start } = await machineWith({ days: 30, graceDays: 2 });

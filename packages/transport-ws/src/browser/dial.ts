@@ -1,4 +1,5 @@
 import { type Connection, errorMessage, LicError, type TransportContext } from '@lic/interfaces';
+import { setAnswerTimeout } from '@lic/interfaces/internal';
 import type { SocketLimits } from '@lic/sockets';
 import { WebSocketConnection } from './web-socket-connection.ts';
 
@@ -32,7 +33,7 @@ export function dialWebSocket({ address, limits, context, signal }: DialWebSocke
       resolve(new WebSocketConnection({ socket, address, runtime, limits }));
     };
     const onFailure = (): void => fail(refusal(address, 'DIAL_FAILED', unseen));
-    const timer = runtime.setTimer(limits.handshakesMsMax, () =>
+    const timer = setAnswerTimeout(runtime, limits.handshakesMsMax, () =>
       fail(refusal(address, 'DIAL_TIMEOUT', `no answer within ${limits.handshakesMsMax} ms`)),
     );
     signal?.addEventListener('abort', onAbort);

@@ -1,4 +1,5 @@
 import { lookupLimits } from '@lic/interfaces';
+import type { BlockedTime } from '@lic/interfaces/internal';
 import type { ServersKind } from '../inputs.ts';
 import type { Failure } from '../outputs.ts';
 import { noLeaderFailure, noServerFailure, permanentFailure, secondsText } from '../servers/failures.ts';
@@ -7,6 +8,7 @@ import type { Session } from '../session.ts';
 import { busyWaitFactor } from '../timing.ts';
 import type { Checkins } from './checkins.ts';
 import type { Checkouts } from './checkouts.ts';
+import type { Confirmations } from './confirmations.ts';
 import type { Request } from './request-queue.ts';
 import type { SessionlessRequests } from './sessionless-requests.ts';
 
@@ -15,6 +17,8 @@ export interface CallDeadlinesParts {
   readonly links: ServerLinks;
   readonly checkouts: Checkouts;
   readonly checkins: Checkins;
+  readonly confirmations: Confirmations;
+  readonly blocked: BlockedTime;
   readonly sessionless: SessionlessRequests;
   readonly controlWaitMs: number;
   kind(): ServersKind;
@@ -22,7 +26,7 @@ export interface CallDeadlinesParts {
 
 /**
  * Decides how long calls look for a leader, and with which failure they give up (guarantee F4
- * Finding control).
+ * Finding control). Time in which the thread was blocked does not count.
  */
 export class CallDeadlines {
   readonly #parts: CallDeadlinesParts;
@@ -36,9 +40,16 @@ export class CallDeadlines {
     this.#parts = parts;
   }
 
+  /** Whether the `controlWaitMs` of a call is running. */
+  get isRunning(): boolean {
+    const { checkouts, checkins, confirmations, sessionless } = this.#parts;
+    const restingCount = this.#unhealthySinceMs === null ? checkouts.queuedCount : 0;
+    return checkouts.wantedCount > restingCount || checkins.size + confirmations.size + sessionless.size > 0;
+  }
+
   /** When {@link CallDeadlines.expire} is due, monotonic ms. */
   get nextMs(): number {
-    const { checkouts, checkins, sessionless } = this.#parts;
+    const { checkouts, checkins, confirmations, sessionless } = this.#parts;
     const waitMs = this.#waitMs;
     return Math.min(
       checkouts.nextDeadlineMs,
@@ -46,12 +57,13 @@ export class CallDeadlines {
       this.#isResolving ? this.#resolvingUntilMs : Infinity,
       sessionless.nextDeadlineMs(waitMs),
       checkins.nextDeadlineMs(waitMs),
+      confirmations.nextDeadlineMs(waitMs),
     );
   }
 
   /** Fails the calls that have waited too long, and those with a permanent failure. */
   expire(nowMs: number, session: Session): void {
-    const { links, checkouts, checkins, sessionless } = this.#parts;
+    const { links, checkouts, checkins, confirmations, sessionless } = this.#parts;
     const isAnswering = nowMs < this.#answeringUntilMs;
     const isResolving = nowMs < this.#resolvingUntilMs;
     if ((this.#isAnswering && !isAnswering) || (this.#isResolving && !isResolving)) checkouts.invalidateDeadline();
@@ -60,10 +72,15 @@ export class CallDeadlines {
     const waitMs = this.#waitMs;
     const permanent = session.bound === null ? permanentFailure(links) : undefined;
     if (permanent !== undefined) this.failAll(permanent, session);
-    checkouts.expire(nowMs, waitMs, this.#unhealthySinceMs, session, (request, waitedMs) =>
-      this.#failureOf(request, session, waitedMs),
+    const noLeader = (waitedMs: number): Failure => this.noLeader(waitedMs, nowMs);
+    checkouts.expire(
+      nowMs,
+      waitMs,
+      this.#unhealthySinceMs,
+      session,
+      (request, waitedMs) => this.#busyFailure(request, session, waitedMs) ?? noLeader(waitedMs),
     );
-    const noLeader = (waitedMs: number): Failure => this.noLeader(waitedMs);
+    if (confirmations.size > 0) confirmations.expire(nowMs, waitMs, noLeader);
     if (sessionless.size > 0) sessionless.expire(nowMs, waitMs, noLeader);
     // The requests continue in the background.
     checkins.expire(nowMs, waitMs, noLeader);
@@ -87,15 +104,18 @@ export class CallDeadlines {
   /** Fails all calls but checkins. */
   failAll(failure: Failure, session: Session): void {
     this.#parts.checkouts.failAll(failure, session);
+    this.#parts.confirmations.failAll(failure);
     this.#parts.sessionless.failAll(failure);
   }
 
-  noLeader(waitedMs: number): Failure {
-    return noLeaderFailure(this.#parts.links, waitedMs, this.#parts.kind());
+  noLeader(waitedMs: number, nowMs: number): Failure {
+    const { links, blocked } = this.#parts;
+    const failure = noLeaderFailure(links, waitedMs, this.#parts.kind());
+    return { ...failure, message: blocked.advice(nowMs - waitedMs, nowMs) + failure.message };
   }
 
-  #failureOf({ refusal }: Request, session: Session, waitedMs: number): Failure {
-    if (session.bound === null || refusal?.code !== 'BUSY') return this.noLeader(waitedMs);
+  #busyFailure({ refusal }: Request, session: Session, waitedMs: number): Failure | undefined {
+    if (session.bound === null || refusal?.code !== 'BUSY') return undefined;
     return {
       code: 'BUSY',
       message: `The license server was overloaded for ${secondsText(waitedMs)}: ${refusal.message} Try again later.`,

@@ -1,4 +1,5 @@
 import { SmallMap } from '@lic/interfaces';
+import type { BlockedTime } from '@lic/interfaces/internal';
 import type { CallId } from '../inputs.ts';
 import type { Emit, Failure } from '../outputs.ts';
 
@@ -7,11 +8,13 @@ import type { Emit, Failure } from '../outputs.ts';
  */
 export class Checkins {
   readonly #emit: Emit;
+  readonly #blocked: BlockedTime;
   /** The start time of each call, monotonic ms; oldest first. */
   readonly #startedMs = new SmallMap<CallId, number>();
 
-  constructor(emit: Emit) {
+  constructor(emit: Emit, blocked: BlockedTime) {
     this.#emit = emit;
+    this.#blocked = blocked;
   }
 
   get size(): number {
@@ -38,7 +41,7 @@ export class Checkins {
   expire(nowMs: number, waitMs: number, failureOf: (waitedMs: number) => Failure): void {
     if (nowMs < this.nextDeadlineMs(waitMs)) return;
     for (const [call, startedMs] of this.#startedMs.entries()) {
-      if (nowMs < startedMs + waitMs) return;
+      if (nowMs < this.#blocked.shift(startedMs) + waitMs) return;
       this.#fail(call, failureOf(nowMs - startedMs));
     }
   }
@@ -48,7 +51,7 @@ export class Checkins {
   }
 
   nextDeadlineMs(waitMs: number): number {
-    return (this.#startedMs.first ?? Infinity) + waitMs;
+    return this.#blocked.shift(this.#startedMs.first ?? Infinity) + waitMs;
   }
 
   #fail(call: CallId, failure: Failure): void {

@@ -1,5 +1,6 @@
 import { type PoolUse, SeatTally } from '@lic/core';
 import { SmallMap } from '@lic/interfaces';
+import type { BlockedTime } from '@lic/interfaces/internal';
 import type { WireConsumption, WireDenial, WireGrant, WireQueuePlace } from '@lic/protocol';
 import { type AnswerCheck, checkConsumption, checkOffers, notCoveredFailure } from '../grants/grant-checks.ts';
 import type { CallId, Wanted, WantedFeature } from '../inputs.ts';
@@ -40,6 +41,7 @@ export class Checkouts {
   /** The units that the client has consumed. */
   readonly units = new SeatTally();
   readonly #emit: Emit;
+  readonly #blocked: BlockedTime;
   readonly #byCall = new SmallMap<CallId, Checkout>();
   readonly #queued = new SmallMap<number, Checkout>();
   /**
@@ -53,8 +55,9 @@ export class Checkouts {
   /** The latest consumption. Its units are given back if the product aborts the call in the step that answers it. */
   #lastConsumed: { readonly call: CallId; readonly use: PoolUse } | undefined;
 
-  constructor(emit: Emit) {
+  constructor(emit: Emit, blocked: BlockedTime) {
     this.#emit = emit;
+    this.#blocked = blocked;
   }
 
   /** The number of pending checkouts that were not aborted. */
@@ -95,7 +98,7 @@ export class Checkouts {
       isAbandoned: false,
       isDisplaced: false,
     });
-    this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, nowMs + seekMs(wanted, controlWaitMs));
+    this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, nowMs + Math.min(controlWaitMs, seekMsMax(wanted)));
   }
 
   /**
@@ -278,9 +281,11 @@ export class Checkouts {
     let nextMs = Infinity;
     for (const checkout of this.#byCall.values()) {
       if (checkout.isAbandoned) continue;
-      const seekEndMs = Math.max(
-        this.#seekEndMs(checkout, controlWaitMs, unhealthySinceMs),
-        session.requests.movedUpMs(checkout.request) + controlWaitMs,
+      const seekStartMs = checkout.isQueued ? (unhealthySinceMs ?? Infinity) : checkout.seekingSinceMs;
+      const countedFromMs = Math.max(seekStartMs, session.requests.movedUpMs(checkout.request));
+      const seekEndMs = Math.min(
+        this.#blocked.shift(countedFromMs) + controlWaitMs,
+        countedFromMs + seekMsMax(checkout.wanted),
       );
       const waitMs = checkout.isQueued ? waitEndMs(checkout) : Infinity;
       if (nowMs < seekEndMs && nowMs < waitMs) {
@@ -316,11 +321,6 @@ export class Checkouts {
       this.#emit({ kind: 'failed', call: checkout.call, failure });
       this.abandon(checkout.call, session);
     }
-  }
-
-  #seekEndMs(checkout: Checkout, controlWaitMs: number, unhealthySinceMs: number | null): number {
-    if (!checkout.isQueued) return checkout.seekingSinceMs + seekMs(checkout.wanted, controlWaitMs);
-    return unhealthySinceMs === null ? Infinity : unhealthySinceMs + controlWaitMs;
   }
 
   #ask(checkout: Checkout, session: Session, nowMs: number): void {
@@ -378,9 +378,9 @@ function abandonedId({ wanted, isAbandoned }: Checkout): string | undefined {
   return isAbandoned ? (wanted.borrow?.borrow ?? wanted.consumption) : undefined;
 }
 
-/** How long a request looks for a leader, ms. */
-function seekMs({ consumption }: Wanted, controlWaitMs: number): number {
-  return consumption === undefined ? controlWaitMs : Math.min(controlWaitMs, consumptionWaitMsMax);
+/** The limit in real time for a request's search for a leader, ms. */
+function seekMsMax({ consumption }: Wanted): number {
+  return consumption === undefined ? Infinity : consumptionWaitMsMax;
 }
 
 function bodyOf(wanted: Wanted, waitMs: number): Request['body'] {

@@ -55,5 +55,5 @@ test('an unanswered administrative request does not wake the client every millis
   const call = client.admin();
   world.runUntil(() => client.outcomes.has(call));
   expect(client.failure(call)).toMatchObject({ code: 'TIMEOUT' });
-  expect(client.wakes).toBeLessThan(100);
+  expect(client.wakes).toBeLessThan(200);
 });

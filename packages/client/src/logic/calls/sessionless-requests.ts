@@ -1,3 +1,4 @@
+import type { BlockedTime } from '@lic/interfaces/internal';
 import type { ErrorMessage, ServerMessage } from '@lic/protocol';
 import type { ClientErrorCode } from '../../errors/error-codes.ts';
 import type { CallId, LinkId, SessionlessRequest } from '../inputs.ts';
@@ -36,11 +37,13 @@ type Miss = 'refused' | 'unanswered';
  */
 export class SessionlessRequests {
   readonly #emit: Emit;
+  readonly #blocked: BlockedTime;
   readonly #nextId: () => number;
   readonly #pending = new Set<Pending>();
 
-  constructor(emit: Emit, nextId: () => number) {
+  constructor(emit: Emit, blocked: BlockedTime, nextId: () => number) {
     this.#emit = emit;
+    this.#blocked = blocked;
     this.#nextId = nextId;
   }
 
@@ -70,7 +73,7 @@ export class SessionlessRequests {
   /** Sends pending requests, preferably to the leader. */
   flush(links: ServerLinks, nowMs: number): void {
     for (const pending of this.#pending) {
-      if (nowMs >= askElsewhereAtMs(pending)) this.#askElsewhere(pending, 'unanswered');
+      if (nowMs >= askElsewhereAtMs(pending, this.#blocked)) this.#askElsewhere(pending, 'unanswered');
       if (pending.link !== null || (pending.againMs < Infinity && nowMs < pending.againMs)) continue;
       pending.againMs = Infinity;
       const link = this.#linkFor(pending, links, nowMs);
@@ -136,9 +139,13 @@ export class SessionlessRequests {
 
   expire(nowMs: number, waitMs: number, failureOf: (waitedMs: number) => Failure): void {
     for (const pending of [...this.#pending]) {
-      if (nowMs < pending.startedMs + waitMs) continue;
+      if (nowMs < this.#blocked.shift(pending.startedMs) + waitMs) continue;
       const isUnanswered = pending.link !== null && !isRepeatable(pending);
-      this.#fail(pending, isUnanswered ? timeout(pending.body.t, waitMs) : failureOf(nowMs - pending.startedMs));
+      const advice = this.#blocked.advice(pending.startedMs, nowMs);
+      this.#fail(
+        pending,
+        isUnanswered ? timeout(pending.body.t, waitMs, advice) : failureOf(nowMs - pending.startedMs),
+      );
     }
   }
 
@@ -148,8 +155,10 @@ export class SessionlessRequests {
 
   nextDeadlineMs(waitMs: number): number {
     let nextMs = Infinity;
-    for (const pending of this.#pending)
-      nextMs = Math.min(nextMs, pending.startedMs + waitMs, pending.againMs, askElsewhereAtMs(pending));
+    for (const pending of this.#pending) {
+      const deadlineMs = this.#blocked.shift(pending.startedMs) + waitMs;
+      nextMs = Math.min(nextMs, deadlineMs, pending.againMs, askElsewhereAtMs(pending, this.#blocked));
+    }
     return nextMs;
   }
 
@@ -174,13 +183,13 @@ function isRepeatable({ body }: Pending): boolean {
 }
 
 /** When a request that is unanswered goes to another server, monotonic ms; Infinity if it does not. */
-function askElsewhereAtMs(pending: Pending): number {
-  return pending.link !== null && isRepeatable(pending) ? pending.sentMs + askElsewhereMs : Infinity;
+function askElsewhereAtMs(pending: Pending, blocked: BlockedTime): number {
+  return pending.link !== null && isRepeatable(pending) ? blocked.shift(pending.sentMs) + askElsewhereMs : Infinity;
 }
 
-function timeout(what: string, waitMs: number): { code: ClientErrorCode; message: string } {
+function timeout(what: string, waitMs: number, advice: string): { code: ClientErrorCode; message: string } {
   return {
     code: 'TIMEOUT',
-    message: `The server did not answer the ${what} request within ${waitMs / 1000} s. Try another server.`,
+    message: `${advice}The server did not answer the ${what} request within ${waitMs / 1000} s. Try another server.`,
   };
 }

@@ -255,6 +255,11 @@ export class Holdings {
     return clocks.monotonicMs < this.#leasesFromMs + holding.leaseMs && clocks.wallMs < holding.validUntilMs;
   }
 
+  /** Whether the grant is held, and has half of its lease left. */
+  isFresh(holding: Holding, clocks: Clocks): boolean {
+    return this.holds(holding, clocks) && clocks.monotonicMs <= this.#leasesFromMs + holding.leaseMs / 2;
+  }
+
   stateOf(holding: Holding, clocks: Clocks): GrantState {
     if (holding.end !== null) return 'ended';
     if (holding.isLost || clocks.monotonicMs >= this.#lossMs(holding)) return 'lost';

@@ -1,7 +1,7 @@
 import { signInAdvice } from '../../errors/sign-in-advice.ts';
 import { stallAdvice, stalledState } from '../../errors/stall-advice.ts';
 import type { ServersKind } from '../inputs.ts';
-import type { Failure } from '../outputs.ts';
+import type { ClientFailure } from '../outputs.ts';
 import type { ServerLinks } from './server-links.ts';
 
 /** Failures that waiting does not fix. */
@@ -12,7 +12,7 @@ export const secondsText = (ms: number): string =>
   `${ms < 10_000 ? Math.round(ms / 100) / 10 : Math.round(ms / 1000)} s`;
 
 /** The failure for calls if every address has the same permanent error; otherwise undefined. */
-export function permanentFailure(links: ServerLinks): Failure | undefined {
+export function permanentFailure(links: ServerLinks): ClientFailure | undefined {
   const code = permanentCodes.find((candidate) => links.haveAllFailedWith(candidate));
   if (code === undefined) return undefined;
   const servers = links.failures();
@@ -23,7 +23,7 @@ export function permanentFailure(links: ServerLinks): Failure | undefined {
  * Why no leader answered, with the state of each server that answers. Hosted seats have no quorum that a user could
  * know of or restore, so they are only out of reach.
  */
-export function noLeaderFailure(links: ServerLinks, waitedMs: number, kind: ServersKind): Failure {
+export function noLeaderFailure(links: ServerLinks, waitedMs: number, kind: ServersKind): ClientFailure {
   const permanent = permanentFailure(links);
   if (permanent !== undefined) return permanent;
   const within = ` within ${secondsText(waitedMs)}`;
@@ -44,7 +44,7 @@ export function noLeaderFailure(links: ServerLinks, waitedMs: number, kind: Serv
 }
 
 /** Why no server was reached, for each address. */
-export function noServerFailure(links: ServerLinks, within = '', stalled: readonly string[] = []): Failure {
+export function noServerFailure(links: ServerLinks, within = '', stalled: readonly string[] = []): ClientFailure {
   const servers = [
     ...stalled.map((address) => ({ address, code: 'TIMEOUT', message: stalledState })),
     ...links.lookups.withPending(links.failures()).filter(({ address }) => !stalled.includes(address)),

@@ -1,4 +1,5 @@
 import { SmallMap } from '@lic/interfaces';
+import type { BlockedTime } from '@lic/interfaces/internal';
 import type { ControlHint, ServerMessage, ServerState, WelcomeMessage } from '@lic/protocol';
 import type { KnownLicenses } from '../grants/known-license.ts';
 import type { Clocks, Input, LinkFailure, LinkId, Servers } from '../inputs.ts';
@@ -64,9 +65,10 @@ export class ServerLinks {
   readonly #dials: Dials;
   readonly #open = new SmallMap<LinkId, ServerLink>();
   readonly #emit: Emit;
+  readonly #blocked: BlockedTime;
   #searchSinceMs: number | null = null;
 
-  constructor(parts: AddressBookParts & { readonly emit: Emit }) {
+  constructor(parts: AddressBookParts & { readonly emit: Emit; readonly blocked: BlockedTime }) {
     this.#addresses = new AddressBook(parts);
     this.#dials = new Dials({
       addresses: this.#addresses,
@@ -76,6 +78,7 @@ export class ServerLinks {
       hasAnsweringServer: () => this.hasAnswering,
     });
     this.#emit = parts.emit;
+    this.#blocked = parts.blocked;
   }
 
   get(link: LinkId): ServerLink | undefined {
@@ -95,7 +98,7 @@ export class ServerLinks {
     if (this.#dials.isAnyAccepted) return Infinity;
     let untilMs = -Infinity;
     for (const { state, upMs } of this.#open.values())
-      if (state === 'in-control') untilMs = Math.max(untilMs, upMs + withinMs);
+      if (state === 'in-control') untilMs = Math.max(untilMs, this.#blocked.shift(upMs) + withinMs);
     return untilMs;
   }
 
@@ -245,7 +248,7 @@ export class ServerLinks {
     endpoint.isStranger = false;
     endpoint.unreachableMs = -Infinity;
     endpoint.timeouts = 0;
-    endpoint.roundTripMs = nowMs - endpoint.dialledMs;
+    endpoint.roundTripMs = nowMs - this.#blocked.shift(endpoint.dialledMs);
     endpoint.isAvoided = welcome.avoid === true;
     const link: ServerLink = {
       id,
@@ -350,12 +353,14 @@ export class ServerLinks {
 
   /** Redials the servers that have left a request without a session unanswered for `afterMs`. */
   giveUpSilent(nowMs: number, afterMs: number): void {
-    for (const { id, askedMs } of this.#open.values()) if (nowMs >= askedMs + afterMs) this.goStale(id, nowMs);
+    for (const { id, askedMs } of this.#open.values())
+      if (nowMs >= this.#blocked.shift(askedMs) + afterMs) this.goStale(id, nowMs);
   }
 
   nextSilentMs(afterMs: number): number {
     let nextMs = Infinity;
-    for (const { askedMs, isStale } of this.#open.values()) if (!isStale) nextMs = Math.min(nextMs, askedMs + afterMs);
+    for (const { askedMs, isStale } of this.#open.values())
+      if (!isStale) nextMs = Math.min(nextMs, this.#blocked.shift(askedMs) + afterMs);
     return nextMs;
   }
 

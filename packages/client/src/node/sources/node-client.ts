@@ -7,7 +7,8 @@ import { closedError } from '../../errors/errors.ts';
 import { Emitter } from '../../events/emitter.ts';
 import { type Grant, HeldGrant } from '../../grants/grant.ts';
 import { RetakenGrants } from '../../grants/retaken-grants.ts';
-import { checkedSeveral, checkOperation, invalid } from '../../options/arguments.ts';
+import { withLicenseOf } from '../../grants/with-license.ts';
+import { checkedSeveral, invalid } from '../../options/arguments.ts';
 import { shownKey } from '../../options/booking-key.ts';
 import { checkedLogger } from '../../options/client-logger.ts';
 import type { CheckoutOptions, ClientOptions } from '../../options/options.ts';
@@ -139,10 +140,9 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
     return grants.map((grant, at) => this.#retaken?.keep(grant, wanted[at]) ?? grant);
   };
 
-  withLicense: ProductClient['withLicense'] = async (feature, operation, options) => {
-    checkOperation(operation);
-    await using grant = await this.checkout(feature, options);
-    return await operation(grant);
+  withLicense: ProductClient['withLicense'] = (feature, operation, options) => {
+    const parts = { runtime: this.#parts.runtime, checkout: this.#checkout.bind(this), retaken: this.#retaken };
+    return withLicenseOf(parts)(feature, operation, options);
   };
 
   consume: ProductClient['consume'] = (feature, options) =>

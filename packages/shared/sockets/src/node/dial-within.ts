@@ -1,12 +1,5 @@
-import {
-  errorCode,
-  errorMessage,
-  LicError,
-  type LookupListener,
-  lookupFailureOf,
-  type Runtime,
-  type Timer,
-} from '@lic/interfaces';
+import { errorCode, errorMessage, LicError, type LookupListener, lookupFailureOf, type Runtime } from '@lic/interfaces';
+import { type AnswerTimeout, setAnswerTimeout } from '@lic/interfaces/internal';
 import { type Address, formatAddress } from '../address.ts';
 
 /** Limits of a dial. */
@@ -41,22 +34,21 @@ export async function dialWithin<Opened>(
   };
   const end = new AbortController();
   const giveUp = (): void => end.abort(signal?.reason);
-  let startedMs = runtime.monotonic();
-  const limit = (msMax: number): Timer =>
-    runtime.setTimer(
-      msMax - (runtime.monotonic() - startedMs),
+  const limit = (msMax: number, waitedMs = 0): AnswerTimeout =>
+    setAnswerTimeout(
+      runtime,
+      msMax - waitedMs,
       () => end.abort(refusal('DIAL_TIMEOUT', `no answer within ${msMax} ms`)),
       { keepAlive: false },
     );
   let timer = limit(dialMsMax);
   const accepted = (): void => {
     timer.cancel();
-    timer = limit(handshakesMsMax);
+    timer = limit(handshakesMsMax, timer.waitedMs());
     onAccepted?.();
   };
   const lookingUp: LookupListener = (state) => {
     timer.cancel();
-    startedMs = runtime.monotonic();
     if (state === 'resolved') timer = limit(dialMsMax);
     onLookup?.(state);
   };
