@@ -1,5 +1,6 @@
 import { type Runtime, SmallMap } from '@lic/interfaces';
 import { errorOf } from '../errors/errors.ts';
+import { boundToCaller } from '../events/async-context.ts';
 import type { CallId } from '../logic/inputs.ts';
 import type { Failure } from '../logic/outputs.ts';
 import type { CheckoutOptions } from '../options/options.ts';
@@ -38,7 +39,7 @@ export class PendingCalls {
     const site = this.#stacks.take() ? new Error() : undefined;
     return new Promise<Value>((resolve, reject) => {
       const unlisten = signal && this.#giveUpOn(signal, call);
-      this.#calls.set(call, { resolve, reject, onQueued, unlisten, site });
+      this.#calls.set(call, { resolve, reject, onQueued: onQueued && boundToCaller(onQueued), unlisten, site });
       begin(call);
     });
   }

@@ -1,4 +1,4 @@
-import { type DenialCodeEntry, denialCodes } from '@lic/core';
+import { type DenialCode, type DenialCodeEntry, denialCodes } from '@lic/core';
 import { errorMessage, isLicError, LicError } from '@lic/interfaces';
 import type { WireDenial } from '@lic/protocol';
 import type { Failure } from '../logic/outputs.ts';
@@ -33,8 +33,13 @@ export class ClientError extends LicError {
  * with {@link isDenialError}.
  */
 export class DenialError extends LicError {
+  /** The stable code of the denial. A newer server may send a code that this type does not list. */
+  declare readonly code: DenialCode | (string & {});
   /** The details of the denial, such as who holds the seats. */
-  readonly denial: WireDenial;
+  readonly denial: Omit<WireDenial, 'code'> & {
+    /** The same code as the error's. */
+    code: DenialError['code'];
+  };
 
   /** Creates an error with the denial's code and message. */
   constructor(denial: WireDenial) {

@@ -1,3 +1,5 @@
+import { outsideRequests } from '../events/async-context.ts';
+
 /**
  * An `AbortController` whose signal calls `check` whenever its state is read. So `check` can abort it based on the
  * clocks, even while a blocked event loop runs no timers.
@@ -16,5 +18,5 @@ export function clockedAbort(check: () => unknown): AbortController {
     reason: afterCheck('reason'),
     throwIfAborted: afterCheck('throwIfAborted'),
   });
-  return controller;
+  return { signal, abort: (reason: unknown) => outsideRequests(() => controller.abort(reason)) };
 }

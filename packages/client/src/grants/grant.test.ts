@@ -7,8 +7,8 @@ import { servedProduct } from '../testing/product.ts';
 describe('the signal of a grant agrees with holds', () => {
   test.each<[string, (signal: AbortSignal) => void]>([
     ['aborted', (signal) => expect(signal.aborted).toBe(true)],
-    ['reason', (signal) => expect(signal.reason).toEqual({ type: 'lost' })],
-    ['throwIfAborted', (signal) => expect(() => signal.throwIfAborted()).toThrow()],
+    ['reason', (signal) => expect(signal.reason).toMatchObject({ type: 'lost' })],
+    ['throwIfAborted', (signal) => expect(() => signal.throwIfAborted()).toThrow('"compare" is lost')],
   ])('right after the event loop was blocked for the lease: %s', async (_, expectAborted) => {
     const { client, run, runtime } = await servedProduct();
     const grant = await run(client.checkout('compare'));
@@ -31,6 +31,16 @@ describe('the signal of a grant agrees with holds', () => {
     await run(new Promise((resolve) => grant.on('resumed', resolve)));
     expect([signal.aborted, grant.signal.aborted, grant.holds]).toEqual([true, false, true]);
   });
+});
+
+test("the signal's reason is an Error with the fields of the event", async () => {
+  const { client, run } = await servedProduct();
+  const grant = await run(client.checkout('compare'));
+  await run(grant.checkin());
+  const reason: unknown = grant.signal.reason;
+  expect(reason).toBeInstanceOf(Error);
+  expect(String(reason)).toBe('Error: The grant of "compare" has ended (checkedIn).');
+  expect(JSON.stringify(reason)).toBe('{"type":"ended","code":"checkedIn"}');
 });
 
 test('console.log and JSON show a grant', async () => {

@@ -4,6 +4,7 @@ import { Emitter, type Listenable } from '../events/emitter.ts';
 import type { GrantState, Holding, SeatSource } from '../logic/grants/holding.ts';
 import type { GrantEvent } from '../logic/outputs.ts';
 import { namesOf } from '../options/option-names.ts';
+import { abortReason } from './abort-reason.ts';
 import { clockedAbort } from './clocked-abort.ts';
 
 export type { SeatSource };
@@ -104,7 +105,7 @@ export interface Grant extends Listenable<GrantEvents>, AsyncDisposable {
   /**
    * A signal that aborts as soon as {@link Grant.holds} is false. Reading `signal.aborted` checks the clocks, so it
    * works even in code that blocks the event loop. A resumed grant has a new signal, so read this property again for
-   * each piece of work.
+   * each piece of work. The signal's `reason` is an `Error` with the fields of the event `lost` or `ended`.
    */
   readonly signal: AbortSignal;
   /**
@@ -346,8 +347,7 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
   #abortSignal(): boolean {
     if (this.#abort === undefined || this.#isAborted) return false;
     this.#isAborted = true;
-    const { end } = this.#holding;
-    this.#abort.abort((end === null ? { type: 'lost' } : { type: 'ended', ...end }) satisfies GrantEvent);
+    this.#abort.abort(abortReason(this.#holding));
     return true;
   }
 }

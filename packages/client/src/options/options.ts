@@ -56,7 +56,8 @@ export interface Identity {
 /**
  * A logger for the client: `console`, or any object with `debug`, `info`, `warn` and `error`.
  *
- * Errors that it throws are ignored.
+ * Each method gets the message first, and then the fields. Pino expects the opposite order, and drops the fields
+ * without the adapter in the client's README. Errors that the logger throws are ignored.
  */
 export type ClientLogger = Omit<Logger, 'child'> & Partial<Pick<Logger, 'child'>>;
 
