@@ -11,10 +11,11 @@ const lapseCodes = new Set(['EXPIRED', 'SALE_ENDED']);
 const blamesNoClock: AdviceRule = ({ error }) => (/clock/i.test(error.message) ? 'every clock is right' : undefined);
 
 /** A client that gets no answer, or a refusal that the vendor can't explain, may mention a proxy as a possibility. */
-const blamesNoProxy: AdviceRule = (call, { serverDown, officeDown, moving, calledOffAtMs, revivedAtMs }) => {
+const blamesNoProxy: AdviceRule = (call, knowledge) => {
+  const { serverDown, officeDown, moving, calledOffAtMs } = knowledge;
   const { uplink, error, beganMs } = call;
   const isAtHotel = uplink === 'loginPage' || uplink === 'silentGateway';
-  const isReopening = beganMs <= Math.max(calledOffAtMs, revivedAtMs) + promised.orderReachesCallsMs;
+  const isReopening = beganMs <= calledOffAtMs + promised.orderReachesCallsMs || knowledge.mayLackRevival(beganMs);
   if (isReopening && /server has refused/.test(error.message)) return undefined;
   if (/inspect/.test(error.message) && !isAtHotel) return 'no proxy inspects TLS';
   const isUnanswered = uplink !== 'working' || Math.max(serverDown.lastMs, officeDown.lastMs, moving.lastMs) >= beganMs;

@@ -38,9 +38,17 @@ export class Habits {
 
   async runJob(): Promise<void> {
     const job = await Program.start(this.#scene, this.#computer);
+    if (this.#random.chance(0.5)) return job.computeAndQuit(this.#blocksMs());
     await job.checkout();
     if (job.hasSeat) await this.#pass(2_000, 40_000);
     await job.quit();
+  }
+
+  /** The lengths of a job's operations. Most outlast a call's timeout, and the first may outlast the hold. */
+  #blocksMs(): number[] {
+    const usual = (): number => this.#random.between(1_000, 28_000);
+    const firstMs = this.#random.chance(0.25) ? Math.floor(1.1 * this.#scene.knowledge.holdMs) : usual();
+    return [firstMs, ...Array.from({ length: this.#random.between(1, 2) }, usual)];
   }
 
   /** Asks for a seat, if possible in a program that is running already. */

@@ -11,6 +11,7 @@ import type { FailedCall } from '../model/failed-call.ts';
 import { HolderWatch } from '../model/holder-watch.ts';
 import { isLockedOut, isTrueKeyDenial } from '../model/key-check.ts';
 import { promised, type Seat } from '../model/knowledge.ts';
+import { OperationCheck } from '../model/operation-check.ts';
 import { borrowIdOf, checkStatus } from '../model/status-check.ts';
 import type { TeamKey } from '../model/team-key.ts';
 import { officeUrl, wireToOffice } from '../world/office-wire.ts';
@@ -144,6 +145,30 @@ export class Program {
     this.#holding = { grant, seat, watch: new HolderWatch(holder, knowledge, findings) };
   }
 
+  /** Runs simultaneous operations, each of which blocks the thread for its time, and then quits. */
+  async computeAndQuit(blocksMs: readonly number[]): Promise<void> {
+    const seats = await Promise.all(blocksMs.map((blockMs) => this.#compute(blockMs)));
+    const beganMs = this.#scene.knowledge.nowMs;
+    await this.quit();
+    for (const seat of seats) if (seat !== undefined) this.#noteGivenUp(seat, beganMs);
+  }
+
+  /** Resolves to the seat of the operation, if it has run. */
+  async #compute(blockMs: number): Promise<Seat | undefined> {
+    const { knowledge, findings } = this.#scene;
+    const seat = knowledge.take(this.name, this.#computer.name);
+    const check = new OperationCheck(this.name, findings);
+    const operation = (grant: Grant): Seat => {
+      this.#note(`blocks its thread for ${blockMs} ms`);
+      seat.id = grant.id;
+      check.run(grant, blockMs, () => this.process.work(blockMs));
+      return seat;
+    };
+    const result = await this.#call('checkout', () => this.#client.withLicense(feature, operation), seat);
+    check.end();
+    return result;
+  }
+
   /** Gives the seat back, and keeps running. */
   checkin(): Promise<void> {
     return this.#giveUpSeat(async () => {
@@ -218,23 +243,33 @@ export class Program {
   }
 
   async #giveUpSeat(giveUp: () => Promise<void>): Promise<void> {
-    const { knowledge, findings } = this.#scene;
     const seat = this.#holding?.seat;
-    const beganMs = knowledge.nowMs;
+    const beganMs = this.#scene.knowledge.nowMs;
     const givingUp = giveUp();
     this.#holding = undefined;
     await givingUp;
-    if (seat === undefined) return;
-    if (this.#computer.away.isOn) return knowledge.abandon(seat, 'vanishedMachine');
+    if (seat !== undefined) this.#noteGivenUp(seat, beganMs);
+  }
+
+  #noteGivenUp(seat: Seat, beganMs: number): void {
+    const { knowledge, findings } = this.#scene;
+    if (this.#computer.away.isOn) {
+      knowledge.abandon(seat, 'vanishedMachine');
+      return;
+    }
     const hasMovedOut = knowledge.place === 'movedOut';
     const mayLackAddresses = hasMovedOut && knowledge.officeDown.lastMs >= beganMs;
-    if (knowledge.unsteadyMs >= beganMs || mayLackAddresses) return knowledge.abandon(seat, 'unheardQuit');
+    if (knowledge.unsteadyMs >= beganMs || mayLackAddresses) {
+      knowledge.abandon(seat, 'unheardQuit');
+      return;
+    }
     const hasReachedNewServers = this.#connectedMs >= knowledge.moving.lastMs;
     if (hasMovedOut && !hasReachedNewServers && beganMs <= knowledge.opensAtMs) {
       // Its hold has begun when the new servers last started.
       const endOfHoldMs = Math.max(knowledge.opensAtMs, knowledge.unsteadyMs + knowledge.holdMs);
       seat.untilMs = Math.min(seat.untilMs, endOfHoldMs + promised.slackMs);
-      return knowledge.abandon(seat, 'unheardQuit');
+      knowledge.abandon(seat, 'unheardQuit');
+      return;
     }
     findings.count('seats given back');
     knowledge.giveBack(seat);
