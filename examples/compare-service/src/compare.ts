@@ -20,11 +20,13 @@ export interface Difference {
 /** A document that can't be read; `side` says which. */
 export class DocumentError extends Error {
   readonly side: 'left' | 'right';
+  readonly problem: string;
 
-  constructor(side: 'left' | 'right', message: string) {
-    super(`The ${side} document is not well formed: ${message}`);
+  constructor(side: 'left' | 'right', problem: string) {
+    super(`The ${side} document is not well formed: ${problem}`);
     this.name = 'DocumentError';
     this.side = side;
+    this.problem = problem;
   }
 }
 

@@ -1,7 +1,9 @@
+import { once } from 'node:events';
 import type { Client } from '@lic/client';
 import { startTestServer, type TestServer } from '@lic/server/testing';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { createCompareService } from './service.ts';
+import { compareDocuments } from './compare.ts';
+import { type CompareServiceOptions, createCompareService } from './service.ts';
 
 let server: TestServer;
 beforeEach(async () => {
@@ -9,8 +11,10 @@ beforeEach(async () => {
 });
 afterEach(() => server.stop());
 
-const post = (client: Client, body: unknown) =>
-  createCompareService({ client, feature: 'compare' }).request('/compare', {
+const inThisThread: CompareServiceOptions['compare'] = async (comparison) => compareDocuments(comparison);
+
+const post = (client: Client, body: unknown, compare = inThisThread) =>
+  createCompareService({ client, feature: 'compare', compare }).request('/compare', {
     method: 'POST',
     headers: { 'content-type': 'application/json' },
     body: JSON.stringify(body),
@@ -43,6 +47,15 @@ describe('the compare service', () => {
     const answer = await post(client, documents);
     expect(answer.status).toBe(503);
     expect(answer.headers.get('retry-after')).toBe('1');
+  });
+
+  it('stops a comparison whose seat is revoked, and answers 503', async () => {
+    const answer = await post(server.client(), documents, async (_, signal) => {
+      await Promise.all([once(signal, 'abort'), server.revoke('compare')]);
+      throw signal.reason;
+    });
+    expect(answer.status).toBe(503);
+    expect(await answer.json()).toMatchObject({ code: 'SEAT_LOST', message: expect.stringContaining('revoked') });
   });
 
   it.each([

@@ -1,8 +1,8 @@
-import { type Client, isDenialError } from '@lic/client';
+import { type Client, type Grant, isDenialError } from '@lic/client';
 import { Hono } from 'hono';
 import { bodyLimit } from 'hono/body-limit';
 import * as z from 'zod';
-import { compareDocuments, DocumentError } from './compare.ts';
+import { type Comparison, type Difference, DocumentError } from './compare.ts';
 
 /** Bounds of a request. */
 export const serviceLimits = { bodyBytesMax: 8 * 1024 * 1024, waitSecondsMax: 60 } as const;
@@ -19,13 +19,15 @@ const requestSchema = z.strictObject({
 export interface CompareServiceOptions {
   readonly client: Client;
   readonly feature: string;
+  /** Computes outside the main thread. When `signal` aborts, it stops and rejects with the signal's reason. */
+  readonly compare: (comparison: Comparison, signal: AbortSignal) => Promise<Difference>;
 }
 
 /**
  * The product. `POST /compare` holds a seat during the operation. It answers 429 with the denial's details if all seats
- * are in use, and 503 if no server is in control.
+ * are in use, and 503 if no server is in control or the seat is lost.
  */
-export function createCompareService({ client, feature }: CompareServiceOptions): Hono {
+export function createCompareService({ client, feature, compare }: CompareServiceOptions): Hono {
   const service = new Hono();
   const tooLarge = bodyLimit({
     maxSize: serviceLimits.bodyBytesMax,
@@ -38,11 +40,16 @@ export function createCompareService({ client, feature }: CompareServiceOptions)
     const request = requestSchema.safeParse(body);
     if (!request.success) return context.json({ code: 'BAD_REQUEST', message: z.prettifyError(request.error) }, 400);
     const { waitSeconds, ...documents } = request.data;
-    const result = await client.withLicense(feature, () => compareDocuments(documents), {
-      wait: waitSeconds * 1_000,
-      signal: context.req.raw.signal,
-    });
-    return context.json(result);
+    const hungUp = context.req.raw.signal;
+    const answer = async ({ signal: seatLost }: Grant): Promise<Response> => {
+      try {
+        return context.json(await compare(documents, AbortSignal.any([seatLost, hungUp])));
+      } catch (error) {
+        if (error !== seatLost.reason) throw error;
+        return context.json({ code: 'SEAT_LOST', message: (error as Error).message }, 503);
+      }
+    };
+    return client.withLicense(feature, answer, { wait: waitSeconds * 1_000, signal: hungUp });
   });
 
   service.get('/', (context) =>
