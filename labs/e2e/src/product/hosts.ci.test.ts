@@ -131,6 +131,15 @@ describe.each(Object.entries({ server, file, trial }))('with the leases of a %s'
   });
 });
 
+it.each([
+  ['over TCP', 'exitingAfterCalls', 'servers'],
+  ['over TLS, if the client is closed first', 'closingAfterCalls', 'tlsServers'],
+] as const)('an exit just after a call frees all seats %s', async (_, name, addresses) => {
+  await using started = await startTestServer({ features: [feature] });
+  expect(await run(name, { vendorKey: started.vendorKey, servers: started[addresses] })).toEqual([7]);
+  await expect.poll(() => started.grants()).toEqual([]);
+});
+
 const limited = ['sh', '-c', 'ulimit -n 64 && exec "$0" "$@"', process.execPath];
 
 it('a checkout waits for servers until the process has file descriptors again', async () => {

@@ -104,6 +104,19 @@ const programs: Readonly<Record<string, () => Promise<unknown>>> = {
     await client.checkout('compare', { wait, onQueued: () => process.exit(7) });
   },
 
+  async exitingAfterCalls() {
+    const [first] = [await take(), await take()];
+    void first.checkin();
+    process.exit(7);
+  },
+
+  async closingAfterCalls() {
+    const [first] = [await take(), await take()];
+    void Promise.allSettled([first.checkin(), take()]);
+    await client.close();
+    process.exit(7);
+  },
+
   async savingAtExit() {
     const grant = await take();
     process.prependListener('exit', () => say(`holds: ${grant.holds}`));
