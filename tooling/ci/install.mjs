@@ -10,6 +10,7 @@ import { installContainerRuntime } from './container-runtime.mjs';
 import { installNewerEtcd } from './newer-etcd.mjs';
 import { pinnedNode } from './newest-node.mjs';
 import { installNewestSlurm } from './newest-slurm.mjs';
+import { installOtherRuntimes } from './other-runtimes.mjs';
 
 /** @param {string} command @param {readonly string[]} args */
 const succeeds = (command, ...args) =>
@@ -42,6 +43,7 @@ const debian = spawn(process.execPath, [join(import.meta.dirname, 'debian-packag
 const debianInstalled = once(debian, 'exit');
 for (const program of Object.values(condaPrograms)) if (withLong || !program.isForLongRun) program.install();
 pinnedNode.install();
+installOtherRuntimes();
 const [debianCode] = await debianInstalled;
 if (debianCode !== 0) process.exit(1);
 

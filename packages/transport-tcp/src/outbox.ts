@@ -80,8 +80,13 @@ export class Outbox {
   /** Writes ASCII frames. A write that nobody has to wait for gets no callback, which would cost Node a tick. */
   #writeText(text: string): void {
     const isNegligible = this.#socket.writableLength === 0 && text.length <= this.#lowWaterBytes;
-    this.#socket.write(text, 'latin1', isNegligible ? undefined : () => this.#onWritten());
-    if (isNegligible) this.#onWritten();
+    if (isNegligible) {
+      this.#socket.write(text, 'latin1');
+      this.#onWritten();
+    } else {
+      // Deno garbles latin1 text that waits behind another write.
+      this.#socket.write(Buffer.from(text, 'latin1'), () => this.#onWritten());
+    }
   }
 
   #writeBytes(gathered: readonly Gathered[]): void {

@@ -13,7 +13,7 @@ const warned = new Set<string>();
 
 /**
  * Runs a check, and turns its error into one process warning. A product must keep getting seats on a runtime that
- * lacks the part, such as Deno.
+ * lacks the part, such as an old Bun.
  */
 export function warnIfChanged(check: () => void): void {
   try {

@@ -9,8 +9,14 @@ const tcpSockets = new WeakMap<Socket, Socket>();
 const resetFlag = { resetAndClosing: true };
 let isFlagHonoured = false;
 
+const { bun, deno } = process.versions;
+/** Bun and Deno ignore the flag under a TLS socket, but their `resetAndDestroy` is safe there. Before 1.4, Bun's sends a FIN. */
+const hasPublicReset = deno !== undefined || (bun !== undefined && !/^1\.[0-3]\./.test(bun));
+
 /** Checks once that Node resets a socket with the flag, by destroying a probe socket that has a fake handle. */
 export function checkResetFlag(probe?: Socket): void {
+  // The fake handle would crash Bun.
+  if (hasPublicReset) return;
   if (isFlagHonoured && probe === undefined) return;
   let isReset = false;
   const handle = {
@@ -36,6 +42,9 @@ export function rememberTcpSocket(secured: TLSSocket, tcp: Socket): void {
  */
 export function resetSocket(socket: Socket): void {
   const tcp = socket instanceof TLSSocket ? tcpSockets.get(socket) : socket;
-  if (tcp !== undefined && !socket.writableEnded) Object.assign(tcp, resetFlag);
+  if (tcp !== undefined && !socket.writableEnded) {
+    if (!hasPublicReset) Object.assign(tcp, resetFlag);
+    else if (!tcp.destroyed) tcp.resetAndDestroy();
+  }
   socket.destroy();
 }
