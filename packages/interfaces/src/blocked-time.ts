@@ -4,7 +4,7 @@ import type { Runtime, Timer, TimerOptions } from './runtime.ts';
 export const blockLimits = {
   /** The lateness of a timer from which the thread counts as blocked. */
   latenessMsMin: 50,
-  /** How often a waiting process checks its thread. So a block counts as waiting for at most this long. */
+  /** The shortest time between two checks of the thread. The part of a block before the next check is not noticed. */
   checkEveryMs: 100,
   /** The most by which blocks extend a wait, besides the longest one. So an outage fails even in a busy process. */
   extensionMsMax: 60_000,

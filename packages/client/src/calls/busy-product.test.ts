@@ -77,6 +77,16 @@ describe('a blocked thread', () => {
     ]);
   });
 
+  test('is not taken for a fault of the network when it outlasts the session of a checkin', async () => {
+    const { client, runtime, world, run, killAll } = await busyProduct(1);
+    const grant = await run(client.checkout('compare'));
+    killAll();
+    await world.run({ forMs: 10 });
+    const checkin = grant.checkin();
+    runtime.work(1.2 * leaseMs);
+    await expect(run(checkin)).rejects.toThrow(/blocked.*hold has passed\.$/);
+  });
+
   test("does not extend the caller's wait for a seat", async () => {
     const { client, colleague, runtime, world, run, killAll } = await busyProduct(1);
     await run(colleague.checkout('compare'));
@@ -154,6 +164,19 @@ describe.each([false, true])('withLicense with retake: %s', (retake) => {
     const { killAll, resume } = await stalledCall(leases * leaseMs);
     killAll();
     expect(await resume()).toEqual(outcome);
+  });
+
+  test.each([0, 1])('confirms a grant whose answer has outlasted a sleep, after %i earlier calls', async (calls) => {
+    const { client, runtime, world, triad, run, killAll } = await busyProduct(1, { retake });
+    if (calls > 0) await run(client.withLicense('compare', () => {}));
+    const outcome = client.withLicense('compare', () => 'started').catch(errorCode);
+    await world.run({ until: () => [...triad.ledger.grants()].length > 0 });
+    runtime.pause();
+    await world.run({ forMs: 10 });
+    killAll();
+    runtime.stepWall(3_600_000);
+    runtime.resume();
+    expect(await run(outcome)).toBe('NO_SERVER');
   });
 
   test('rejects if the grant was revoked meanwhile', async () => {

@@ -76,9 +76,9 @@ export class Driver {
     this.#inputs.push(input);
     if (this.#isBusy) return;
     this.#isBusy = true;
-    const { logic, runtime } = this.#parts;
+    const { logic } = this.#parts;
     for (let next = this.#inputs.shift(); next !== undefined; next = this.#inputs.shift()) {
-      if (logic.wouldHideLoss(next, runtime.monotonic())) this.#step({ kind: 'wake' });
+      if (logic.wouldHideLoss(next, this.clocks())) this.#step({ kind: 'wake' });
       this.#step(next);
     }
     this.#isBusy = false;

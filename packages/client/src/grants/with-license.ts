@@ -37,6 +37,7 @@ export function withLicenseOf({ runtime, checkout, retaken }: WithLicenseParts):
       checkouts += 1;
     }
     await using grant = retaken?.keep(taken, options) ?? taken;
+    options.signal?.throwIfAborted();
     return await operation(grant);
   };
 }

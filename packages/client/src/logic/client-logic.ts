@@ -168,8 +168,13 @@ export class ClientLogic {
     return this.blocked.since(this.#session.holdings.confirmedMs).totalMs;
   }
 
-  /** Whether `input` may end a grant whose `lost` is overdue. The logic then needs a `wake` first (guarantee L4 Lost). */
-  wouldHideLoss(input: Input, nowMs: number): boolean {
+  /**
+   * Whether the logic needs a `wake` before `input` (guarantee L4 Lost). Otherwise an answer from before a sleep would
+   * renew the leases, or a grant would end without its overdue `lost`.
+   */
+  wouldHideLoss(input: Input, clocks: Clocks): boolean {
+    const nowMs = clocks.monotonicMs;
+    if (input.kind === 'message' && this.hasSlept(clocks)) return true;
     const mayEndGrants = endingKinds.has(input.kind === 'message' ? input.message.t : input.kind);
     return mayEndGrants && this.#session.holdings.nextCheckMs(nowMs) <= nowMs;
   }
@@ -296,6 +301,7 @@ export class ClientLogic {
     this.#deadlines.noteHealth(isSessionWanted(this.#context) && !isHealthy(view, nowMs), nowMs);
     this.#sessionEnds.noteLeftover();
     this.#session.flush(nowMs);
+    if (this.#session.requests.isOpening) this.#session.holdings.watchClocks(this.#clocks);
     if (nowMs >= beatDueMs(this.#context, this.#settings.leaseMs)) this.#session.beat(nowMs);
     this.#sessionless.flush(this.#links, nowMs);
     if (this.#links.searchSinceMs !== null) this.#links.dialDue(nowMs, searchTiming(this.#view()));
@@ -314,7 +320,7 @@ export class ClientLogic {
     this.#deadlines.expire(nowMs, this.#session);
     if (nowMs >= this.#sessionEnds.deadlineMs(this.#settings.leaseMs)) {
       // The checkins were not confirmed: the seats become free when their hold has passed.
-      this.#checkins.expire(nowMs, 0, (waitedMs) => this.#deadlines.noLeader(waitedMs, nowMs));
+      this.#checkins.expire(nowMs, 0, (waitedMs) => this.#deadlines.abandonedCheckin(waitedMs, nowMs));
       // The session may still be opened there, and the result of a queued checkout names no session.
       for (const { id, hasBindingOut } of this.#links.all())
         if (hasBindingOut || id === this.#session.binding?.link) this.#linkInputs.drop(id, 'no answer within a lease');

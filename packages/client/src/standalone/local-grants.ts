@@ -157,7 +157,7 @@ export class LocalGrants {
       },
       leases: {
         isFresh: () => this.#isFresh(held),
-        confirm: () => this.#confirm(held),
+        confirm: (_, signal) => this.#confirm(held, signal),
         blockedMs: () => Math.max(0, runtime.monotonic() - this.#timerAtMs),
       },
     });
@@ -170,11 +170,20 @@ export class LocalGrants {
     return this.#holds(held) && this.#stored.nowMs() <= this.#renewedMs + held.holding.leaseMs / 2;
   }
 
-  #confirm(held: LocalGrant): Promise<void> {
+  #confirm(held: LocalGrant, signal: AbortSignal | undefined): Promise<void> {
     this.#confirmation ??= runSerially(this, () => this.#renewUntilFresh(held)).finally(() => {
       this.#confirmation = undefined;
     });
-    return this.#confirmation;
+    const confirmation = this.#confirmation;
+    const stops = [this.#abandoned.signal, signal];
+    // The store may hang. A caller that stops waiting finds its signal aborted, or its grant ended.
+    return new Promise((resolve, reject) => {
+      const stop = (): void => resolve();
+      for (const one of stops) one?.addEventListener('abort', stop);
+      void confirmation.then(resolve, reject).finally(() => {
+        for (const one of stops) one?.removeEventListener('abort', stop);
+      });
+    });
   }
 
   async #renewUntilFresh(held: LocalGrant): Promise<void> {
@@ -190,7 +199,11 @@ export class LocalGrants {
 
   /** Ends a grant for the product, after the `lost` that a blocked thread has delayed (guarantee L4 Lost). */
   #checkIn(held: LocalGrant): void {
-    if (!this.#holds(held)) this.#emitDueEvents();
+    const { holding, grant } = held;
+    if (!holding.isLost && !this.#holds(held)) {
+      holding.isLost = true;
+      grant.handle({ type: 'lost' });
+    }
     this.#end(held, 'checkedIn');
   }
 

@@ -76,6 +76,25 @@ describe('a product that blocks its thread', () => {
     expect(await codeOf(call)).toBe(outcome);
     await close();
   });
+
+  test.each(['signal', 'close'])('stops waiting for a renewal in a hung store at a %s', async (cause) => {
+    const { start, store, pass } = await machineWith({});
+    const { withLicense, close, runtime } = await start();
+    const abort = new AbortController();
+    const hang = vi.fn(() => new Promise<void>(() => {}));
+    const { save } = store;
+    store.save = (...args) => {
+      runtime.work(40_000);
+      store.save = hang;
+      return save(...args);
+    };
+    const outcome = codeOf(withLicense('compare', () => {}, { signal: abort.signal }));
+    await vi.waitUntil(() => hang.mock.calls.length > 0);
+    if (cause === 'signal') abort.abort({ code: 'MINE' });
+    else void close();
+    await pass(45_000);
+    expect(await Promise.race([outcome, 'pending'])).toBe(cause === 'signal' ? 'MINE' : 'CLOSED');
+  });
 });
 
 describe('a trial', () => {

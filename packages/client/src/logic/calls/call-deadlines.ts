@@ -72,7 +72,7 @@ export class CallDeadlines {
     const waitMs = this.#waitMs;
     const permanent = session.bound === null ? permanentFailure(links) : undefined;
     if (permanent !== undefined) this.failAll(permanent, session);
-    const noLeader = (waitedMs: number): Failure => this.noLeader(waitedMs, nowMs);
+    const noLeader = (waitedMs: number): Failure => this.#noLeader(waitedMs, nowMs);
     checkouts.expire(
       nowMs,
       waitMs,
@@ -108,7 +108,17 @@ export class CallDeadlines {
     this.#parts.sessionless.failAll(failure);
   }
 
-  noLeader(waitedMs: number, nowMs: number): Failure {
+  /** The failure of a checkin whose session is given up. That takes a lease of real time, blocked or not. */
+  abandonedCheckin(waitedMs: number, nowMs: number): Failure {
+    const advice = this.#parts.blocked.advice(nowMs - waitedMs, nowMs);
+    if (advice === '') return this.#noLeader(waitedMs, nowMs);
+    return {
+      code: 'NO_SERVER',
+      message: `${advice}The checkin is unconfirmed, so the seat becomes free when its hold has passed.`,
+    };
+  }
+
+  #noLeader(waitedMs: number, nowMs: number): Failure {
     const { links, blocked } = this.#parts;
     const failure = noLeaderFailure(links, waitedMs, this.#parts.kind());
     return { ...failure, message: blocked.advice(nowMs - waitedMs, nowMs) + failure.message };
@@ -128,7 +138,8 @@ export class CallDeadlines {
   }
 
   get #resolvingUntilMs(): number {
-    return this.#parts.links.lookups.delayedUntilMs + this.#parts.controlWaitMs;
+    const { blocked, links, controlWaitMs } = this.#parts;
+    return blocked.shift(links.lookups.delayedUntilMs) + controlWaitMs;
   }
 
   /** How long a call looks for a leader, ms. */

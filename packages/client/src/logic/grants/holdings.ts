@@ -37,7 +37,7 @@ export class Holdings {
    * time.
    */
   #extendedMs = -Infinity;
-  /** Wall clock minus monotonic clock at the last answer; null before the first. */
+  /** Wall clock minus monotonic clock at the last answer, or else at the first request; null before that. */
   #clockOffsetMs: number | null = null;
   /** When clock skew was detected, monotonic ms. Nothing is held until the next confirmation. */
   #skewedSinceMs: number | null = null;
@@ -77,6 +77,11 @@ export class Holdings {
   /** Whether the lease of a grant has run out. */
   hasLost(nowMs: number): boolean {
     return this.#active.size > 0 && nowMs >= this.#nextLossMs();
+  }
+
+  /** Begins to compare the clocks, so that a sleep before the session's first answer is noticed too. */
+  watchClocks({ wallMs, monotonicMs }: Clocks): void {
+    this.#clockOffsetMs ??= wallMs - monotonicMs;
   }
 
   /** Whether the clocks have diverged, and {@link Holdings.checkLeases} has yet to notice it. */
