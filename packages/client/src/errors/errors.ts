@@ -1,5 +1,5 @@
 import { type DenialCode, type DenialCodeEntry, denialCodes } from '@lic/core';
-import { errorMessage, isLicError, LicError } from '@lic/interfaces';
+import { type ErrorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
 import type { WireDenial } from '@lic/protocol';
 import type { Failure } from '../logic/outputs.ts';
 import { type ClientErrorCode, clientErrorCodes } from './error-codes.ts';
@@ -34,11 +34,11 @@ export class ClientError extends LicError {
  */
 export class DenialError extends LicError {
   /** The stable code of the denial. A newer server may send a code that this type does not list. */
-  declare readonly code: DenialCode | (string & {});
+  declare readonly code: DenialCode | ErrorCode;
   /** The details of the denial, such as who holds the seats. */
   readonly denial: Omit<WireDenial, 'code'> & {
     /** The same code as the error's. */
-    code: DenialError['code'];
+    code: DenialCode | (string & {});
   };
 
   /** Creates an error with the denial's code and message. */
