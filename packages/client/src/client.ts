@@ -1,16 +1,16 @@
 import { isLicError, type LicError, type Runtime } from '@lic/interfaces';
 import type { AdminRequest, StatusReport } from '@lic/protocol';
 import { runtime as platformRuntime } from '@lic/runtime';
+import type { BorrowReturns } from './borrow/borrow-returns.ts';
 import { BorrowedGrants } from './borrow/borrowed-grants.ts';
-import { Borrowing, borrowings, type NewBorrow } from './borrow/borrowing.ts';
+import { Borrowing, type NewBorrow } from './borrow/borrowing.ts';
 import type { BorrowStore } from './borrow/stored-borrow.ts';
 import type { Consumed } from './calls/consumed.ts';
 import { Delivery } from './calls/delivery.ts';
 import { type CallOptions, PendingCalls } from './calls/pending-calls.ts';
 import type { AdminResult, ClientEvents, ProductClient } from './client-interface.ts';
 import { Driver, entropyBytes } from './connection/driver.ts';
-import { redirects } from './connection/redirects.ts';
-import { Route } from './connection/route.ts';
+import { type Redirectable, Route } from './connection/route.ts';
 import { type Trust, trustIn } from './connection/trust.ts';
 import { ClientError, closedError } from './errors/errors.ts';
 import { Emitter } from './events/emitter.ts';
@@ -48,7 +48,7 @@ import {
   type FeatureRequest,
 } from './options/options.ts';
 import { checkedRevoked } from './options/revoked.ts';
-import { knownOrigins } from './options/servers-origin.ts';
+import { originOf } from './options/servers-origin.ts';
 import { chooseTransports } from './options/transport-choice.ts';
 import { checkedTrust } from './options/vendor-keys.ts';
 
@@ -79,6 +79,19 @@ export function createClient(options: ClientOptions): ProductClient {
   return new LicenseClient(options);
 }
 
+/** A client of one set of servers, with the parts of it that its owner needs and a product must not see. */
+export interface ServerClient {
+  readonly client: ProductClient;
+  readonly route: Redirectable;
+  readonly borrowing: Pick<Borrowing, 'sendAbout'>;
+}
+
+/** As {@link createClient}. An owner of several clients passes `returns`, which finds the lender of an old borrow. */
+export function createServerClient(options: ClientOptions, returns?: BorrowReturns): ServerClient {
+  checkClientOptions(options);
+  return LicenseClient.partsOf(new LicenseClient(options, returns));
+}
+
 export const clientEventNames = namesOf<ClientEvents>({
   connected: true,
   disconnected: true,
@@ -100,7 +113,11 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
   readonly #route: Route;
   #closed: Promise<void> | undefined;
 
-  constructor(options: ClientOptions) {
+  static partsOf(client: LicenseClient): ServerClient {
+    return { client, route: client.#route, borrowing: client.#borrowing };
+  }
+
+  constructor(options: ClientOptions, returns?: BorrowReturns) {
     const { servers, identity, access, runtime = platformRuntime } = options;
     const logger = checkedLogger(options.logger);
     super(logger, clientEventNames);
@@ -109,19 +126,19 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
     const vendorKey = checkedTrust(options);
     const revoked = checkedRevoked(options.revoked);
     const { schemes, transportFor, prefetch } = chooseTransports(options.transports, { runtime, logger });
-    const origin = options.serversOrigin ?? knownOrigins.get(servers);
+    const origin = options.serversOrigin ?? originOf(servers);
     for (const address of servers) transportFor(address, origin);
     this.#route = new Route(
       { addresses: servers, access },
       { runtime, schemes, onMove: (moved) => this.#driver.input({ kind: 'redirect', servers: moved }) },
     );
-    redirects.set(this, this.#route);
     const timing = {
       ...defaultTiming,
       ...(options.controlWaitMs === undefined ? {} : { controlWaitMs: options.controlWaitMs }),
     };
     this.#trust = trustIn(vendorKey, revoked);
     this.#borrowing = new Borrowing({
+      returns,
       runtime,
       vendorKey,
       revoked,
@@ -135,7 +152,6 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
         return message.t === 'statusAnswer' ? message.report.licenseTime : null;
       },
     });
-    borrowings.set(this, this.#borrowing);
     this.#borrowedGrants = new BorrowedGrants({
       runtime,
       logger,
@@ -260,12 +276,12 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
   async returnBorrow(store: BorrowStore): Promise<void> {
     this.#requireVendorKey();
     checkStore(store);
-    await this.#borrowing.giveBack(store);
+    await this.#borrowing.returns.giveBack(store);
   }
 
   async presentBorrow(store: BorrowStore): Promise<void> {
     checkStore(store);
-    await this.#borrowing.present(store);
+    await this.#borrowing.returns.present(store);
   }
 
   withLicense<Result>(

@@ -1,6 +1,6 @@
 // Code for Node that only the `lic` command uses. It may change in any version.
 
-export { redirects } from './connection/redirects.ts';
+export { createServerClient } from './client.ts';
 export { keyVariable, pauseOf } from './node/activation/hosted-key.ts';
 export {
   type HostedChoice,
@@ -11,4 +11,6 @@ export {
 export { type HostedRecord, parseHostedRecord } from './node/activation/hosted-record.ts';
 export { postToVendor } from './node/activation/post-to-vendor.ts';
 export { checkedVendorUrl } from './node/activation/vendor-request.ts';
+export { HostedRoute } from './node/sources/hosted-route.ts';
 export { HostedWays } from './node/sources/hosted-ways.ts';
+export { createRoutedClient } from './node/sources/node-client.ts';

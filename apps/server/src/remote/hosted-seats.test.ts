@@ -34,7 +34,7 @@ it('a command that fails during a move says that the seats are paused', { tags: 
   await saveProfile({ url, vendor: 'acme', vendorKeys: [vendor.publicKey], name: 'ann', secret: 'secret', record });
 
   const seats = await findHostedSeats({ activation: url }, undefined);
-  expect(await seats?.route()).toMatchObject({ servers: record.addresses });
+  expect((await seats?.route())?.destination).toMatchObject({ addresses: record.addresses });
   const atExit = process.listeners('exit').at(-1)!;
   process.off('exit', atExit);
   expect((await printedBy(() => atExit(0))).stderr).toBe('');

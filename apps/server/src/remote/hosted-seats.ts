@@ -1,7 +1,7 @@
-import type { ClientOptions } from '@lic/client';
 import {
   checkedVendorUrl,
   type HostedChoice,
+  HostedRoute,
   HostedWays,
   keyVariable,
   listHostedActivations,
@@ -9,15 +9,18 @@ import {
 } from '@lic/client/internal';
 import type { VendorProxy } from '@lic/client/node';
 import type { LicError } from '@lic/interfaces';
+import { runtime } from '@lic/runtime';
 import { readVendorKey } from '../keys/key-files.ts';
 import { plain, printError } from '../output/print.ts';
 import { usageError } from '../system/usage-error.ts';
-import { FollowedRoute } from './followed-route.ts';
 import { type HostedProfile, listProfiles, presentRecordOf } from './hosted-profiles.ts';
+import { sharedRequest } from './shared-request.ts';
 import { vendorAt } from './vendor-at.ts';
 
 /** How long a refresh after a refusal may take, ms. All clients ask at once after the hosting secret was replaced. */
 const refreshWaitMs = 10_000;
+/** The least time between two requests to the vendor's service for all clients of one route, ms. */
+const refreshPauseMs = 10_000;
 
 /** The options that choose hosted seats. */
 interface HostedOptions {
@@ -42,14 +45,12 @@ export interface HostedSeats {
   /** Dials the addresses of a record with an access. */
   readonly ways: HostedWays;
   /** Where the seats are served now. Throws a usage error if the service has several activations here. */
-  route(): Promise<Route>;
+  route(): Promise<HostedRoute>;
   /** Asks the vendor's service again, for a command that runs for long. A failure leaves the route as it is. */
   refreshRoute(): Promise<void>;
   /** Why the seats are not served, if the service has last said that they are being moved. */
   readonly pause: () => LicError | undefined;
 }
-
-type Route = Pick<ClientOptions, 'servers' | 'access'>;
 
 /** What `--activation` names, or else LIC_ACTIVATION. */
 export const namedActivation = ({ activation }: Pick<HostedOptions, 'activation'>): string | undefined =>
@@ -79,11 +80,12 @@ export async function findHostedSeats(
     profile === undefined
       ? presentRecord(first, proxy, { waitMs, onPause })
       : presentRecordOf(profile, proxy, { waitMs, onPause });
-  const fetchRoute = async (waitMs?: number): Promise<Route> => {
+  const fetchRoute = async (waitMs?: number): Promise<HostedRoute> => {
     if (others.length > 0) throw ambiguous(found);
-    return new FollowedRoute(await fetchRecord(waitMs), ways, () => fetchRecord(refreshWaitMs)).present;
+    const lookUp = sharedRequest(() => fetchRecord(refreshWaitMs), refreshPauseMs, runtime);
+    return new HostedRoute(await fetchRecord(waitMs), { ways, lookUp });
   };
-  const firstRoute = async (): Promise<Route> => {
+  const firstRoute = async (): Promise<HostedRoute> => {
     const fetched = await fetchRoute();
     // Each command reports unreachable servers in its own way, so the advice follows whatever it has printed.
     process.once('exit', (code) => {
@@ -92,7 +94,7 @@ export async function findHostedSeats(
     });
     return fetched;
   };
-  let route: Promise<Route> | undefined;
+  let route: Promise<HostedRoute> | undefined;
   return {
     vendor: first.vendor,
     url: first.url,

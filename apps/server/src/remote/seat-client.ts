@@ -1,10 +1,10 @@
 import type { ClientOptions, ProductClient } from '@lic/client';
-import { createClient, type NodeClientOptions } from '@lic/client/node';
+import type { NodeClientOptions } from '@lic/client/node';
 import type { Runtime } from '@lic/interfaces';
 import { fileKinds } from '../files/file-kinds.ts';
 import { readAnyText } from '../files/read-file.ts';
 import { usageError } from '../system/usage-error.ts';
-import { followRoute } from './followed-route.ts';
+import { clientOfSources, type Routed } from './routed-clients.ts';
 import {
   accessAs,
   type ConnectOptions,
@@ -35,7 +35,7 @@ type SeatClientOptions = ConnectOptions & Purpose & LocalLicenseOptions;
 /** As `clientOptions`, but the list of servers may name license files, as in a product. */
 export async function seatClientOptions(
   given: SeatClientOptions,
-): Promise<NodeClientOptions & Pick<ClientOptions, 'identity'>> {
+): Promise<Routed<NodeClientOptions> & Pick<ClientOptions, 'identity'>> {
   const options = forSeats(given);
   const { localLicenses, licenseStore } = options;
   const isNamed = (options.servers || options.dir) !== undefined;
@@ -79,5 +79,5 @@ async function readTrial({ trial }: SeatClientOptions, hasOtherSource: boolean):
 
 export async function seatClient(options: SeatClientOptions, runtime?: Runtime): Promise<ProductClient> {
   const toServers = await seatClientOptions(options);
-  return followRoute(createClient({ ...toServers, ...(runtime && { runtime }) }), toServers);
+  return clientOfSources({ ...toServers, ...(runtime && { runtime }) });
 }

@@ -16,6 +16,7 @@ import { userName } from '../system/own-user.ts';
 import { usageError } from '../system/usage-error.ts';
 import { type ConfiguredTriad, configIn, configuredTriad, triadAddresses } from './default-servers.ts';
 import { findHostedSeats, type HostedSeats, namedActivation } from './hosted-seats.ts';
+import type { Routed } from './routed-clients.ts';
 import { wsOnDemand } from './ws-on-demand.ts';
 
 /** Options of every command that connects to servers. */
@@ -100,7 +101,8 @@ export async function listServers(options: ServerListOptions): Promise<readonly 
   const { dir, servers, tokenFile } = options;
   const local = dir === undefined ? [] : ((await setUpIn(dir))?.servers ?? (await triadServers(dir)));
   const hosted = await (await hostedSeatsOf(options))?.route();
-  const given = hosted?.servers.join() ?? servers ?? (dir === undefined ? serversFromEnvironment() : undefined);
+  const given =
+    hosted?.destination.addresses.join() ?? servers ?? (dir === undefined ? serversFromEnvironment() : undefined);
   const explicitToken = tokenFile === undefined ? undefined : await readToken(tokenFile);
   const fallbackToken = tokenFromEnvironment();
   const found = given === undefined && (dir === undefined ? (await configuredTriad())?.servers : local);
@@ -214,7 +216,7 @@ export async function resolveAccess(options: ServerListOptions, isListed = true)
   const transports = await resolveTransports(options);
   const hosted = isListed ? await hostedSeatsOf(options) : undefined;
   if (hosted === undefined) return { ...(await resolveTrust(options, isListed)), transports };
-  const { access } = await hosted.route();
+  const { access } = (await hosted.route()).destination;
   // A record without it names the customer's own servers.
   if (access === undefined) return { vendorKey: hosted.vendorKey, transports };
   return { vendorKey: hosted.vendorKey, transports: hosted.ways.over(transports), access };
@@ -269,11 +271,14 @@ export function forSeats<Options extends ConnectOptions>(options: Options): Opti
 }
 
 /** The client options for these command-line options. */
-export async function clientOptions(given: ServerListOptions & Purpose): Promise<ClientOptions> {
+export async function clientOptions(given: ServerListOptions & Purpose): Promise<Routed<ClientOptions>> {
   const options = forSeats(given);
   const servers = (await listServers(options)).map(({ address }) => address);
-  const serversOrigin = (await hostedSeatsOf(options)) ? "the vendor's service" : originOf(options);
-  return { ...(await accessAs(options, true)), servers, serversOrigin };
+  const route = await (await hostedSeatsOf(options))?.route();
+  const serversOrigin = route ? "the vendor's service" : originOf(options);
+  const access = await accessAs(options, true);
+  // Seats that have moved to the customer's own servers are not followed any further.
+  return { ...access, servers, serversOrigin, ...(access.access && { route }) };
 }
 
 /** Where the addresses are from, unless the command line shows that. */

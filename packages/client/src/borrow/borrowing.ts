@@ -18,6 +18,8 @@ export interface BorrowingParts {
   readonly vendorKey: VendorKeys | undefined;
   readonly revoked: Revoked;
   readonly host: string;
+  /** Returns a store's old borrow. Default: to these servers. */
+  readonly returns?: BorrowReturns | undefined;
   /** Requests the seats. Resolves to the borrow token. */
   readonly ask: (wanted: Wanted, signal: AbortSignal | undefined) => Promise<string>;
   /** Sends a request without a session to the leader. */
@@ -52,21 +54,17 @@ export interface NewBorrow extends Borrowed {
 /** A function that gives a store's old borrow back to the servers. Undefined if there is nothing to give back. */
 type Emptying = (() => Promise<void>) | undefined;
 
-/** The borrowing of each client of servers, for the client that has several sources. */
-export const borrowings = new WeakMap<object, Borrowing>();
-
 /**
  * Borrows and returns seats so that a crash at any point costs no second seat: a request is saved in the store before
  * it is sent, and a borrow is disabled before its return is sent.
  */
 export class Borrowing {
-  /** A client with several sources replaces this, since another source may have lent a store's old borrow. */
-  returns: BorrowReturns;
+  readonly returns: BorrowReturns;
   readonly #parts: BorrowingParts;
 
   constructor(parts: BorrowingParts) {
     this.#parts = parts;
-    this.returns = new BorrowReturns(parts);
+    this.returns = parts.returns ?? new BorrowReturns(parts);
   }
 
   borrow(wanted: BorrowRequest): Promise<NewBorrow> {
@@ -135,15 +133,6 @@ export class Borrowing {
     await saveBorrow(store, { token: text, markMs: Math.max(token.sinceMs, seenMs) });
     const earlyReturn = earlyReturnOf(token);
     return { ...describe(verified), ...(earlyReturn && { earlyReturn }) };
-  }
-
-  /** See {@link BorrowReturns.giveBack}. */
-  giveBack(store: BorrowStore): Promise<void> {
-    return this.returns.giveBack(store);
-  }
-
-  present(store: BorrowStore): Promise<void> {
-    return this.returns.present(store);
   }
 
   /** Sends a request about a borrow to this client's servers. Resolves to whether their license names `server`. */

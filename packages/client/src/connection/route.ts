@@ -1,8 +1,25 @@
+import type { Access } from '@lic/core/internal';
 import { type LicError, type Runtime, SmallMap, type Timer } from '@lic/interfaces';
 import type { Holding } from '../logic/grants/holding.ts';
 import type { Servers } from '../logic/inputs.ts';
 import type { GrantEvent } from '../logic/outputs.ts';
-import type { Destination, Redirectable } from './redirects.ts';
+
+/** Where a client's servers are. */
+export interface Destination {
+  readonly addresses: readonly string[];
+  /** What each hello proves. Undefined for a customer's own servers. */
+  readonly access: Access | undefined;
+}
+
+/** A client whose servers may move, as those of a hosted key do. */
+export interface Redirectable {
+  /** Dials these addresses from now on. A working connection is kept, and pending calls and held seats follow. */
+  redirect(destination: Destination): void;
+  /** Sets the function that is called every second while a seat is lost. The old servers may be dead or silent. */
+  pollWhileLost(poll: () => void): void;
+  /** Sets the function that words a checkin's `NO_SERVER`. A product calls `checkin` on the grant, past any source. */
+  explainCheckins(explain: (outage: LicError) => LicError): void;
+}
 
 /** How often a client with a lost seat lets its owner look whether the servers have moved, ms. */
 const lostPollMs = 1_000;

@@ -2,7 +2,7 @@ import { isLicError } from '@lic/interfaces';
 import { orError } from '../errors/errors.ts';
 import { checkOptions } from '../options/arguments.ts';
 import { namesOf } from '../options/option-names.ts';
-import { knownOrigins } from '../options/servers-origin.ts';
+import { markOrigin } from '../options/servers-origin.ts';
 import { parseServers } from './parse-servers.ts';
 import { type Environment, locationsOf, notConfigured } from './setting-locations.ts';
 
@@ -51,8 +51,7 @@ export function serversFrom(options: ServersFromOptions): readonly string[] {
       if (!isGeneral) throw servers;
       failure ??= servers;
     } else if (servers.length > 0) {
-      knownOrigins.set(servers, isGeneral ? `${name}, which ${locations[0]?.name} would override` : name);
-      return servers;
+      return markOrigin(servers, isGeneral ? `${name}, which ${locations[0]?.name} would override` : name);
     }
   }
   if (failure !== undefined || options.fallback === undefined) throw failure ?? notConfigured(locations);

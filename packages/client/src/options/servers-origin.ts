@@ -1,5 +1,14 @@
+const originKey = Symbol('origin');
+
+type ServerList = readonly string[] & { readonly [originKey]?: string };
+
+/** Lets a list carry the name of its setting. The mark is hidden, because `serversFrom` returns a plain list. */
+export function markOrigin(servers: readonly string[], origin: string): readonly string[] {
+  return Object.defineProperty(servers, originKey, { value: origin });
+}
+
 /** The default of `serversOrigin` for the lists that `serversFrom` has returned. */
-export const knownOrigins = new WeakMap<object, string>();
+export const originOf = (servers: ServerList): string | undefined => servers[originKey];
 
 const addressCodes = new Set(['NO_SERVER', 'NO_QUORUM', 'SERVER_NOT_TRUSTED', 'ADDRESS_INVALID']);
 

@@ -27,7 +27,7 @@ export async function serviceToLogInAt(options: AdminOptions): Promise<string | 
   if (named !== undefined && isUrl(named)) return checkedVendorUrl(named);
   const hosted = await hostedSeatsOf(options);
   // A record without an access names the customer's own servers, which may have an identity provider.
-  const isHosted = hosted?.profile !== undefined || (await hosted?.route())?.access !== undefined;
+  const isHosted = hosted?.profile !== undefined || (await hosted?.route())?.destination.access !== undefined;
   return isHosted ? hosted?.url : undefined;
 }
 

@@ -2,7 +2,6 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import type { Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createClient } from '@lic/client/node';
 import { runtime } from '@lic/runtime';
 import { Agent, stopWaitMs } from '../../jobs/agent/agent.ts';
 import { listenForJobs } from '../../jobs/agent/listen.ts';
@@ -14,7 +13,7 @@ import { agentAddress, configuredSocketPath, defaultSocketPath } from '../../job
 import { jobRuntime } from '../../jobs/seats/job-runtime.ts';
 import { withPriority } from '../../output/journal.ts';
 import { print, printError, printInBackground, printTable, style } from '../../output/print.ts';
-import { followRoute } from '../../remote/followed-route.ts';
+import { clientOfSources } from '../../remote/routed-clients.ts';
 import { seatClientOptions, type VendorOption } from '../../remote/seat-client.ts';
 import type { ConnectOptions } from '../../remote/server-list.ts';
 import { untilInterrupted } from '../../system/interrupted.ts';
@@ -67,10 +66,7 @@ async function start(
     runtime,
     keepMs: options.keep * 1_000,
     clientFor: (purpose) =>
-      followRoute(
-        createClient({ ...toServers, runtime: jobRuntime, identity: { ...toServers.identity, ...purpose } }),
-        toServers,
-      ),
+      clientOfSources({ ...toServers, runtime: jobRuntime, identity: { ...toServers.identity, ...purpose } }),
   });
   return { seatAgent, server: await listenForJobs(seatAgent, path) };
 }

@@ -1,6 +1,6 @@
-import { type ClientOptions, createClient } from '@lic/client';
+import type { ClientOptions } from '@lic/client';
 import { runtime } from '@lic/runtime';
-import { followRoute } from '../../remote/followed-route.ts';
+import { clientOfServers, type Routed } from '../../remote/routed-clients.ts';
 import { heldOrRefused, requestsOf } from './client-seats.ts';
 import { jobRuntime } from './job-runtime.ts';
 import type { SeatSource } from './seat-source.ts';
@@ -20,8 +20,11 @@ export interface BookingOptions {
 }
 
 /** A source that books seats under a key instead of checking them out. Disposing of it releases them. */
-export function bookingSource(options: ClientOptions, { key, takeOver = false, terms }: BookingOptions): SeatSource {
-  const client = followRoute(createClient({ ...options, runtime: jobRuntime }), options);
+export function bookingSource(
+  options: Routed<ClientOptions>,
+  { key, takeOver = false, terms }: BookingOptions,
+): SeatSource {
+  const client = clientOfServers({ ...options, runtime: jobRuntime });
   let isFirst = true;
   return {
     async take(wanted, { signal, onQueued }) {

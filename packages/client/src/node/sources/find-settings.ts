@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import { isLicError, type LicError } from '@lic/interfaces';
 import { orError } from '../../errors/errors.ts';
 import { invalid, mustBe } from '../../options/arguments.ts';
-import { knownOrigins } from '../../options/servers-origin.ts';
+import { originOf } from '../../options/servers-origin.ts';
 import type { TransportChoice } from '../../options/transport-choice.ts';
 import {
   isVendorName,
@@ -59,7 +59,7 @@ export function findSettings(options: NodeClientOptions, transports: TransportCh
 function ownSetting({ servers = [], serversOrigin }: NodeClientOptions, transports: TransportChoice) {
   const entries = [servers].flat();
   if (entries.some((entry) => typeof entry !== 'string')) throw mustBe('servers', 'a text or a list of texts', servers);
-  const name = serversOrigin ?? (typeof servers === 'string' ? undefined : knownOrigins.get(servers));
+  const name = serversOrigin ?? (typeof servers === 'string' ? undefined : originOf(servers));
   // A whole address in a list is left to the transports, since a custom one has a syntax of its own.
   const parse = (entry: string): Setting =>
     entry !== servers && /^\w+:\/\/[^\s,;]+$/.test(entry)

@@ -3,16 +3,14 @@ import { type Access, accessProofOf } from '@lic/core/internal';
 import { errorCode, errorMessage, LicError, silentLogger, type TransportFactory } from '@lic/interfaces';
 import { AnswerDelay } from '@lic/testkit/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { createClient } from '../../client.ts';
-import type { ProductClient } from '../../client-interface.ts';
+import { createServerClient } from '../../client.ts';
 import { connectTo } from '../../connection/direct.ts';
 import type { Grant } from '../../grants/grant.ts';
 import { serveTriad } from '../../testing/served-triad.ts';
 import { hostedTiming, VariableKey } from '../activation/hosted-key.ts';
 import type { HostedRecord } from '../activation/hosted-record.ts';
-import { waitAtMost } from '../activation/wait-at-most.ts';
 import { HostedSource } from './hosted-source.ts';
-import type { SecondTry } from './source.ts';
+import type { Refresh, ServerSeats } from './source.ts';
 
 const certificateSha256 = 'c'.repeat(64);
 const first = { id: 'label.first', secret: 'the-first-secret' };
@@ -75,19 +73,19 @@ async function hosted({ shown }: { shown: string | undefined } = { shown: certif
   const source = new HostedSource(key, {
     runtime,
     schemes: ['mem'],
-    connect: ({ addresses, access }) => createClient({ ...options, servers: addresses, access }),
+    connect: ({ addresses, access }) => createServerClient({ ...options, servers: addresses, access }),
   });
   /** Checks out as if this were the only source. */
   const tryTwice = async (beganMs: number): Promise<Grant> => {
-    const offered: SecondTry<Grant>[] = [];
-    const call = (client: ProductClient, signal: AbortSignal) => client.checkout('compare', { signal });
+    const offered: Refresh<ServerSeats>[] = [];
+    const context = { beganMs, signal: undefined, offer: (refresh: Refresh<ServerSeats>) => offered.push(refresh) };
+    const call = ({ client, stop }: ServerSeats) => client.checkout('compare', { signal: stop });
     try {
-      return await source.run(call, { beganMs, signal: undefined }, (second) => offered.push(second));
+      return await source.run(call, context);
     } catch (error) {
-      const [second] = offered;
-      if (second === undefined) throw error;
-      await waitAtMost(runtime, second.refreshed, hostedTiming.outageWaitMs);
-      return second.run();
+      const [again] = (await offered[0]?.()) ?? [];
+      if (again === undefined) throw error;
+      return again.run(call, context);
     }
   };
   const checkout = (beganMs = runtime.monotonic()) => served.run(tryTwice(beganMs));
@@ -280,26 +278,26 @@ test.each([
   vendor.answer = failing(code);
   await expect(checkout()).rejects.toThrow(text);
   await expect(checkout()).rejects.toThrow(text);
-  const poll = { beganMs: runtime.monotonic(), signal: undefined, isPoll: true };
-  await expect(source.run(vi.fn<() => Promise<void>>(), poll, () => {})).rejects.toThrow(text);
+  const poll = { beganMs: runtime.monotonic(), signal: undefined, isPoll: true, offer: () => {} };
+  await expect(source.run(vi.fn<() => Promise<void>>(), poll)).rejects.toThrow(text);
   expect(vendor.requests).toBe(requests);
 });
 
 test('the poll of a waiting checkout does not ask the service why it reaches no address', async () => {
   const { served, source, vendor, runtime } = await hosted();
   served.kill(1);
-  const poll = { beganMs: runtime.monotonic(), signal: undefined, isPoll: true };
-  const call = (client: ProductClient) => client.checkout('compare', { failFast: true });
-  expect(await served.run(source.run(call, poll, () => {})).catch(errorCode)).toBe('NO_SERVER');
+  const poll = { beganMs: runtime.monotonic(), signal: undefined, isPoll: true, offer: () => {} };
+  const call = ({ client }: ServerSeats) => client.checkout('compare', { failFast: true });
+  expect(await served.run(source.run(call, poll)).catch(errorCode)).toBe('NO_SERVER');
   expect(vendor.requests).toBe(0);
 });
 
 test('the poll of a waiting checkout does not refresh a record that is due', async () => {
   const { served, source, vendor, runtime, key, record } = await hosted();
   key.record = { ...record, refreshAtMs: 0 };
-  const poll = { beganMs: runtime.monotonic(), signal: undefined, isPoll: true };
-  const call = (client: ProductClient) => client.checkout('compare');
-  await served.run(source.run(call, poll, () => {}));
+  const poll = { beganMs: runtime.monotonic(), signal: undefined, isPoll: true, offer: () => {} };
+  const call = ({ client }: ServerSeats) => client.checkout('compare');
+  await served.run(source.run(call, poll));
   expect(vendor.requests).toBe(0);
 });
 

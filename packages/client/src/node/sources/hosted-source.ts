@@ -1,6 +1,5 @@
 import { isLicError, type LicError } from '@lic/interfaces';
-import type { ProductClient } from '../../client-interface.ts';
-import { type Destination, redirects } from '../../connection/redirects.ts';
+import type { ServerClient } from '../../client.ts';
 import { ClientError, closedError } from '../../errors/errors.ts';
 import {
   type HostedKey,
@@ -14,13 +13,14 @@ import {
 import type { HostedRecord } from '../activation/hosted-record.ts';
 import { waitAtMost } from '../activation/wait-at-most.ts';
 import { explainOutage, refusingAddressIn } from './hosted-outage.ts';
+import { HostedRoute, leadsElsewhere, type SignOfMove } from './hosted-route.ts';
 import { HostedWays } from './hosted-ways.ts';
-import type { CallLimits, HostedSeats, SecondTry, ServersState, Source } from './source.ts';
+import type { CallContext, ServerSeats, ServersState, Source } from './source.ts';
 import type { SourceListParts } from './source-list-parts.ts';
 
 type HostedSourceParts = Pick<SourceListParts, 'runtime' | 'schemes' | 'connect' | 'proxy'>;
 
-type Call<Result> = (client: ProductClient, stop: AbortSignal) => Promise<Result>;
+type Call<Result> = (seats: ServerSeats) => Promise<Result>;
 
 /** One pending call. */
 interface Visit {
@@ -33,22 +33,16 @@ interface Visit {
   refuse?: (refusal: LicError) => void;
 }
 
-const placeOf = ({ addresses, access }: HostedRecord): string => JSON.stringify([addresses, access !== undefined]);
-
-const leadsElsewhere = (old: HostedRecord, present: HostedRecord): boolean =>
-  placeOf(old) !== placeOf(present) ||
-  old.access?.id !== present.access?.id ||
-  old.access?.secret !== present.access?.secret;
-
 /** The seats of one hosted key, at the addresses of its newest record (docs/reference/activation.md, Hosted seats). */
-export class HostedSource implements HostedSeats {
-  readonly #servers: ServersState = { wasReached: false };
-  readonly source: Source = { name: { kind: 'server' }, calls: this, servers: this.#servers };
+export class HostedSource implements Source<ServerSeats> {
+  readonly kind = 'hosted';
+  readonly name = { kind: 'server' } as const;
+  readonly servers: ServersState = { wasReached: false };
   readonly #key: HostedKey;
   readonly #parts: HostedSourceParts;
   readonly #ways: HostedWays;
-  /** The key's only client, which the first call creates, and the record that it follows. */
-  #opened: { readonly client: ProductClient; record: HostedRecord } | undefined;
+  /** The key's only client, which the first call creates, and the route that it follows. */
+  #opened: { readonly seats: ServerClient; readonly route: HostedRoute } | undefined;
   /** The names of the servers that the client is connected to. */
   readonly #connected = new Set<string>();
   readonly #visits = new Set<Visit>();
@@ -64,21 +58,16 @@ export class HostedSource implements HostedSeats {
     this.#ways = new HostedWays(parts.proxy);
   }
 
-  async run<Result>(
-    call: Call<Result>,
-    limits: CallLimits,
-    offer: (second: SecondTry<Result>) => void,
-  ): Promise<Result> {
-    await this.#awaitRecord(limits);
+  /** A call that reaches no server offers a refresh, and fails without waiting for the service. */
+  async run<Result>(call: Call<Result>, context: CallContext<ServerSeats>): Promise<Result> {
+    await this.#awaitRecord(context);
     return this.#visit(call, (visit, error) => {
-      if (limits.isPoll) return;
-      const run = async (): Promise<Result> => {
-        if (!visit.hadConnection && leadsElsewhere(visit.record, this.#key.record!)) return this.#visit(call);
-        // Only a verdict that the call has just asked for can show that the pause still lasts.
-        const verdict = this.#settledVerdict();
-        throw (verdict && pauseOf(this.#key, verdict)) ?? this.#explained(error);
-      };
-      offer({ refreshed: this.#askWhyCallFailed(error), run });
+      if (context.isPoll) return;
+      const answered = this.#askWhyCallFailed(error);
+      context.offer(async () => {
+        await waitAtMost(this.#parts.runtime, answered, hostedTiming.outageWaitMs, context.signal);
+        return [this.#secondTry(visit, error)];
+      });
     });
   }
 
@@ -87,20 +76,28 @@ export class HostedSource implements HostedSeats {
     const { record } = this.#key;
     const opened = this.#opened;
     if (this.#isClosed || record === undefined || opened === undefined) return;
-    if (!leadsElsewhere(opened.record, record)) return;
-    if (placeOf(opened.record) !== placeOf(record)) this.#chooseWays(record);
-    opened.record = record;
-    redirects.get(opened.client)!.redirect(this.#destinationOf(record));
+    opened.route.move(opened.seats, record);
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
     // Closing cuts a request short, which its attempt must record.
     const flight = this.#flight && waitAtMost(this.#parts.runtime, this.#flight.done, hostedTiming.waitMs);
-    await Promise.all([this.#opened?.client.close(), flight]);
+    await Promise.all([this.#opened?.seats.client.close(), flight]);
   }
 
-  async #awaitRecord({ beganMs, signal, isPoll }: CallLimits): Promise<void> {
+  /** Repeats a failed call if the record now leads elsewhere. Otherwise it rejects with what the service has said. */
+  #secondTry(first: Visit, error: LicError): Source<ServerSeats> {
+    const run = async <Result>(call: Call<Result>): Promise<Result> => {
+      if (!first.hadConnection && leadsElsewhere(first.record, this.#key.record!)) return this.#visit(call);
+      // Only a verdict that the call has just asked for can show that the pause still lasts.
+      const verdict = this.#settledVerdict();
+      throw (verdict && pauseOf(this.#key, verdict)) ?? this.#explained(error);
+    };
+    return { kind: this.kind, name: this.name, servers: this.servers, secondTryOf: this, run };
+  }
+
+  async #awaitRecord({ beganMs, signal, isPoll }: CallContext<ServerSeats>): Promise<void> {
     const { runtime } = this.#parts;
     const known = this.#key.record;
     if (known === undefined) {
@@ -117,13 +114,13 @@ export class HostedSource implements HostedSeats {
   async #visit<Result>(call: Call<Result>, onOutage?: (visit: Visit, error: LicError) => void): Promise<Result> {
     const record = this.#key.record!;
     this.update();
-    const client = this.#opened?.client ?? this.#open(record);
+    const seats = this.#opened?.seats ?? this.#open(record);
     const visit: Visit = { record, stop: new AbortController(), hadConnection: this.#connected.size > 0 };
     this.#visits.add(visit);
     try {
       return await new Promise<Result>((resolve, reject) => {
         visit.refuse = reject;
-        call(client, visit.stop.signal).then(resolve, reject);
+        call({ ...seats, stop: visit.stop.signal }).then(resolve, reject);
       });
     } catch (error) {
       const isExplained = error === visit.stop.signal.reason;
@@ -172,39 +169,31 @@ export class HostedSource implements HostedSeats {
     }
   }
 
-  #open(record: HostedRecord): ProductClient {
+  /** The key makes a request only when its pause has ended, and also finds the new record of another process. */
+  async #lookUp(sign: SignOfMove): Promise<HostedRecord | undefined> {
+    if (sign === 'refused') await this.#onRefused();
+    else if (!this.#isClosed) await this.#refresh('lost');
+    return this.#isClosed ? undefined : this.#key.record;
+  }
+
+  #open(record: HostedRecord): ServerClient {
     if (this.#isClosed) throw closedError();
-    this.#chooseWays(record);
-    const client = this.#parts.connect({ ...this.#destinationOf(record), origin: this.#key.name, ways: this.#ways });
+    const { schemes, connect } = this.#parts;
+    const route = new HostedRoute(record, { ways: this.#ways, schemes, lookUp: (sign) => this.#lookUp(sign) });
+    const seats = connect({ ...route.destination, origin: this.#key.name, ways: this.#ways });
+    const { client } = seats;
     client.on('connected', ({ server }) => {
       this.#connected.add(server);
       for (const visit of this.#visits) visit.hadConnection = true;
-      this.#servers.wasReached = true;
-      this.#servers.outage = undefined;
+      this.servers.wasReached = true;
+      this.servers.outage = undefined;
     });
     client.on('disconnected', ({ server }) => void this.#connected.delete(server));
-    client.on('serverRefused', ({ code }) => {
-      if (code === 'ACCESS_REFUSED') void this.#onRefused();
-    });
-    const route = redirects.get(client)!;
-    // The key makes a request only when its pause has ended, and also finds the new record of another process.
-    route.pollWhileLost(() => {
-      if (!this.#isClosed) void this.#refresh('lost');
-    });
+    route.lead(seats);
     // A checkin goes on in the background, so even the service's refusal is only an outage for it.
-    route.explainCheckins((error) => new ClientError('NO_SERVER', this.#explained(error).message, error.details));
-    this.#opened = { client, record };
-    return client;
-  }
-
-  #chooseWays({ access }: HostedRecord): void {
-    this.#ways.leadTo(access === undefined ? 'ownServers' : 'hostedSeats');
-  }
-
-  #destinationOf({ addresses, access }: HostedRecord): Destination {
-    const usable = addresses.filter((one) => this.#parts.schemes?.some((scheme) => one.startsWith(`${scheme}://`)));
-    // Without a usable address, the client says which transport is missing.
-    return { addresses: usable.length > 0 ? usable : addresses, access };
+    seats.route.explainCheckins((error) => new ClientError('NO_SERVER', this.#explained(error).message, error.details));
+    this.#opened = { seats, route };
+    return seats;
   }
 
   /** Undefined while a request is running, because the last verdict may then be that of a replaced key. */

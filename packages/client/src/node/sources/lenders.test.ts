@@ -1,8 +1,9 @@
 import { errorCode, hourMs, silentLogger } from '@lic/interfaces';
 import { expect, test } from 'vitest';
-import { createClient } from '../../client.ts';
+import { createServerClient } from '../../client.ts';
 import { delayedStore } from '../../testing/delayed-store.ts';
 import { type ServedTriad, serveTriad } from '../../testing/served-triad.ts';
+import type { SourceListParts } from './source-list-parts.ts';
 import { SourceOrder } from './source-order.ts';
 
 const features = [{ name: 'compare', count: 2, borrow: { longestSeconds: 7200, countMax: 2 } }];
@@ -17,10 +18,13 @@ async function borrowed(featuresOfOther = features) {
   for (const { triad } of [lender, other]) triad.setLeader(1);
   const { vendorKey, network, world } = lender;
   const common = { vendorKey, runtime: world.runtime('laptop'), identity: { user: 'ann', host: 'laptop' } };
-  const connect = ({ addresses }: { readonly addresses: readonly string[] }) =>
-    createClient({ ...common, servers: addresses, transports: [network.transport('laptop')], controlWaitMs: 500 });
+  const connect: SourceListParts['connect'] = ({ addresses }, returns) =>
+    createServerClient(
+      { ...common, servers: addresses, transports: [network.transport('laptop')], controlWaitMs: 500 },
+      returns,
+    );
   const store = delayedStore(lender.world);
-  await lender.run(connect(lender).borrow('compare', { store, for: hourMs }));
+  await lender.run(connect(lender).client.borrow('compare', { store, for: hourMs }));
   const sourcesOf = (...triads: readonly ServedTriad[]) => {
     const settings = triads.map(({ addresses }) => ({ addresses, paths: [] }));
     const noFiles = { directories: [], trial: undefined, localLicenses: false, licenseStore: undefined };

@@ -1,7 +1,7 @@
 import type { VendorKeys } from '@lic/core';
 import { isLicError, type LicError, type Runtime } from '@lic/interfaces';
 import { BorrowReturns } from '../../borrow/borrow-returns.ts';
-import { borrowings, type NewBorrow } from '../../borrow/borrowing.ts';
+import type { NewBorrow } from '../../borrow/borrowing.ts';
 import type { BorrowStore } from '../../borrow/stored-borrow.ts';
 import type { ProductClient } from '../../client-interface.ts';
 import type { SessionlessRequest } from '../../logic/inputs.ts';
@@ -9,7 +9,8 @@ import { checkStore } from '../../options/arguments.ts';
 import type { BorrowOptions } from '../../options/options.ts';
 import { checkedKeys } from '../../options/vendor-keys.ts';
 import { isFinalRefusal } from '../activation/attempts.ts';
-import { isHosted, type Source } from './source.ts';
+import { recentOutage } from './next-step.ts';
+import type { ServerSeats, Source } from './source.ts';
 import { areForeignServers, type Failure } from './source-failures.ts';
 
 interface LendersParts {
@@ -17,9 +18,9 @@ interface LendersParts {
   readonly vendor?: string | undefined;
   readonly vendorKey: VendorKeys;
   /** The sources of the kind `server`. Rejects if there are none. */
-  readonly sources: () => Promise<readonly Source[]>;
+  readonly sources: () => Promise<readonly Source<ServerSeats>[]>;
   /** Makes a call at one of them. */
-  readonly at: (source: Source, call: (client: ProductClient) => Promise<boolean>) => Promise<boolean>;
+  readonly at: (source: Source<ServerSeats>, call: (seats: ServerSeats) => Promise<boolean>) => Promise<boolean>;
 }
 
 const isOfOtherTriad = ({ details }: LicError): boolean => details['reason'] === 'BORROW_OTHER_TRIAD';
@@ -30,15 +31,16 @@ const isDecisive = (error: LicError): boolean =>
 
 /** Takes each request about a stored borrow to the source that has lent it (docs/reference/activation.md, Borrows). */
 export class Lenders {
+  /** The client of each source gets this, since another source may have lent a store's old borrow. */
+  readonly returns: BorrowReturns;
   readonly #parts: LendersParts;
-  readonly #returns: BorrowReturns;
   /** The errors of searches that have not reached the lender. */
   readonly #misses = new WeakSet<LicError>();
 
   constructor(parts: LendersParts) {
     const { runtime, vendorKey } = parts;
     this.#parts = parts;
-    this.#returns = new BorrowReturns({ runtime, vendorKey, send: (body, server) => this.#send(body, server) });
+    this.returns = new BorrowReturns({ runtime, vendorKey, send: (body, server) => this.#send(body, server) });
   }
 
   async giveBack(store: BorrowStore): Promise<void> {
@@ -46,12 +48,12 @@ export class Lenders {
     // A client that can't return the borrow must not disable it.
     await this.#parts.sources();
     checkedKeys(this.#parts.vendorKey);
-    await this.#returns.giveBack(store);
+    await this.returns.giveBack(store);
   }
 
   async present(store: BorrowStore): Promise<void> {
     checkStore(store);
-    await this.#returns.present(store);
+    await this.returns.present(store);
   }
 
   /**
@@ -59,7 +61,6 @@ export class Lenders {
    * error, which is no failure of these servers.
    */
   async borrowAt(client: ProductClient, feature: string, options: BorrowOptions): Promise<NewBorrow | LicError> {
-    borrowings.get(client)!.returns = this.#returns;
     try {
       return await client.borrow(feature, options);
     } catch (error) {
@@ -74,7 +75,7 @@ export class Lenders {
     const failures: Failure[] = [];
     for (const source of this.#inOrder(sources)) {
       try {
-        const isLender = await this.#parts.at(source, (client) => borrowings.get(client)!.sendAbout(body, server));
+        const isLender = await this.#parts.at(source, ({ borrowing }) => borrowing.sendAbout(body, server));
         if (isLender) return;
       } catch (error) {
         if (!isLicError(error) || isDecisive(error)) throw error;
@@ -91,11 +92,11 @@ export class Lenders {
   }
 
   /** Hosted keys come first, and servers that have just failed come last, as for any other call. */
-  #inOrder(sources: readonly Source[]): readonly Source[] {
+  #inOrder(sources: readonly Source<ServerSeats>[]): readonly Source<ServerSeats>[] {
     const nowMs = this.#parts.runtime.monotonic();
     const rankOf = (source: Source): number => {
-      if (nowMs < (source.servers?.outage?.untilMs ?? -Infinity)) return 2;
-      return isHosted(source) ? 0 : 1;
+      if (recentOutage(source, nowMs) !== undefined) return 2;
+      return source.kind === 'hosted' ? 0 : 1;
     };
     return [...sources].sort((one, other) => rankOf(one) - rankOf(other));
   }

@@ -4,7 +4,7 @@ import type { SeatSource } from '../../grants/grant.ts';
 import { type CheckedLicense, checkLicenses, type LicenseChecks } from './check-licenses.ts';
 import type { LicenseFile } from './license-files.ts';
 import { type LocalSourceParts, localSource } from './local-source.ts';
-import type { Source, Trial } from './source.ts';
+import { type Source, type Trial, unusableSource } from './source.ts';
 
 export type LocalLicensesParts = LicenseChecks & LocalSourceParts;
 
@@ -21,6 +21,10 @@ interface CheckedFile extends LicenseFile {
 type LocalCalls = ReturnType<typeof localSource>;
 
 const keyOf = ({ vendor, id }: License): string => `${vendor} ${id}`;
+
+function licenseSource(name: SeatSource, client: LocalCalls): Source {
+  return { kind: 'license', name, run: (call) => call({ client }) };
+}
 
 /** The licenses of one client. A license stays open when its file is gone, because it may have seats. */
 export class LocalLicenses {
@@ -43,8 +47,8 @@ export class LocalLicenses {
       if (!other || Date.parse(license.issuedAt) > Date.parse(other.issuedAt)) latest.set(keyOf(license), license);
     }
     const sourcesOf = ({ name, license, isForeign }: CheckedLicense): readonly Source[] => {
-      if (isLicError(license)) return [{ name, calls: license, isForeign }];
-      return latest.get(keyOf(license)) === license ? [{ name, calls: this.#callsOf(license, name) }] : [];
+      if (isLicError(license)) return [{ ...unusableSource(name, license), isForeign }];
+      return latest.get(keyOf(license)) === license ? [licenseSource(name, this.#callsOf(license, name))] : [];
     };
     return new Map(
       this.#files.map(({ path, licenses }) => [
@@ -56,9 +60,9 @@ export class LocalLicenses {
 
   async openTrial(text: string): Promise<Trial> {
     const { name, license } = (await checkLicenses(text, { kind: 'trial' }, this.#parts))[0]!;
-    if (isLicError(license)) return { name, calls: license, hasBegun: async () => false };
+    if (isLicError(license)) return { ...unusableSource(name, license), hasBegun: async () => false };
     const calls = this.#callsOf(license, name);
-    return { name, calls, hasBegun: () => calls.hasBegun() };
+    return { ...licenseSource(name, calls), hasBegun: () => calls.hasBegun() };
   }
 
   async close(): Promise<void> {

@@ -11,6 +11,7 @@ import { testDirectory } from '../../testing/test-directory.ts';
 import { directoryFilesMax } from './license-files.ts';
 import { createClient } from './node-client.ts';
 import { parseSetting } from './setting.ts';
+import { unusableSource } from './source.ts';
 import { combinedError, mostTelling } from './source-failures.ts';
 
 const { publicKey: vendorKey, privateKeyPem } = await ed25519Scheme.generate();
@@ -53,7 +54,7 @@ test.for([
   ['NO_SERVER', false],
   ['SERVER_NOT_TRUSTED', true],
 ] as const)("an ended trial's error outranks %s; that it stops a retake is %s", ([code, isFinal]) => {
-  const failure = (kind: 'server' | 'trial', error: LicError) => [{ name: { kind }, calls: error }, error] as const;
+  const failure = (kind: 'server' | 'trial', error: LicError) => [unusableSource({ kind }, error), error] as const;
   const failures = [failure('server', new LicError(code, '')), failure('trial', new LicError('EXPIRED', ''))];
   const error = combinedError(new Map(failures), mostTelling(new Map(failures), 'acme'));
   expect([error.code, isFinalDenial(error)]).toEqual(['EXPIRED', isFinal]);

@@ -1,8 +1,8 @@
 import { errorCode, errorMessage, type Logger } from '@lic/interfaces';
 import { runtime as platformRuntime } from '@lic/runtime';
-import { clientEventNames, createClient as createServerClient } from '../../client.ts';
+import type { BorrowReturns } from '../../borrow/borrow-returns.ts';
+import { clientEventNames, createServerClient, type ServerClient } from '../../client.ts';
 import type { ClientEvents, ProductClient } from '../../client-interface.ts';
-import { redirects } from '../../connection/redirects.ts';
 import { closedError } from '../../errors/errors.ts';
 import { Emitter } from '../../events/emitter.ts';
 import { type Grant, HeldGrant } from '../../grants/grant.ts';
@@ -17,11 +17,13 @@ import { chooseTransports } from '../../options/transport-choice.ts';
 import { checkedKeys, checkedTrust } from '../../options/vendor-keys.ts';
 import type { ActivationCalls } from '../activation/activation.ts';
 import type { VendorProxy } from '../activation/vendor-request.ts';
+import { type AllSources, onlyServers } from './all-sources.ts';
 import { withDiagnosticLog } from './diagnostic-log.ts';
 import { findSettings } from './find-settings.ts';
+import type { HostedRoute } from './hosted-route.ts';
 import { isActivatedFile } from './key-advice.ts';
 import { commonOptions, type NodeClientOptions } from './node-options.ts';
-import { type AllSources, type SourceCalls, withStop } from './source.ts';
+import { type ServerSeats, type SourceCalls, withStop } from './source.ts';
 import type { SourceListParts } from './source-list-parts.ts';
 
 /** A client that takes seats from license files, servers or the product's trial, and can install licenses. */
@@ -65,24 +67,30 @@ export interface ActivatingClient extends NodeClient, ActivationCalls {}
  * ```
  */
 export function createClient(options: NodeClientOptions): ActivatingClient {
+  return createRoutedClient(options, undefined);
+}
+
+/** As {@link createClient}, for a caller whose `servers` and `access` are from a route, which the client then follows. */
+export function createRoutedClient(options: NodeClientOptions, route: HostedRoute | undefined): ActivatingClient {
   const common = commonOptions(options);
-  return new SourcesClient(options.activation === undefined ? options : { ...options, localLicenses: true }, common);
+  const implied = options.activation === undefined ? options : { ...options, localLicenses: true };
+  return new SourcesClient(implied, common, route);
 }
 
 class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
   readonly #logger: Logger;
   readonly #parts: SourceListParts;
-  readonly #hasOwnAccess: boolean;
+  readonly #route: HostedRoute | undefined;
   readonly #retaken: RetakenGrants | undefined;
-  readonly #sources: Promise<ProductClient | AllSources>;
+  readonly #sources: Promise<AllSources>;
   #closed: Promise<void> | undefined;
 
-  constructor(options: NodeClientOptions, common: ClientOptions) {
+  constructor(options: NodeClientOptions, common: ClientOptions, route: HostedRoute | undefined) {
     const { runtime = platformRuntime, vendor, localLicenses, licenseStore, activation } = options;
     const logger = withDiagnosticLog(checkedLogger(common.logger), runtime);
     super(logger, clientEventNames);
     this.#logger = logger;
-    this.#hasOwnAccess = common.access !== undefined;
+    this.#route = route;
     if (common.retake)
       this.#retaken = new RetakenGrants({
         runtime,
@@ -102,17 +110,20 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
       logger.debug('the setting was read', { origin, servers: addresses, paths, error: error?.message });
     const transports = choice.transports.map((transport) => () => transport);
     const booking = shownKey(common.booking, logger) ?? false;
-    const connect: SourceListParts['connect'] = ({ addresses, origin, access = common.access, ways }) =>
-      this.#connect({
-        ...common,
-        servers: addresses,
-        serversOrigin: origin,
-        access,
-        transports: ways?.over(transports) ?? transports,
-        booking,
-        logger,
-        retake: false,
-      });
+    const connect: SourceListParts['connect'] = ({ addresses, origin, access = common.access, ways }, returns) =>
+      this.#connect(
+        {
+          ...common,
+          servers: addresses,
+          serversOrigin: origin,
+          access,
+          transports: ways?.over(transports) ?? transports,
+          booking,
+          logger,
+          retake: false,
+        },
+        returns,
+      );
     const product = {
       vendor,
       localLicenses,
@@ -150,12 +161,12 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
 
   features: ProductClient['features'] = async () => (await this.#openSources()).features();
   book: ProductClient['book'] = (wanted, options) =>
-    this.#atServers((client, stop) => client.book(wanted, withStop(options, stop)));
+    this.#atServers(({ client, stop }) => client.book(wanted, withStop(options, stop)));
   borrow: ProductClient['borrow'] = async (feature, options) => (await this.#openSources()).borrow(feature, options);
   returnBorrow: ProductClient['returnBorrow'] = async (store) => (await this.#openSources()).returnBorrow(store);
   presentBorrow: ProductClient['presentBorrow'] = async (store) => (await this.#openSources()).presentBorrow(store);
-  status: ProductClient['status'] = (options) => this.#atServers((client) => client.status(options));
-  admin: ProductClient['admin'] = (...args) => this.#atServers((client) => client.admin(...args));
+  status: ProductClient['status'] = (options) => this.#atServers(({ client }) => client.status(options));
+  admin: ProductClient['admin'] = (...args) => this.#atServers(({ client }) => client.admin(...args));
 
   activate: ActivationCalls['activate'] = async (key) => (await this.#activations()).activate(key);
   activations: ActivationCalls['activations'] = async () => (await this.#activations()).activations();
@@ -204,7 +215,7 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
     }
   }
 
-  async #openSources(): Promise<ProductClient | AllSources> {
+  async #openSources(): Promise<AllSources> {
     const sources = await this.#sources;
     if (this.#closed !== undefined) throw closedError();
     return sources;
@@ -212,33 +223,31 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
 
   async #activations(): Promise<NonNullable<AllSources['activations']>> {
     const sources = await this.#openSources();
-    if ('atServers' in sources && sources.activations) return sources.activations;
+    if (sources.activations) return sources.activations;
     throw invalid('activation', 'This product takes no license keys: it lacks the option "activation".');
   }
 
-  async #atServers<Result>(call: (client: ProductClient, stop?: AbortSignal) => Promise<Result>): Promise<Result> {
-    const sources = await this.#openSources();
-    return 'atServers' in sources ? sources.atServers(call) : call(sources);
+  async #atServers<Result>(call: (seats: ServerSeats) => Promise<Result>): Promise<Result> {
+    return (await this.#openSources()).atServers(call);
   }
 
-  #connect(options: ClientOptions): ProductClient {
-    const client = createServerClient(options);
-    // A caller that passes an access has named the addresses of a hosted record itself, and may have to change them.
-    if (this.#hasOwnAccess) redirects.set(this, redirects.get(client)!);
+  #connect(options: ClientOptions, returns: BorrowReturns | undefined): ServerClient {
+    const servers = createServerClient(options, returns);
+    this.#route?.lead(servers);
     for (const type of ['connected', 'disconnected', 'moving', 'serverRefused'] as const)
-      client.on(type, (event) => {
+      servers.client.on(type, (event) => {
         this.#logger.debug(type, { ...event });
         this.emit(type, event);
       });
-    return client;
+    return servers;
   }
 }
 
 /** Opens the client's sources. If one setting's servers are the only source, no further code is loaded. */
-function openSources(parts: SourceListParts): Promise<ProductClient | AllSources> {
+function openSources(parts: SourceListParts): Promise<AllSources> {
   const [only, ...others] = parts.settings;
   if (only && !only.error && !parts.trial && only.paths.length + others.length + parts.directories.length === 0)
-    return Promise.resolve(parts.connect(only));
+    return Promise.resolve(onlyServers(parts.connect(only)));
   return import('./source-order.ts').then(({ SourceOrder }) => new SourceOrder(parts));
 }
 

@@ -1,7 +1,7 @@
 import type { LicError } from '@lic/interfaces';
 import type { LinkFailure } from '../../logic/inputs.ts';
 import { isActivatedFile, reworded } from './key-advice.ts';
-import { isHosted, type Source } from './source.ts';
+import type { Source } from './source.ts';
 
 /** The error of each source that has failed in one call, in the order tried. */
 export type Failures = ReadonlyMap<Source, LicError>;
@@ -40,7 +40,7 @@ export function trialUse(failures: Failures, vendor: string | undefined): TrialU
   const uses = [...failures].map(([source, error]): TrialUse => {
     const { name, servers, isForeign } = source;
     // As with a desktop's key, the seats of one product don't rule out the trial of another.
-    if (isHosted(source) && isNotLicensed(error)) return 'mayStart';
+    if (source.kind === 'hosted' && isNotLicensed(error)) return 'mayStart';
     if (isForeign || areForeignServers(error, vendor)) return 'mayStart';
     if (servers === undefined) {
       if (isNotLicensed(error) || (isActivatedFile(name) && notHere.has(error.code))) return 'mayStart';

@@ -1,4 +1,5 @@
-import type { ProductClient } from '../../client-interface.ts';
+import type { BorrowReturns } from '../../borrow/borrow-returns.ts';
+import type { ServerClient } from '../../client.ts';
 import type { ClientOptions } from '../../options/options.ts';
 import type { VendorProxy } from '../activation/vendor-request.ts';
 import type { FoundSetting, SourcePlan } from './find-settings.ts';
@@ -11,9 +12,10 @@ export interface SourceListParts extends SourcePlan, LocalLicensesParts {
   readonly proxy?: VendorProxy | undefined;
   /** The client's option, which also limits the repeats of a request to that service. */
   readonly controlWaitMs?: number | undefined;
-  /** Creates a client of these servers. */
+  /** Creates a client of these servers. `returns` is as for `createServerClient`. */
   readonly connect: (
     setting: Pick<FoundSetting, 'addresses' | 'origin'> &
       Pick<ClientOptions, 'access'> & { readonly ways?: HostedWays | undefined },
-  ) => ProductClient;
+    returns?: BorrowReturns,
+  ) => ServerClient;
 }

@@ -6,7 +6,8 @@ import type { FoundSetting } from './find-settings.ts';
 import { HostedSource } from './hosted-source.ts';
 import { type LicenseFile, readLicenseFiles } from './license-files.ts';
 import type { LocalLicenses, OpenedFile } from './local-licenses.ts';
-import type { Servers, Source, Trial } from './source.ts';
+import { ServersSource } from './servers-source.ts';
+import { type Source, type Trial, unusableSource } from './source.ts';
 import type { SourceListParts } from './source-list-parts.ts';
 
 /** Turns the license directories and settings into sources, and owns those. */
@@ -16,7 +17,7 @@ export class SourceList {
   /** The last content of each path that a setting names. */
   readonly #read = new Map<string, readonly LicenseFile[]>();
   /** The source for each set of servers, keyed by its sorted addresses. */
-  readonly #servers = new Map<string, Source & { readonly servers: Servers }>();
+  readonly #servers = new Map<string, ServersSource>();
   readonly #hosted = new Map<HostedKey, HostedSource>();
   #local: LocalLicenses | undefined;
   #trial: Promise<Trial> | undefined;
@@ -38,11 +39,10 @@ export class SourceList {
     return this.#nextScan;
   }
 
-  async trial(): Promise<Trial | undefined> {
-    const { trial } = this.#parts;
-    if (trial === undefined) return undefined;
+  /** The product's trial, which the first call opens from this text. */
+  async trial(text: string): Promise<Trial> {
     const local = await this.#localLicenses();
-    this.#trial ??= local.openTrial(trial);
+    this.#trial ??= local.openTrial(text);
     return this.#trial;
   }
 
@@ -53,11 +53,8 @@ export class SourceList {
   /** Closes all sources. It does not wait for a scan, whose disk may hang. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    await Promise.all([
-      this.#local?.close(),
-      ...[...this.#hosted.values()].map((hosted) => hosted.close()),
-      ...[...this.#servers.values()].map(({ servers }) => servers.client.close()),
-    ]);
+    const connected = [...this.#hosted.values(), ...this.#servers.values()];
+    await Promise.all([this.#local?.close(), ...connected.map((source) => source.close())]);
   }
 
   async #scan(): Promise<readonly Source[]> {
@@ -86,7 +83,7 @@ export class SourceList {
     const hosted = this.#hosted.get(key) ?? new HostedSource(key, this.#parts);
     this.#hosted.set(key, hosted);
     hosted.update();
-    return hosted.source;
+    return hosted;
   }
 
   async #readFiles(setting: FoundSetting, kind: 'licenseDirectory' | 'fileOrDirectory') {
@@ -99,7 +96,7 @@ export class SourceList {
   }
 
   #sourcesOf(setting: FoundSetting, files: readonly (OpenedFile & { readonly path: string })[]): readonly Source[] {
-    if (setting.error) return [{ name: { kind: 'server' }, calls: setting.error }];
+    if (setting.error) return [unusableSource({ kind: 'server' }, setting.error)];
     const local = files.flatMap(({ sources }) => sources);
     const addresses = [...new Set([setting, ...files].flatMap((one) => one.addresses))];
     if (addresses.length === 0) return local;
@@ -109,15 +106,7 @@ export class SourceList {
 
   #serversAt(addresses: readonly string[], origin: string | undefined): Source {
     const key = addresses.toSorted().join();
-    const known = this.#servers.get(key);
-    if (known !== undefined) return known;
-    const client = this.#parts.connect({ addresses, origin });
-    const servers: Servers = { client, wasReached: false };
-    client.on('connected', () => {
-      servers.wasReached = true;
-      servers.outage = undefined;
-    });
-    const source = { name: { kind: 'server' }, calls: client, servers } as const;
+    const source = this.#servers.get(key) ?? new ServersSource(this.#parts.connect({ addresses, origin }));
     this.#servers.set(key, source);
     return source;
   }

@@ -1,9 +1,41 @@
 import type { LicError } from '@lic/interfaces';
+import type { ServerClient } from '../../client.ts';
 import type { ProductClient } from '../../client-interface.ts';
 import type { SeatSource } from '../../grants/grant.ts';
-import type { ActivationCalls } from '../activation/activation.ts';
 
+/** The calls that every source serves. */
 export type SourceCalls = Pick<ProductClient, 'checkout' | 'checkoutAll' | 'consume' | 'features' | 'close'>;
+
+/** What a source hands to a call. */
+export interface Seats {
+  readonly client: SourceCalls;
+  /** Aborts when the source ends the call, as hosted seats do once the vendor has confirmed a refusal. */
+  readonly stop?: AbortSignal;
+}
+
+/** What a source with servers hands to a call. Its client can also borrow, book and administer. */
+export type ServerSeats = ServerClient & Pick<Seats, 'stop'>;
+
+/** One place where a client looks for seats. */
+export interface Source<Served extends Seats = Seats> {
+  /** A license without servers, a setting's servers, a key's hosted seats, or a setting or file that can't be used. */
+  readonly kind: 'license' | 'servers' | 'hosted' | 'unusable';
+  /** How grants and errors name the source. */
+  readonly name: SeatSource;
+  /** Present for the kinds `servers` and `hosted`. */
+  readonly servers?: ServersState;
+  /** Whether the source is a file with another vendor's license. */
+  readonly isForeign?: boolean | undefined;
+  /** Present if this is one call's second try at that source. Its failure replaces that of the first try. */
+  readonly secondTryOf?: Source;
+  /** Makes a call with the source's seats, or rejects with the reason why it has none. */
+  run<Result>(call: (seats: Served) => Promise<Result>, context: CallContext<Served>): Promise<Result>;
+}
+
+/** The trial that a product ships. */
+export interface Trial<Served extends Seats = Seats> extends Source<Served> {
+  hasBegun(): Promise<boolean>;
+}
 
 /** What is known of a source's servers. */
 export interface ServersState {
@@ -13,51 +45,30 @@ export interface ServersState {
   outage?: { readonly error: LicError; readonly untilMs: number } | undefined;
 }
 
-/** The client of one setting's servers, and what is known of them. */
-export interface Servers extends ServersState {
-  readonly client: ProductClient;
-}
+/**
+ * The remedy for a call that may have failed because of an outdated record or license file. It waits a limited time for
+ * the vendor's service, and resolves to the sources that the call should ask again.
+ */
+export type Refresh<Served extends Seats = Seats> = () => Promise<readonly Source<Served>[]>;
 
-/** What limits a call's waits for the vendor's service. */
-export interface CallLimits {
+/** What a source that depends on the vendor's service needs to know of a call. */
+export interface CallContext<Served extends Seats = Seats> {
   /** When the call began, monotonic ms. All its sources share one wait for the refreshes that are due. */
   readonly beganMs: number;
   readonly signal: AbortSignal | undefined;
   /** Whether a waiting checkout repeats the call. Its failure then causes no refresh. */
   readonly isPoll?: boolean | undefined;
+  /** A source calls this before it fails. The call waits for the refresh only if no other source serves it. */
+  readonly offer: (refresh: Refresh<Served>) => void;
 }
 
-/** What remains to be done for a call that has reached no hosted server, if no other source serves it. */
-export interface SecondTry<Result> {
-  /** Resolves when the record is as new as it can be. */
-  readonly refreshed: Promise<void>;
-  /** Repeats the call if the record now leads elsewhere. Otherwise it rejects with what the service has said. */
-  run(): Promise<Result>;
+/** A source at which every call fails with this error. */
+export function unusableSource(name: SeatSource, error: LicError): Source<never> {
+  return { kind: 'unusable', name, run: () => Promise.reject(error) };
 }
 
-/** The seats of a hosted key. Their client follows the key's record. */
-export interface HostedSeats {
-  /**
-   * Makes a call with the key's client. `stop` aborts once the vendor has confirmed a refusal. A call that reaches no
-   * server offers a second try, and fails without waiting for the service.
-   */
-  run<Result>(
-    call: (client: ProductClient, stop: AbortSignal) => Promise<Result>,
-    limits: CallLimits,
-    offer: (second: SecondTry<Result>) => void,
-  ): Promise<Result>;
-}
-
-/** A local license, hosted seats or a setting's servers, or the reason why a setting or one of its files can't be used. */
-export interface Source {
-  readonly name: SeatSource;
-  readonly calls: SourceCalls | HostedSeats | LicError;
-  readonly servers?: ServersState & Partial<Servers>;
-  /** Whether the source is a file with another vendor's license. */
-  readonly isForeign?: boolean | undefined;
-}
-
-export const isHosted = ({ calls }: Source): boolean => 'run' in calls;
+/** Whether a source has servers, or is a setting that should have named some. */
+export const isServerSource = (source: Source): source is Source<ServerSeats> => source.name.kind === 'server';
 
 /** The options of a call that `stop` also aborts. Invalid options stay as they are, for the call to report. */
 export function withStop<Options extends { readonly signal?: AbortSignal } | undefined>(
@@ -67,16 +78,4 @@ export function withStop<Options extends { readonly signal?: AbortSignal } | und
   if (stop === undefined || options === null || !['object', 'undefined'].includes(typeof options)) return options;
   const own = options?.signal ?? stop;
   return own instanceof AbortSignal ? { ...options, signal: AbortSignal.any([own, stop]) } : options;
-}
-
-export interface Trial extends Source {
-  hasBegun(): Promise<boolean>;
-}
-
-/** All sources of a client together. */
-export interface AllSources extends SourceCalls, Pick<ProductClient, 'borrow' | 'returnBorrow' | 'presentBorrow'> {
-  /** The calls for license keys, if the product has the option `activation`. */
-  readonly activations: (ActivationCalls & { awaitsRefresh(): Promise<boolean> }) | undefined;
-  /** Makes a call at the first servers that are reachable and trusted. */
-  atServers<Result>(call: (client: ProductClient, stop?: AbortSignal) => Promise<Result>): Promise<Result>;
 }

@@ -1,14 +1,12 @@
 import { once } from 'node:events';
-import { createClient } from '@lic/client';
-import { HostedWays } from '@lic/client/internal';
-import { createClient as createNodeClient } from '@lic/client/node';
+import { HostedRoute, HostedWays } from '@lic/client/internal';
 import { type Connection, silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { FakeServer } from '@lic/support/fake-server';
 import { tcp } from '@lic/transport-tcp';
 import { expect, it, onTestFinished } from 'vitest';
 import { makeCertificate } from '../keys/certificate.ts';
-import { FollowedRoute, followRoute } from './followed-route.ts';
+import { clientOfServers, clientOfSources } from './routed-clients.ts';
 
 const refusal = JSON.stringify({ t: 'error', code: 'ACCESS_REFUSED', message: 'Refused.', retryable: true });
 
@@ -37,19 +35,19 @@ async function refusingServer() {
 /** The options of a client of hosted seats, whose service names the customer's own server when it is asked. */
 function movingFrom(hosted: string, own: string) {
   const ways = new HostedWays(undefined);
-  const route = new FollowedRoute({ addresses: [hosted], access }, ways, async () => ({ addresses: [own] }));
+  const route = new HostedRoute({ addresses: [hosted], access }, { ways, lookUp: async () => ({ addresses: [own] }) });
   const identity = { user: 'ann', host: 'desk' };
-  return { ...route.present, transports: ways.over([tcp()]), insecure: true as const, identity };
+  return { route, servers: [hosted], access, transports: ways.over([tcp()]), insecure: true as const, identity };
 }
 
 it.each([
-  ['lic book', createClient],
-  ['lic run', createNodeClient],
+  ['lic book', clientOfServers],
+  ['lic run', clientOfSources],
 ])("the client of %s goes to the customer's own servers after a move", { tags: 'slow' }, async (_command, create) => {
   const hosted = await refusingServer();
   const own = await refusingServer();
   const options = movingFrom(hosted.address, own.address);
-  await using client = followRoute(create(options), options);
+  await using client = create(options);
   client.checkout('compare').catch(() => {});
   expect(await hosted.firstHello).toHaveProperty('access');
   expect(await own.firstHello).not.toHaveProperty('access');
@@ -62,7 +60,7 @@ it('a client with a lost seat follows a move, although the old server refuses no
   const hosted = await listen((connection) => (isDown ? connection.abort() : server.serve(connection)));
   const own = await refusingServer();
   const options = movingFrom(hosted.address, own.address);
-  await using client = followRoute(createClient(options), options);
+  await using client = clientOfServers(options);
   await client.checkout('compare');
   isDown = true;
   server.cut();

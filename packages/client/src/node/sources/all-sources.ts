@@ -1,0 +1,29 @@
+import type { ServerClient } from '../../client.ts';
+import type { ProductClient } from '../../client-interface.ts';
+import type { ActivationCalls } from '../activation/activation.ts';
+import type { ServerSeats, SourceCalls } from './source.ts';
+
+/** All sources of a client together. */
+export interface AllSources extends SourceCalls, Pick<ProductClient, 'borrow' | 'returnBorrow' | 'presentBorrow'> {
+  /** The calls for license keys, if the product has the option `activation`. */
+  readonly activations: (ActivationCalls & { awaitsRefresh(): Promise<boolean> }) | undefined;
+  /** Makes a call at the first servers that are reachable and trusted. */
+  atServers<Result>(call: (seats: ServerSeats) => Promise<Result>): Promise<Result>;
+}
+
+/** The sources of a client that has only one setting's servers, and so needs no order. */
+export function onlyServers(servers: ServerClient): AllSources {
+  const { client } = servers;
+  return {
+    activations: undefined,
+    atServers: (call) => call(servers),
+    checkout: (feature, options) => client.checkout(feature, options),
+    checkoutAll: (wanted, options) => client.checkoutAll(wanted, options),
+    consume: (feature, options) => client.consume(feature, options),
+    features: () => client.features(),
+    borrow: (feature, options) => client.borrow(feature, options),
+    returnBorrow: (store) => client.returnBorrow(store),
+    presentBorrow: (store) => client.presentBorrow(store),
+    close: () => client.close(),
+  };
+}
