@@ -50,7 +50,7 @@ export const fewChunks: Plugin = {
   name: 'few chunks',
   setup(build) {
     const onDemand =
-      /node[\\/](sources[\\/](source-order|(local|check)-licenses|install)|activation[\\/](activations|post))\.ts$/;
+      /node[\\/](order[\\/]source-order|sources[\\/]((local|check)-licenses|install)|activation[\\/](activations|post))\.ts$/;
     const importing = (filter: RegExp, entry: string): void =>
       build.onLoad({ filter }, ({ path }) => ({
         contents: `${readFileSync(path, 'utf8')}export {} from '${entry}';`,

@@ -11,6 +11,6 @@ export {
 export { type HostedRecord, parseHostedRecord } from './node/activation/hosted-record.ts';
 export { postToVendor } from './node/activation/post-to-vendor.ts';
 export { checkedVendorUrl } from './node/activation/vendor-request.ts';
-export { HostedRoute } from './node/sources/hosted-route.ts';
-export { HostedWays } from './node/sources/hosted-ways.ts';
+export { HostedRoute } from './node/hosted/hosted-route.ts';
+export { HostedWays } from './node/hosted/hosted-ways.ts';
 export { createRoutedClient } from './node/sources/node-client.ts';

@@ -1,6 +1,6 @@
 import { dayText } from '../../stores/recorded-time.ts';
+import type { Failure, Failures } from '../order/source-failures.ts';
 import { reworded } from '../sources/key-advice.ts';
-import type { Failure, Failures } from '../sources/source-failures.ts';
 import type { Attempts } from './attempts.ts';
 import { pathOf } from './record.ts';
 import type { StoredRecord } from './record-store.ts';

@@ -8,11 +8,11 @@ import { expect, test } from 'vitest';
 import { isFinalDenial } from '../../grants/retaken-grants.ts';
 import { serveTriad } from '../../testing/served-triad.ts';
 import { testDirectory } from '../../testing/test-directory.ts';
+import { combinedError, mostTelling } from '../order/source-failures.ts';
 import { directoryFilesMax } from './license-files.ts';
 import { createClient } from './node-client.ts';
 import { parseSetting } from './setting.ts';
 import { unusableSource } from './source.ts';
-import { combinedError, mostTelling } from './source-failures.ts';
 
 const { publicKey: vendorKey, privateKeyPem } = await ed25519Scheme.generate();
 const terms = {

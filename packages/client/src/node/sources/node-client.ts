@@ -17,10 +17,10 @@ import { chooseTransports } from '../../options/transport-choice.ts';
 import { checkedKeys, checkedTrust } from '../../options/vendor-keys.ts';
 import type { ActivationCalls } from '../activation/activation.ts';
 import type { VendorProxy } from '../activation/vendor-request.ts';
+import type { HostedRoute } from '../hosted/hosted-route.ts';
 import { type AllSources, onlyServers } from './all-sources.ts';
 import { withDiagnosticLog } from './diagnostic-log.ts';
 import { findSettings } from './find-settings.ts';
-import type { HostedRoute } from './hosted-route.ts';
 import { isActivatedFile } from './key-advice.ts';
 import { commonOptions, type NodeClientOptions } from './node-options.ts';
 import { type ServerSeats, type SourceCalls, withStop } from './source.ts';
@@ -248,12 +248,12 @@ function openSources(parts: SourceListParts): Promise<AllSources> {
   const [only, ...others] = parts.settings;
   if (only && !only.error && !parts.trial && only.paths.length + others.length + parts.directories.length === 0)
     return Promise.resolve(onlyServers(parts.connect(only)));
-  return import('./source-order.ts').then(({ SourceOrder }) => new SourceOrder(parts));
+  return import('../order/source-order.ts').then(({ SourceOrder }) => new SourceOrder(parts));
 }
 
 async function openActivated(parts: SourceListParts, url: string): Promise<AllSources> {
   const [{ SourceOrder }, { Activations }] = await Promise.all([
-    import('./source-order.ts'),
+    import('../order/source-order.ts'),
     import('../activation/activations.ts'),
   ]);
   return new SourceOrder(parts, (rescan) => new Activations({ ...parts, url, rescan }));

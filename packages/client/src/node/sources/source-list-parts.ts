@@ -2,8 +2,8 @@ import type { BorrowReturns } from '../../borrow/borrow-returns.ts';
 import type { ServerClient } from '../../client.ts';
 import type { ClientOptions } from '../../options/options.ts';
 import type { VendorProxy } from '../activation/vendor-request.ts';
+import type { HostedWays } from '../hosted/hosted-ways.ts';
 import type { FoundSetting, SourcePlan } from './find-settings.ts';
-import type { HostedWays } from './hosted-ways.ts';
 import type { LocalLicensesParts } from './local-licenses.ts';
 
 /** What the sources of one client are made from. */

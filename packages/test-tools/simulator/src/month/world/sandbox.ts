@@ -5,7 +5,7 @@ import { join } from 'node:path';
 // The client loads these modules on demand. Virtual time would not wait for that.
 import '../../../../../client/src/node/activation/activations.ts';
 import '../../../../../client/src/node/activation/post.ts';
-import '../../../../../client/src/node/sources/source-order.ts';
+import '../../../../../client/src/node/order/source-order.ts';
 
 /** The functions of `node:fs/promises` that the client calls, apart from `open`. */
 const fileFunctions = ['access', 'chmod', 'mkdir', 'readdir', 'readFile', 'realpath', 'rename', 'rm', 'stat'] as const;

@@ -1,7 +1,7 @@
 import { LicError } from '@lic/interfaces';
 import { expect, test } from 'vitest';
+import type { Source } from '../sources/source.ts';
 import { nextStep, type Progress, type Step } from './next-step.ts';
-import type { Source } from './source.ts';
 
 const outage = new LicError('NO_SERVER', 'No server has answered.');
 const full = new LicError('NO_SEATS', 'All seats are taken.');

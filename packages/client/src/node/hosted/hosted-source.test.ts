@@ -9,8 +9,8 @@ import type { Grant } from '../../grants/grant.ts';
 import { serveTriad } from '../../testing/served-triad.ts';
 import { hostedTiming, VariableKey } from '../activation/hosted-key.ts';
 import type { HostedRecord } from '../activation/hosted-record.ts';
+import type { Refresh, ServerSeats } from '../sources/source.ts';
 import { HostedSource } from './hosted-source.ts';
-import type { Refresh, ServerSeats } from './source.ts';
 
 const certificateSha256 = 'c'.repeat(64);
 const first = { id: 'label.first', secret: 'the-first-secret' };

@@ -1,7 +1,7 @@
 import type { LicError } from '@lic/interfaces';
 import type { LinkFailure } from '../../logic/inputs.ts';
-import { isActivatedFile, reworded } from './key-advice.ts';
-import type { Source } from './source.ts';
+import { isActivatedFile, reworded } from '../sources/key-advice.ts';
+import type { Source } from '../sources/source.ts';
 
 /** The error of each source that has failed in one call, in the order tried. */
 export type Failures = ReadonlyMap<Source, LicError>;

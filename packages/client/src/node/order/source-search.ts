@@ -1,6 +1,6 @@
 import { isLicError, type LicError, type Runtime } from '@lic/interfaces';
+import type { Refresh, Seats, Source, Trial } from '../sources/source.ts';
 import { nextStep, type Progress } from './next-step.ts';
-import type { Refresh, Seats, Source, Trial } from './source.ts';
 import { isOutage, type TrialUse } from './source-failures.ts';
 
 /** How long servers that have failed are tried last, so that they don't delay the other sources again, ms. */

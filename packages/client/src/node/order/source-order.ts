@@ -8,11 +8,20 @@ import type { CheckoutOptions } from '../../options/options.ts';
 import { waitForSeat } from '../../standalone/wait-for-seat.ts';
 import type { Activations } from '../activation/activations.ts';
 import { locationsOf, notConfigured } from '../setting-locations.ts';
-import type { AllSources } from './all-sources.ts';
+import type { AllSources } from '../sources/all-sources.ts';
+import { keyAdvice, reworded } from '../sources/key-advice.ts';
+import {
+  isServerSource,
+  type Seats,
+  type ServerSeats,
+  type Source,
+  type SourceCalls,
+  withStop,
+} from '../sources/source.ts';
+import { SourceList } from '../sources/source-list.ts';
+import type { SourceListParts } from '../sources/source-list-parts.ts';
 import { type FileRefresh, prepareFileRefresh } from './file-refresh.ts';
-import { keyAdvice, reworded } from './key-advice.ts';
 import { Lenders } from './lenders.ts';
-import { isServerSource, type Seats, type ServerSeats, type Source, type SourceCalls, withStop } from './source.ts';
 import {
   combinedError,
   type Failure,
@@ -22,8 +31,6 @@ import {
   isUndecided,
   mostTelling,
 } from './source-failures.ts';
-import { SourceList } from './source-list.ts';
-import type { SourceListParts } from './source-list-parts.ts';
 import { type SourceRequest, SourceSearch } from './source-search.ts';
 
 /** Other servers know nothing of a borrow that these may have lent. */

@@ -9,8 +9,8 @@ import { checkStore } from '../../options/arguments.ts';
 import type { BorrowOptions } from '../../options/options.ts';
 import { checkedKeys } from '../../options/vendor-keys.ts';
 import { isFinalRefusal } from '../activation/attempts.ts';
+import type { ServerSeats, Source } from '../sources/source.ts';
 import { recentOutage } from './next-step.ts';
-import type { ServerSeats, Source } from './source.ts';
 import { areForeignServers, type Failure } from './source-failures.ts';
 
 interface LendersParts {

@@ -1,7 +1,7 @@
 import type { LicError, Runtime } from '@lic/interfaces';
 import type { Activations } from '../activation/activations.ts';
 import { explained, lackingRecords, spentDenials } from '../activation/spent-denials.ts';
-import type { Refresh, Source } from './source.ts';
+import type { Refresh, Source } from '../sources/source.ts';
 import type { Failure } from './source-failures.ts';
 
 interface FileRefreshParts {

@@ -1,5 +1,5 @@
 import type { LicError } from '@lic/interfaces';
-import type { Source } from './source.ts';
+import type { Source } from '../sources/source.ts';
 import { type Failures, isOutage, type TrialUse, trialUse } from './source-failures.ts';
 
 /** How far a call has come in one pass through its sources. */

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { createServerClient } from '../../client.ts';
 import { delayedStore } from '../../testing/delayed-store.ts';
 import { type ServedTriad, serveTriad } from '../../testing/served-triad.ts';
-import type { SourceListParts } from './source-list-parts.ts';
+import type { SourceListParts } from '../sources/source-list-parts.ts';
 import { SourceOrder } from './source-order.ts';
 
 const features = [{ name: 'compare', count: 2, borrow: { longestSeconds: 7200, countMax: 2 } }];

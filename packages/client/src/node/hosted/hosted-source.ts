@@ -12,11 +12,11 @@ import {
 } from '../activation/hosted-key.ts';
 import type { HostedRecord } from '../activation/hosted-record.ts';
 import { waitAtMost } from '../activation/wait-at-most.ts';
+import type { CallContext, ServerSeats, ServersState, Source } from '../sources/source.ts';
+import type { SourceListParts } from '../sources/source-list-parts.ts';
 import { explainOutage, refusingAddressIn } from './hosted-outage.ts';
 import { HostedRoute, leadsElsewhere, type SignOfMove } from './hosted-route.ts';
 import { HostedWays } from './hosted-ways.ts';
-import type { CallContext, ServerSeats, ServersState, Source } from './source.ts';
-import type { SourceListParts } from './source-list-parts.ts';
 
 type HostedSourceParts = Pick<SourceListParts, 'runtime' | 'schemes' | 'connect' | 'proxy'>;
 
