@@ -1,9 +1,10 @@
 import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { hostBindingOf, isHost } from '@lic/core';
+import { createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';
 import { testDirectory } from '../testing/test-directory.ts';
-import { readLinuxFacts, readProgramFacts } from './host-facts.ts';
+import { outputOf, readLinuxFacts, readProgramFacts } from './host-facts.ts';
 
 async function machineWith(files: Readonly<Record<string, string>>): Promise<string> {
   const directory = testDirectory();
@@ -104,4 +105,16 @@ it('offers no id of only cards if the registry is closed, but still matches one'
   const facts = { ...(await readProgramFacts('win32', () => Promise.reject(new Error('exit 1')))), macs };
   expect(() => hostBindingOf(facts)).toThrow("the registry can't be read");
   expect(isHost(hostBindingOf({ macs }), facts)).toBe(true);
+});
+
+it('stops a silent program, but not for the time of a blocked thread', { tags: 'slow' }, async () => {
+  const world = createVirtualWorld({ seed: 1 });
+  const runtime = world.runtime('desk');
+  const answered = outputOf(process.execPath, ['-p', '"fact"'], runtime);
+  const silent = outputOf(process.execPath, ['-e', 'process.stdin.resume()'], runtime).catch(() => 'stopped');
+  runtime.work(60_000);
+  await world.run({ forMs: 61_000 });
+  expect(await answered).toContain('fact');
+  await world.run();
+  expect(await silent).toBe('stopped');
 });

@@ -4,7 +4,9 @@ import { networkInterfaces } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { type HostFacts, hostBindingOf } from '@lic/core';
-import { errorMessage } from '@lic/interfaces';
+import { errorMessage, type Runtime } from '@lic/interfaces';
+import { setAnswerTimeout } from '@lic/interfaces/internal';
+import { runtime as platformRuntime } from '@lic/runtime';
 
 /** Text of a file without the white space around it; undefined if it is empty or can't be read. */
 async function readText(...path: readonly string[]): Promise<string | undefined> {
@@ -113,8 +115,19 @@ function factPrograms(platform: 'darwin' | 'win32'): readonly (readonly FactProg
 /** The timeout for one program. It is long, because the first start of PowerShell takes seconds. */
 const programMsMax = 15_000;
 
-async function outputOf(file: string, args: readonly string[]): Promise<string> {
-  return (await promisify(execFile)(file, args, { timeout: programMsMax, windowsHide: true })).stdout;
+/** Runs a program. The timeout of `execFile` would discard an output that a blocked thread has not read yet. */
+export async function outputOf(
+  file: string,
+  args: readonly string[],
+  runtime: Runtime = platformRuntime,
+): Promise<string> {
+  const end = new AbortController();
+  const timer = setAnswerTimeout(runtime, programMsMax, () => end.abort());
+  try {
+    return (await promisify(execFile)(file, args, { signal: end.signal, windowsHide: true })).stdout;
+  } finally {
+    timer.cancel();
+  }
 }
 
 /** Reads the machine's facts from the programs of macOS or Windows. The fact of a program that fails is absent. */

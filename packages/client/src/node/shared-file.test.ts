@@ -1,6 +1,8 @@
-import { readdirSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Runtime } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import { createVirtualWorld } from '@lic/testkit';
 import { expect, test } from 'vitest';
 import { testDirectory } from '../testing/test-directory.ts';
 import { draftMsMax, patienceMs, SharedFile } from './shared-file.ts';
@@ -31,27 +33,47 @@ test('a writer that stalls is overtaken, and begins again', async () => {
   expect(await writer(directory).read()).toBe('quick slow');
 });
 
-test('a writer that never gets the lock gives up', async () => {
-  const directory = testDirectory();
-  writeFileSync(join(directory, '.store.draft.elsewhere-1.x'), '');
-  await expect(writer(directory, 3 * patienceMs.min).update(async () => '')).rejects.toMatchObject({
-    code: 'STORE_IN_USE',
-  });
-});
+/** A writer on virtual time. Each pause between its attempts takes `pauseMs`, in which its thread is idle or blocked. */
+function pausingWriter(directory: string, pauseMs: number, onPause: () => 'idle' | 'blocked') {
+  const world = createVirtualWorld({ seed: 1 });
+  const thread = world.runtime('desk');
+  const setTimer: Runtime['setTimer'] = (ms, fire, options) => {
+    if (options?.keepAlive === false) return thread.setTimer(ms, fire);
+    if (onPause() === 'blocked') thread.work(pauseMs);
+    return runtime.setTimer(0, () => void world.run({ forMs: pauseMs }).then(fire));
+  };
+  const access = { mode: 0o644, makeDirectory: async () => {} };
+  const clock = { ...runtime, monotonic: () => thread.monotonic(), setTimer };
+  return { world, file: new SharedFile(join(directory, 'store'), access, clock) };
+}
+
+test.for([
+  ['idle', 3, /^Other processes kept .* busy for 60 s/],
+  ['blocked', 7, /^This program's thread was blocked/],
+] as const)(
+  'a writer that is %s and never gets the lock gives up after %i pauses',
+  async ([state, pauses, message]) => {
+    const directory = testDirectory();
+    let writers = 0;
+    const nextWriter = () => {
+      rmSync(join(directory, `.store.draft.elsewhere-1.${writers}`), { force: true });
+      writeFileSync(join(directory, `.store.draft.elsewhere-1.${++writers}`), '');
+      return state;
+    };
+    nextWriter();
+    const { file } = pausingWriter(directory, patienceMs.min + 1, nextWriter);
+    const error = { code: 'STORE_IN_USE', message: expect.stringMatching(message) };
+    await expect(file.update(async () => '')).rejects.toMatchObject(error);
+    expect(writers - 1).toBe(pauses);
+  },
+);
 
 test('a draft with content is left to its slow writer, but not for good', async () => {
   const directory = testDirectory();
   writeFileSync(join(directory, '.store.draft.elsewhere-1.x'), 'being synced');
-  let nowMs = 0;
-  const setTimer = (_: number, fire: () => void) => {
-    nowMs += 1_000;
-    return runtime.setTimer(0, fire);
-  };
-  const access = { mode: 0o644, makeDirectory: async () => {} };
-  await new SharedFile(join(directory, 'store'), access, { ...runtime, monotonic: () => nowMs, setTimer }).update(
-    async () => '',
-  );
-  expect(nowMs).toBe(20_000);
+  const { file, world } = pausingWriter(directory, 1_000, () => 'idle');
+  await file.update(async () => '');
+  expect(world.nowMs).toBe(20_000);
 });
 
 test('the mode does not depend on the umask', async ({ skip, onTestFinished }) => {

@@ -14,6 +14,7 @@ import { basename, dirname, join } from 'node:path';
 import { encodeBase64url } from '@lic/core';
 import { errorCode, LicError, type Runtime, retryWhileBusy } from '@lic/interfaces';
 import { moveFile, syncDirectory } from '@lic/runtime/internal';
+import { Stopwatch } from './stopwatch.ts';
 import { thisMachine } from './this-machine.ts';
 
 /** An empty draft (temporary file) that blocks other writers for this long is removed, ms. */
@@ -66,21 +67,10 @@ export class SharedFile {
    * the file system, and those of `change`.
    */
   async update(change: (text: string | undefined) => Promise<string>, signal?: AbortSignal): Promise<void> {
-    const runtime = this.#runtime;
-    const startedMs = runtime.monotonic();
     const firstSeenMs = new Map<string, number>();
+    const attempt = (): Promise<boolean> => this.#attempt(change, firstSeenMs);
     await this.#access.makeDirectory(this.#directory);
-    for (let attempt = 1; !(await this.#attempt(change, firstSeenMs)); attempt++) {
-      signal?.throwIfAborted();
-      const waitedMs = runtime.monotonic() - startedMs;
-      if (waitedMs >= 3 * this.#patienceMs)
-        throw new LicError(
-          'STORE_IN_USE',
-          `Other processes kept ${this.#path} busy for ${Math.round(waitedMs / 1000)} s. Try again.`,
-          { retryable: true },
-        );
-      await new Promise<void>((resolve) => runtime.setTimer(this.#pauseMs(attempt), resolve));
-    }
+    if (!(await attempt())) await this.#repeat(attempt, signal);
     // The file is replaced by now, and some file systems can't sync a directory.
     if (!signal?.aborted) await syncDirectory(this.#directory).catch(() => {});
   }
@@ -113,6 +103,23 @@ export class SharedFile {
   async remove(): Promise<void> {
     await this.#retry(() => rm(this.#path, { force: true }));
     await syncDirectory(this.#directory).catch(ignoreMissing);
+  }
+
+  /** Pauses and repeats a failed attempt until it succeeds. Other writers are not blamed for a blocked thread. */
+  async #repeat(attempt: () => Promise<boolean>, signal: AbortSignal | undefined): Promise<void> {
+    using stopwatch = new Stopwatch(this.#runtime);
+    for (let count = 1; ; count++) {
+      signal?.throwIfAborted();
+      const waitedMs = stopwatch.waitedMs();
+      if (waitedMs >= 3 * this.#patienceMs)
+        throw new LicError(
+          'STORE_IN_USE',
+          `${stopwatch.advice()}Other processes kept ${this.#path} busy for ${Math.round(waitedMs / 1000)} s. Try again.`,
+          { retryable: true },
+        );
+      await new Promise<void>((resolve) => this.#runtime.setTimer(this.#pauseMs(count), resolve));
+      if (await attempt()) return;
+    }
   }
 
   /** Tries once to lock and replace the file. Returns whether it was replaced. */

@@ -4,6 +4,7 @@ import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { errorCode, errorMessage, type Runtime } from '@lic/interfaces';
 import { runtime as platformRuntime } from '@lic/runtime';
+import { createVirtualWorld } from '@lic/testkit';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { post } from './post.ts';
 import type { VendorRequest } from './vendor-request.ts';
@@ -25,20 +26,36 @@ async function service(answers: Answer[]) {
   await once(server, 'listening');
   onTestFinished(() => void server.close());
   const pauses: number[] = [];
+  const world = createVirtualWorld({ seed: 1 });
+  const thread = world.runtime('desk');
+  let isPauseNext = false;
   const runtime: Runtime = {
     ...platformRuntime,
-    monotonic: () => pauses.reduce((sum, ms) => sum + ms, 0),
-    random: (bytes) => new Uint8Array(bytes).fill(128),
-    setTimer(ms, run) {
-      if (ms === requestMsMax) return platformRuntime.setTimer(ms, run);
-      pauses.push(ms);
-      return platformRuntime.setTimer(0, run);
+    monotonic: () => thread.monotonic(),
+    // Only a pause has a random length.
+    random(bytes) {
+      isPauseNext = true;
+      return new Uint8Array(bytes).fill(128);
     },
+    setTimer(ms, run) {
+      if (!isPauseNext) return thread.setTimer(ms, run);
+      isPauseNext = false;
+      pauses.push(ms);
+      return platformRuntime.setTimer(0, () => void world.run({ forMs: ms }).then(run));
+    },
+  };
+  /** Blocks the client's thread, and then runs the timers that have become due. */
+  const block = (ms: number): Promise<unknown> => {
+    thread.work(ms);
+    return world.run({ forMs: ms + 1 });
   };
   const { port } = server.address() as AddressInfo;
   const request = { url: `http://127.0.0.1:${port}`, path: '/v1/activate', body: {}, runtime, repeats: {} };
-  const ask = (more: Partial<VendorRequest> = {}) => post({ ...request, ...more });
-  return { server, port, pauses, runtime, ask };
+  const ask = (more: Partial<VendorRequest> = {}) => {
+    isPauseNext = false;
+    return post({ ...request, ...more });
+  };
+  return { server, port, pauses, runtime, ask, block };
 }
 
 test.for<[string, Answer]>([
@@ -97,11 +114,24 @@ test('a refused connection is repeated only on request', async () => {
 test('the signal cuts a pause short', async () => {
   const { ask, runtime } = await service([status(502)]);
   const abort = new AbortController();
-  const setTimer: Runtime['setTimer'] = (ms, run) => {
-    if (ms !== requestMsMax) queueMicrotask(() => abort.abort(new Error('cancelled')));
-    return platformRuntime.setTimer(requestMsMax, run);
+  const random: Runtime['random'] = (bytes) => {
+    queueMicrotask(() => abort.abort(new Error('cancelled')));
+    return new Uint8Array(bytes);
   };
-  await expect(ask({ runtime: { ...runtime, setTimer }, signal: abort.signal })).rejects.toThrow('cancelled');
+  await expect(ask({ runtime: { ...runtime, random }, signal: abort.signal })).rejects.toThrow('cancelled');
+});
+
+test('a blocked thread uses up neither the time of a request nor that of its repeats', async () => {
+  const { ask, block } = await service([(response) => void block(2 * requestMsMax).then(() => status(502)(response))]);
+  expect(await ask()).toBe('record');
+});
+
+test('a silent service fails even in a product that is always busy, and the error names the thread', async () => {
+  const { ask, block, server } = await service([() => {}]);
+  const failure = ask().catch(errorMessage);
+  await once(server, 'request');
+  for (let count = 0; count < 12; count++) await block(10_000);
+  expect(await failure).toMatch(/^This program's thread was blocked .* has not answered within 30 s/);
 });
 
 test('only an answer that a login page may have sent gets the advice to sign in', async () => {
@@ -127,3 +157,26 @@ test.runIf(process.platform === 'linux')("every address of the service's name is
   expect(await ask({ url: `http://localhost:${port}`, repeats: undefined })).toBe('record');
   expect(lookup).toHaveBeenCalled();
 });
+
+// Node times each address by itself, so this block takes real time.
+test.runIf(process.platform === 'linux')(
+  'a block does not rule out the only live address',
+  { tags: 'slow' },
+  async () => {
+    const { ask, port } = await service([]);
+    const dead = createServer().listen(port, '127.0.0.2');
+    await once(dead, 'listening');
+    await once(dead.close(), 'close');
+    const addresses = ['127.0.0.1', '127.0.0.2'].map((address) => ({ address, family: 4 }));
+    const blocksMs = [2100];
+    const lookup = vi.spyOn(dns, 'lookup').mockImplementation((...args: unknown[]) => {
+      const found = args.at(-1) as (error: null, all: typeof addresses) => void;
+      setImmediate(() => {
+        found(null, addresses);
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, blocksMs.shift() ?? 0);
+      });
+    });
+    onTestFinished(() => lookup.mockRestore());
+    expect(await ask({ url: `http://localhost:${port}`, repeats: undefined, runtime: platformRuntime })).toBe('record');
+  },
+);

@@ -2,10 +2,11 @@ import { readFile } from 'node:fs/promises';
 import type { Socket } from 'node:net';
 import tls from 'node:tls';
 import { errorCode, errorMessage, LicError, type Runtime } from '@lic/interfaces';
-import { isLoopbackUrl } from '@lic/interfaces/internal';
+import { isLoopbackUrl, setAnswerTimeout } from '@lic/interfaces/internal';
 import { runtime as platformRuntime } from '@lic/runtime';
 import { connectTo, readBody, sendRequest } from '@lic/sockets/internal';
 import { signInAdvice } from '../../errors/sign-in-advice.ts';
+import { Stopwatch } from '../stopwatch.ts';
 import { answerBytesMax, fieldsIn } from './record.ts';
 import { type Outcome, setbackOfAnswer, setbackOfError, withRepeats } from './repeats.ts';
 import { serviceDialers } from './service-dialers.ts';
@@ -15,6 +16,8 @@ import { checkedVendorUrl, unavailable, type VendorRequest } from './vendor-requ
 const defaultLimits = { requestMsMax: 30_000, answerBytesMax };
 /** How long the proxy of `HTTPS_PROXY` may take to lead to the service, so that there is time to try directly. */
 const siteProxyMsMax = 15_000;
+/** By default Node gives an address up after 250 ms, which is less than a round trip to another continent. */
+const addressMsMax = 2000;
 const targetCharsMax = 200;
 
 const refusalCodes = [
@@ -57,7 +60,12 @@ async function postOnce(request: VendorRequest, runtime: Runtime): Promise<Outco
   signal?.throwIfAborted();
   const end = new AbortController();
   const stop = (): void => end.abort();
-  const timer = runtime.setTimer(requestMsMax, stop, { keepAlive });
+  let blockAdvice = '';
+  const onTimeout = (sentences: string): void => {
+    blockAdvice = sentences;
+    stop();
+  };
+  const timer = setAnswerTimeout(runtime, requestMsMax, onTimeout, { keepAlive });
   signal?.addEventListener('abort', stop);
   let before = '';
   const onProxyFailure = (cause: string): void => {
@@ -85,7 +93,8 @@ async function postOnce(request: VendorRequest, runtime: Runtime): Promise<Outco
     signal?.throwIfAborted();
     const isTimeout = end.signal.aborted;
     const cause = isTimeout ? silence(requestMsMax) : causeOf(thrown);
-    const error = unavailable(url, before + cause, [advice.signIn, advice.proxy]);
+    const { code, message, retryable } = unavailable(url, before + cause, [advice.signIn, advice.proxy]);
+    const error = new LicError(code, blockAdvice + message, { retryable });
     return { error, setback: isTimeout ? { kind: 'lasting' } : setbackOfError(thrown) };
   } finally {
     timer.cancel();
@@ -148,7 +157,7 @@ async function reach(url: URL, options: Exchange): Promise<Socket> {
   if (site !== undefined) {
     const end = new AbortController();
     const stop = (): void => end.abort();
-    const timer = runtime.setTimer(siteProxyMsMax, stop, { keepAlive });
+    const timer = setAnswerTimeout(runtime, siteProxyMsMax, stop, { keepAlive });
     options.signal.addEventListener('abort', stop);
     try {
       const socket = await open(url, { ...options, proxy: site.proxy, signal: end.signal });
@@ -162,9 +171,22 @@ async function reach(url: URL, options: Exchange): Promise<Socket> {
       timer.cancel();
     }
   }
-  const socket = await open(url, options);
+  const socket = await openDespiteBlocks(url, options);
   onProxy?.(undefined);
   return socket;
+}
+
+/** Node times each address in real time, so a block can make it drop one that has answered. That one is tried again. */
+async function openDespiteBlocks(url: URL, options: Exchange): Promise<Socket> {
+  for (;;) {
+    using stopwatch = new Stopwatch(options.runtime);
+    try {
+      return await open(url, options);
+    } catch (error) {
+      const hasDropped = error instanceof AggregateError && error.errors.some((one) => errorCode(one) === 'ETIMEDOUT');
+      if (!hasDropped || stopwatch.blockedMs() < addressMsMax / 2) throw error;
+    }
+  }
 }
 
 /** Connects, and verifies the certificate. The signal closes the socket at any time. */
@@ -177,8 +199,7 @@ async function open(url: URL, { proxy, runtime, signal, keepAlive, onDiverted }:
   return connectTo(url, {
     signal,
     keepAlive,
-    // By default Node gives an address up after 250 ms, which is less than a round trip to another continent.
-    tcp: { autoSelectFamily: true, autoSelectFamilyAttemptTimeout: 2000 },
+    tcp: { autoSelectFamily: true, autoSelectFamilyAttemptTimeout: addressMsMax },
     tls: { secureContext, rejectUnauthorized: true },
     tunnel: isLoopbackUrl(url) ? undefined : tunnel,
     onUntrusted: onDiverted,

@@ -4,8 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { ed25519Scheme, hostBindingOf, keyIdOf, signLicense } from '@lic/core';
-import { errorCode, type Runtime, silentLogger } from '@lic/interfaces';
-import { runtime } from '@lic/runtime';
+import { errorCode, silentLogger } from '@lic/interfaces';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { serveTriad } from '../../testing/served-triad.ts';
 import { testDirectory } from '../../testing/test-directory.ts';
@@ -21,12 +20,6 @@ const vendor = 'purchase-test';
 const transports = [(await serveTriad()).network.transport('desk')];
 const facts = { machineId: '0123456789abcdef0123456789abcdef' };
 const keyId = keyIdOf(vendorKey);
-
-/** A denied call waits longer for its refresh, so that a slow machine does not fail these tests. */
-const patient: Runtime = {
-  ...runtime,
-  setTimer: (ms, ...rest) => runtime.setTimer(ms === refreshTiming.purchaseWaitMs ? 30 * ms : ms, ...rest),
-};
 
 async function recordWith(names: readonly string[], issuedAtMs: number): Promise<object> {
   const features = names.map((name) => ({ name, version: '1.0', count: 1 }));
@@ -50,6 +43,9 @@ async function desktop(logger = silentLogger) {
   const home = testDirectory();
   for (const name of ['HOME', 'XDG_CONFIG_HOME', 'XDG_STATE_HOME', 'APPDATA', 'LOCALAPPDATA']) vi.stubEnv(name, home);
   const spy = vi.spyOn(thisMachine, 'hostFacts').mockResolvedValue(facts);
+  // A denied call waits longer for its refresh, so that a slow machine does not fail these tests.
+  const timing: { purchaseWaitMs: number } = refreshTiming;
+  const patience = vi.spyOn(timing, 'purchaseWaitMs', 'get').mockReturnValue(30_000);
   const service = { bought: ['compare'], paths: [] as unknown[] };
   const server = createServer((request, response) => {
     service.paths.push(request.url);
@@ -58,11 +54,12 @@ async function desktop(logger = silentLogger) {
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const activation = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const client = createClient({ vendor, vendorKey, transports, activation, runtime: patient, logger });
+  const client = createClient({ vendor, vendorKey, transports, activation, logger });
   onTestFinished(async () => {
     await client.close();
     server.close();
     spy.mockRestore();
+    patience.mockRestore();
     vi.unstubAllEnvs();
   });
   await client.activate('KEY');

@@ -1,7 +1,7 @@
 import type { Runtime, Timer } from '@lic/interfaces';
 import type { Attempt, Attempts } from './attempts.ts';
 import type { CheckedRecord, RecordStore, StoredRecord } from './record-store.ts';
-import { waitAtMost } from './wait-at-most.ts';
+import { waitAtMost, waitWhileClosing } from './wait-at-most.ts';
 
 /** The intervals and timeouts of clients/README.md, When a client refreshes. */
 export const refreshTiming = {
@@ -116,7 +116,7 @@ export class RefreshSchedule {
   /** Stops the timer, and waits until the requests that closing has cut short are recorded. */
   async close(): Promise<void> {
     this.#timer?.cancel();
-    await waitAtMost(
+    await waitWhileClosing(
       this.#parts.runtime,
       Promise.all([...this.#flights.values()].map(({ done }) => done)),
       waitMsMax.closing,

@@ -1,5 +1,6 @@
 import { errorCode, type LicError, type Runtime } from '@lic/interfaces';
 import { defaultTiming } from '../../logic/timing.ts';
+import { Stopwatch } from '../stopwatch.ts';
 import type { VendorRequest } from './vendor-request.ts';
 
 /** The pauses of docs/reference/activation.md, Repeated requests. */
@@ -36,16 +37,17 @@ export async function withRepeats(
   attempt: () => Promise<Outcome>,
 ): Promise<string> {
   const { repeats } = request;
-  const untilMs = runtime.monotonic() + (repeats?.withinMs ?? defaultTiming.controlWaitMs);
+  const withinMs = repeats?.withinMs ?? defaultTiming.controlWaitMs;
+  using stopwatch = repeats && new Stopwatch(runtime);
   for (let baseMs: number = pauseMs.first; ; baseMs = Math.min(2 * baseMs, pauseMs.max)) {
     const outcome = await attempt();
     if ('text' in outcome) return outcome.text;
     const { error, setback } = outcome;
-    if (!mayRepeat(setback, repeats)) throw error;
+    if (stopwatch === undefined || !mayRepeat(setback, repeats)) throw error;
     // The jobs of one pipeline should not all ask again at the same moment.
     const [byte = 0] = runtime.random(1);
     const waitMs = Math.max(baseMs + (baseMs / 4) * (byte / 256), setback.kind === 'busy' ? setback.retryAfterMs : 0);
-    if (runtime.monotonic() + waitMs > untilMs) throw error;
+    if (stopwatch.waitedMs() + waitMs > withinMs) throw error;
     await pause(waitMs, runtime, request);
   }
 }

@@ -1,6 +1,10 @@
 import type { Runtime } from '@lic/interfaces';
+import { setAnswerTimeout } from '@lic/interfaces/internal';
 
-/** Waits for `done`, for at most `ms`. Unlike an automatic request, the wait keeps the process alive. */
+/**
+ * Waits for `done`, for at most `ms` besides the time in which this thread is blocked. Unlike an automatic request, the
+ * wait keeps the process alive.
+ */
 export async function waitAtMost(
   runtime: Runtime,
   done: Promise<unknown>,
@@ -16,9 +20,21 @@ export async function waitAtMost(
       abort?.removeEventListener('abort', end);
       resolve();
     };
-    const timer = runtime.setTimer(ms, end);
+    const timer = setAnswerTimeout(runtime, ms, end);
     abort?.addEventListener('abort', end);
     void done.then(end);
   });
   abort?.throwIfAborted();
+}
+
+/** Waits for `done`, for at most `ms` of real time, since a product that closes its client wants to exit. */
+export function waitWhileClosing(runtime: Runtime, done: Promise<unknown>, ms: number): Promise<void> {
+  return new Promise((resolve) => {
+    const end = (): void => {
+      timer.cancel();
+      resolve();
+    };
+    const timer = runtime.setTimer(ms, end);
+    void done.then(end);
+  });
 }

@@ -11,7 +11,7 @@ import {
   type Verdict,
 } from '../activation/hosted-key.ts';
 import type { HostedRecord } from '../activation/hosted-record.ts';
-import { waitAtMost } from '../activation/wait-at-most.ts';
+import { waitAtMost, waitWhileClosing } from '../activation/wait-at-most.ts';
 import type { CallContext, ServerSeats, ServersState, Source } from '../sources/source.ts';
 import type { SourceListParts } from '../sources/source-list-parts.ts';
 import { explainOutage, refusingAddressIn } from './hosted-outage.ts';
@@ -82,7 +82,7 @@ export class HostedSource implements Source<ServerSeats> {
   async close(): Promise<void> {
     this.#isClosed = true;
     // Closing cuts a request short, which its attempt must record.
-    const flight = this.#flight && waitAtMost(this.#parts.runtime, this.#flight.done, hostedTiming.waitMs);
+    const flight = this.#flight && waitWhileClosing(this.#parts.runtime, this.#flight.done, hostedTiming.waitMs);
     await Promise.all([this.#opened?.seats.client.close(), flight]);
   }
 

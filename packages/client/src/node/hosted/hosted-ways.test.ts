@@ -53,6 +53,15 @@ test('a silent proxy delays one connection by a second, and is given up', async 
   expect(Math.round((runtime.monotonic() - beganMs) / otherWayMs)).toBe(1);
 });
 
+test("a blocked thread does not use up the proxy's head start", async () => {
+  const { states, runtime, dial } = await network(gate);
+  states.proxy = 'silent';
+  const beganMs = runtime.monotonic();
+  runtime.setTimer(otherWayMs / 4, () => runtime.work(5 * otherWayMs));
+  await dial();
+  expect(Math.round((runtime.monotonic() - beganMs) / otherWayMs)).toBe(6);
+});
+
 test('a connection without a message suggests inspection, and the other way goes first next', async () => {
   const { tried, ways, dial } = await network(gate);
   const inspected = await dial();

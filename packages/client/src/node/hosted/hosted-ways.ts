@@ -8,7 +8,7 @@ import {
   type Transport,
   type TransportFactory,
 } from '@lic/interfaces';
-import { isLoopbackUrl } from '@lic/interfaces/internal';
+import { isLoopbackUrl, setAnswerTimeout } from '@lic/interfaces/internal';
 import { handshakeStages } from '../../connection/handshake-stages.ts';
 import { signInAdvice } from '../../errors/sign-in-advice.ts';
 import type { VendorProxy } from '../activation/vendor-request.ts';
@@ -208,7 +208,7 @@ async function firstReady(
 
 function settledOrSlow(dial: Promise<unknown>, runtime: Runtime): Promise<void> {
   return new Promise((resolve) => {
-    const timer = runtime.setTimer(otherWayMs, resolve, { keepAlive: false });
+    const timer = setAnswerTimeout(runtime, otherWayMs, () => resolve(), { keepAlive: false });
     const settle = (): void => {
       timer.cancel();
       resolve();
