@@ -170,20 +170,15 @@ export class LocalGrants {
     return this.#holds(held) && this.#stored.nowMs() <= this.#renewedMs + held.holding.leaseMs / 2;
   }
 
+  /** The store may hang. A caller that stops waiting finds its signal aborted, or its grant ended. */
   #confirm(held: LocalGrant, signal: AbortSignal | undefined): Promise<void> {
-    this.#confirmation ??= runSerially(this, () => this.#renewUntilFresh(held)).finally(() => {
-      this.#confirmation = undefined;
-    });
-    const confirmation = this.#confirmation;
-    const stops = [this.#abandoned.signal, signal];
-    // The store may hang. A caller that stops waiting finds its signal aborted, or its grant ended.
-    return new Promise((resolve, reject) => {
-      const stop = (): void => resolve();
-      for (const one of stops) one?.addEventListener('abort', stop);
-      void confirmation.then(resolve, reject).finally(() => {
-        for (const one of stops) one?.removeEventListener('abort', stop);
+    if (this.#confirmation === undefined) {
+      const renewal = runSerially(this, () => this.#renewUntilFresh(held));
+      this.#confirmation = settledOrAborted(renewal, this.#abandoned.signal).finally(() => {
+        this.#confirmation = undefined;
       });
-    });
+    }
+    return settledOrAborted(this.#confirmation, signal);
   }
 
   async #renewUntilFresh(held: LocalGrant): Promise<void> {
@@ -270,4 +265,13 @@ function endOf(view: GrantView, { ledger }: LedgerTransaction): number {
   const { feature, version } = poolOf(view);
   const pool = ledger.pools().find((one) => one.feature === feature && one.version === version);
   return pool?.graceUntilMs ?? view.expiresAtMs ?? Infinity;
+}
+
+/** Settles as `work` does, or resolves when the signal aborts. */
+function settledOrAborted(work: Promise<void>, signal: AbortSignal | undefined): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const stop = (): void => resolve();
+    signal?.addEventListener('abort', stop);
+    void work.then(resolve, reject).finally(() => signal?.removeEventListener('abort', stop));
+  });
 }

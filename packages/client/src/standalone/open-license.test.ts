@@ -77,6 +77,22 @@ describe('a product that blocks its thread', () => {
     await close();
   });
 
+  test('gets no warning about listeners when many operations await one renewal', async () => {
+    const callers = 12;
+    const { start, store } = await machineWith({ count: callers });
+    const { withLicense, close, runtime } = await start();
+    using emitWarning = vi.spyOn(process, 'emitWarning');
+    const { save } = store;
+    let writes = 0;
+    store.save = (...args) => {
+      if (writes++ < callers) runtime.work(40_000);
+      return save(...args);
+    };
+    await Promise.all(Array.from({ length: callers }, () => withLicense('compare', () => {})));
+    expect(emitWarning).not.toHaveBeenCalled();
+    await close();
+  });
+
   test.each(['signal', 'close'])('stops waiting for a renewal in a hung store at a %s', async (cause) => {
     const { start, store, pass } = await machineWith({});
     const { withLicense, close, runtime } = await start();
@@ -93,7 +109,7 @@ describe('a product that blocks its thread', () => {
     if (cause === 'signal') abort.abort({ code: 'MINE' });
     else void close();
     await pass(45_000);
-    expect(await Promise.race([outcome, 'pending'])).toBe(cause === 'signal' ? 'MINE' : 'CLOSED');
+    expect(await outcome).toBe(cause === 'signal' ? 'MINE' : 'CLOSED');
   });
 });
 
