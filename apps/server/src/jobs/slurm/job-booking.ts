@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import type { ClientOptions } from '@lic/client';
 import { LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import type { Routed } from '../../remote/routed-clients.ts';
 import { SeatSupervisor } from '../run/seat-supervisor.ts';
 import { bookingSource } from '../seats/booking-source.ts';
 import { isHeld, type Refusal } from '../seats/held-seats.ts';
@@ -16,7 +17,7 @@ const controlWaitMs = 60_000;
 export interface JobBookingParts {
   readonly vendors: SlurmConfig['vendors'];
   /** How to reach the servers of each vendor, in the order in which they are booked. */
-  readonly access: ReadonlyMap<string, ClientOptions>;
+  readonly access: ReadonlyMap<string, Routed<ClientOptions>>;
   /** The run is over. */
   readonly signal: AbortSignal;
   /** Counts seats of a license of Slurm as booked, or with a negative number as released. */

@@ -1,5 +1,6 @@
 import type { ClientOptions } from '@lic/client';
 import { errorMessage } from '@lic/interfaces';
+import type { Routed } from '../../remote/routed-clients.ts';
 import { clientOptions, forSeats, listServers, resolveAccess } from '../../remote/server-list.ts';
 import { JobBooking } from './job-booking.ts';
 import { type JobAnswer, JobFiles, type JobRequest, jobOf, pollMs } from './job-files.ts';
@@ -26,7 +27,7 @@ const roleCheckMs = 30_000;
 export class SlurmLoop {
   readonly #config: SlurmConfig;
   readonly #files: JobFiles;
-  readonly #access = new Map<string, ClientOptions>();
+  readonly #access = new Map<string, Routed<ClientOptions>>();
   readonly #seats = new Map<string, VendorSeats>();
   readonly #holds: PolicyHolds;
   readonly #log: (text: string) => void;

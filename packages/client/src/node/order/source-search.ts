@@ -54,14 +54,17 @@ export class SourceSearch<Served extends Seats, Result> {
   /** Asks the sources, and again after each refresh, until one serves the call. Resolves to no result if all fail. */
   async run(): Promise<readonly Result[]> {
     const { sources, lastRefresh } = this.#parts;
-    const last = lastRefresh === undefined ? [] : [lastRefresh];
-    await this.#pass(await sources());
-    while (this.#results.size === 0) {
-      const refreshes = this.#offered.length > 0 ? this.#offered.splice(0) : last.splice(0);
-      if (refreshes.length === 0) break;
-      await this.#pass(await this.#refresh(refreshes));
-    }
+    await this.#passWithSecondTries(await sources());
+    if (this.#results.size === 0 && lastRefresh !== undefined)
+      await this.#passWithSecondTries(await this.#refresh([lastRefresh]));
     return [...this.#results.values()];
+  }
+
+  /** If no source serves the call, those that have offered a refresh get a second try after it. */
+  async #passWithSecondTries(sources: readonly Source<Served>[]): Promise<void> {
+    await this.#pass(sources);
+    const offered = this.#offered.splice(0);
+    if (this.#results.size === 0 && offered.length > 0) await this.#pass(await this.#refresh(offered));
   }
 
   /** Resolves to the sources to ask again. */
