@@ -74,7 +74,10 @@ typedef struct lic_error {
   lic_status status;
   /** A stable name, such as `NO_SEATS`. */
   char code[64];
-  /** The failed check of `NOT_COVERED`, the server's code of `REFUSED`, or the argument of `INVALID_ARGUMENT`. */
+  /**
+   * The failed check of `NOT_COVERED`, the server's code of `REFUSED`, the end of the seat for `GRANT_ENDED`, or the
+   * argument of `INVALID_ARGUMENT`.
+   */
   char reason[64];
   /** For people: one line, without control characters. */
   char message[1024];

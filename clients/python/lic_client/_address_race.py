@@ -35,6 +35,8 @@ def connect_to_first(targets: Targets, guard: ForkGuard) -> socket.socket:
                     pending[connection.fileno()], tried_at = connection, time.monotonic()
                     selector.register(connection, selectors.EVENT_WRITE)
                 ready = selector.select(NEXT_ADDRESS_S if untried else tried_at + CONNECT_S_MAX - time.monotonic())
+                # A wait that a suspension has outlasted ends without a look at the sockets.
+                ready = ready or selector.select(0)
                 if not ready and not untried:
                     raise TimeoutError
                 for key, _ in ready:

@@ -138,6 +138,9 @@ class AsyncClient:
         _check_callbacks(on_queued=on_queued, on_change=on_change)
         in_loop = None if on_change is None else partial(_call_in, asyncio.get_running_loop(), on_change)
         await self._ask(call, on_queued)
+        while again := self._runner.repeat_if_stale(call):
+            call = again
+            await self._ask(call, on_queued)
         try:
             yield self._runner.seats_of(call, in_loop)
         finally:

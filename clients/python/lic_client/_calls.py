@@ -8,17 +8,18 @@ from collections import deque
 from queue import SimpleQueue
 from typing import TYPE_CHECKING, Callable, Sequence
 
+from ._blocked_time import BlockedTime
 from ._checks import Cover, Unverified, check_new
 from ._coverage import Claim, NotCovered, Use
 from ._encoding import Message, random_id
-from ._held import Held
+from ._held import ACCIDENTS, Held
 from ._holdings import Holdings
 from ._issuer import Issuer, Origin
 from ._lease import Clock
 from ._link import LOOKUP_S_MAX
 from ._seat import Holding
 from ._trust import distrust
-from .errors import Denied, LicenseError
+from .errors import Denied, LicenseError, SeatLost
 
 if TYPE_CHECKING:
     from ._borrow_source import BorrowSource
@@ -31,6 +32,8 @@ WAIT_GRACE_S = 1
 OPENING_PAUSE_S_MIN = 1
 # How often a call is repeated because its answer could not be checked, as after two reloads in quick succession.
 REPEATS_MAX = 3
+# How many grants a checkout may get in all, if each is reclaimed before the program has it.
+GRANTS_MAX = 3
 # Multiplies the timeout while a server is slow to welcome, which is a sign of load (guarantee F4 Finding control).
 BUSY_WAIT_FACTOR = 3
 # The servers remember a consumption for 5 minutes. A later repeat would use the units twice.
@@ -61,6 +64,7 @@ class Call:
         self.consumed: tuple[Origin, Message] | None = None
         self.units: Use | None = None
         self.repeats = 0
+        self.ended_grants = 0
         self.is_abandoned = self.is_retake = False
         # An abandoned checkout has got seats ahead of this request, which may be denied for lack of them.
         self.is_displaced = False
@@ -110,6 +114,7 @@ class Calls:
     def __init__(self, clock: Clock) -> None:
         self._clock = clock
         self.holdings = Holdings(clock)
+        self.blocked = BlockedTime()
         # The server that messages come from.
         self.issuer: Issuer | None = None
         self.unsent: deque[Call] = deque()
@@ -123,10 +128,17 @@ class Calls:
         # Of the last call that was answered.
         self._answered_at, self._answered_order = -math.inf, math.inf
 
+    @property
+    def awaits_answer(self) -> bool:
+        """Whether the timeout of a call is running."""
+        waiting_for_seats = self.postponed.union(self.queued.values())
+        return any(call.timeout_s < math.inf and call not in waiting_for_seats for call in self.awaited)
+
     def add(self, call: Call) -> None:
         if call.is_abandoned:
             return
         call.is_displaced = False
+        self.blocked.expect_step(self._clock().monotonic)
         call.began_at = min(call.began_at, self._clock().monotonic)
         call.deadline = min(call.deadline, self._clock().monotonic + call.timeout_s)
         self.unsent.append(call)
@@ -173,21 +185,23 @@ class Calls:
 
     def poll(
         self,
+        now: float,
         unavailable: Callable[[float], LicenseError],
         is_bound: bool,
         welcomed_at: float = -math.inf,
         resolved_at: float = -math.inf,
     ) -> None:
-        """Hands out the grants that are covered and have a confirmed lease, and fails overdue calls.
+        """Hands out the grants that are covered and have half of their lease left, and fails overdue calls.
 
         `unavailable` makes the error for a call that has waited so many seconds.
         `welcomed_at` is when the leader has sent its welcome, and infinite while a server owes one.
         `resolved_at` is the same for the resolver's answer to a slow lookup.
         """
         self._check_all()
-        now = self._clock().monotonic
         for call in list(self.awaited):
-            if call.holdings and all(one.cover is not None and one.state != "lost" for one in call.holdings):
+            if any(one.ended for one in call.holdings):
+                self._ended_early(call)
+            elif call.holdings and all(one.is_fresh for one in call.holdings):
                 self.finish(call, {})
             elif call.body["t"] == "consume" and now >= call.sent_at + CONSUME_S_MAX:
                 self._fail(call, unavailable(now - call.began_at))
@@ -275,7 +289,18 @@ class Calls:
         self._discount_own_queue(call)
         busy_deadline = call.deadline + (BUSY_WAIT_FACTOR - 1) * call.timeout_s
         lookup_deadline = min(call.deadline + LOOKUP_S_MAX, resolved_at + call.timeout_s)
-        return now >= max(call.deadline, min(busy_deadline, welcomed_at + call.timeout_s), lookup_deadline)
+        deadline = max(call.deadline, min(busy_deadline, welcomed_at + call.timeout_s), lookup_deadline)
+        return now >= deadline + self.blocked.extension_s(call.deadline - call.timeout_s)
+
+    def _ended_early(self, call: Call) -> None:
+        """A grant has ended before the program got it, so another user may have its seats."""
+        call.ended_grants += 1
+        ended = [one for one in call.holdings if one.ended]
+        decided = [one for one in ended if one.ended not in ACCIDENTS]
+        if decided or call.ended_grants >= GRANTS_MAX:
+            self._fail(call, grant_ended((decided or ended)[0]))
+        else:
+            self._repeat(call)
 
     def _queue_again(self, lost_entries: set[int]) -> None:
         for seq in sorted(lost_entries):
@@ -347,7 +372,7 @@ class Calls:
             details = {"reason": verdict.reason, "feature": call.body["feature"]}
             message = f"The license does not cover what the server has granted. {verdict.message}"
             self._fail(call, Denied("NOT_COVERED", message, details))
-        elif verdict.error is not None or call.repeats == REPEATS_MAX:
+        elif verdict.error is not None or call.repeats >= REPEATS_MAX:
             why = verdict.error or distrust("it grants under a license that it does not show")
             self._fail(call, type(why)(why.code, why.message))
         else:
@@ -384,6 +409,12 @@ class Calls:
     def _fail(self, call: Call, error: LicenseError) -> None:
         self.abandon(call)
         call.report(error)
+
+
+def grant_ended(seat: Held) -> SeatLost:
+    feature, reason = seat.grant["feature"], seat.ended or "reclaimed"
+    message = f'The seat of "{feature}" has ended before the checkout could return it: {reason}.'
+    return SeatLost("GRANT_ENDED", message, {"feature": feature, "reason": reason, "note": seat.note})
 
 
 def wait_over(call: Call) -> Denied:

@@ -181,7 +181,7 @@ class Client(ActivationCalls):
                 share_key=share_key,
             )
             call = self._checkout_call([request], wait, or_borrowed)
-            return self._ask(call, lambda _: self._runner.seats_of(call, on_change)[0], on_queued, cancel)
+            return self._take_seats(call, on_change, on_queued, cancel)[0]
 
     # The name in the protocol and in the other clients.
     checkout = seat
@@ -197,7 +197,7 @@ class Client(ActivationCalls):
         with ShortTraceback():
             checked.callbacks(on_change=on_change)
             call = self._checkout_call(requests)
-            return self._ask(call, lambda _: self._runner.seats_of(call, on_change), None, cancel)
+            return self._take_seats(call, on_change, None, cancel)
 
     def consume(
         self,
@@ -381,6 +381,20 @@ class Client(ActivationCalls):
             # Unless a new license names servers, this raises before a return disables the borrow.
             ask({"t": "status"})
         return Borrowing(borrow_file(file), self._trust, self._host, ask, system_clock)
+
+    def _take_seats(
+        self,
+        call: Call,
+        on_change: Callable[[Seat], object] | None,
+        on_queued: Callable[[int], object] | None,
+        cancel: Event | None,
+    ) -> Seats:
+        def seats_or_repeat(_: Message) -> Seats | Call:
+            return self._runner.repeat_if_stale(call) or self._runner.seats_of(call, on_change)
+
+        while isinstance(result := self._ask(call, seats_or_repeat, on_queued, cancel), Call):
+            call = result
+        return result
 
     def _ask(
         self,

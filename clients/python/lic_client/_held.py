@@ -11,6 +11,9 @@ from ._lease import Clock
 
 State = Literal["holding", "lost", "ended"]
 
+# The ends of a grant that nobody has decided on.
+ACCIDENTS = ("reclaimed", "disconnected", "sessionEnded", "recovered")
+
 
 class SeatSource(NamedTuple):
     """Where a seat or feature comes from. Only a `file` has a path, which is absolute."""
@@ -32,6 +35,7 @@ class Held(ABC):
         self.grant, self.source, self.clock = grant, source, clock
         self._ended: str | None = None
         self.note: str | None = None
+        self.ended_after_lease = False
         self.active_at: float | None = None
 
     @property
@@ -43,6 +47,11 @@ class Held(ABC):
     @abstractmethod
     def is_confirmed(self) -> bool:
         """Whether the seats are held at this moment, unless they have ended."""
+
+    @property
+    def has_outlived_lease(self) -> bool:
+        """Whether a server's lease has run out: by now, or by the end of a grant that has ended."""
+        return False
 
     @property
     def ended(self) -> str | None:
@@ -64,4 +73,5 @@ class Held(ABC):
 
     def end(self, reason: str, note: str | None = None) -> None:
         if self._ended is None:
+            self.ended_after_lease = self.has_outlived_lease
             self.note, self._ended = note, reason

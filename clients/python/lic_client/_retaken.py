@@ -7,12 +7,10 @@ import math
 from ._calls import Call
 from ._coverage import Covered
 from ._encoding import Message
-from ._held import Held
+from ._held import ACCIDENTS, Held
 from ._sources import Sources
 from .errors import LicenseError
 
-# The ends of a grant that nobody has decided on.
-ACCIDENTS = ("reclaimed", "disconnected", "sessionEnded", "recovered")
 FINAL_DENIALS = ("EXPIRED", "UNKNOWN_FEATURE", "VERSION_NOT_LICENSED", "EXCLUDED", "NOT_INCLUDED")
 RETRY_S = 10
 
@@ -36,6 +34,10 @@ class Retaken(Held):
     @property
     def is_confirmed(self) -> bool:
         return self.current.state == "holding"
+
+    @property
+    def has_outlived_lease(self) -> bool:
+        return self.current.has_outlived_lease
 
     @property
     def ended(self) -> str | None:

@@ -66,5 +66,6 @@ class RouteState:
     def begin_attempt(self, body: Message, abandon: Callable[[Call], None]) -> Call:
         self.attempt = Call(body, self.call.timeout_s, self.call.wait_until)
         self.attempt.is_retake = self.call.is_retake
+        self.attempt.ended_grants = self.call.ended_grants
         self.attempt.on_update, self.abandon = self._on_update, partial(abandon, self.attempt)
         return self.attempt

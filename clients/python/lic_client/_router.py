@@ -230,6 +230,7 @@ class Router:
             call.undo = route.state.abandon
         else:
             call.seats = route.state.attempt.seats or route.state.attempt.holdings
+            call.ended_grants = route.state.attempt.ended_grants
         if route.retakes:
             pairs = zip(call.seats, call.items)
             call.seats = retaken = [Retaken(seat, request, call, self._routing.sources) for seat, request in pairs]

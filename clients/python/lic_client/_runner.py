@@ -11,11 +11,11 @@ from queue import Empty
 from typing import TYPE_CHECKING, Callable, Iterable, NamedTuple, Sequence
 
 from ._callbacks import Callbacks
-from ._calls import Call
+from ._calls import GRANTS_MAX, Call, grant_ended
 from ._connection import SocketConnection
 from ._diagnostic_log import DiagnosticLog
 from ._encoding import random_id
-from ._held import Held
+from ._held import ACCIDENTS, Held
 from ._lease import system_clock
 from ._link import Dialler
 from ._log import INFO, TRACE, log_exception
@@ -118,6 +118,23 @@ class Runner:
     def abandon(self, call: Call) -> None:
         """Gives back whatever the call has obtained, or will obtain."""
         self.post(lambda: self._router.abandon(call))
+
+    def repeat_if_stale(self, call: Call) -> Call | None:
+        """Returns the checkout that replaces a granted one whose lease has run out while its caller waited for the GIL.
+
+        It gives the seats of such a checkout back, and raises `GRANT_ENDED` if no other may follow.
+        """
+        stale = next((seat for seat in call.seats if seat.has_outlived_lease), None)
+        if stale is None:
+            return None
+        again = Call(call.body, call.timeout_s, call.wait_until)
+        again.fallback, again.ended_grants = call.fallback, call.ended_grants + 1
+        # Made first, since giving the seats back ends them as checked in.
+        error = grant_ended(stale)
+        self.abandon(call)
+        if error.details["reason"] not in ACCIDENTS or again.ended_grants >= GRANTS_MAX:
+            raise error
+        return again
 
     def seats_of(self, call: Call, on_change: Callable[[Seat], object] | None) -> Seats:
         def changed(seat: Seat) -> None:

@@ -53,6 +53,18 @@ class Holding(Held):
     def is_confirmed(self) -> bool:
         return self.lease.age_s() < self.lease_s and self.clock().wall_ms < self.valid_until_ms
 
+    @property
+    def has_outlived_lease(self) -> bool:
+        if self.ended is not None:
+            return self.ended_after_lease
+        # An infinite age says only that the clocks are skewed.
+        return self.lease_s <= self.lease.age_s() < math.inf
+
+    @property
+    def is_fresh(self) -> bool:
+        """Whether an operation may begin on the grant: it is covered, and half of its lease is left."""
+        return self.is_confirmed and self.lease.age_s() <= self.lease_s / 2
+
     def skew_grace_s(self) -> float:
         return self.lease.skew_grace_s(self.lease_s)
 
@@ -131,6 +143,11 @@ class Seat:
     def ended(self) -> str | None:
         """Why the grant has ended: `checkedIn`, `revoked`, `expired`, `reclaimed`, `forked` and others."""
         return "forked" if self._owner.is_forked else self._holding.ended
+
+    @property
+    def was_lost(self) -> bool:
+        """Whether the seat has ended after its lease had run out, as when an operation has held the GIL for so long."""
+        return self._holding.ended_after_lease
 
     def check(self) -> None:
         """Raises `SeatLost` unless the seats are held."""

@@ -10,6 +10,7 @@ from typing import Callable
 
 from ._addresses import Address, parse_address
 from ._advice import SIGN_IN_ADVICE, stall_advice
+from ._blocked_time import BlockedTime
 from ._encoding import Message, random_fraction
 from ._fetch import Fetch
 from ._link import Dialler, Link
@@ -158,14 +159,14 @@ class Servers:
             return math.inf
         return self._resolved_at
 
-    def poll(self, now: float) -> None:
+    def poll(self, now: float, blocked: BlockedTime) -> None:
         """Handles the links that have failed, and the fetches that have an answer."""
         for server in self._servers.values():
             server.review_second()
             if server.link is None:
                 continue
             self._resolved_at = max(self._resolved_at, server.link.resolved_at)
-            server.link.check_timeout(now)
+            server.link.check_timeout(now - blocked.extension_s(server.link.dialled_at))
             if server.link.failure is not None:
                 self._dialler.log(DEBUG, f"{server.address}: {server.link.failure!r}")
                 server.fail(server.link, server.link.failure, now)

@@ -61,7 +61,9 @@ class Silence:
             if any(call.gives_back for call in session.calls.awaited):
                 limits_s.append(self._short_s)
         silent_since = max(session.waiting_since, self._heard_at)
-        return min(answer_due_at + self._overdue_s, silent_since + min(limits_s))
+        # A client that only holds seats keeps real time, as their leases do.
+        blocked_s = session.calls.blocked.extension_s(session.waiting_since) if session.calls.awaited else 0
+        return min(answer_due_at + self._overdue_s, silent_since + min(limits_s)) + blocked_s
 
     @property
     def _short_s(self) -> float:

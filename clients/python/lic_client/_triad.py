@@ -6,6 +6,7 @@ import math
 from typing import Callable, NamedTuple
 
 from ._addresses import Address
+from ._blocked_time import CHECK_EVERY_S, NOTABLE_S_MIN
 from ._calls import Call
 from ._crowd import Crowd, crowd_in, last_tries_in_s
 from ._encoding import Message
@@ -55,6 +56,7 @@ class Triad:
         self._given_up: _GivenUp | None = None
         self._given_up_at = -math.inf
         self._polled_at = self._clock()
+        self._step_began_at = self._polled_at.monotonic
         self._lost_since = math.inf
         self._closes_with_seats = False
 
@@ -103,16 +105,17 @@ class Triad:
     def poll(self, now: float) -> None:
         """Gives the calls their results."""
         self._notice_sleep()
+        self._notice_block(now)
         is_lost = self.calls.holdings.lost or any(call.is_retake for call in self.calls.awaited)
         self._lost_since = min(self._lost_since, now) if is_lost else math.inf
-        self._servers.poll(now)
+        self._servers.poll(now, self.calls.blocked)
         if self._servers.has_failed_permanently(now):
             self.calls.fail_all(self._servers.failure)
         self._review_given_up()
         self._give_up_if_silent(now)
         self._choose_link(now)
         servers = self._servers
-        self.calls.poll(self._failure, self._session.is_bound, servers.welcomed_at, servers.resolved_at)
+        self.calls.poll(now, self._failure, self._session.is_bound, servers.welcomed_at, servers.resolved_at)
 
     def send(self, now: float) -> None:
         """Sends and dials what is due."""
@@ -158,7 +161,9 @@ class Triad:
             self._servers.cancel_swallowed_dials(self._clock().monotonic)
 
     def _failure(self, waited_s: float) -> LicenseError:
-        return self._servers.failure(silent=self._link if self._silence.is_silent else None, waited_s=waited_s)
+        error = self._servers.failure(silent=self._link if self._silence.is_silent else None, waited_s=waited_s)
+        advice = self.calls.blocked.advice(self._step_began_at - waited_s, self._step_began_at)
+        return type(error)(error.code, advice + error.message, error.details)
 
     def _receive(self, link: Link, message: Message) -> None:
         self._outage = None
@@ -188,6 +193,11 @@ class Triad:
             self._silence.note_sleep()
             self._servers.drop(lambda link: link is not self._link)
             self._servers.reset_backoff()
+
+    def _notice_block(self, now: float) -> None:
+        self._step_began_at = now
+        if (blocked_s := self.calls.blocked.note_step(now)) >= NOTABLE_S_MIN:
+            self._log(INFO, f"the client's thread was blocked or suspended for at least {int(blocked_s)} s")
 
     def _review_given_up(self) -> None:
         if (given_up := self._given_up) is None:
@@ -261,6 +271,12 @@ class Triad:
 
     def pause_s(self, now: float) -> float:
         """How long the thread sleeps if nothing arrives. An idle client sleeps until its next heartbeat."""
+        pause_s = min(self._due_in_s(now), CHECK_EVERY_S if self.calls.awaits_answer else math.inf)
+        # The pause counts from the start of the step, since each system call in it may have lost the GIL.
+        self.calls.blocked.plan_step(self._step_began_at + pause_s)
+        return pause_s
+
+    def _due_in_s(self, now: float) -> float:
         if self._servers.is_busy:
             return TICK_S
         if not self._session.needs_server:

@@ -26,6 +26,6 @@ class Watchers:
             self._watched[seat] = (state, on_change)
             if state == "ended":
                 del self._watched[seat]
-            # The program needs no notification of its own checkins.
-            if seat.ended != "checkedIn":
+            # The program needs no notification of its own checkins, but it does of a loss before them.
+            if seat.ended != "checkedIn" or (seat.was_lost and reported != "lost"):
                 on_change(seat)

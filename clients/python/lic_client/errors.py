@@ -45,7 +45,10 @@ class NotTrusted(LicenseError):
 
 
 class SeatLost(LicenseError):
-    """The seat is not held: `LOST` while the servers do not answer, `ENDED` for good."""
+    """The seat is not held: `LOST` while the servers do not answer, `ENDED` for good.
+
+    `GRANT_ENDED`: the seat has ended before its checkout could return it. `details["reason"]` says why.
+    """
 
 
 class Cancelled(LicenseError):

@@ -76,7 +76,7 @@ class SessionCase(unittest.TestCase):
         self.calls.release(holding, Call({}))
 
     def poll(self) -> None:
-        self.calls.poll(lambda _: Unavailable("NO_SERVER", ""), self.session.is_bound)
+        self.calls.poll(self.now.monotonic, lambda _: Unavailable("NO_SERVER", ""), self.session.is_bound)
 
     def updates(self, call: Call) -> list[int | str | Message]:
         """The caller's updates since the last call. Errors are given by their codes."""

@@ -44,7 +44,7 @@ class Timeouts(ScriptedCase):
         self.sent("consume")
         for seconds, is_pending in ((CONSUME_S_MAX - 1, True), (1, False)):
             self.advance(seconds)
-            self.calls.poll(lambda _: Unavailable("NO_SERVER", ""), False, math.inf)
+            self.calls.poll(self.now.monotonic, lambda _: Unavailable("NO_SERVER", ""), False, math.inf)
             self.assertEqual(call.updates.empty(), is_pending)
 
 

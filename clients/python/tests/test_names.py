@@ -42,8 +42,10 @@ class Deadlines(ScriptedCase):
 
     def waits_after(self, seconds: float) -> bool:
         self.advance(seconds)
-        self.servers.poll(self.instant().monotonic)
-        self.calls.poll(lambda _: self.servers.failure(), False, resolved_at=self.servers.resolved_at)
+        self.servers.poll(self.instant().monotonic, self.calls.blocked)
+        self.calls.poll(
+            self.instant().monotonic, lambda _: self.servers.failure(), False, resolved_at=self.servers.resolved_at
+        )
         return self.waiting.updates.empty()
 
     def test_the_servers_have_the_whole_timeout_after_a_slow_lookup(self) -> None:

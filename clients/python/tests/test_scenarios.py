@@ -164,6 +164,10 @@ class Player:
             self._router.watchers.add(Seats([seat]), lambda _: self._changed(name, seat))
 
     def _changed(self, name: str, seat: Seat) -> None:
+        if seat.was_lost and name not in self._lost:
+            self._observe({"t": "event", "seat": name, "event": "lost"})
+        if seat.was_lost and seat.ended == "checkedIn":
+            return
         event = "resumed" if seat.holds else seat.state
         if event != "resumed" or name in self._lost:
             self._observe(given(t="event", seat=name, event=event, reason=seat.ended))
@@ -209,8 +213,13 @@ class Scenarios(unittest.TestCase):
     def test_calls(self) -> None:
         self.play_file("calls")
 
+    def test_operations(self) -> None:
+        self.play_file("operations")
+
     def test_no_file_is_left_out_but_that_for_clients_which_book(self) -> None:
-        self.assertEqual({one.stem for one in SCENARIOS.glob("*.json")}, {"sessions", "borrows", "calls", "scheduler"})
+        self.assertEqual(
+            {one.stem for one in SCENARIOS.glob("*.json")}, {"sessions", "borrows", "calls", "operations", "scheduler"}
+        )
 
     def play_file(self, name: str, seed: int = 1) -> None:
         file = json.loads((SCENARIOS / f"{name}.json").read_text("utf-8"))

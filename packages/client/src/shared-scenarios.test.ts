@@ -6,7 +6,10 @@ import { ScenarioRunner } from './testing/scenarios/scenario-runner.ts';
 const directory = new URL('../../protocol/scenarios/', import.meta.url);
 const seeds = process.env.LIC_LONG === '1' ? 20 : 1;
 
-describe.each(readdirSync(directory).filter((name) => name.endsWith('.json')))('%s', (fileName) => {
+// In this client an operation begins in `withLicense`, which has tests of its own.
+const fileNames = readdirSync(directory).filter((name) => name.endsWith('.json') && name !== 'operations.json');
+
+describe.each(fileNames)('%s', (fileName) => {
   const file = JSON.parse(readFileSync(new URL(fileName, directory), 'utf8')) as ScenarioFile;
 
   for (const { name, steps } of file.scenarios)

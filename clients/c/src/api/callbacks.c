@@ -3,6 +3,9 @@
 #include "api/seat.h"
 #include "base/failure.h"
 
+/** For this long after a block, checkins and the closing wait until `on_change` is told of the losses. */
+enum { LOSS_WAIT_MS = 1000 };
+
 static bool has_change(const lic_seat *seat) {
   if (seat->on_change == NULL) return false;
   if (seat->owes_loss) return true;
@@ -40,6 +43,22 @@ static void announce(lic_client *client, lic_seat *seat) {
 void callbacks_announce(lic_client *client) {
   // The callback may check any seat in, so the search begins again after each.
   for (lic_seat *seat = NULL; !client->is_closed && (seat = first_changed(client)) != NULL;) announce(client, seat);
+}
+
+static bool are_losses_announced(const lic_client *client, const void *unused) {
+  (void)unused;
+  const lic_seat *seat = client->seats;
+  while (seat != NULL && !(seat->on_change != NULL && seat->owes_loss)) seat = seat->next;
+  return seat == NULL || client->is_closed;
+}
+
+void callbacks_await_losses(lic_client *client) {
+  int64_t now_ms = client->clock.now.monotonic_ms;
+  int64_t until_ms = blocked_time_ended_ms(&client->clock.blocked, now_ms) + LOSS_WAIT_MS;
+  if (now_ms >= until_ms || callbacks_are_calling(client)) return;
+  seats_notice_losses(client);
+  client_wake_waiters(client);
+  client_await(client, are_losses_announced, NULL, until_ms);
 }
 
 static bool has_work(const lic_client *client, const void *unused) {

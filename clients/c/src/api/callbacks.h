@@ -28,4 +28,10 @@ bool callbacks_are_calling(const lic_client *client);
 /** With the lock, which it releases meanwhile: calls `on_change` until the product knows every change. */
 void callbacks_announce(lic_client *client);
 
+/**
+ * With the lock, which it releases meanwhile: lets `on_change` learn of the leases that have run out in a block which
+ * has just ended. After a checkin or a close it could not be called any more.
+ */
+void callbacks_await_losses(lic_client *client);
+
 #endif

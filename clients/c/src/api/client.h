@@ -70,6 +70,8 @@ struct lic_client {
   struct log log;
   bool is_closed;
   bool is_stopping;
+  /** A thread has entered lic_close(). It may wait for `on_change` before it sets `is_closed`. */
+  bool has_closer;
 };
 
 void client_retain(lic_client *client);

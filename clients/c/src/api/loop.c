@@ -3,8 +3,16 @@
 #include "api/hosted_refresh.h"
 #include "api/seat.h"
 
+static void notice_block(lic_client *client) {
+  int64_t blocked_ms = blocked_time_note_step(&client->clock.blocked, client->clock.now.monotonic_ms);
+  if (blocked_ms < BLOCK_NOTABLE_MS_MIN) return;
+  log_add(&client->log, "the client's thread was blocked or suspended for at least %d s", (int)(blocked_ms / 1000));
+}
+
 /** The product sees that a seat has ended before the servers do (guarantee L5 Ending grants). */
 void client_step(lic_client *client) {
+  notice_block(client);
+  seats_notice_losses(client);
   seats_report_activity(client);
   client->clock.wake_at_ms = NEVER_MS;
   for (struct triad *triad = client->triads; triad != NULL; triad = triad->next) engine_step(&triad->engine);
@@ -17,6 +25,7 @@ void client_step(lic_client *client) {
   clock_reached(&client->clock, client->refresher.due_ms);
   refresher_cancel_unused(client);
   client_wake_waiters(client);
+  blocked_time_expect_step(&client->clock.blocked, client->clock.wake_at_ms);
 }
 
 /** Sleeps without the lock until the alarm, or until a socket or the waker is ready. */

@@ -93,6 +93,7 @@ lic_status lic_open(const lic_options *options, lic_client **client, lic_error *
 }
 
 void client_begin_closing(lic_client *client) {
+  callbacks_await_losses(client);
   client->is_closed = true;
   seats_end_all(client);
   refresher_cancel_unused(client);
@@ -110,7 +111,8 @@ static bool is_all_answered(const lic_client *client, const void *unused) {
 /** False if the client is closed already: a running `on_change` can't know that another thread is closing it. */
 static bool end_session(lic_client *client) {
   client_lock(client);
-  bool was_open = !client->is_closed;
+  bool was_open = !client->has_closer;
+  client->has_closer = true;
   if (was_open) {
     client_begin_closing(client);
     client_await_release(client, is_all_answered, NULL);

@@ -8,7 +8,7 @@ enum { RETRY_AFTER_MS = 10000 };
 bool retake_is_wanted(const lic_seat *seat) {
   if (!seat->retakes) return false;
   // An expired local seat keeps `retakes` only if it is that of a spent activation.
-  return text_is_among(seat->holding->end_reason, "reclaimed disconnected sessionEnded recovered") ||
+  return holding_ended_by_accident(seat->holding) ||
          (seat->local != NULL && text_equal(seat->holding->end_reason, "expired"));
 }
 

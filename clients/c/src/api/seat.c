@@ -89,6 +89,15 @@ void seat_open_borrowed(lic_seat *seat, lic_client *client, struct borrowed *bor
   open_seat(seat, client);
 }
 
+void seats_notice_losses(const lic_client *client) {
+  for (lic_seat *seat = client->seats; seat != NULL; seat = seat->next) {
+    if (seat->triad == NULL || atomic_get(&seat->state) != LIC_HOLDING) continue;
+    if (client->clock.now.monotonic_ms < holding_term(seat->holding).until_monotonic_ms) continue;
+    set_state(seat, LIC_LOST);
+    if (seat->announced != LIC_LOST) seat->owes_loss = true;
+  }
+}
+
 void seats_report_activity(const lic_client *client) {
   for (lic_seat *seat = client->seats; seat != NULL; seat = seat->next) {
     if (seat->holding != NULL) seat->holding->active_at_ms = atomic_get(&seat->active_at_ms);
@@ -171,6 +180,7 @@ static bool withdraw(lic_seat *seat, bool waits, void (*on_freed)(void *context)
   if (seat->is_checked_in) return false;
   seat->is_checked_in = true;
   seat->on_freed = on_freed;
+  if (waits) callbacks_await_losses(client);
   unlist(client, seat);
   end_seat(seat);
   refresher_cancel_unused(client);

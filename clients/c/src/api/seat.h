@@ -63,6 +63,9 @@ void seat_open_borrowed(lic_seat *seat, lic_client *client, struct borrowed *bor
 
 void seat_replace_holding(lic_seat *seat, struct holding *holding);
 
+/** Marks the seats whose lease has run out as lost, before an end can hide that (guarantee L4 Lost). */
+void seats_notice_losses(const lic_client *client);
+
 /** Passes the product's reports of activity to the engine. */
 void seats_report_activity(const lic_client *client);
 

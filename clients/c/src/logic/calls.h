@@ -95,6 +95,8 @@ struct call {
   int64_t deadline_ms;
   /** How often it was repeated because its answer could not be checked. */
   int repeats;
+  /** How often its grants have ended before the product got them. */
+  int ended_grants;
   /** In the queue; 0 before. */
   int32_t position;
 

@@ -136,7 +136,7 @@ static int64_t give_up_at_ms(const struct engine *engine) {
 static void give_up_silent_link(struct engine *engine) {
   struct session *session = &engine->session;
   if (session->link == NULL || session->link->role == LINK_GIVEN_UP || !link_is_open(session->link)) return;
-  if (!clock_reached(engine->clock, give_up_at_ms(engine))) return;
+  if (!clock_waited(engine->clock, session->waiting_since_ms, give_up_at_ms(engine))) return;
   engine->gave_up_ms = engine->clock->now.monotonic_ms;
   servers_give_up(&engine->servers, session->link);
 }
@@ -158,7 +158,8 @@ static int64_t tolerated_silence_ms(const struct engine *engine) {
 static void drop_silent_link(struct engine *engine) {
   struct session *session = &engine->session;
   if (session->link == NULL) return;
-  if (!clock_reached(engine->clock, overdue_at_ms(session) + tolerated_silence_ms(engine))) return;
+  int64_t drop_at_ms = overdue_at_ms(session) + tolerated_silence_ms(engine);
+  if (!clock_waited(engine->clock, session->waiting_since_ms, drop_at_ms)) return;
   engine->silence_ms = lesser(2 * engine->silence_ms, SILENCE_MS_MAX);
   engine->gave_up_ms = engine->clock->now.monotonic_ms;
   link_fail(session->link, "NO_SERVER", "no answer");
@@ -190,19 +191,33 @@ static void give_up(struct engine *engine, struct call *call) {
   } else {
     int64_t waited_ms = engine->clock->now.monotonic_ms - call->began_ms;
     outage_explain(&engine->servers, &engine->access, engine->gave_up_ms, waited_ms, &call->error);
+    blocked_time_advise(&engine->clock->blocked, call->began_ms, engine->clock->now.monotonic_ms, &call->error);
   }
   calls_abandon(&engine->calls, call);
 }
 
+/** Whether the call's timeout is running. The caller's wait for a seat keeps real time instead. */
+static bool awaits_answer(const struct call *call) {
+  return call->stage != STAGE_QUEUED && call->stage != STAGE_POSTPONED && !is_never(call->timeout_ms);
+}
+
+/** By how much blocks postpone the call's deadline. */
+static int64_t extension_ms(struct clock *clock, const struct call *call) {
+  if (!awaits_answer(call)) return 0;
+  if (call->kind == CALL_CONSUME && clock_reached(clock, call->began_ms + CONSUME_MS_MAX)) return 0;
+  return blocked_time_extension_ms(&clock->blocked, call->deadline_ms - call->timeout_ms);
+}
+
 static bool has_reached_deadline(struct engine *engine, const struct call *call) {
-  if (!clock_reached(engine->clock, call->deadline_ms)) return false;
+  int64_t blocked_ms = extension_ms(engine->clock, call);
+  if (!clock_reached(engine->clock, call->deadline_ms + blocked_ms)) return false;
   bool seeks_leader = call->stage == STAGE_UNSENT || call->stage == STAGE_IN_FLIGHT;
   if (!seeks_leader) return true;
   int64_t longest_ms = call->timeout_ms;
-  if (servers_are_welcoming(&engine->servers, call->timeout_ms)) longest_ms *= BUSY_WAIT_FACTOR;
-  if (servers_are_resolving(&engine->servers, call->timeout_ms)) longest_ms += LOOKUP_MS_MAX;
+  if (servers_are_welcoming(&engine->servers, call->timeout_ms + blocked_ms)) longest_ms *= BUSY_WAIT_FACTOR;
+  if (servers_are_resolving(&engine->servers, call->timeout_ms + blocked_ms)) longest_ms += LOOKUP_MS_MAX;
   if (call->kind == CALL_CONSUME) longest_ms = lesser(longest_ms, CONSUME_MS_MAX);
-  return clock_reached(engine->clock, call->deadline_ms - call->timeout_ms + longest_ms);
+  return clock_reached(engine->clock, call->deadline_ms - call->timeout_ms + longest_ms + blocked_ms);
 }
 
 static void review_call(struct engine *engine, struct call *call) {
@@ -214,6 +229,9 @@ static void review_call(struct engine *engine, struct call *call) {
     calls_repeat(&engine->calls, call);
   } else if (is_due || (call->stage != STAGE_QUEUED && is_hopeless(engine, call))) {
     give_up(engine, call);
+  } else if (awaits_answer(call)) {
+    // Sets the alarm, whose lateness shows a block.
+    clock_reached(engine->clock, engine->clock->now.monotonic_ms + BLOCK_CHECK_EVERY_MS);
   }
 }
 

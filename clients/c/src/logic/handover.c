@@ -5,6 +5,8 @@
 enum {
   /** How often a call is repeated because its answer could not be checked, as after two reloads in a row. */
   REPEATS_MAX = 3,
+  /** How many grants a checkout may get in all, if each is reclaimed before the product has it. */
+  GRANTS_MAX = 3,
 };
 
 static void refuse(struct calls *calls, struct call *call, const struct verdict *verdict) {
@@ -44,6 +46,36 @@ static struct verdict check(struct holdings *holdings, struct holding *holding) 
   return verdict;
 }
 
+/** Whether an operation may begin on the grant: half of its lease is left. */
+static bool is_fresh(const struct holding *holding, struct instant now) {
+  struct term term = holding_term(holding);
+  return term_lasts(term, now) && term.until_monotonic_ms - now.monotonic_ms >= holding->lease_ms / 2;
+}
+
+/** A grant of the call that has ended, or NULL. An end that somebody has decided on comes first. */
+static const struct holding *ended_grant(const struct call *call) {
+  const struct holding *ended = NULL;
+  for (size_t i = 0; i < call->item_count; i++) {
+    const struct holding *holding = call->items[i].holding;
+    if (holding_has_ended(holding) && (ended == NULL || holding_ended_by_accident(ended))) ended = holding;
+  }
+  return ended;
+}
+
+/** A grant has ended before the product got it, so another user may have its seats. */
+static void repeat_or_fail(struct calls *calls, struct call *call, const struct holding *ended) {
+  call->ended_grants++;
+  if (holding_ended_by_accident(ended) && call->ended_grants < GRANTS_MAX) {
+    calls_give_back(calls, call);
+    calls_repeat(calls, call);
+    return;
+  }
+  fail(&call->error, "GRANT_ENDED", "The seat of \"%s\" has ended before the checkout could return it: %s.",
+       ended->wanted.feature, ended->end_reason);
+  text_copy(call->error.reason, sizeof call->error.reason, ended->end_reason);
+  calls_abandon(calls, call);
+}
+
 static void try_grants(struct calls *calls, struct call *call) {
   bool is_ready = true;
   for (size_t i = 0; i < call->item_count; i++) {
@@ -53,10 +85,14 @@ static void try_grants(struct calls *calls, struct call *call) {
       refuse(calls, call, &verdict);
       return;
     }
-    bool is_lost = !holding_has_ended(holding) && !term_lasts(holding_term(holding), calls->clock->now);
-    if (verdict.kind == VERDICT_PENDING || is_lost) is_ready = false;
+    if (verdict.kind == VERDICT_PENDING || !is_fresh(holding, calls->clock->now)) is_ready = false;
   }
-  if (is_ready) calls_finish(call);
+  const struct holding *ended = ended_grant(call);
+  if (ended != NULL) {
+    repeat_or_fail(calls, call, ended);
+  } else if (is_ready) {
+    calls_finish(call);
+  }
 }
 
 void handover_try(struct calls *calls, struct call *call) {

@@ -239,6 +239,10 @@ void holding_end(struct holding *holding, const char *reason, const char *note) 
 
 bool holding_has_ended(const struct holding *holding) { return holding->end_reason[0] != '\0'; }
 
+bool holding_ended_by_accident(const struct holding *holding) {
+  return text_is_among(holding->end_reason, "reclaimed disconnected sessionEnded recovered");
+}
+
 struct term holding_term(const struct holding *holding) {
   return (struct term){holding->lease.start_ms + holding->lease_ms, holding->cover.terms.valid_until_ms,
                        holding->lease.clock_offset_ms};

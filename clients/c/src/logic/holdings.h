@@ -118,6 +118,9 @@ void holding_end(struct holding *holding, const char *reason, const char *note);
 
 bool holding_has_ended(const struct holding *holding);
 
+/** Whether the grant has ended although nobody has decided that. */
+bool holding_ended_by_accident(const struct holding *holding);
+
 #define ANY_OFFSET NEVER_MS
 
 /** Until when seats are held. */

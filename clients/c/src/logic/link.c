@@ -83,7 +83,8 @@ void link_fail_for_silence(struct link *link) {
 }
 
 void link_check_timeout(struct link *link) {
-  if (link_is_open(link) && clock_reached(link->clock, link->stage_until_ms)) link_fail_for_silence(link);
+  if (link_is_open(link) && clock_waited(link->clock, link->stage_since_ms, link->stage_until_ms))
+    link_fail_for_silence(link);
 }
 
 void link_send(struct link *link, struct buffer *message) {

@@ -32,8 +32,6 @@ void product_close(void) {
       free(use->seat);
     }
   }
-  // A step may have begun the closing, which lic_close() would take for that of another thread.
-  world.client->is_closed = false;
   lic_close(world.client);
 }
 
@@ -115,10 +113,16 @@ static void call_by_name(const struct json *step) {
 
 void product_call(const struct json *step) {
   if (json_is(step, "call", "checkin")) {
+    // As lic_checkin() does, which would then wait for the servers.
+    client_lock(world.client);
+    callbacks_await_losses(world.client);
+    client_unlock(world.client);
     lic_checkin_nowait(named_in(step)->seat, NULL);
     named_in(step)->seat = NULL;
   } else if (json_is(step, "call", "close")) {
+    client_lock(world.client);
     client_begin_closing(world.client);
+    client_unlock(world.client);
   } else {
     call_by_name(step);
   }

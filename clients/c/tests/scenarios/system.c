@@ -21,11 +21,15 @@ bool __wrap_thread_is_current(const struct thread *thread) {
   return false;
 }
 
-/** Only the final lic_close() waits, and nobody answers it. */
+/** An open client waits only for its callbacks. Nobody answers the final lic_close(). */
 void __wrap_condition_wait(struct condition *condition, struct monitor *monitor, int64_t timeout_ms) {
   (void)condition;
   (void)monitor;
-  world.now.monotonic_ms += timeout_ms;
+  if (world.client->is_closed) {
+    world.now.monotonic_ms += timeout_ms;
+  } else {
+    callbacks_announce(world.client);
+  }
 }
 
 int64_t __wrap_crypto_random_up_to(int64_t most) {

@@ -103,7 +103,7 @@ static void a_busy_server_is_asked_again_and_keeps_its_connection(struct scene *
     text_format(busy, sizeof busy, "{'t':'error','id':%d,'code':'BUSY','message':'','retryable':true}", id);
     CHECK(id < 20 && has_sent(scene, "\"seq\":1,"));
     scene_say(scene, busy);
-    scene_pass(scene, sleep_ms(scene));
+    scene_stay_awake(scene, scene->engine.session.paused_until_ms - scene->clock.now.monotonic_ms);
   }
   CHECK(failure_is(&call->error, "BUSY") && scene_link(scene)->dials == 1);
 }

@@ -32,7 +32,9 @@ async function seatNearExpiry(
   try {
     return { endMs, seat: await player.checkout(server, 'compare') };
   } catch (error) {
-    const isLate = error instanceof Refusal && error.code === 'NOT_COVERED/EXPIRED' && Date.now() >= endMs;
+    // The license may also expire between the client's check of the grant and the return of the checkout.
+    const hasExpired = error instanceof Refusal && /^(NOT_COVERED\/EXPIRED|GRANT_ENDED)/.test(error.code);
+    const isLate = hasExpired && Date.now() >= endMs;
     if (!isLate || leftMs > player.trace.timeoutMs) throw error;
     return seatNearExpiry(player, isRenewed, 3 * leftMs);
   }

@@ -114,11 +114,14 @@ describe.skipIf(missingClang !== '')(
       expect(await unit(group, inRepository(`packages/core/vectors/${group}.json`))).toBe('');
     });
 
-    it.for(['sessions', 'borrows', 'calls'])('the C client plays the shared scenarios of %s', async (name) => {
-      await using directory = await TemporaryDirectory.make();
-      const file = inRepository(`packages/protocol/scenarios/${name}.json`);
-      expect(await outputOf([join(programs, 'scenarios'), file, '3'], directory.path)).toBe('');
-    });
+    it.for(['sessions', 'borrows', 'calls', 'operations'])(
+      'the C client plays the shared scenarios of %s',
+      async (name) => {
+        await using directory = await TemporaryDirectory.make();
+        const file = inRepository(`packages/protocol/scenarios/${name}.json`);
+        expect(await outputOf([join(programs, 'scenarios'), file, '3'], directory.path)).toBe('');
+      },
+    );
 
     it('a failed allocation leaks nothing, and loses no activation', { timeout: 600_000 }, async () => {
       await using home = await TemporaryDirectory.make();

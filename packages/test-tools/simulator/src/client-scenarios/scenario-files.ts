@@ -1,3 +1,4 @@
+import { blockScenarios, operationScenarios } from './blocks.ts';
 import { borrowScenarios } from './borrows.ts';
 import { callScenarios } from './calls.ts';
 import { failoverScenarios } from './failover.ts';
@@ -22,8 +23,10 @@ export const scenarioFiles: Readonly<Record<string, readonly Scenario[]>> = {
     ...ordinaryDayScenarios,
     ...slowReturnScenarios,
     ...licenseScenarios,
+    ...blockScenarios,
   ].map(withLastCheck),
   'calls.json': callScenarios.map(withLastCheck),
+  'operations.json': operationScenarios.map(withLastCheck),
   'borrows.json': borrowScenarios,
   'scheduler.json': schedulerScenarios.map(withLastCheck),
 };

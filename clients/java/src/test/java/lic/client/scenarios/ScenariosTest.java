@@ -31,6 +31,11 @@ class ScenariosTest {
     return scenariosIn("calls.json");
   }
 
+  @TestFactory
+  Stream<DynamicTest> operations() {
+    return scenariosIn("operations.json");
+  }
+
   private Stream<DynamicTest> scenariosIn(String name) {
     JsonObject file = JsonParser.object(Repository.read("packages/protocol/scenarios/" + name));
     assertFalse(file.objects("scenarios").isEmpty());

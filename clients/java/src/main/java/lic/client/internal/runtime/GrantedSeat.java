@@ -58,6 +58,10 @@ public final class GrantedSeat extends LicensedSeat {
     return state;
   }
 
+  boolean hasOutlivedLease() {
+    return holding.hasOutlivedLease(clocks.now());
+  }
+
   @Override
   public Optional<End> end() {
     return Optional.ofNullable(holding.end());

@@ -11,6 +11,7 @@ import lic.client.LicenseException;
 import lic.client.Source;
 import lic.client.internal.license.Claim;
 import lic.client.internal.license.Verdict;
+import lic.client.internal.session.Holding;
 import lic.client.internal.session.Watchers;
 
 /** A seat with the option {@code retake}. It stands for a series of seats. */
@@ -26,10 +27,6 @@ public final class RetakenSeat extends LicensedSeat {
 
   /** The pause after a checkout that has failed. */
   public static final long RETRY_MS = 10_000;
-
-  /** The ends that nobody has decided on. */
-  private static final Set<String> ACCIDENTS =
-      Set.of("reclaimed", "disconnected", "sessionEnded", "recovered");
 
   private static final Set<String> FINAL_DENIALS =
       Set.of("EXPIRED", "UNKNOWN_FEATURE", "VERSION_NOT_LICENSED", "EXCLUDED", "NOT_INCLUDED");
@@ -118,6 +115,9 @@ public final class RetakenSeat extends LicensedSeat {
 
   /** Ends the series, and leaves the checkin to the client that is closing. */
   public void stop() {
+    if (current instanceof GrantedSeat granted && granted.hasOutlivedLease()) {
+      watchers.tell(State.LOST);
+    }
     finish(end().orElse(End.CHECKED_IN));
   }
 
@@ -136,7 +136,7 @@ public final class RetakenSeat extends LicensedSeat {
   }
 
   private boolean isAccident(LicensedSeat seat, End why) {
-    return ACCIDENTS.contains(why.code())
+    return Holding.isAccident(why)
         || why.code().equals("expired") && isActivated.test(seat.source());
   }
 

@@ -48,6 +48,11 @@ public final class Dialer {
     return link;
   }
 
+  /** The diagnostic log of the client. */
+  public Log log() {
+    return log;
+  }
+
   /** What is known of the vendor's licenses. */
   public Trust trust() {
     return trust;

@@ -157,7 +157,7 @@ public final class Link implements Connection.Listener {
   public void poll(Step step) {
     if (welcome == null
         && failure == null
-        && step.reached(dialled.monotonicMs() + HANDSHAKE_MS_MAX)) {
+        && step.waited(dialled.monotonicMs(), HANDSHAKE_MS_MAX)) {
       hasStalled = isAccepted;
       failed("no answer");
     }

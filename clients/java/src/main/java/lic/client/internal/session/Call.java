@@ -6,13 +6,14 @@ import java.util.Locale;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import lic.client.LicenseException;
-import lic.client.Seat;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.license.Claim;
 import lic.client.internal.license.License;
 import lic.client.internal.license.Use;
 import lic.client.internal.servers.Connection;
+import lic.client.internal.time.BlockedTime;
 import lic.client.internal.time.Moment;
+import lic.client.internal.time.Step;
 import lic.client.internal.wire.Body;
 
 /** A request, from the moment that it is wanted until its result. Times are monotonic. */
@@ -67,6 +68,9 @@ public final class Call {
   /** How long a call looks for a leader, unless the product says otherwise. */
   public static final long TIMEOUT_MS_DEFAULT = 10_000;
 
+  /** How many grants a checkout may get in all, if each is reclaimed before the product has it. */
+  static final int GRANTS_MAX = 3;
+
   /** The servers remember a consumption for 5 minutes. A later repeat would use the units twice. */
   private static final double CONSUME_MS_MAX = 120_000;
 
@@ -93,6 +97,9 @@ public final class Call {
   boolean wasSent;
   boolean wasAnswered;
   boolean isAbandoned;
+
+  /** How often its grants have ended before the product got them. */
+  int endedGrants;
 
   /** Whether an abandoned checkout has got seats ahead of this request. */
   boolean isDisplaced;
@@ -191,13 +198,36 @@ public final class Call {
     return updates;
   }
 
+  /** A grant that has ended, or null. An end that somebody has decided on comes first. */
+  Holding endedGrant() {
+    Holding ended = null;
+    for (Holding holding : holdings) {
+      if (holding.end() != null && (ended == null || Holding.isAccident(ended.end()))) {
+        ended = holding;
+      }
+    }
+    return ended;
+  }
+
+  /** Whether the call has waited too long for an answer, without the blocks of the thread. */
+  boolean hasTimedOut(Step step, Progress progress) {
+    // Asks for a pass, whose lateness shows a block.
+    step.reached(step.nowMs() + BlockedTime.CHECK_EVERY_MS);
+    double busyMs = Math.min(busyDeadlineMs(), progress.welcomedMs() + timeoutMs);
+    double lookupMs = Math.min(lookupDeadlineMs(), progress.resolvedMs() + timeoutMs);
+    double untilMs = Math.max(deadlineMs, Math.max(busyMs, lookupMs));
+    double sinceMs = deadlineMs - timeoutMs;
+    boolean isTooOld = type == Type.CONSUME && step.nowMs() >= startedMs + CONSUME_MS_MAX;
+    return isTooOld ? step.reached(untilMs) : step.waited(sinceMs, untilMs - sinceMs);
+  }
+
   /**
-   * Whether the call has grants, and none is lost. A grant from the queue may arrive when the
-   * session's last confirmation is older than the grant's lease.
+   * Whether the call has grants, and each has half of its lease left. A grant that comes from the
+   * queue or is read after a block may have less.
    */
   boolean isConfirmed(Moment now) {
     for (Holding holding : holdings) {
-      if (holding.state(now) == Seat.State.LOST) {
+      if (!holding.isFresh(now)) {
         return false;
       }
     }
@@ -205,12 +235,12 @@ public final class Call {
   }
 
   /** The deadline while a server is slow to welcome. */
-  double busyDeadlineMs() {
+  private double busyDeadlineMs() {
     return deadlineAfter(BUSY_WAIT_FACTOR * timeoutMs);
   }
 
   /** The deadline while the resolver delays a dial. */
-  double lookupDeadlineMs() {
+  private double lookupDeadlineMs() {
     return deadlineAfter(timeoutMs + Connection.LOOKUP_MS_MAX);
   }
 

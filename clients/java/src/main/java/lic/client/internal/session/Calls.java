@@ -168,11 +168,15 @@ final class Calls {
   /** Hands out the grants that have a confirmed lease, and ends the calls that are overdue. */
   void poll(
       Step step, boolean isBound, Progress progress, DoubleFunction<LicenseException> unavailable) {
+    Set<Call> inQueue = new HashSet<>(queued.values());
     for (Call call : List.copyOf(awaited)) {
       call.othersAnswered(answeredMs);
-      if (call.isConfirmed(step.now())) {
+      if (call.endedGrant() != null) {
+        endedEarly(call, call.endedGrant(), step.now());
+        step.again();
+      } else if (call.isConfirmed(step.now())) {
         finish(call, new Body.Empty());
-      } else if (isOverdue(call, progress, step)) {
+      } else if (isOverdue(call, inQueue, progress, step)) {
         overdue(call, isBound, unavailable, step.now());
         step.again();
       }
@@ -354,16 +358,23 @@ final class Calls {
     }
   }
 
-  private boolean isOverdue(Call call, Progress progress, Step step) {
+  private boolean isOverdue(Call call, Set<Call> inQueue, Progress progress, Step step) {
     if (call.type.givesBack()) {
       return releaseWait.isOverdue(call, progress, step);
     }
-    return step.reached(call.deadlineMs)
-        && (postponed.contains(call)
-            || queued.containsValue(call)
-            || step.reached(Math.min(call.busyDeadlineMs(), progress.welcomedMs() + call.timeoutMs))
-                && step.reached(
-                    Math.min(call.lookupDeadlineMs(), progress.resolvedMs() + call.timeoutMs)));
+    boolean waitsForSeats = postponed.contains(call) || inQueue.contains(call);
+    return waitsForSeats ? step.reached(call.deadlineMs) : call.hasTimedOut(step, progress);
+  }
+
+  /** A grant has ended before the product got it, so another user may have its seats. */
+  private void endedEarly(Call call, Holding ended, Moment now) {
+    if (Holding.isAccident(ended.end()) && ++call.endedGrants < Call.GRANTS_MAX) {
+      call.holdings.forEach(this::release);
+      call.holdings = List.of();
+      ask(call, now);
+    } else {
+      fail(call, CallErrors.grantEnded(ended));
+    }
   }
 
   private void overdue(
@@ -376,13 +387,7 @@ final class Calls {
       releaseWait.waitedInVain(call);
       finish(call, new Body.Empty());
     } else if (isBound && queued.containsValue(call)) {
-      String feature = call.wanted.get(0).feature();
-      fail(
-          call,
-          new LicenseException(
-              "WAIT_OVER",
-              "No seat of \"" + feature + "\" became free in time.",
-              Map.of("feature", feature)));
+      fail(call, CallErrors.waitOver(call));
     } else {
       fail(call, unavailable.apply(now.monotonicMs() - call.startedMs));
     }

@@ -13,6 +13,7 @@ import lic.client.internal.servers.Dialer;
 import lic.client.internal.servers.Link;
 import lic.client.internal.servers.Servers;
 import lic.client.internal.servers.Unavailable;
+import lic.client.internal.time.BlockedTime;
 import lic.client.internal.time.Clocks;
 import lic.client.internal.time.Moment;
 import lic.client.internal.time.Step;
@@ -32,6 +33,7 @@ public final class ClientLogic {
   private final Servers servers;
   private final Dialer dialer;
   private final Clocks clocks;
+  private final BlockedTime blocked = new BlockedTime();
 
   /** The link that the session uses, with its gate and term. Null while there is none. */
   private Link link;
@@ -82,6 +84,7 @@ public final class ClientLogic {
       }
     }
     calls.begin(call, clocks.now());
+    blocked.expectStep(call.startedMs);
   }
 
   /** The caller has stopped waiting. Whatever the call obtains is given back. */
@@ -120,7 +123,7 @@ public final class ClientLogic {
   /** Ends all grants and tells their listeners, in whatever state an error has left the rest. */
   public void endGrants(Seat.End why) {
     calls.holdings.removeAll(why);
-    calls.holdings.report(new Step(clocks.now()));
+    calls.holdings.report(new Step(clocks.now(), blocked));
   }
 
   /** Ends all connections in order. */
@@ -141,8 +144,10 @@ public final class ClientLogic {
   public double advance() {
     Step step;
     do {
-      step = new Step(clocks.now());
+      step = new Step(clocks.now(), blocked);
+      noticeBlock(step.nowMs());
       pass(step);
+      blocked.expectStep(step.nextMs());
     } while (step.nextMs() <= step.nowMs());
     return step.nextMs();
   }
@@ -181,7 +186,7 @@ public final class ClientLogic {
    */
   public void receive() {
     if (link != null) {
-      receive(new Step(clocks.now()));
+      receive(new Step(clocks.now(), blocked));
     }
   }
 
@@ -208,10 +213,17 @@ public final class ClientLogic {
 
   private void giveUpIfSilent(Step step) {
     double silenceMs = patience.giveUpAfterMs(link, step.now());
-    if (isConnected() && !gate.isWaiting() && step.reached(session.silentSinceMs() + silenceMs)) {
+    if (isConnected() && !gate.isWaiting() && step.waited(session.silentSinceMs(), silenceMs)) {
       patience.gaveUpAfter(silenceMs);
       givenUpMs = step.nowMs();
       servers.giveUp(link, givenUpMs);
+    }
+  }
+
+  private void noticeBlock(double nowMs) {
+    double blockedMs = blocked.noteStep(nowMs);
+    if (blockedMs >= BlockedTime.NOTABLE_MS_MIN) {
+      dialer.log().write("thread blocked or suspended", "atLeastMs", (long) blockedMs);
     }
   }
 
@@ -283,8 +295,11 @@ public final class ClientLogic {
   }
 
   private LicenseException unavailable(double waitedMs) {
-    return isConnected() && session.isBusy()
-        ? Unavailable.busy(dialer.isHosted())
-        : servers.failureAfter(waitedMs);
+    LicenseException error =
+        isConnected() && session.isBusy()
+            ? Unavailable.busy(dialer.isHosted())
+            : servers.failureAfter(waitedMs);
+    double nowMs = clocks.now().monotonicMs();
+    return CallErrors.withAdvice(blocked.advice(nowMs - waitedMs, nowMs), error);
   }
 }

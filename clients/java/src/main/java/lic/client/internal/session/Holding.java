@@ -1,5 +1,6 @@
 package lic.client.internal.session;
 
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import lic.client.Seat;
@@ -13,6 +14,9 @@ import lic.client.internal.wire.Grant;
 
 /** A session's state for one grant. The product's threads may call its public methods. */
 public final class Holding {
+  private static final Set<String> ACCIDENTS =
+      Set.of("reclaimed", "disconnected", "sessionEnded", "recovered");
+
   private final Grant grant;
   private final Claim claim;
   private final Lease lease;
@@ -31,6 +35,11 @@ public final class Holding {
     this.lease = lease;
     use = cover.terms().use();
     leaseMs = grant.leaseMs();
+  }
+
+  /** Whether nobody has decided on this end. */
+  public static boolean isAccident(Seat.End why) {
+    return ACCIDENTS.contains(why.code());
   }
 
   /** As the server has stated it at the checkout. */
@@ -52,6 +61,18 @@ public final class Holding {
       return Seat.State.ENDED;
     }
     return isHeld ? Seat.State.HOLDING : Seat.State.LOST;
+  }
+
+  /** Whether the lease has run out. Skewed clocks alone don't show that. */
+  public boolean hasOutlivedLease(Moment now) {
+    double startMs = lease.startMs(now);
+    return Double.isFinite(startMs) && now.monotonicMs() >= startMs + leaseMs;
+  }
+
+  /** Whether an operation may begin on the grant: half of its lease is left. */
+  boolean isFresh(Moment now) {
+    return state(now) == Seat.State.HOLDING
+        && now.monotonicMs() <= lease.startMs(now) + leaseMs / 2;
   }
 
   /** The state that the logic has reported last. */
@@ -90,6 +111,10 @@ public final class Holding {
     if (state == Seat.State.HOLDING) {
       step.reached(lease.startMs(step.now()) + leaseMs);
       step.reachedWall(terms().validUntilMs());
+    }
+    if (state == Seat.State.ENDED && hasOutlivedLease(step.now())) {
+      // After a block, the end may come before any pass has seen the loss (guarantee L4 Lost).
+      watchers.tell(Seat.State.LOST);
     }
     boolean isDeferred = lease.defersLoss(step, leaseMs) && state == Seat.State.LOST;
     boolean isHeldAgain = state == Seat.State.HOLDING && step.nowMs() >= seenLostMs;

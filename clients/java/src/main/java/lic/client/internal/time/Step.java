@@ -6,11 +6,13 @@ package lic.client.internal.time;
  */
 public final class Step {
   private final Moment now;
+  private final BlockedTime blocked;
   private double nextMs = Double.POSITIVE_INFINITY;
 
   /** A pass at this moment. */
-  public Step(Moment now) {
+  public Step(Moment now, BlockedTime blocked) {
     this.now = now;
+    this.blocked = blocked;
   }
 
   /** The moment of this pass. */
@@ -29,6 +31,11 @@ public final class Step {
       nextMs = Math.min(nextMs, atMs);
     }
     return nowMs() >= atMs;
+  }
+
+  /** Like {@link #reached}, for the end of a wait for an answer, which leaves blocks out. */
+  public boolean waited(double sinceMs, double forMs) {
+    return reached(sinceMs + forMs + blocked.extensionMs(sinceMs));
   }
 
   /** Like {@link #reached}, for a time of the wall clock. */
