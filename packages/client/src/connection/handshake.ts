@@ -24,7 +24,7 @@ import { stallAdvice, stalledState } from '../errors/stall-advice.ts';
 import { base64url } from '../logic/entropy.ts';
 import type { KnownLicenses } from '../logic/grants/known-license.ts';
 import type { LinkFailure } from '../logic/inputs.ts';
-import { handshakeStages } from './handshake-stages.ts';
+import type { ClientDialOptions, HandshakeProgress } from './handshake-stages.ts';
 import { answerProcessCheck } from './process-checks.ts';
 import { type Send, sendSigned } from './send-signed.ts';
 import { checkCertificate, type Trust } from './trust.ts';
@@ -98,12 +98,15 @@ export async function openConnection(address: string, parts: HandshakeParts): Pr
   let connection: Connection | undefined;
   try {
     signal.throwIfAborted();
-    connection = await transport.dial(address, {
+    const handshake: HandshakeProgress = { stage: 'unanswered' };
+    const dialOptions: ClientDialOptions = {
       signal: limit.signal,
       takesAnyCertificate: true,
       onAccepted,
       onLookup,
-    });
+      handshake,
+    };
+    connection = await transport.dial(address, dialOptions);
     // A browser's transport does not call `onAccepted`.
     isAccepted = true;
     limit.signal.throwIfAborted();
@@ -128,12 +131,12 @@ export async function openConnection(address: string, parts: HandshakeParts): Pr
       }),
     );
     const text = await inbox.first(address, limit.signal);
-    handshakeStages.set(connection, 'answered');
+    handshake.stage = 'answered';
     const welcome = readWelcome(text, address);
     const licenses = await trust.check(welcome, JSON.parse(text) as object, nonce);
     checkCertificate({ welcome, remote: connection.remote, dialled: address });
     limit.signal.throwIfAborted();
-    handshakeStages.set(connection, 'verified');
+    handshake.stage = 'verified';
     const send = sendSigned({
       connection,
       welcome,

@@ -1,13 +1,14 @@
 import { type Connection, type DialOptions, errorMessage, silentLogger, type Transport } from '@lic/interfaces';
 import { httpProxy } from '@lic/sockets/node';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { handshakeStages } from '../../connection/handshake-stages.ts';
+import type { ClientDialOptions } from '../../connection/handshake-stages.ts';
 import { serveTriad } from '../../testing/served-triad.ts';
 import type { VendorProxy } from '../activation/vendor-request.ts';
 import { HostedWays, otherWayMs } from './hosted-ways.ts';
 
 const address = 'tls://k3v9x0c2m7q1w5e8r4t6.seats.example.test:443';
 const gate = 'http://ann:no#9@gate.example.test:8080';
+const verified = { handshake: { stage: 'verified' } } as const;
 
 type Way = 'proxy' | 'direct';
 
@@ -36,7 +37,8 @@ async function network(variable: string, named?: VendorProxy) {
   const inner: Transport = { schemes: ['tls'], dial: dialOne, listen: () => Promise.reject(new Error('unused')) };
   const ways = new HostedWays(named);
   const transport = ways.over([() => inner])[0]!({ runtime, logger: silentLogger });
-  const dial = (to = address): Promise<Connection> => served.run(transport.dial(to));
+  const dial = (to = address, options: ClientDialOptions = {}): Promise<Connection> =>
+    served.run(transport.dial(to, options));
   return { states, tried, signals, ways, runtime, dial };
 }
 
@@ -44,9 +46,8 @@ test('a silent proxy delays one connection by a second, and is given up', async 
   const { states, tried, signals, runtime, dial } = await network(gate);
   states.proxy = 'silent';
   const beganMs = runtime.monotonic();
-  const first = await dial();
+  const first = await dial(address, verified);
   expect(signals[0]?.aborted).toBe(true);
-  handshakeStages.set(first, 'verified');
   first.abort();
   await dial();
   expect(tried).toEqual(['proxy', 'direct', 'direct']);
@@ -69,7 +70,7 @@ test('a connection without a message suggests inspection, and the other way goes
     "If this network wants a sign-in, as in a hotel, sign in with a browser. A proxy that inspects TLS can't carry hosted seats: if this network has one, ask your administrator to exempt seats.example.test from inspection.",
   );
   inspected.abort();
-  handshakeStages.set(await dial(), 'verified');
+  await dial(address, verified);
   expect(tried).toEqual(['proxy', 'direct']);
   expect(ways.advice()).toBeUndefined();
 });

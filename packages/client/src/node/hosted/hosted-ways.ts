@@ -1,6 +1,5 @@
 import {
   type Connection,
-  type DialOptions,
   errorMessage,
   isLicError,
   LicError,
@@ -9,7 +8,7 @@ import {
   type TransportFactory,
 } from '@lic/interfaces';
 import { isLoopbackUrl, setAnswerTimeout } from '@lic/interfaces/internal';
-import { handshakeStages } from '../../connection/handshake-stages.ts';
+import type { ClientDialOptions, HandshakeProgress } from '../../connection/handshake-stages.ts';
 import { signInAdvice } from '../../errors/sign-in-advice.ts';
 import type { VendorProxy } from '../activation/vendor-request.ts';
 
@@ -32,11 +31,11 @@ interface Seen {
   readonly hasProxy: boolean;
   readonly proxyAdvice: string | undefined;
   wasAccepted: boolean;
-  /** The connection of the last dial that has ended, unless that has failed. */
-  connection: Connection | undefined;
+  /** The handshake after the last dial that has ended, unless that has failed. */
+  handshake: HandshakeProgress | undefined;
   /** Whether the last dial that has ended has failed. */
   hasFailed: boolean;
-  /** Whether `connection` is the first after a failed dial, and has not failed itself. A restarted server may be answering it. */
+  /** Whether `handshake` is the first after a failed dial, and has not failed itself. A restarted server may be answering it. */
   mayBeBack: boolean;
 }
 
@@ -44,7 +43,8 @@ interface Seen {
 export class HostedWays {
   readonly #named: VendorProxy | undefined;
   readonly #seen = new Map<string, Seen>();
-  readonly #open = new Set<Connection>();
+  /** The handshakes of the open connections. */
+  readonly #open = new Set<HandshakeProgress>();
   #isDirectFirst = false;
   #destination: Destination = 'hostedSeats';
 
@@ -80,22 +80,26 @@ export class HostedWays {
 
   /** What could help a call that has reached no server, if the dials suggest anything. */
   advice(): string | undefined {
-    for (const [address, { connection, mayBeBack }] of this.#seen)
-      if (connection !== undefined && !mayBeBack && !handshakeStages.has(connection))
-        return `${signInAdvice} ${inspectionAdvice(address)}`;
+    for (const [address, { handshake, mayBeBack }] of this.#seen)
+      if (handshake?.stage === 'unanswered' && !mayBeBack) return `${signInAdvice} ${inspectionAdvice(address)}`;
     const seen = [...this.#seen.values()];
     if (seen.some(({ hasProxy, wasAccepted }) => hasProxy || wasAccepted)) return undefined;
     return seen.find(({ proxyAdvice }) => proxyAdvice !== undefined)?.proxyAdvice;
   }
 
-  async #dial(transport: Transport, address: string, options: DialOptions, runtime: Runtime): Promise<Connection> {
+  async #dial(
+    transport: Transport,
+    address: string,
+    options: ClientDialOptions,
+    runtime: Runtime,
+  ): Promise<Connection> {
     const { ways, proxyAdvice } = await this.#waysTo(address);
     const hasProxy = ways.some((way) => way !== null);
     const seen = this.#seen.get(address) ?? {
       hasProxy,
       proxyAdvice,
       wasAccepted: false,
-      connection: undefined,
+      handshake: undefined,
       hasFailed: false,
       mayBeBack: false,
     };
@@ -118,12 +122,13 @@ export class HostedWays {
       });
     try {
       const dialled = await firstReady(ways, dialOne, runtime, options.signal);
-      noteConnection(seen, dialled.connection, options.signal);
-      if (ways.length > 1) this.#remember(dialled);
+      const { handshake = { stage: 'unanswered' }, signal } = options;
+      noteConnection(seen, { connection: dialled.connection, handshake }, signal);
+      if (ways.length > 1) this.#remember(dialled, handshake);
       return dialled.connection;
     } catch (error) {
       if (options.signal?.aborted !== true)
-        Object.assign(seen, { wasAccepted: isAccepted, connection: undefined, hasFailed: true });
+        Object.assign(seen, { wasAccepted: isAccepted, handshake: undefined, hasFailed: true });
       throw error;
     }
   }
@@ -139,27 +144,31 @@ export class HostedWays {
     return { ways: this.#isDirectFirst ? [null, found.proxy] : [found.proxy, null] };
   }
 
-  #remember({ connection, way }: Dialled): void {
-    const isVerified = (one: Connection): boolean => handshakeStages.get(one) === 'verified';
+  #remember({ connection, way }: Dialled, handshake: HandshakeProgress): void {
+    const isVerified = ({ stage }: HandshakeProgress): boolean => stage === 'verified';
     const isServed = (): boolean => [...this.#open].some(isVerified);
     if (!isServed()) this.#isDirectFirst = way === null;
-    this.#open.add(connection);
+    this.#open.add(handshake);
     connection.onClose(() => {
-      this.#open.delete(connection);
-      if (isVerified(connection)) this.#isDirectFirst = way === null;
+      this.#open.delete(handshake);
+      if (isVerified(handshake)) this.#isDirectFirst = way === null;
       // A client that is served drops its other dials, which says nothing about their ways.
       else if (!isServed()) this.#isDirectFirst = way !== null;
     });
   }
 }
 
-function noteConnection(seen: Seen, connection: Connection, signal: AbortSignal | undefined): void {
-  Object.assign(seen, { connection, wasAccepted: true, mayBeBack: seen.hasFailed, hasFailed: false });
+function noteConnection(
+  seen: Seen,
+  { connection, handshake }: { readonly connection: Connection; readonly handshake: HandshakeProgress },
+  signal: AbortSignal | undefined,
+): void {
+  Object.assign(seen, { handshake, wasAccepted: true, mayBeBack: seen.hasFailed, hasFailed: false });
   if (!seen.mayBeBack) return;
   connection.onClose(() => {
     // A client that holds no seat ends the connection itself when its call gives up.
     const isGivenUp = signal?.aborted === true && !isLicError(signal.reason, 'TIMEOUT');
-    if (seen.connection === connection && !isGivenUp) seen.mayBeBack = false;
+    if (seen.handshake === handshake && !isGivenUp) seen.mayBeBack = false;
   });
 }
 
