@@ -319,6 +319,8 @@ LIC_API lic_status lic_open(const lic_options *options, lic_client **client, lic
  * 2 s for the servers, the disk and a cancelled `post`, or 5 s if it has to replace a silent connection. Seats end, but
  * their handles stay valid until lic_checkin(). NULL is ignored.
  *
+ * If a lease has just run out in a stopped process, it first waits up to 1 s for `on_change` to get LIC_LOST.
+ *
  * @warning It then waits for a running `on_change`, so it deadlocks under a lock that `on_change` takes.
  */
 LIC_API void lic_close(lic_client *client);
@@ -345,6 +347,8 @@ LIC_API lic_status lic_checkout_all(lic_client *client, const lic_request *reque
  * checkins and lic_close() share that time.
  * Afterwards `on_change` is not running for the seat, unless it is the caller. A borrow is not returned. NULL is
  * ignored.
+ *
+ * If a lease has just run out in a stopped process, it first waits up to 1 s for `on_change` to get LIC_LOST.
  *
  * @warning It waits for a running `on_change`, so it deadlocks under a lock that `on_change` takes. Use
  * lic_checkin_nowait() there.

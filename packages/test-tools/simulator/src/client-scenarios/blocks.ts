@@ -20,6 +20,9 @@ import { leaseMs, setup } from './values.ts';
 
 const block = (ms: number): Steps => jump({ monotonicMs: ms, wallMs: ms });
 
+/** The machine sleeps for an hour, which its monotonic clock misses. */
+const sleep: Steps = [wait(10), jump({ wallMs: 3_600_000 })];
+
 const end = (seq: number, reason: string): Steps =>
   send({ t: 'ended', grants: [{ grant: `g${seq}`, reason }] }, 'first');
 
@@ -89,6 +92,38 @@ export const blockScenarios: readonly Scenario[] = [
     ],
   },
   {
+    name: 'the answer to a heartbeat from before a sleep renews no lease',
+    guarantees: ['L4'],
+    steps: [
+      holding(),
+      answer(1, 'heartbeat', null),
+      expect({ t: 'heartbeat' }, { withinMs: leaseMs / 2, as: 'beat' }),
+      sleep,
+      send(heartbeatAnswer('beat'), 'beat'),
+      holds('a', false),
+      expect({ t: 'heartbeat' }, { as: 'beat' }),
+      send(heartbeatAnswer('beat'), 'beat'),
+      holds('a', true),
+    ],
+  },
+  {
+    name: 'the answer to a request from before a sleep renews no lease',
+    guarantees: ['L4'],
+    steps: [
+      holding(),
+      answer(1, 'heartbeat', null),
+      checkout('b'),
+      expect({ t: 'checkout' }, { as: 'second' }),
+      sleep,
+      granted('second', grant(2)),
+      holds('a', false),
+      expect({ t: 'heartbeat' }, { as: 'beat' }),
+      send(heartbeatAnswer('beat'), 'beat'),
+      result('b', 'OK'),
+      holds('a', true),
+    ],
+  },
+  {
     name: 'a lease that has run out in a block is reported as lost before its checkin',
     guarantees: ['L4'],
     steps: [holding(), block(2 * leaseMs), checkin('a'), expect({ t: 'event', event: 'lost' })],
@@ -144,6 +179,20 @@ export const operationScenarios: readonly Scenario[] = [
       grantedLate('first', 1, 0.51 * leaseMs),
       send(heartbeatAnswer('beat'), 'beat'),
       result('a', 'OK'),
+    ],
+  },
+  {
+    name: "a session's first checkout waits for a confirmation if its answer is read after a sleep",
+    guarantees: ['I3', 'L4'],
+    steps: [
+      unconfirmed,
+      sleep,
+      granted('first', grant(1)),
+      expect({ t: 'heartbeat' }, { as: 'beat' }),
+      wait(100),
+      send(heartbeatAnswer('beat'), 'beat'),
+      result('a', 'OK'),
+      holds('a', true),
     ],
   },
   {
