@@ -46,7 +46,8 @@ export function testConsensus(runner: SuiteRunner, { name, capabilities, makeWor
   const cases = casesOn(runner);
   const context: CaseContext = { cases, capabilities, inWorld, inTriad };
   cases.describe(`consensus: ${name}`, () => {
-    manifestCases(cases, capabilities, consensusProbes(inTriad));
+    const { canDelay: _canDelay, canRestore: _canRestore, ...required } = capabilities;
+    manifestCases(cases, required, consensusProbes(inTriad));
     logCases(context);
     durabilityCases(context);
     leaderCases(context);

@@ -9,8 +9,13 @@ import type { CapabilityManifest } from '../suite/manifest.ts';
  */
 export type ConsensusCapability = 'isShared' | 'canCutOff' | 'canPause';
 
-/** Declares each {@link ConsensusCapability} of an engine and its world. */
-export type ConsensusCapabilities = CapabilityManifest<ConsensusCapability>;
+/** Declares each {@link ConsensusCapability} of an engine and its world, and those that are false unless named. */
+export type ConsensusCapabilities = CapabilityManifest<ConsensusCapability> & {
+  /** A server's requests can be delayed. Needs {@link ConsensusServer.holdRequests}. */
+  readonly canDelay?: boolean;
+  /** The shared service can be restored from an older copy. Needs {@link ConsensusWorld.backUp}. */
+  readonly canRestore?: boolean;
+};
 
 /** One server in a {@link ConsensusWorld}. */
 export interface ConsensusServer {
@@ -30,6 +35,16 @@ export interface ConsensusServer {
   pause?(): void;
   /** Capability `canPause`: resumes the process, which then handles the queued messages. */
   resume?(): void;
+  /**
+   * Capability `canDelay`: holds back all that this server sends from now on, to the shared service or, without one, to
+   * the other servers. The process keeps running, and still receives messages.
+   */
+  holdRequests?(): void;
+  /**
+   * Capability `canDelay`: sends the held requests on in order, also those that the server no longer waits for, and
+   * stops holding. A `holdRequests` right after this call holds only later requests.
+   */
+  releaseRequests?(): void;
   /** Capability `isShared`: `SharedConsensus.join` of this server, with its own runtime and logger. */
   join?(join: Pick<SharedJoin, 'proposal' | 'signal' | 'onWaiting'>): Promise<Uint8Array>;
 }
@@ -53,10 +68,16 @@ export interface ConsensusWorld {
   until(condition: () => boolean): Promise<void>;
   /** Advances time by `ms`. */
   pass(ms: number): Promise<void>;
+  /**
+   * Capability `canRestore`: copies the data of the shared service. The returned function replaces the service's data
+   * with that copy, while the servers keep running.
+   */
+  backUp?(): Promise<() => Promise<void>>;
   dispose?(): Promise<void>;
 }
 
 /** A world typed with all optional methods. Cases call only those that the capabilities declare. */
 export interface CapableWorld extends ConsensusWorld {
   readonly servers: readonly Required<ConsensusServer>[];
+  backUp(): Promise<() => Promise<void>>;
 }

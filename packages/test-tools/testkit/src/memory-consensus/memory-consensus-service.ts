@@ -18,6 +18,15 @@ export interface MemoryConsensusService {
   cutOff(host: string, from?: 'everything' | 'answers'): void;
   /** Undoes {@link MemoryConsensusService.cutOff}. */
   heal(host: string): void;
+  /** Holds back the requests that `host` sends from now on. */
+  holdRequests(host: string): void;
+  /** Sends the held requests of `host` on, and stops holding. */
+  releaseRequests(host: string): void;
+  /**
+   * Copies the service's data. The returned function restores that copy, any number of times. A running engine that has
+   * seen newer data is then `fenced`.
+   */
+  backUp(): () => void;
 }
 
 /** How long `join` waits before it tries again, ms. */
@@ -35,9 +44,15 @@ export function createMemoryConsensusService(options: MemoryConsensusServiceOpti
 export function serve(log: SharedLog, options: MemoryConsensusServiceOptions): MemoryConsensusService {
   const { runtime, latencyMs = 1, inFlightBytesMax = 16 * 1024 * 1024, snapshotEntries = 1_000 } = options;
   const cuts = new Map<string, 'everything' | 'answers'>();
+  const heldRequests = new Map<string, (() => void)[]>();
   const listeners = new Map<ServiceLink, () => void>();
 
   const toService = (host: string, arrive: () => void): void => {
+    const held = heldRequests.get(host);
+    if (held !== undefined) {
+      held.push(arrive);
+      return;
+    }
     runtime.setTimer(latencyMs, () => {
       if (cuts.get(host) !== 'everything') arrive();
     });
@@ -86,5 +101,12 @@ export function serve(log: SharedLog, options: MemoryConsensusServiceOptions): M
     }),
     cutOff: (host, from = 'everything') => void cuts.set(host, from),
     heal: (host) => void cuts.delete(host),
+    holdRequests: (host) => void heldRequests.set(host, heldRequests.get(host) ?? []),
+    releaseRequests(host) {
+      const held = heldRequests.get(host) ?? [];
+      heldRequests.delete(host);
+      for (const arrive of held) toService(host, arrive);
+    },
+    backUp: () => log.backUp(),
   };
 }

@@ -57,6 +57,8 @@ export class MemoryConsensus<Result> implements Consensus<Result> {
   /** Null while the members are the triad's founding members. */
   #changedMembers: readonly ConfiguredMember[] | null = null;
   #knownIndex = 0;
+  /** The newest write that this server has seen. A log without it is not the one that the server has followed. */
+  #knownWriteId = 0;
   #term = 0;
   /** The start time of the last answered transaction. */
   #answeredMs: number;
@@ -231,14 +233,24 @@ export class MemoryConsensus<Result> implements Consensus<Result> {
       // A leader must notice in time that its lease has run out.
       const leftMs = this.#control === undefined ? Infinity : this.#answeredMs + this.#leaseMs - nowMs;
       const limitMs = Math.min(2 * timing.roundMs, Math.max(0, leftMs));
-      const answer = await this.#service.ask((log, serviceMs) => log.take(turn, serviceMs), limitMs);
+      const answer = await this.#askFollowedLog((log, serviceMs) => log.take(turn, serviceMs), limitMs);
       if (this.#isStopped) return;
+      if (answer === 'other-log') return this.#onOtherLog();
       if (answer === undefined) this.#onSilence();
       else this.#onAnswer(turn, answer, nowMs);
       this.#notify();
       const isMoreToSay = this.#isCalled || this.#shouldCampaign(runtime.monotonic());
       if (!isMoreToSay) await this.#waitForWork();
     }
+  }
+
+  /** Runs `deed` at the service, unless the same transaction finds that the log has lost what this server has seen. */
+  #askFollowedLog<Answer>(
+    deed: (log: SharedLog, nowMs: number) => Answer,
+    limitMs: number,
+  ): Promise<Answer | 'other-log' | undefined> {
+    const writeId = this.#knownWriteId;
+    return this.#service.ask((log, nowMs) => (log.hasWrite(writeId) ? deed(log, nowMs) : 'other-log'), limitMs);
   }
 
   #runNext(nowMs: number): Poll {
@@ -290,7 +302,15 @@ export class MemoryConsensus<Result> implements Consensus<Result> {
     const isVacant = control === null || (isOwn && this.#control === undefined);
     this.#leaderlessSinceMs = isVacant ? (this.#leaderlessSinceMs ?? this.#context.runtime.monotonic()) : undefined;
     this.#knownIndex = lastIndex;
+    this.#knownWriteId = answer.writeId;
     this.#feed?.add(snapshot === null ? entries : [snapshot, ...entries]);
+  }
+
+  /** Fences this server for the rest of its run. The machine keeps its state, which is evidence of what was lost. */
+  #onOtherLog(): void {
+    this.#refused = `the shared log is not the one that this server has followed up to entry ${this.#knownIndex}`;
+    this.#answer = undefined;
+    this.#stepDown(this.#refused);
   }
 
   #onSilence(): void {
@@ -317,7 +337,7 @@ export class MemoryConsensus<Result> implements Consensus<Result> {
   async #saveSnapshot(index: number): Promise<void> {
     this.#snapshotIndex = index;
     const snapshot = await this.#feed!.snapshot();
-    await this.#service.ask((log) => log.keep(snapshot), this.#leaseMs);
+    await this.#askFollowedLog((log) => log.keep(snapshot), this.#leaseMs);
   }
 
   /** Stops taking part. A leader releases leadership at once. */

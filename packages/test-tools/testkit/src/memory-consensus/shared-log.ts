@@ -60,6 +60,8 @@ export interface PollAnswer {
   /** The highest term so far. */
   readonly term: number;
   readonly lastIndex: number;
+  /** The id of the newest write of entries or members: see {@link SharedLog.hasWrite}. */
+  readonly writeId: number;
   /** `null`: the triad's founding members. */
   readonly members: readonly ConfiguredMember[] | null;
   /** Set if entries that the server lacks are compacted. */
@@ -82,6 +84,41 @@ export class SharedLog {
   #control: SharedLeader | null = null;
   #leaderUntilMs = 0;
   readonly #reports = new Map<PeerId, ServerReport>();
+  /**
+   * The ids of all writes of entries or members that led to this data; 0 stands for the empty log. After a restore,
+   * indexes and terms are used again, but these ids are not. A real service would use random ids or a hash chain.
+   */
+  #writeIds = [0];
+
+  /** Whether the data includes that write, even if compacted. Only a restore from an older copy removes a write. */
+  hasWrite(writeId: number): boolean {
+    return this.#writeIds.lastIndexOf(writeId) >= 0;
+  }
+
+  /** Copies the data. The returned function restores that copy. */
+  backUp(): () => void {
+    const copy = {
+      record: this.#record,
+      entries: [...this.#entries],
+      snapshot: this.#snapshot,
+      members: this.#members,
+      term: this.#term,
+      control: this.#control,
+      leaderUntilMs: this.#leaderUntilMs,
+      writeIds: [...this.#writeIds],
+    };
+    return () => {
+      this.#record = copy.record;
+      this.#entries = [...copy.entries];
+      this.#snapshot = copy.snapshot;
+      this.#members = copy.members;
+      this.#term = copy.term;
+      this.#control = copy.control;
+      this.#leaderUntilMs = copy.leaderUntilMs;
+      this.#writeIds = [...copy.writeIds];
+      this.#reports.clear();
+    };
+  }
 
   /** The triad's record. The first proposal wins, and never changes. */
   found(proposal: Uint8Array): Uint8Array {
@@ -103,6 +140,7 @@ export class SharedLog {
       control: this.#control,
       term: this.#term,
       lastIndex: this.#lastIndex,
+      writeId: this.#writeIds.at(-1)!,
       members: this.#members,
       snapshot: beginsBehind ? this.#snapshot : null,
       entries: this.#entries.filter(({ index }) => index > knownIndex),
@@ -128,8 +166,11 @@ export class SharedLog {
 
   #applyWrites(holder: PeerId, { term, entries, members, offersTo, givesUp }: LeaderWrites, untilMs: number): void {
     for (const entry of entries) if (entry.index === this.#lastIndex + 1) this.#append(entry);
-    if (members !== null) this.#members = members;
-    if (members !== null || givesUp || offersTo !== this.#control?.offeredTo) this.changes += 1;
+    if (members !== null) {
+      this.#members = members;
+      this.#noteWrite();
+    }
+    if (givesUp || offersTo !== this.#control?.offeredTo) this.changes += 1;
     this.#control = givesUp ? null : { term, holder, offeredTo: offersTo };
     this.#leaderUntilMs = untilMs;
   }
@@ -149,6 +190,11 @@ export class SharedLog {
 
   #append(entry: SharedEntry): void {
     this.#entries.push(entry);
+    this.#noteWrite();
+  }
+
+  #noteWrite(): void {
     this.changes += 1;
+    this.#writeIds.push(this.changes);
   }
 }
