@@ -30,6 +30,11 @@ export interface ConsensusStatus {
    * known.
    */
   readonly trouble: string | null;
+  /**
+   * A sentence that says why this server is `isolated`, such as the error of a shared service. Everybody can read it in
+   * the status, so it must have no password. Absent in other states.
+   */
+  readonly isolatedBecause?: string | undefined;
   /** The state of this server's own log. Absent if the engine keeps no log on this server's disk. */
   readonly localLog?: LocalLogStatus;
   /** The connected servers that have committed entries which this server's log can't get by replication. */

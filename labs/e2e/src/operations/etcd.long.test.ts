@@ -45,11 +45,20 @@ it('leads to servers on etcd, and through its restore', { timeout: 300_000 }, as
 
   await etcd.stop('SIGKILL');
   await inFolder(`etcdctl snapshot restore backup.db --data-dir=restored ${member.join(' ')}`);
-  await using _restored = startEtcd('restored');
-  await says(/(fenced.*){3}/s);
+  await using restored = startEtcd('restored');
+  await says(/(fenced.*){3}lic\s+recover/s);
   const [kept, ...others] = serverNames;
   await sh(named('lic recover SERVER --yes', { SERVER: kept }));
   for (const other of others) await until(`${other} is repaired`, () => sh(`${named('lic repair')} ${other}`));
   await says(/^In sync/);
   expect(await until('a seat after the hold', () => sh('lic run --feature compare -- echo seated'))).toBe('seated\n');
+
+  // A repair forgets the server's state as a restart does, so only the other servers know of the second loss.
+  await restored.stop('SIGKILL');
+  await says(/Repair the service that holds the shared log/);
+  await inFolder(`etcdctl snapshot restore backup.db --data-dir=again ${member.join(' ')}`);
+  await using _again = startEtcd('again');
+  await says(/^No quorum(?!.*isolated).*fenced/s);
+  await sh(`lic repair ${kept}`);
+  await says(/Checkouts are not open yet/);
 });

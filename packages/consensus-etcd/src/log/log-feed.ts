@@ -175,7 +175,7 @@ export class LogFeed {
       if (isGone || isGap) {
         this.#refuse(
           `The log in etcd is not the one that this server has followed up to entry ${next - 1}: an older copy of the cluster may have been ` +
-            'restored, or keys of its namespace deleted. Restart all license servers of the triad.',
+            'restored, or keys of its namespace deleted. The triad then needs one `lic recover`.',
         );
         return outcome.revision;
       }

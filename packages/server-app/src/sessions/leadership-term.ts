@@ -14,6 +14,14 @@ export interface Recovery {
   done(): Promise<void>;
 }
 
+/** The check of a shared log for lost entries. */
+export interface LossCheck {
+  /** Resolves to whether a loss is proved. It waits for peers only in the first seconds after the server's start. */
+  beforeServing(): Promise<boolean>;
+  /** Called once a recovery is in the log. */
+  recovered(): void;
+}
+
 /** What the term of a hosted server does in addition. */
 interface HostedTerm {
   readonly host: Pick<ServerHost, 'openingWaitMs' | 'onFailed'>;
@@ -32,6 +40,7 @@ export interface LeadershipTermParts
   /** Whether all servers were started with `--new`. */
   readonly isNew: boolean;
   readonly recovery: Recovery;
+  readonly losses?: LossCheck | undefined;
   readonly hosted?: HostedTerm | undefined;
   readonly rivals: Pick<RivalWatch, 'lead' | 'stop' | 'recoveredMs'>;
   /** The highest ledger version that all servers know; null if a server does not report its version. */
@@ -89,8 +98,8 @@ export class LeadershipTerm {
   }
 
   /**
-   * Records an operator's statement that the log may have lost entries. Checkouts are enabled again after one longest
-   * hold. Throws `NOT_IN_CONTROL`, and what `Propose` throws.
+   * Records that the log may have lost entries. Checkouts are enabled again after one longest hold.
+   * Throws `NOT_IN_CONTROL`, and what `Propose` throws.
    */
   async recover(): Promise<void> {
     const term = this.#term;
@@ -121,12 +130,14 @@ export class LeadershipTerm {
   }
 
   async #begin(term: number): Promise<void> {
-    const { ledger, logger, runtime, recovery, rivals, hosted, propose } = this.#parts;
+    const { ledger, logger, runtime, recovery, losses, rivals, hosted, propose } = this.#parts;
     const openingWaitMs = (): number => hosted?.host.openingWaitMs(ledger.longestHoldMs()) ?? ledger.longestHoldMs();
     try {
+      const hasLostEntries = losses !== undefined && (await losses.beforeServing());
+      if (this.#term !== term) return;
       if (ledger.summary().licenseHash === null) await this.#initialize();
       if (hosted !== undefined) await hosted.catchUp();
-      if (recovery.isDue()) await this.#recover();
+      if (hasLostEntries || recovery.isDue()) await this.#recover();
       // The wait of a hosted server may have passed while it slept, and its first checkout must not be denied then.
       if (!ledger.summary().isOpen && openingWaitMs() === 0) await propose({ kind: 'opened' });
     } catch (error) {
@@ -189,10 +200,9 @@ export class LeadershipTerm {
     const { reply } = await propose({ kind: 'recover', ...(this.#parts.hosted && { isHosted: true }) });
     if (reply.kind === 'rejected') throw new LicError(reply.code, reply.message);
     rivals.recoveredMs = runtime.monotonic();
+    this.#parts.losses?.recovered();
     await recovery.done();
-    logger.warn(
-      'an operator has recovered this triad: the log may have lost entries, and checkouts wait for one longest hold',
-    );
+    logger.warn('this triad was recovered: the log may have lost entries, and checkouts wait for one longest hold');
   }
 
   #cancelWait(): void {

@@ -117,7 +117,8 @@ export class EngineConsensus<Result> implements Consensus<Result> {
       return { state: 'candidate', term, leader: null, members, isChangingMembers: false, ...none };
     }
     const { state, term, leader, members, isChangingMembers, trouble } = engine;
-    return { state, term, leader, members, isChangingMembers, trouble, ...engine.progress() };
+    const isolatedBecause = state === 'isolated' ? engine.isolatedBecause : undefined;
+    return { state, term, leader, members, isChangingMembers, trouble, isolatedBecause, ...engine.progress() };
   }
 
   unappliedCommands(): readonly Uint8Array[] | null {

@@ -1,6 +1,6 @@
 import type { InstallCommand, License } from '@lic/core';
 import type { ConfiguredMember, ConsensusStatus, PeerId } from '@lic/interfaces';
-import type { ServerState } from '@lic/protocol';
+import type { Notice, ServerState, StatusReport } from '@lic/protocol';
 import type { RemovalFacts } from '../roster/removal.ts';
 
 /**
@@ -14,6 +14,8 @@ export interface LogRules {
   readonly isOwnClockEnough: boolean;
   /** Whether a server can safely rebuild its state from the log when no majority shows whose state is wrong. */
   readonly canReplayState: boolean;
+  /** Whether a restarted server would follow an older copy of the log, unless it asks its peers. */
+  readonly canLoseEntriesUnnoticed: boolean;
   /** How long a server that does not answer delays the choice of the first ledger version, and a later upgrade, ms. */
   readonly versionWaitMs: { readonly initial: number; readonly upgrade: number };
   /** The fields that this backend adds to the command that installs a license. */
@@ -24,6 +26,8 @@ export interface LogRules {
   removalOf(facts: RemovalFacts): string | null;
   /** The trouble that consensus reports, with this backend's advice. */
   troubleOf(status: ConsensusStatus, self: PeerId): string | null;
+  /** This backend's advice for a notice of the status; undefined if the usual one holds. */
+  adviceOn(notice: Notice, states: Pick<StatusReport, 'quorum' | 'servers'>): string | undefined;
   /** The name of the triad instance in borrow tokens. It changes with each recovery that may have lost borrows. */
   borrowInstance(instance: string | null, recoveredAtMs: number | null): string;
 }

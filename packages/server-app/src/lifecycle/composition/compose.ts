@@ -15,6 +15,7 @@ import { Waking } from '../../sessions/waking.ts';
 import { UsageRecorder } from '../../usage/usage-recorder.ts';
 import { UsageSigner } from '../../usage/usage-signer.ts';
 import type { JoinedLog } from '../log-backend/log-backend.ts';
+import { LostEntriesCheck } from '../log-backend/lost-entries-check.ts';
 import { composeAdmin, composeMemberAdmin } from './admin-components.ts';
 import { composeCluster, composeMemberCluster } from './cluster-components.ts';
 import type { ComposedServer, LayerParts, Member, ServerParts } from './components.ts';
@@ -87,6 +88,12 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
           deleteOldUsage: async (nowMs, keepDays) => (await usage?.deleteOld(nowMs, keepDays)) ?? 0,
         }),
     };
+  const recover = (): Promise<void> => term.recover();
+  // A hosted server has no peers to ask.
+  const losses =
+    logRules.canLoseEntriesUnnoticed && host === undefined
+      ? new LostEntriesCheck({ runtime, logger, timing, ledger, peers, calls, status, usage, recover })
+      : undefined;
   const term: LeadershipTerm = composeTerm(context, {
     activeClock,
     borrows,
@@ -94,6 +101,7 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
     versions,
     isNew,
     recovery,
+    losses,
     hosted,
   });
   const directory = new DirectorySync({ options, runtime, logger, ledger, status, propose });
@@ -132,6 +140,7 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
           new IncidentRecorder({ options, runtime, logger, self, ledger, calls, status, propose }),
           rollbacks,
           ...detectors,
+          ...(losses ? [losses] : []),
         ];
   const member = {
     ...context,

@@ -28,6 +28,7 @@ export function composeObserve({ options, transports, context, usage, server }: 
     clock,
     status,
     facts,
+    logRules: context.logRules,
     addresses: options.checksAddresses === true ? addressCheck : undefined,
     control: () => server().member?.failback.gained,
     controlChanges: () => server().member?.failback.history.changes ?? [],

@@ -6,7 +6,7 @@ import { SessionService } from '../../sessions/session-service.ts';
 import type { Member } from './components.ts';
 
 interface TermParts
-  extends Pick<LeadershipTermParts, 'isNew' | 'recovery' | 'rivals' | 'hosted'>,
+  extends Pick<LeadershipTermParts, 'isNew' | 'recovery' | 'losses' | 'rivals' | 'hosted'>,
     Pick<Member, 'versions'> {
   readonly activeClock: ActiveClock;
   readonly borrows: BorrowService;
@@ -15,7 +15,7 @@ interface TermParts
 /** Creates the component that serves sessions, with a new `SessionService` in each of this server's terms as leader. */
 export function composeTerm(
   context: MemberContext,
-  { activeClock, borrows, rivals, versions, isNew, recovery, hosted }: TermParts,
+  { activeClock, borrows, rivals, versions, isNew, recovery, losses, hosted }: TermParts,
 ): LeadershipTerm {
   const { options, runtime, logger, logRules, ledger, license, signerGuard } = context;
   const { peers, clock, status, isOverloaded, consensus, propose, isHalted } = context;
@@ -50,6 +50,7 @@ export function composeTerm(
     rivals,
     isNew,
     recovery,
+    losses,
     hosted,
     versionKnownByAll: () => versions.knownByAll(logRules.versionWaitMs.initial),
   });

@@ -7,11 +7,14 @@ export const localLogRules: LogRules = {
   stateBeforeJoining: 'forming',
   isOwnClockEnough: false,
   canReplayState: false,
+  // Raft has its own rollback check.
+  canLoseEntriesUnnoticed: false,
   versionWaitMs: { initial: Number.POSITIVE_INFINITY, upgrade: Number.POSITIVE_INFINITY },
   installFields: {},
   checkServerExchange,
   removalOf,
   troubleOf: ({ trouble }) => trouble,
+  adviceOn: () => undefined,
   // A recovery from a disk begins a new instance.
   borrowInstance: (instance) => instance ?? '',
 };

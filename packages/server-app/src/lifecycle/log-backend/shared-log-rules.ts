@@ -1,4 +1,5 @@
 import type { LogRules } from '../../cluster/replica/log-rules.ts';
+import { sharedLogAdvice } from './shared-log-advice.ts';
 
 const unnamedText =
   "The license in force names no server with this server's key. If it has been replaced, stop it; if its license is newer, load that with " +
@@ -11,13 +12,17 @@ export const sharedLogRules: LogRules = {
   stateBeforeJoining: 'isolated',
   isOwnClockEnough: true,
   canReplayState: true,
+  canLoseEntriesUnnoticed: true,
   versionWaitMs: { initial: 0, upgrade: 10 * 60_000 },
   installFields: { anyServers: true },
   // Any number of servers may be exchanged at once.
   checkServerExchange: () => {},
   removalOf: ({ self, servers, members }) => (servers?.includes(self) || members.includes(self) ? null : unnamedText),
-  troubleOf: ({ members, trouble }, self) =>
-    trouble !== null && members.every(({ id }) => id !== self) ? `${trouble} ${foreignText}` : trouble,
+  troubleOf: ({ members, trouble, isolatedBecause }, self) => {
+    if (trouble === null) return isolatedBecause ?? null;
+    return members.every(({ id }) => id !== self) ? `${trouble} ${foreignText}` : trouble;
+  },
+  adviceOn: sharedLogAdvice,
   // The triad's record in the service survives a recovery, so the name includes the time of the recovery.
   borrowInstance: (instance, recoveredAtMs) =>
     recoveredAtMs === null ? (instance ?? '') : `${instance}.${recoveredAtMs}`,

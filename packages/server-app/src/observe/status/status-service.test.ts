@@ -46,6 +46,7 @@ function reportsBeside(answer: Json, more: Partial<StatusServiceParts> = {}): St
       voters: ids,
       memberOf: () => undefined,
     },
+    logRules: { adviceOn: () => undefined },
     control: () => undefined,
     notices: () => [],
     relayed: () => new Map(),

@@ -34,6 +34,7 @@ export interface StatusServiceParts
   extends Pick<ServerContext, 'runtime' | 'logger' | 'ledger' | 'peers' | 'calls' | 'clock' | 'timing' | 'facts'> {
   readonly status: Pick<ServerStatus, 'view' | 'onChange' | 'consensus'>;
   readonly roster: Pick<PeerRoster, 'servers' | 'memberOf' | 'voters'>;
+  readonly logRules: Pick<ServerContext['logRules'], 'adviceOn'>;
   /** Whether everybody sees who holds seats. */
   readonly areNamesPublic?: boolean | undefined;
   /** Whether a hosting process runs this server. */
@@ -287,6 +288,11 @@ export class StatusService {
       }),
       // The newer data is still there, and one notice about histories says how to choose it.
     ].filter(({ code }) => !(code === 'ROLLED_BACK' && isSplit) && !(code === 'NOT_FOLLOWING' && history));
+    const states = { quorum: isFresh, servers: rows };
+    const details = withMtuAdvice(withServerNotices(states, [...lost, ...notices]), paths).map((one) => ({
+      ...one,
+      advice: this.#parts.logRules.adviceOn(one, states) ?? one.advice,
+    }));
     return {
       quorum: isFresh,
       stale: !isFresh,
@@ -307,10 +313,7 @@ export class StatusService {
       grantsCut: summary.grants > grants.length,
       sessions: summary.sessions,
       notices: notices.map(noticeLine),
-      noticeDetails: withAcknowledgements(
-        withMtuAdvice(withServerNotices({ quorum: isFresh, servers: rows }, [...lost, ...notices]), paths),
-        ledger.acknowledgements(),
-      ),
+      noticeDetails: withAcknowledgements(details, ledger.acknowledgements()),
     };
   }
 

@@ -3,6 +3,7 @@ import { type Notice, notice } from '@lic/protocol';
 import * as z from 'zod';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { isSigned, parseReceipt } from '../../sessions/receipts.ts';
+import { lacksRecord } from '../../usage/lacks-record.ts';
 import { readSmallFile, replaceSmallFile } from '../../usage/small-file.ts';
 import { type UsageMark, usageMarkSchema } from '../../usage/usage-mark.ts';
 import type { UsageRecorder } from '../../usage/usage-recorder.ts';
@@ -148,17 +149,11 @@ export class RollbackDetector {
 
   /** Whether the log lacks this record; undefined if this server can't know yet. */
   async #isLost(mark: UsageMark): Promise<boolean | undefined> {
-    const { ledger, status, usage } = this.#parts;
+    const { ledger, status } = this.#parts;
     if (this.#isRecovered(mark)) return false;
-    if (mark.records > ledger.usage().records) {
-      // Only a server whose leadership is confirmed knows that it is not just behind.
-      if (!status.isServing) return undefined;
-      await status.consensus?.readBarrier();
-    }
-    const head = ledger.usage();
-    if (mark.records >= head.records) return mark.hash !== head.hash;
-    const hash = usage === undefined ? null : await usage.hashOf(mark.records);
-    return hash === undefined ? undefined : hash !== null && hash !== mark.hash;
+    // A new leader may be about to commit a recovery.
+    if (mark.records > ledger.usage().records && !status.isServing) return undefined;
+    return lacksRecord(mark, this.#parts);
   }
 
   async #report(loss: Loss): Promise<void> {

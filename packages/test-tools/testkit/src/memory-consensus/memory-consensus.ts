@@ -134,6 +134,7 @@ export class MemoryConsensus<Result> implements Consensus<Result> {
       members: this.#members,
       isChangingMembers: control?.isChangingMembers ?? false,
       trouble: this.#trouble,
+      isolatedBecause: this.#state === 'isolated' ? 'the shared service does not answer' : undefined,
     };
   }
 

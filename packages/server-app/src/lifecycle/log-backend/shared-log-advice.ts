@@ -1,0 +1,20 @@
+import { commandWord, type Notice, type StatusReport } from '@lic/protocol';
+
+type States = Pick<StatusReport, 'quorum' | 'servers'>;
+
+const unreachableAdvice =
+  'Repair the service that holds the shared log, or the access to it. The servers then continue by themselves.';
+
+/** The advice of a notice for servers on a shared log, where one server suffices, if it differs from the usual one. */
+export function sharedLogAdvice({ code, server }: Notice, { quorum, servers }: States): string | undefined {
+  if (code !== 'NO_QUORUM' && code !== 'SERVER_TROUBLE') return undefined;
+  const concerned = servers.filter(({ name }) => server === undefined || name === server);
+  const fenced = concerned.find(({ state }) => state === 'fenced');
+  if (concerned.some(({ state }) => state === 'isolated')) return unreachableAdvice;
+  if (fenced === undefined) return undefined;
+  const name = commandWord(fenced.name);
+  // One recovery is enough, so only the notice about the whole triad advises it.
+  if (code === 'NO_QUORUM') return `If the shared log was restored from a backup, run \`lic recover ${name}\`.`;
+  const when = quorum ? '' : ' once a server is in control';
+  return `If the shared log was restored from a backup, run \`lic repair ${name}\`${when}. Otherwise read that server's log.`;
+}
