@@ -150,7 +150,7 @@ describeEtcd('an etcd that fails', () => {
     await expect(leader.consensus.propose(Buffer.from('x'))).rejects.toEqual(code('UNKNOWN'));
     const seen = () => triad.all.map(({ consensus }) => consensus.status());
     await until('both are fenced', () => seen().every(({ state }) => state === 'fenced'), { seen });
-    expect(seen()[0]!.trouble).toMatch(/not the one that this server has followed up to entry 2:.*Restart all/);
+    expect(seen()[0]!.trouble).toMatch(/not the one that this server has followed up to entry 2:.*lic recover/);
   });
 
   it.each([

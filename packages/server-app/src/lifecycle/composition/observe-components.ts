@@ -28,7 +28,7 @@ export function composeObserve({ options, transports, context, usage, server }: 
     clock,
     status,
     facts,
-    logRules: context.logRules,
+    adviceOnLog: options.host === undefined ? context.logRules.adviceOn : undefined,
     addresses: options.checksAddresses === true ? addressCheck : undefined,
     control: () => server().member?.failback.gained,
     controlChanges: () => server().member?.failback.history.changes ?? [],

@@ -39,31 +39,27 @@ export class LostEntriesCheck extends PeriodicTask implements LossCheck {
   readonly #reports = new Map<string, Report>();
   /** The state of the question to each peer, since this server's start or the beginning of its term. */
   #questions = new Map<PeerId, 'pending' | 'answered'>();
-  /** The peers that a first grant still waits for. */
-  readonly #awaited: Set<PeerId>;
-  readonly #waitUntilMs: number;
-  readonly #waitIsOver: Promise<void>;
-  #endWait = (): void => {};
+  /** Until when a grant waits for the peers' first answers and for their comparison with the log, monotonic ms. */
+  #waitUntilMs: number;
   #isChecking = false;
 
   constructor(parts: LostEntriesCheckParts) {
     super(parts.runtime);
     this.#parts = parts;
-    this.#awaited = new Set(parts.peers.peers());
     this.#waitUntilMs = parts.runtime.monotonic() + startWaitMsMax;
-    this.#waitIsOver = new Promise((resolve) => {
-      this.#endWait = resolve;
-    });
     // Other servers' positions are passed on, since those servers may have restarted by now.
     parts.calls.handle('log.positions', () => [this.#ownPosition(), ...this.#open().map(({ position }) => position)]);
   }
 
   async beforeServing(): Promise<boolean> {
-    await this.#waitIsOver;
+    const { runtime, timing, ledger } = this.#parts;
+    while (this.#isWaiting && !this.isStopped)
+      await new Promise<void>((resolve) => runtime.setTimer(timing.roundMs, resolve));
+    this.#waitUntilMs = -Infinity;
     // This server may have been cut off during a restore. It asks again, but a failover does not wait for that.
     this.#questions = new Map();
     // An older position is compared in the background, because that needs the disk.
-    const { records } = this.#parts.ledger.usage();
+    const { records } = ledger.usage();
     return this.#findLoss(this.#open().filter(({ position }) => position.records >= records));
   }
 
@@ -72,16 +68,17 @@ export class LostEntriesCheck extends PeriodicTask implements LossCheck {
   }
 
   protected run(): number {
-    const { runtime, peers, timing } = this.#parts;
+    const { peers, timing } = this.#parts;
     for (const peer of peers.peers()) if (!this.#questions.has(peer) && peers.isUp(peer)) void this.#ask(peer);
-    // Where nothing listens, no server runs that could remember anything.
-    for (const peer of this.#awaited)
-      if (!peers.isUp(peer) && peers.failureOf(peer)?.reason === 'refused') this.#awaited.delete(peer);
-    if (runtime.monotonic() >= this.#waitUntilMs) this.#awaited.clear();
     if (!this.#isChecking && this.#open().length > 0) void this.#check();
-    if (this.#awaited.size > 0) return timing.roundMs;
-    this.#endWait();
-    return quietRounds * timing.roundMs;
+    return (this.#isWaiting ? 1 : quietRounds) * timing.roundMs;
+  }
+
+  get #isWaiting(): boolean {
+    const { runtime, peers } = this.#parts;
+    if (runtime.monotonic() >= this.#waitUntilMs) return false;
+    const isAnswerMissing = peers.peers().some((peer) => this.#questions.get(peer) !== 'answered');
+    return isAnswerMissing || this.#open().some(({ verdict }) => verdict === 'unchecked');
   }
 
   async #ask(peer: PeerId): Promise<void> {
@@ -98,8 +95,6 @@ export class LostEntriesCheck extends PeriodicTask implements LossCheck {
       }
     }
     questions.set(peer, 'answered');
-    this.#awaited.delete(peer);
-    if (this.#awaited.size === 0) this.#endWait();
   }
 
   #add(position: Position): void {

@@ -7,14 +7,15 @@ const unreachableAdvice =
 
 /** The advice of a notice for servers on a shared log, where one server suffices, if it differs from the usual one. */
 export function sharedLogAdvice({ code, server }: Notice, { quorum, servers }: States): string | undefined {
+  if (code === 'ROLLED_BACK') return 'Run `lic recover --rolled-back`, which accepts the loss.';
   if (code !== 'NO_QUORUM' && code !== 'SERVER_TROUBLE') return undefined;
   const concerned = servers.filter(({ name }) => server === undefined || name === server);
   const fenced = concerned.find(({ state }) => state === 'fenced');
-  if (concerned.some(({ state }) => state === 'isolated')) return unreachableAdvice;
-  if (fenced === undefined) return undefined;
+  if (fenced === undefined) return concerned.some(({ state }) => state === 'isolated') ? unreachableAdvice : undefined;
   const name = commandWord(fenced.name);
   // One recovery is enough, so only the notice about the whole triad advises it.
-  if (code === 'NO_QUORUM') return `If the shared log was restored from a backup, run \`lic recover ${name}\`.`;
+  if (code === 'NO_QUORUM')
+    return `If the shared log was restored from a backup, run \`lic recover ${name}\`. Otherwise see each server's notice.`;
   const when = quorum ? '' : ' once a server is in control';
   return `If the shared log was restored from a backup, run \`lic repair ${name}\`${when}. Otherwise read that server's log.`;
 }

@@ -46,7 +46,6 @@ function reportsBeside(answer: Json, more: Partial<StatusServiceParts> = {}): St
       voters: ids,
       memberOf: () => undefined,
     },
-    logRules: { adviceOn: () => undefined },
     control: () => undefined,
     notices: () => [],
     relayed: () => new Map(),

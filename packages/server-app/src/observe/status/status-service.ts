@@ -34,7 +34,8 @@ export interface StatusServiceParts
   extends Pick<ServerContext, 'runtime' | 'logger' | 'ledger' | 'peers' | 'calls' | 'clock' | 'timing' | 'facts'> {
   readonly status: Pick<ServerStatus, 'view' | 'onChange' | 'consensus'>;
   readonly roster: Pick<PeerRoster, 'servers' | 'memberOf' | 'voters'>;
-  readonly logRules: Pick<ServerContext['logRules'], 'adviceOn'>;
+  /** The advice that depends on where the log is stored. Absent if the reader does not run that log. */
+  readonly adviceOnLog?: ServerContext['logRules']['adviceOn'] | undefined;
   /** Whether everybody sees who holds seats. */
   readonly areNamesPublic?: boolean | undefined;
   /** Whether a hosting process runs this server. */
@@ -291,7 +292,7 @@ export class StatusService {
     const states = { quorum: isFresh, servers: rows };
     const details = withMtuAdvice(withServerNotices(states, [...lost, ...notices]), paths).map((one) => ({
       ...one,
-      advice: this.#parts.logRules.adviceOn(one, states) ?? one.advice,
+      advice: this.#parts.adviceOnLog?.(one, states) ?? one.advice,
     }));
     return {
       quorum: isFresh,

@@ -110,6 +110,26 @@ describe('a shared log that was restored from a backup', () => {
     expect(await checkout(cluster)).toBe('NOT_OPEN_YET');
   });
 
+  it('is recovered before a grant even if the log has grown past the lost record', async () => {
+    const cluster = await restored();
+    const others = cluster.servers.slice(1);
+    for (const { runtime } of others) runtime.pause();
+    await restart(cluster, 1);
+    for (let round = 0; round < 3; round++) await cluster.during(cluster.client().withLicense('compare', () => {}));
+    cluster.server(1).kill();
+    for (const { runtime } of others) runtime.resume();
+    await cluster.during(cluster.server(1).start({ isNew: false }));
+    expect(await checkout(cluster)).toBe('NOT_OPEN_YET');
+  });
+
+  it('needs `lic recover` also beside a server that is cut off', async () => {
+    const cluster = await restored();
+    cluster.service.cutOff(cluster.server(3).name);
+    await restart(cluster, 3);
+    await cluster.run(3_000);
+    expect((await adviceOf(cluster))['NO_QUORUM']).toContain('lic recover');
+  });
+
   it.each([
     [3_000, 'NOT_OPEN_YET'],
     [8_000, 'granted'],
