@@ -275,6 +275,31 @@ importers:
         specifier: 10.34.9
         version: 10.34.9
 
+  examples/postgres-consensus:
+    dependencies:
+      '@lic/interfaces':
+        specifier: workspace:*
+        version: link:../../packages/interfaces
+      '@lic/replication':
+        specifier: workspace:*
+        version: link:../../packages/shared/replication
+      postgres:
+        specifier: 'catalog:'
+        version: 4.4.0
+    devDependencies:
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../../packages/shared/runtime
+      '@lic/support':
+        specifier: workspace:*
+        version: link:../../labs/support
+      '@lic/testkit':
+        specifier: workspace:*
+        version: link:../../packages/test-tools/testkit
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
+
   examples/shop:
     dependencies:
       stripe:

@@ -14,6 +14,7 @@ const endToEnd = [
   'packages/vendor-side/hosting-postgres/**',
   'packages/vendor-side/office-postgres/**',
   'packages/shared/postgres/**',
+  'examples/postgres-consensus/**',
   'labs/conformance/**',
   'labs/fault-lab/**',
   'labs/support/**',

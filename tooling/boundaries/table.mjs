@@ -158,6 +158,7 @@ export const mayImport = {
   ],
   'examples/browser-compare': ['packages/client', 'packages/transport-ws'],
   'examples/compare-service': ['packages/client', 'packages/transport-tcp', 'packages/transport-ws'],
+  'examples/postgres-consensus': ['packages/interfaces', 'packages/shared/replication'],
   'examples/shop': [],
   'examples/unix-transport': ['packages/interfaces'],
 };
@@ -272,10 +273,13 @@ export const labFilesWithPrivateImports = [
   'labs/fault-lab/src/durability/acknowledgements.ts',
 ];
 
-/** Tests of an example may import every published package. */
-export const testsOfExamplesMayImport = Object.keys(mayImport).filter(
-  (directory) => !/^(examples|labs)\//.test(directory) && directory !== 'packages/test-tools/simulator',
-);
+/** Tests of an example may import every published package, and the labs' test support, which starts databases. */
+export const testsOfExamplesMayImport = [
+  ...Object.keys(mayImport).filter(
+    (directory) => !/^(examples|labs)\//.test(directory) && directory !== 'packages/test-tools/simulator',
+  ),
+  'labs/support',
+];
 
 /** Packages that also run in a browser: only their files `node.ts` and directories `node/` may import `node:`. */
 export const browserPackages = [

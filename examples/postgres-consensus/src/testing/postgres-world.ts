@@ -1,0 +1,152 @@
+import { randomBytes } from 'node:crypto';
+import {
+  type Consensus,
+  type PeerId,
+  type Runtime,
+  type SharedConsensus,
+  sharedIncarnation,
+  silentLogger,
+} from '@lic/interfaces';
+import { MemoryPeerHub } from '@lic/replication';
+import { runtime } from '@lic/runtime';
+import { sleep, until } from '@lic/support/waiting';
+import type { ConsensusServer, ConsensusWorld } from '@lic/testkit';
+import postgres from 'postgres';
+import { postgresEngine } from '../index.ts';
+import { DatabaseProxy, Valve } from './database-proxy.ts';
+
+const ids = ['a', 'b', 'c'];
+const members = ids.map((id) => ({ id, incarnation: sharedIncarnation }));
+const timing = { roundMs: 50, electionTimeoutMinMs: 1_000, electionTimeoutMaxMs: 2_000 };
+const limits = { snapshotEntries: 8, inFlightBytesMax: 2 * 1024 * 1024 };
+const tables = ['lic_triad', 'lic_lease', 'lic_log', 'lic_snapshot'];
+
+export interface PostgresWorld extends ConsensusWorld, AsyncDisposable {
+  readonly servers: readonly TestServer[];
+  backUp(): Promise<() => Promise<void>>;
+}
+
+interface TestServer extends ConsensusServer {
+  readonly proxy: DatabaseProxy;
+}
+
+/** The consensus suite's world: three engines on real time, and a new schema in the database. */
+export async function postgresWorld(databaseUrl: string): Promise<PostgresWorld> {
+  const schema = newName();
+  const url = `${databaseUrl}?search_path=${schema}`;
+  const sql = postgres(url, { max: 1, onnotice: false });
+  const execute = async (statements: readonly string[]) => void (await sql.unsafe(statements.join(';')).simple());
+  await execute([`create schema ${schema}`]);
+  const hub = new MemoryPeerHub();
+  const servers = await Promise.all(
+    ids.map(async (id) => {
+      const proxy = new DatabaseProxy();
+      return testServer(id, { hub, proxy, engine: postgresEngine({ url: await proxy.listen(url), ...limits }) });
+    }),
+  );
+  const dispose = async (): Promise<void> => {
+    await Promise.all(servers.map((server) => server.kill()));
+    for (const { proxy } of servers) proxy.close();
+    await sql.end();
+  };
+  return {
+    servers,
+    timing,
+    // The engine also keeps `snapshotEntries` entries before its snapshot.
+    snapshotEntries: 2 * limits.snapshotEntries,
+    inFlightBytesMax: limits.inFlightBytesMax,
+    run: (promise) => promise,
+    until: async (condition) => void (await until('the condition of the case', condition)),
+    pass: sleep,
+    async backUp() {
+      const copy = newName();
+      const copies = tables.map((table) => `create table ${copy}_${table} as table ${table}`);
+      await execute(['set transaction isolation level repeatable read', ...copies]);
+      const restores = tables.map((table) => `delete from ${table}; insert into ${table} table ${copy}_${table}`);
+      // The engine's statements lock the tables in this order too.
+      return () => execute(['lock lic_snapshot, lic_lease, lic_log in exclusive mode', ...restores]);
+    },
+    dispose,
+    [Symbol.asyncDispose]: dispose,
+  };
+}
+
+interface ServerParts {
+  readonly hub: MemoryPeerHub;
+  readonly proxy: DatabaseProxy;
+  readonly engine: SharedConsensus;
+}
+
+function testServer(id: PeerId, { hub, proxy, engine }: ServerParts): TestServer {
+  const { requests, answers } = proxy;
+  const timers = new Valve();
+  const others = ids.filter((other) => other !== id);
+  const resume = (): void => {
+    for (const valve of [requests, answers, timers]) valve.open('paused');
+  };
+  let consensus: Consensus<string> | undefined;
+  return {
+    id,
+    proxy,
+    async boot() {
+      consensus = engine.create<string>({
+        runtime: runtimeBehind(timers),
+        logger: silentLogger,
+        network: hub.join(id),
+        self: { id, incarnation: sharedIncarnation },
+        formation: { instance: 'test', members },
+        timing,
+        rankOf: (member) => ids.indexOf(member) + 1,
+      });
+      return consensus;
+    },
+    async kill() {
+      proxy.reset();
+      hub.kill(id);
+      // This engine writes nothing when it stops, so a stop is as good as a kill.
+      await consensus?.stop();
+      resume();
+    },
+    cutOff(from) {
+      answers.close('cut off');
+      for (const other of others) hub.silence(other, id);
+      if (from === 'answers') return;
+      requests.close('cut off');
+      for (const other of others) hub.silence(id, other);
+    },
+    heal() {
+      for (const valve of [requests, answers]) valve.open('cut off');
+      for (const other of others) {
+        hub.unsilence(other, id);
+        hub.unsilence(id, other);
+      }
+    },
+    pause() {
+      for (const valve of [requests, answers, timers]) valve.close('paused');
+    },
+    resume,
+    holdRequests: () => requests.close('delayed'),
+    releaseRequests: () => requests.open('delayed'),
+    join: (join) => engine.join({ runtime, logger: silentLogger, ...join }),
+  };
+}
+
+/** The real runtime, whose timers wait while the valve is closed. */
+function runtimeBehind(valve: Valve): Runtime {
+  return {
+    ...runtime,
+    setTimer(delayMs, callback) {
+      let action: (() => void) | undefined = callback;
+      runtime.setTimer(delayMs, () => valve.pass(() => action?.()));
+      return {
+        cancel() {
+          action = undefined;
+        },
+      };
+    },
+  };
+}
+
+function newName(): string {
+  return `test_${randomBytes(6).toString('hex')}`;
+}
