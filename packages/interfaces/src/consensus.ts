@@ -116,12 +116,25 @@ export const commandBytesMax = 1_500_000;
  * commits and confirms nothing more, whatever it believes (I1). A server that missed entries gets them later, or a
  * snapshot if they are compacted.
  *
+ * Duties of an engine's storage:
+ * - The term is compared in the same atomic step as the write that it permits, not before it.
+ * - Commands and snapshots are arbitrary bytes, and come back unchanged.
+ * - A snapshot holds the state after exactly the entries up to its index, although commands keep arriving.
+ * - The members outlast compaction: a server that restores a snapshot has those that were in force.
+ * - A running server whose shared log has lost entries that it has seen is `fenced` until it restarts, and says why.
+ *   It commits and confirms nothing more, and its machine keeps its state. That also holds if the log has grown again,
+ *   with the same indexes and terms, as it may after a restore from an older copy. Only if a newer snapshot has
+ *   replaced the place of the server's last entry may the server restore that snapshot instead.
+ *
  * Errors of `propose` and `readBarrier`, which are `LicError`s made by `consensusErrors`:
  * - `REJECTED`: certainly not applied (too large, aborted before the call, stopping).
  * - `UNKNOWN`: may still be applied; a repetition is safe only if the command itself is idempotent (I5).
  * - `NOT_IN_CONTROL`: certainly not applied; `details.leader` is a hint or null.
  * - `NO_QUORUM`: certainly not applied; no majority reachable, or a shared service does not answer.
  * - `BUSY`: certainly not applied; too many proposals are in flight, try again later.
+ *
+ * If the answer to a write is lost, an engine may find out or resend, or fail with `UNKNOWN`. A command that it has
+ * never sent may fail with `UNKNOWN`, or with a code that says "certainly not applied".
  */
 export interface Consensus<Result> {
   /**

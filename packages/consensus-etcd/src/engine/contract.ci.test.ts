@@ -17,7 +17,7 @@ describeEtcd('the contract on etcd', () => {
     { describe, it },
     {
       name: 'etcd',
-      capabilities: { isShared: true, canCutOff: true, canPause: true },
+      capabilities: { isShared: true, canCutOff: true, canPause: true, canDelay: true },
       makeWorld() {
         worlds += 1;
         return etcdWorld(cluster.endpoints, `contract/${worlds}`);

@@ -10,6 +10,10 @@ export interface ProxyState {
 export interface CuttableProxy {
   readonly endpoint: string;
   set(state: ProxyState): void;
+  /** Holds back what the server sends from now on, even if it closes the connection afterwards. */
+  hold(): void;
+  /** Sends the held data to etcd, and stops holding. */
+  release(): void;
   /** Breaks all connections and accepts no new ones. */
   end(): void;
 }
@@ -19,6 +23,7 @@ export async function startCuttableProxy(endpoint: string): Promise<CuttableProx
   const { hostname, port } = new URL(endpoint);
   const ways = new Set<readonly [near: Socket, far: Socket]>();
   let state: ProxyState = { toEtcd: true, toServer: true };
+  let held: (() => void)[] | undefined;
   const apply = ([near, far]: readonly [Socket, Socket]) => {
     if (state.toEtcd) near.resume();
     else near.pause();
@@ -30,9 +35,19 @@ export async function startCuttableProxy(endpoint: string): Promise<CuttableProx
     const way = [near, far] as const;
     ways.add(way);
     for (const [from, to] of [way, [far, near] as const]) {
-      from.on('data', (chunk) => to.write(chunk));
+      const heldHere = () => (from === near ? held : undefined);
+      from.on('data', (chunk) => {
+        const queue = heldHere();
+        if (queue === undefined) to.write(chunk);
+        else queue.push(() => to.write(chunk));
+      });
       from.on('error', () => {});
       from.on('close', () => {
+        const queue = heldHere();
+        if (queue !== undefined) {
+          queue.push(() => to.end());
+          return;
+        }
         to.destroy();
         ways.delete(way);
       });
@@ -45,6 +60,13 @@ export async function startCuttableProxy(endpoint: string): Promise<CuttableProx
     set(next) {
       state = next;
       for (const way of ways) apply(way);
+    },
+    hold() {
+      held ??= [];
+    },
+    release() {
+      for (const send of held ?? []) send();
+      held = undefined;
     },
     end() {
       server.close();

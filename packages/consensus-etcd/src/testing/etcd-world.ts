@@ -60,6 +60,12 @@ export async function etcdWorld(endpoints: readonly string[], namespace: string)
       },
       cutOff: (from) => set({ toEtcd: from === 'answers', toServer: false }),
       heal: () => set(open),
+      holdRequests() {
+        for (const line of own) line.hold();
+      },
+      releaseRequests() {
+        for (const line of own) line.release();
+      },
       pause() {
         runtime.pause();
         set({ toEtcd: false, toServer: false });

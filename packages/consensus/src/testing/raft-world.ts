@@ -35,6 +35,8 @@ export function raftWorld(seed: string): ConsensusWorld {
             hub.unsilence(id, other.id);
           }
         },
+        holdRequests: () => hub.hold(id),
+        releaseRequests: () => hub.release(id),
         pause: () => server.runtime.pause(),
         resume: () => server.runtime.resume(),
       };

@@ -21,6 +21,8 @@ export class MemoryPeerHub {
   readonly #silent = new Set<string>();
   /** The pairs of servers, as a sorted `a|b`, whose link is closed. */
   readonly #closed = new Set<string>();
+  /** For each server whose frames are held back, the functions that send them. */
+  readonly #held = new Map<PeerId, (() => void)[]>();
   #links: MemoryLink[] = [];
   #boots = 0;
 
@@ -81,6 +83,17 @@ export class MemoryPeerHub {
     this.#silent.delete(`${from}>${to}`);
   }
 
+  /** Holds back the frames that `from` sends from now on. */
+  hold(from: PeerId): void {
+    this.#held.set(from, this.#held.get(from) ?? []);
+  }
+
+  /** Sends the held frames of `from` on, and stops holding. */
+  release(from: PeerId): void {
+    for (const send of this.#held.get(from) ?? []) send();
+    this.#held.delete(from);
+  }
+
   /** Delivers a frame to `to` as if `from` had sent it. */
   inject(from: PeerId, to: PeerId, frame: Uint8Array): void {
     this.#links.find((each) => each.self === from && each.peer === to)?.send(frame);
@@ -100,7 +113,10 @@ export class MemoryPeerHub {
     const bootId = String(this.#boots);
     const carry = (from: MemoryLink, to: () => MemoryLink) => (frame: Uint8Array) => {
       if (this.#silent.has(`${from.self}>${from.peer}`)) return;
-      this.#schedule(() => to().receive(frame), from.peer);
+      const send = (): void => this.#schedule(() => to().receive(frame), from.peer);
+      const held = this.#held.get(from.self);
+      if (held === undefined) send();
+      else held.push(send);
     };
     const atA: MemoryLink = new MemoryLink(a, b, bootId, (frame) => carry(atA, () => atB)(frame));
     const atB: MemoryLink = new MemoryLink(b, a, bootId, (frame) => carry(atB, () => atA)(frame));

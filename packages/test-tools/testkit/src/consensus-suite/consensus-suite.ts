@@ -6,12 +6,16 @@ import type { CaseContext } from './case-context.ts';
 import type { CapableWorld, ConsensusCapabilities, ConsensusWorld } from './consensus-world.ts';
 import { durabilityCases } from './durability-cases.ts';
 import { errorCases } from './error-cases.ts';
+import { fencingCases } from './fencing-cases.ts';
 import { leaderCases } from './leader-cases.ts';
 import { lifecycleCases } from './lifecycle-cases.ts';
 import { logCases } from './log-cases.ts';
 import { memberCases } from './member-cases.ts';
 import { consensusProbes } from './probes.ts';
+import { restoreCases } from './restore-cases.ts';
+import { seededCases } from './seeded-cases.ts';
 import { sharedCases } from './shared-cases.ts';
+import { snapshotCases } from './snapshot-cases.ts';
 import { transferCases } from './transfer-cases.ts';
 import { Triad } from './triad.ts';
 
@@ -44,18 +48,30 @@ export function testConsensus(runner: SuiteRunner, { name, capabilities, makeWor
       return body(triad, await triad.decided());
     });
   const cases = casesOn(runner);
-  const context: CaseContext = { cases, capabilities, inWorld, inTriad };
+  const itWith: CaseContext['itWith'] = (...needs) => {
+    const missing = needs.filter((need) => capabilities[need] !== true).join(' and ');
+    if (missing === '') return cases.it;
+    // A `SuiteRunner` can't skip, so an empty case carries the notice.
+    return (title, promise) =>
+      cases.it(`[skipped without ${missing}, so unproved] ${title}`, promise, () => Promise.resolve());
+  };
+  const context: CaseContext = { cases, capabilities, itWith, inWorld, inTriad };
   cases.describe(`consensus: ${name}`, () => {
-    const { canDelay: _canDelay, canRestore: _canRestore, ...required } = capabilities;
-    manifestCases(cases, required, consensusProbes(inTriad));
+    manifestCases<string>(cases, capabilities, consensusProbes(context));
     logCases(context);
     durabilityCases(context);
+    snapshotCases(context);
     leaderCases(context);
+    fencingCases(context);
     barrierCases(context);
     errorCases(context);
     transferCases(context);
     memberCases(context);
     lifecycleCases(context);
-    if (capabilities.isShared) sharedCases(context);
+    seededCases(context);
+    if (capabilities.isShared) {
+      sharedCases(context);
+      restoreCases(context);
+    }
   });
 }

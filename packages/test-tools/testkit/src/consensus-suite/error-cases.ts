@@ -1,7 +1,7 @@
 import { commandBytesMax, isLicError } from '@lic/interfaces';
 import { expect } from '../suite/expect.ts';
 import type { CaseContext } from './case-context.ts';
-import { command } from './recording-machine.ts';
+import { command, textOf } from './recording-machine.ts';
 import { outcomeOf } from './triad.ts';
 
 /** Each code says whether the command may still be applied. (`NO_QUORUM`: see the leadership cases.) */
@@ -33,7 +33,7 @@ export function errorCases({ cases: { describe, it }, inTriad }: CaseContext): v
         for (let again = 1; again <= 3 && outcome === 'UNKNOWN'; again++)
           outcome = await triad.outcome((await triad.decided()).consensus.propose(largest));
         expect(outcome).toBe('done');
-        expect([...new Set(await triad.agreed())]).toEqual([`${commandBytesMax} bytes`]);
+        expect([...new Set(await triad.agreed())]).toEqual([textOf(largest)]);
       }),
     );
 

@@ -1,10 +1,11 @@
 import { expect } from '../suite/expect.ts';
 import type { CaseContext } from './case-context.ts';
+import { History } from './history.ts';
 import { closedGate, command } from './recording-machine.ts';
-import { numbered, outcomeOf, summaryOf } from './triad.ts';
+import { deposedCodes, numbered, outcomeOf, summaryOf, withLearner } from './triad.ts';
 
 /** Cases for leadership: each term has at most one leader. */
-export function leaderCases({ cases: { describe, it }, capabilities, inTriad }: CaseContext): void {
+export function leaderCases({ cases: { describe, it }, inTriad, itWith }: CaseContext): void {
   describe('leadership', () => {
     it(
       'belongs to one server per term, and terms increase',
@@ -77,7 +78,7 @@ export function leaderCases({ cases: { describe, it }, capabilities, inTriad }: 
         await triad.world.until(areTold);
         const { members } = inControl.consensus.status();
         const [learner] = triad.without(inControl);
-        const reduced = members.map((each) => (each.id === learner!.server.id ? { ...each, voter: false } : each));
+        const reduced = withLearner(members, learner!);
         await triad.world.run(inControl.consensus.changeMembers(reduced));
         await triad.world.until(() => triad.up.every(({ changes }) => changes.at(-1)?.endsWith(' 2 voters')));
         await triad.world.run(inControl.consensus.transferControl(triad.without(inControl, learner!)[0]!.server.id));
@@ -86,55 +87,57 @@ export function leaderCases({ cases: { describe, it }, capabilities, inTriad }: 
       }),
     );
 
-    if (capabilities.canCutOff) {
-      it(
-        'is lost by a server that is cut off: it commits and confirms nothing more, and fails with NO_QUORUM',
-        'A server that was cut off or paused while another became leader commits and confirms nothing more, whatever it believes (I1).',
-        inTriad(async (triad, old) => {
-          old.server.cutOff('everything');
-          const proposal = outcomeOf(old.consensus.propose(command('of the old')));
-          const barrier = outcomeOf(old.consensus.readBarrier());
-          const next = await triad.decided(triad.without(old));
-          await triad.propose(next, 'of the new');
-          expect(await triad.world.run(proposal)).toBe('UNKNOWN');
-          expect(await triad.world.run(barrier)).toBe('NO_QUORUM');
-          await triad.world.until(() => old.consensus.status().state === 'isolated');
-          expect(old.events.at(-1)).toBe(`lost ${triad.gains[0]?.term}`);
-          expect(await triad.outcome(old.consensus.propose(command('later')))).toBe('NO_QUORUM');
-          expect(await triad.outcome(old.consensus.readBarrier())).toBe('NO_QUORUM');
-          old.server.heal();
-          expect(await triad.agreed()).toEqual(['of the new']);
-        }),
-      );
+    itWith('canCutOff')(
+      'is lost by a server that is cut off: it commits and confirms nothing more, and fails with NO_QUORUM',
+      'A server that was cut off or paused while another became leader commits and confirms nothing more, whatever it believes (I1).',
+      inTriad(async (triad, old) => {
+        old.server.cutOff('everything');
+        const proposal = outcomeOf(old.consensus.propose(command('of the old')));
+        const barrier = outcomeOf(old.consensus.readBarrier());
+        const next = await triad.decided(triad.without(old));
+        await triad.propose(next, 'of the new');
+        // An engine may know that it has never sent the command.
+        expect(deposedCodes.includes(await triad.world.run(proposal))).toBe(true);
+        expect(['NO_QUORUM', 'NOT_IN_CONTROL'].includes(await triad.world.run(barrier))).toBe(true);
+        await triad.world.until(() => old.consensus.status().state === 'isolated');
+        expect(old.events.at(-1)).toBe(`lost ${triad.gains[0]?.term}`);
+        expect(await triad.outcome(old.consensus.propose(command('later')))).toBe('NO_QUORUM');
+        expect(await triad.outcome(old.consensus.readBarrier())).toBe('NO_QUORUM');
+        old.server.heal();
+        expect(await triad.agreed()).toEqual(['of the new']);
+      }),
+    );
 
-      it(
-        'is given up by a server that can send but not receive',
-        'A server that was cut off or paused while another became leader commits and confirms nothing more, whatever it believes (I1).',
-        inTriad(async (triad, old) => {
-          old.server.cutOff('answers');
-          const next = await triad.decided(triad.without(old));
-          await triad.propose(next, 'goes on');
-          await triad.world.until(() => old.consensus.status().state !== 'in-control');
-          old.server.heal();
-          expect(await triad.agreed()).toEqual(['goes on']);
-        }),
-      );
-    }
+    itWith('canCutOff')(
+      'is given up by a server that can send but not receive',
+      'A server that was cut off or paused while another became leader commits and confirms nothing more, whatever it believes (I1).',
+      inTriad(async (triad, old) => {
+        const history = new History(triad);
+        await triad.world.pass(triad.world.timing.roundMs / 2);
+        old.server.cutOff('answers');
+        const inDoubt = history.propose(old, command('in doubt'));
+        const next = await triad.decided(triad.without(old));
+        expect(await triad.world.run(history.propose(next, command('goes on')))).toBe('done');
+        await triad.world.until(() => old.consensus.status().state !== 'in-control');
+        old.server.heal();
+        await triad.world.run(inDoubt);
+        expect((await history.verify()).at(-1)).toBe('goes on');
+      }),
+    );
 
-    if (capabilities.canPause)
-      it(
-        'is useless to a server that was paused while another was elected',
-        'A server that was cut off or paused while another became leader commits and confirms nothing more, whatever it believes (I1).',
-        inTriad(async (triad, old) => {
-          old.server.pause();
-          const next = await triad.decided(triad.without(old));
-          await triad.propose(next, 'of the new');
-          old.server.resume();
-          // The old leader has received nothing yet, so it believes that it is still the leader.
-          const proposal = outcomeOf(old.consensus.propose(command('of the old')));
-          expect(['UNKNOWN', 'NOT_IN_CONTROL', 'NO_QUORUM'].includes(await triad.world.run(proposal))).toBe(true);
-          expect(await triad.agreed()).toEqual(['of the new']);
-        }),
-      );
+    itWith('canPause')(
+      'is useless to a server that was paused while another was elected',
+      'A server that was cut off or paused while another became leader commits and confirms nothing more, whatever it believes (I1).',
+      inTriad(async (triad, old) => {
+        old.server.pause();
+        const next = await triad.decided(triad.without(old));
+        await triad.propose(next, 'of the new');
+        old.server.resume();
+        // The old leader has received nothing yet, so it believes that it is still the leader.
+        const proposal = outcomeOf(old.consensus.propose(command('of the old')));
+        expect(deposedCodes.includes(await triad.world.run(proposal))).toBe(true);
+        expect(await triad.agreed()).toEqual(['of the new']);
+      }),
+    );
   });
 }

@@ -1,10 +1,11 @@
 import { expect } from '../suite/expect.ts';
 import type { CaseContext } from './case-context.ts';
-import { closedGate } from './recording-machine.ts';
-import { begin, numbered } from './triad.ts';
+import { History } from './history.ts';
+import { closedGate, command, everyByte, textOf } from './recording-machine.ts';
+import { begin, deposedCodes, numbered } from './triad.ts';
 
 /** Cases for replication: every server applies each command once, in order. */
-export function logCases({ cases: { describe, it }, capabilities, inTriad }: CaseContext): void {
+export function logCases({ cases: { describe, it }, inTriad, itWith }: CaseContext): void {
   describe('the log', () => {
     it(
       'is applied in the order of the proposals, with the same hash on every server',
@@ -60,23 +61,47 @@ export function logCases({ cases: { describe, it }, capabilities, inTriad }: Cas
       }),
     );
 
-    if (capabilities.canCutOff)
-      it(
-        'has a command once, even if the leader missed the acknowledgement',
-        'Replicates a command and applies it: on every server, in the same order, once.',
-        inTriad(async (triad, inControl) => {
-          const { timing } = triad.world;
-          for (let turn = 1; turn <= 3; turn++) {
-            inControl.server.cutOff('answers');
-            const answers = begin(inControl, numbered(`turn ${turn}, command`, 5));
-            // Long enough for the leader to resend, too short for it to lose leadership.
-            await triad.world.pass(timing.electionTimeoutMinMs * 0.8);
-            inControl.server.heal();
-            await triad.world.run(answers);
-          }
-          const texts = [1, 2, 3].flatMap((turn) => numbered(`turn ${turn}, command`, 5));
-          expect(await triad.agreed()).toEqual(texts);
-        }),
-      );
+    it(
+      'keeps every byte of a command, also for a server that restarts',
+      'Commands and snapshots are arbitrary bytes, and come back unchanged.',
+      inTriad(async (triad, inControl) => {
+        const commands = [
+          everyByte.slice(),
+          // A view of a larger buffer.
+          everyByte.slice().subarray(120, 140),
+          Uint8Array.of(0, 0xff, 0),
+          // Valid text that decoding, normalizing, trimming or unescaping would change.
+          command('\ufeff e\u0301 \u{1f511} \'"\\\r\n '),
+          command('\\x41'),
+          Uint8Array.from({ length: 70_001 }, (_, at) => at % 251),
+        ];
+        const texts = commands.map(textOf);
+        await triad.world.run(Promise.all(commands.map((bytes) => inControl.consensus.propose(bytes))));
+        await triad.restart(triad.without(inControl)[0]!);
+        await triad.world.until(() => triad.up.every(({ machine }) => machine.applied.length >= texts.length));
+        for (const { machine } of triad.up) expect(machine.texts).toEqual(texts);
+      }),
+    );
+
+    itWith('canCutOff')(
+      'has a command once, even if the leader missed the acknowledgement',
+      'Replicates a command and applies it: on every server, in the same order, once.',
+      inTriad(async (triad) => {
+        const history = new History(triad);
+        for (let turn = 1; turn <= 3; turn++) {
+          const inControl = await triad.confirmed();
+          inControl.server.cutOff('answers');
+          const outcomes = numbered(`turn ${turn}, command`, 5).map((text) =>
+            history.propose(inControl, command(text)),
+          );
+          // Long enough for the leader to resend. It may also give up.
+          await triad.world.pass(triad.world.timing.electionTimeoutMinMs * 0.8);
+          inControl.server.heal();
+          const codes = await triad.world.run(Promise.all(outcomes));
+          expect(codes.filter((code) => code !== 'done' && !deposedCodes.includes(code))).toEqual([]);
+        }
+        await history.verify();
+      }),
+    );
   });
 }

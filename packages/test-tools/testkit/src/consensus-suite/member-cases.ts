@@ -1,13 +1,10 @@
 import { type ConfiguredMember, sharedIncarnation } from '@lic/interfaces';
 import { expect } from '../suite/expect.ts';
 import type { CaseContext } from './case-context.ts';
-import type { Life } from './triad.ts';
+import { membersOf, withLearner } from './triad.ts';
 
 /** Cases for membership changes. */
 export function memberCases({ cases: { describe, it }, capabilities, inTriad }: CaseContext): void {
-  const membersOf = ({ consensus }: Life): readonly ConfiguredMember[] =>
-    [...consensus.status().members].sort((a, b) => (a.id < b.id ? -1 : 1));
-
   describe('members', () => {
     it(
       'are the servers that formed the triad, all as voters',
@@ -49,9 +46,7 @@ export function memberCases({ cases: { describe, it }, capabilities, inTriad }: 
       'A member that is not a voter is a learner: it receives the log, but does not count in a quorum.',
       inTriad(async (triad, inControl) => {
         const [learner, voter] = triad.without(inControl);
-        const members = membersOf(inControl).map((each) =>
-          each.id === learner!.server.id ? { ...each, voter: false } : each,
-        );
+        const members = withLearner(membersOf(inControl), learner!);
         await triad.world.run(inControl.consensus.changeMembers(members));
         await triad.world.until(() => learner!.consensus.status().state === 'learner');
         expect(await triad.outcome(inControl.consensus.transferControl(learner!.server.id))).toBe('TRANSFER_FAILED');

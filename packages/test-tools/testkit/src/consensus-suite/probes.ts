@@ -1,15 +1,31 @@
 import type { CapabilityProbes } from '../suite/manifest.ts';
 import type { CaseContext } from './case-context.ts';
-import type { ConsensusCapability } from './consensus-world.ts';
-import type { Triad } from './triad.ts';
+import { command } from './recording-machine.ts';
+import { type Life, outcomeOf, type Triad } from './triad.ts';
 
-/** Probes that detect each capability. */
-export function consensusProbes(inTriad: CaseContext['inTriad']): CapabilityProbes<ConsensusCapability> {
+/** Probes that detect each capability. An optional one is probed only if the manifest names it. */
+export function consensusProbes({ capabilities, inTriad, inWorld }: CaseContext): CapabilityProbes<string> {
+  const optional = {
+    canDelay: inTriad(delaysProposal),
+    canRestore: inWorld((world) => Promise.resolve(typeof world.backUp === 'function')),
+  };
   return {
     isShared: inTriad((_triad, { server }) => Promise.resolve((server.join as unknown) !== undefined)),
     canCutOff: inTriad((triad, { server }) => changesLeader(triad, () => server.cutOff?.('everything'))),
     canPause: inTriad((triad, { server }) => changesLeader(triad, () => server.pause?.())),
+    ...Object.fromEntries(Object.entries(optional).filter(([name]) => name in capabilities)),
   };
+}
+
+/** Whether a proposal stays uncommitted while the leader's requests are held. */
+async function delaysProposal({ world }: Triad, { server, consensus, machine }: Life): Promise<boolean> {
+  if (typeof server.holdRequests !== 'function') return false;
+  server.holdRequests();
+  void outcomeOf(consensus.propose(command('held')));
+  await world.pass(2 * world.timing.roundMs);
+  const isHeld = machine.applied.length === 0;
+  server.releaseRequests();
+  return isHeld;
 }
 
 /** Whether another server becomes leader after `disturb` has disturbed the current one. */

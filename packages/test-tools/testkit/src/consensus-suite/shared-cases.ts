@@ -3,7 +3,7 @@ import type { CaseContext } from './case-context.ts';
 import { command } from './recording-machine.ts';
 
 /** The triad's record in a shared service: `SharedConsensus.join`. */
-export function sharedCases({ cases: { describe, it }, capabilities, inWorld }: CaseContext): void {
+export function sharedCases({ cases: { describe, it }, inWorld, itWith }: CaseContext): void {
   describe('joining', () => {
     const signal = new AbortController().signal;
     const onWaiting = (): void => {};
@@ -21,25 +21,34 @@ export function sharedCases({ cases: { describe, it }, capabilities, inWorld }: 
       }),
     );
 
-    if (capabilities.canCutOff)
-      it(
-        'waits for a service that does not answer, reports that, and gives up when it is aborted',
-        "Waits while the service can't be reached, and reports that.",
-        inWorld(async ({ servers, run, until }) => {
-          const [server] = servers;
-          server!.cutOff('everything');
-          const reasons: string[] = [];
-          const wait = { proposal: command('x'), onWaiting: (reason: string) => void reasons.push(reason) };
-          const caller = new AbortController();
-          const givenUp = server!.join({ ...wait, signal: caller.signal }).catch((reason: unknown) => reason);
-          await until(() => reasons.length > 0);
-          caller.abort('enough');
-          expect(await run(givenUp)).toBe('enough');
-          const patient = server!.join({ ...wait, signal });
-          server!.heal();
-          expect(equal(await run(patient), command('x'))).toBe(true);
-        }),
-      );
+    it(
+      'returns a binary record of the largest size unchanged',
+      'opaque bytes, at most 64 KiB.',
+      inWorld(async ({ servers, run }) => {
+        const record = Uint8Array.from({ length: 64 * 1_024 }, (_, at) => at % 256);
+        expect(equal(await run(servers[0]!.join({ proposal: record.slice(), signal, onWaiting })), record)).toBe(true);
+        expect(equal(await run(servers[1]!.join({ proposal: command('x'), signal, onWaiting })), record)).toBe(true);
+      }),
+    );
+
+    itWith('canCutOff')(
+      'waits for a service that does not answer, reports that, and gives up when it is aborted',
+      "Waits while the service can't be reached, and reports that.",
+      inWorld(async ({ servers, run, until }) => {
+        const [server] = servers;
+        server!.cutOff('everything');
+        const reasons: string[] = [];
+        const wait = { proposal: command('x'), onWaiting: (reason: string) => void reasons.push(reason) };
+        const caller = new AbortController();
+        const givenUp = server!.join({ ...wait, signal: caller.signal }).catch((reason: unknown) => reason);
+        await until(() => reasons.length > 0);
+        caller.abort('enough');
+        expect(await run(givenUp)).toBe('enough');
+        const patient = server!.join({ ...wait, signal });
+        server!.heal();
+        expect(equal(await run(patient), command('x'))).toBe(true);
+      }),
+    );
   });
 }
 

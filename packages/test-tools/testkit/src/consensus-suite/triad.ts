@@ -1,6 +1,20 @@
-import { type Applied, type Consensus, type ConsensusStatus, errorCode, type PeerId } from '@lic/interfaces';
+import {
+  type Applied,
+  type ConfiguredMember,
+  type Consensus,
+  type ConsensusStatus,
+  errorCode,
+  type PeerId,
+} from '@lic/interfaces';
+import { expect } from '../suite/expect.ts';
 import type { CapableWorld } from './consensus-world.ts';
 import { command, RecordingMachine } from './recording-machine.ts';
+
+/** How many leaders in a row may turn out to be deposed after a fault has ended. */
+const deposedLeadersMax = 10;
+
+/** The codes that a proposal may fail with at a leader that loses its leadership or its quorum. */
+export const deposedCodes: readonly string[] = ['UNKNOWN', 'NOT_IN_CONTROL', 'NO_QUORUM'];
 
 type CapableServer = CapableWorld['servers'][number];
 
@@ -67,6 +81,12 @@ export class Triad {
     await this.world.run(Promise.all(lives.map(({ server }) => server.kill())));
   }
 
+  /** Kills the processes simultaneously, and starts new ones. */
+  async restart(...lives: readonly Life[]): Promise<void> {
+    await this.kill(...lives);
+    for (const { server } of lives) await this.boot(server);
+  }
+
   /** The running processes other than `lives`. */
   without(...lives: readonly Life[]): readonly Life[] {
     return this.up.filter((life) => !lives.includes(life));
@@ -75,7 +95,7 @@ export class Triad {
   /** Waits until one of `lives` is the leader and all of them know it. */
   async decided(lives: readonly Life[] = this.up): Promise<Life> {
     let found: Life | undefined;
-    await this.world.until(() => {
+    await this.#untilOrFault(() => {
       found = lives.find(({ consensus }) => consensus.status().state === 'in-control');
       const id = found?.server.id;
       return id !== undefined && lives.every(({ consensus }) => consensus.status().leader === id);
@@ -83,11 +103,21 @@ export class Triad {
     return found as Life;
   }
 
+  /** Like `decided`, for the time after a fault, when a status may be outdated: a read barrier confirms the leader. */
+  async confirmed(lives: readonly Life[] = this.up): Promise<Life> {
+    for (let deposed = 0; deposed < deposedLeadersMax; deposed++) {
+      const leader = await this.decided(lives);
+      if ((await this.outcome(leader.consensus.readBarrier())) === 'done') return leader;
+      await this.world.pass(this.world.timing.roundMs);
+    }
+    throw new Error(`${deposedLeadersMax} leaders in a row could not confirm a read`);
+  }
+
   /** Waits until all running servers have applied the same, complete log. Returns the commands' texts. */
   async agreed(): Promise<readonly string[]> {
     const inControl = await this.decided();
     await this.world.run(inControl.consensus.readBarrier());
-    await this.world.until(() => this.up.every(({ machine }) => machine.hash() === inControl.machine.hash()));
+    await this.#untilOrFault(() => this.up.every(({ machine }) => machine.hash() === inControl.machine.hash()));
     return inControl.machine.texts;
   }
 
@@ -105,6 +135,23 @@ export class Triad {
   outcome(call: Promise<unknown>): Promise<string> {
     return this.world.run(outcomeOf(call));
   }
+
+  /** Waits for `condition`, but throws as soon as a machine has found a fault, which says more than a timeout. */
+  async #untilOrFault(condition: () => boolean): Promise<void> {
+    const faults = (): string[] => this.up.flatMap(({ machine }) => machine.faults);
+    await this.world.until(() => faults().length > 0 || condition());
+    expect(faults()).toEqual([]);
+  }
+}
+
+/** The members that a server knows, sorted by id. */
+export function membersOf({ consensus }: Life): readonly ConfiguredMember[] {
+  return [...consensus.status().members].sort((a, b) => (a.id < b.id ? -1 : 1));
+}
+
+/** `members`, in which the server of `learner` has no vote. */
+export function withLearner(members: readonly ConfiguredMember[], learner: Life): readonly ConfiguredMember[] {
+  return members.map((member) => (member.id === learner.server.id ? { ...member, voter: false } : member));
 }
 
 /** One line with the parts of the status that `onChange` reports. */

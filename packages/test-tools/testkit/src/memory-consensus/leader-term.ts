@@ -45,7 +45,7 @@ export class LeaderTerm<Result> {
   #transfer: Transfer | undefined;
   #memberChange: MemberChange | undefined;
   /** How much of the pending work the transaction in flight covers. */
-  #sent = { entries: 0, barriers: 0, isTransferOver: false, members: false };
+  #sent = { entries: 0, barriers: [] as readonly Barrier[], isTransferOver: false, members: false };
 
   constructor(term: number, firstIndex: number) {
     this.term = term;
@@ -95,7 +95,8 @@ export class LeaderTerm<Result> {
     if (transfer !== undefined && nowMs >= transfer.untilMs) transfer.isOver = true;
     this.#sent = {
       entries: this.#unconfirmed.length,
-      barriers: this.#barriers.length,
+      // A count would not do: answered barriers leave the list meanwhile, and later ones move up.
+      barriers: [...this.#barriers],
       isTransferOver: transfer?.isOver ?? false,
       members: this.isChangingMembers,
     };
@@ -113,7 +114,7 @@ export class LeaderTerm<Result> {
   /** Called when the transaction has succeeded in this term. `lastIndex` was the end of the log then. */
   confirmed(lastIndex: number): void {
     this.#unconfirmed.splice(0, this.#sent.entries);
-    for (const barrier of this.#barriers.slice(0, this.#sent.barriers)) barrier.throughIndex ??= lastIndex;
+    for (const barrier of this.#sent.barriers) barrier.throughIndex ??= lastIndex;
     this.#answerBarriers();
     if (this.#sent.members) {
       this.#memberChange?.resolve();

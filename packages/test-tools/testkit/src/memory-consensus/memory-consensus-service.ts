@@ -40,8 +40,12 @@ export function createMemoryConsensusService(options: MemoryConsensusServiceOpti
   return serve(new SharedLog(), options);
 }
 
-/** Creates a service around `log`. */
-export function serve(log: SharedLog, options: MemoryConsensusServiceOptions): MemoryConsensusService {
+/** Creates a service around `log`. `wrapLink` wraps each engine's connection to it. */
+export function serve(
+  log: SharedLog,
+  options: MemoryConsensusServiceOptions,
+  wrapLink = (link: ServiceLink): ServiceLink => link,
+): MemoryConsensusService {
   const { runtime, latencyMs = 1, inFlightBytesMax = 16 * 1024 * 1024, snapshotEntries = 1_000 } = options;
   const cuts = new Map<string, 'everything' | 'answers'>();
   const heldRequests = new Map<string, (() => void)[]>();
@@ -97,7 +101,7 @@ export function serve(log: SharedLog, options: MemoryConsensusServiceOptions): M
         }
       },
       create: (context) =>
-        new MemoryConsensus(context, connect(host, context.runtime), { inFlightBytesMax, snapshotEntries }),
+        new MemoryConsensus(context, wrapLink(connect(host, context.runtime)), { inFlightBytesMax, snapshotEntries }),
     }),
     cutOff: (host, from = 'everything') => void cuts.set(host, from),
     heal: (host) => void cuts.delete(host),

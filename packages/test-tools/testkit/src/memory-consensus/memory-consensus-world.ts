@@ -1,7 +1,15 @@
-import { type Consensus, type PeerId, type SharedConsensus, sharedIncarnation, silentLogger } from '@lic/interfaces';
+import {
+  type Consensus,
+  type PeerId,
+  type Runtime,
+  type SharedConsensus,
+  sharedIncarnation,
+  silentLogger,
+} from '@lic/interfaces';
 import type { ConsensusServer, ConsensusWorld } from '../consensus-suite/consensus-world.ts';
 import type { VirtualRuntime } from '../virtual/virtual-runtime.ts';
 import { createVirtualWorld } from '../virtual/virtual-world.ts';
+import type { ServiceLink } from './memory-consensus.ts';
 import { serve } from './memory-consensus-service.ts';
 import { SharedLog } from './shared-log.ts';
 
@@ -16,7 +24,9 @@ export interface MemoryConsensusWorldOptions {
   /** The service's data. */
   readonly log?: SharedLog;
   /** Wraps each engine. */
-  readonly wrap?: (consensus: Consensus<string>) => Consensus<string>;
+  readonly wrap?: (consensus: Consensus<string>, runtime: Runtime) => Consensus<string>;
+  /** Wraps each engine's connection to the service. */
+  readonly link?: (link: ServiceLink) => ServiceLink;
   /** Wraps each server's `join`. */
   readonly join?: (join: SharedConsensus['join']) => SharedConsensus['join'];
 }
@@ -28,10 +38,11 @@ export interface MemoryConsensusWorldOptions {
 export function memoryConsensusWorld({
   log = new SharedLog(),
   wrap = (consensus) => consensus,
+  link,
   join = (inner) => inner,
 }: MemoryConsensusWorldOptions = {}): ConsensusWorld {
   const world = createVirtualWorld({ seed: 1 });
-  const service = serve(log, { runtime: world.runtime('service'), ...bounds });
+  const service = serve(log, { runtime: world.runtime('service'), ...bounds }, link);
   let boots = 0;
 
   const until = async (condition: () => boolean): Promise<void> => {
@@ -66,6 +77,7 @@ export function memoryConsensusWorld({
             timing,
             rankOf: (member) => ids.indexOf(member) + 1,
           }),
+          runtime,
         );
       },
       async kill() {
@@ -76,6 +88,8 @@ export function memoryConsensusWorld({
       resume: () => runtime.resume(),
       cutOff: (from) => service.cutOff(id, from),
       heal: () => service.heal(id),
+      holdRequests: () => service.holdRequests(id),
+      releaseRequests: () => service.releaseRequests(id),
       join: (more) => join(engine.join)({ runtime, logger: silentLogger, ...more }),
     };
   };
@@ -92,6 +106,10 @@ export function memoryConsensusWorld({
       promise.then(settled, settled);
       await until(() => isSettled);
       return promise;
+    },
+    backUp() {
+      const restore = service.backUp();
+      return Promise.resolve(() => Promise.resolve(restore()));
     },
     until,
     pass: async (ms) => void (await world.run({ forMs: ms })),

@@ -6,7 +6,7 @@ testConsensus(
   { describe, it },
   {
     name: 'memory',
-    capabilities: { isShared: true, canCutOff: true, canPause: true },
+    capabilities: { isShared: true, canCutOff: true, canPause: true, canDelay: true, canRestore: true },
     makeWorld: () => Promise.resolve(memoryConsensusWorld()),
   },
 );

@@ -1,12 +1,12 @@
-import type { Consensus, ConsensusEvents, StateMachine } from '@lic/interfaces';
+import type { Consensus, ConsensusEvents, Runtime, StateMachine } from '@lic/interfaces';
 import type { MemoryConsensusWorldOptions } from '../../memory-consensus/memory-consensus-world.ts';
 
 /** Returns options that make a world's engines break a promise. Called for each world. */
 export type Breakage = () => MemoryConsensusWorldOptions;
 
 /** Overrides methods of the engine. */
-export function engine(change: (inner: Consensus<string>) => Partial<Consensus<string>>): Breakage {
-  const wrap = (inner: Consensus<string>): Consensus<string> => ({
+export function engine(change: (inner: Consensus<string>, runtime: Runtime) => Partial<Consensus<string>>): Breakage {
+  const wrap = (inner: Consensus<string>, runtime: Runtime): Consensus<string> => ({
     start: (machine) => inner.start(machine),
     propose: (command, options) => inner.propose(command, options),
     readBarrier: (options) => inner.readBarrier(options),
@@ -17,14 +17,16 @@ export function engine(change: (inner: Consensus<string>) => Partial<Consensus<s
     on: (events) => inner.on(events),
     setElectable: (on) => inner.setElectable(on),
     stop: () => inner.stop(),
-    ...change(inner),
+    ...change(inner, runtime),
   });
   return () => ({ wrap });
 }
 
 /** Intercepts the engine's calls to its state machine. */
-export function machine(change: (inner: StateMachine<string>) => Partial<StateMachine<string>>): Breakage {
-  return engine((consensus) => ({
+export function machine(
+  change: (inner: StateMachine<string>, runtime: Runtime) => Partial<StateMachine<string>>,
+): Breakage {
+  return engine((consensus, runtime) => ({
     start: (inner) =>
       consensus.start({
         prepare: (command) => inner.prepare(command),
@@ -32,7 +34,7 @@ export function machine(change: (inner: StateMachine<string>) => Partial<StateMa
         snapshot: () => inner.snapshot(),
         restore: (chunks) => inner.restore(chunks),
         hash: () => inner.hash(),
-        ...change(inner),
+        ...change(inner, runtime),
       }),
   }));
 }

@@ -11,9 +11,11 @@ import {
   ReversedLog,
   UnfencedLog,
 } from './broken-logs.ts';
+import { safetyMutants } from './safety-mutants.ts';
 
 /** Each mutant breaks one promise and lists the cases that must detect it. */
 export const consensusMutants: readonly Mutant<Breakage>[] = [
+  ...safetyMutants,
   {
     deed: 'answers before anything is durable',
     broken: engine((inner) => ({
@@ -81,7 +83,7 @@ export const consensusMutants: readonly Mutant<Breakage>[] = [
   {
     deed: 'confirms read barriers without asking',
     broken: engine(() => ({ readBarrier: () => Promise.resolve() })),
-    noticedBy: ['a read barrier'],
+    noticedBy: ['a read barrier', 'paused before an answer', 'it commits and confirms nothing more'],
   },
   {
     deed: 'does not wait for preparations',
@@ -142,7 +144,7 @@ export const consensusMutants: readonly Mutant<Breakage>[] = [
           throw isLicError(error, 'UNKNOWN') ? consensusErrors.notInControl(null) : error;
         }),
     })),
-    noticedBy: ['it commits and confirms nothing more'],
+    noticedBy: ['is given up by a server'],
   },
   {
     deed: 'stays leader until it learns of another leader',

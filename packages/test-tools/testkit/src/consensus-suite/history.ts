@@ -1,0 +1,88 @@
+import { errorCode } from '@lic/interfaces';
+import { expect } from '../suite/expect.ts';
+import { bulkyCommand, textOf } from './recording-machine.ts';
+import type { Life, Triad } from './triad.ts';
+
+const certainlyNotApplied = ['REJECTED', 'NOT_IN_CONTROL', 'NO_QUORUM', 'BUSY'];
+
+interface Proposal {
+  readonly life: Life;
+  readonly text: string;
+  /** `pending`, `done` or an error code. */
+  outcome: string;
+  /** The log index that the answer named. */
+  index?: number;
+}
+
+/** Records the calls of a case whose outcomes may vary, and checks that the contract allows them for the final log. */
+export class History {
+  readonly #triad: Triad;
+  readonly #proposals: Proposal[] = [];
+  readonly #staleReads: string[] = [];
+
+  constructor(triad: Triad) {
+    this.#triad = triad;
+  }
+
+  /** Proposes a command that differs from all others, without advancing time. Resolves with its code, or `done`. */
+  async propose(life: Life, bytes = bulkyCommand(this.#proposals.length)): Promise<string> {
+    const proposal: Proposal = { life, text: textOf(bytes), outcome: 'pending' };
+    this.#proposals.push(proposal);
+    try {
+      proposal.index = (await life.consensus.propose(bytes)).index;
+      proposal.outcome = 'done';
+    } catch (error) {
+      proposal.outcome = errorCode(error);
+    }
+    return proposal.outcome;
+  }
+
+  /** Proposes one command after another while `goesOn` holds, until one fails or `count` are answered. */
+  async write(life: Life, count: number, goesOn = (): boolean => true): Promise<void> {
+    for (let written = 0; written < count && goesOn(); written++) if ((await this.propose(life)) !== 'done') return;
+  }
+
+  /** Has the leader of `lives` write so much that a snapshot covers all earlier entries, and waits one round. */
+  async compact(lives?: readonly Life[]): Promise<void> {
+    const { world } = this.#triad;
+    await world.run(this.write(await this.#triad.confirmed(lives), 2 * world.snapshotEntries + 1));
+    await world.pass(world.timing.roundMs);
+  }
+
+  /** Calls a read barrier. If it resolves, the machine must have each command that was answered before the call. */
+  async read({ consensus, machine, server }: Life): Promise<void> {
+    const answered = this.#proposals.filter(({ outcome }) => outcome === 'done');
+    try {
+      await consensus.readBarrier();
+    } catch {
+      return;
+    }
+    const texts = new Set(machine.texts);
+    const missed = answered.find(({ text }) => !texts.has(text));
+    if (missed !== undefined) this.#staleReads.push(`${server.id} confirmed a read without "${missed.text}"`);
+  }
+
+  /** Waits until the running servers agree, and throws if their log contradicts a call. Returns the commands' texts. */
+  async verify(): Promise<readonly string[]> {
+    const { machine } = await this.#triad.confirmed();
+    const texts = await this.#triad.agreed();
+    const faults = [...this.#staleReads];
+    const proposed = new Set(this.#proposals.map(({ text }) => text));
+    for (const text of texts) if (!proposed.has(text)) faults.push(`"${text}" was applied, but never proposed`);
+    const lastIndexes = new Map<Life, number>();
+    for (const { life, text, outcome, index } of this.#proposals) {
+      const [entry, again] = machine.applied.filter((each) => each.text === text);
+      if (outcome === 'done' && entry?.index !== index)
+        faults.push(`"${text}" was answered, but is not entry ${index}`);
+      if (entry === undefined) continue;
+      if (again !== undefined) faults.push(`"${text}" was applied twice`);
+      if (certainlyNotApplied.includes(outcome)) faults.push(`"${text}" failed with ${outcome}, but was applied`);
+      if (entry.index < (lastIndexes.get(life) ?? 0)) faults.push(`"${text}" overtook an earlier proposal`);
+      lastIndexes.set(life, entry.index);
+    }
+    const terms = this.#triad.gains.map(({ term }) => term);
+    if (new Set(terms).size < terms.length) faults.push(`a term was won twice: ${terms.join(', ')}`);
+    expect(faults).toEqual([]);
+    return texts;
+  }
+}
