@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { startLocalCluster, whyNoLocalCluster } from '@lic/consensus-etcd/local-cluster';
+import { hostBindingOf } from '@lic/core';
 import { runtime } from '@lic/runtime';
 import { freeBasePort } from '@lic/support/free-ports';
 import { RunningProcess } from '@lic/support/lic-process';
@@ -27,10 +28,10 @@ function replaced(text: string, old: string, next: string): string {
 }
 
 /** A program of the page, after the page's diff for it. */
-function patched(file: string): string {
+function patched(file: string, diff = file): string {
   const unmarked = (lines: string): string => lines.replaceAll(/^[-+]/gm, '');
   let text = code(`js ${file}`);
-  for (const [, removed = '', added = ''] of code(`diff ${file}`).matchAll(/((?:^-.*\n)+)((?:^\+.*\n)+)/gm))
+  for (const [, removed = '', added = ''] of code(`diff ${diff}`).matchAll(/((?:^-.*\n)+)((?:^\+.*\n)+)/gm))
     text = replaced(text, unmarked(removed), unmarked(added));
   expect(text).not.toBe(code(`js ${file}`));
   return text;
@@ -90,4 +91,30 @@ it('three changed lines make it use etcd', async ({ skip }) => {
   skip(missing !== undefined, missing);
   await using cluster = await startLocalCluster({ runtime, members: 1 });
   await followPage({ server: replaced(patched('server.mjs'), 'http://127.0.0.1:2379', cluster.endpoints[0]!) });
+});
+
+it('a bound server starts after its machine got another disk, but only with hostFacts', async () => {
+  const directory = await mkdtemp(project.at('case-'));
+  const write = (file: string, text: string) => writeFile(join(directory, file), text);
+  const licensed = { machineId: 'd35c'.repeat(8), disks: ['WD-1234567'] };
+  const sign = replaced(code('js sign.mjs'), '7411', String(await freeBasePort()));
+  await write(
+    'sign.mjs',
+    replaced(sign, 'const features', `servers[0].hostId = '${hostBindingOf(licensed)}';\nconst features`),
+  );
+  await outputOf([process.execPath, 'sign.mjs'], directory);
+
+  const startAndStop = async (program: string): Promise<string> => {
+    await write('server.mjs', replaced(program, 'await server.joined;', 'await server.stop();'));
+    return outputOf([process.execPath, 'server.mjs', 'a'], directory);
+  };
+  const bound = patched('server.mjs', 'bound');
+  await expect(startAndStop(bound), 'on another machine').rejects.toThrow('HOST_ID_MISMATCH');
+
+  // A test can't add a disk, so it replaces the result of `hostHere`.
+  const hostFacts = { ...licensed, disks: [...licensed.disks, 'WD-7654321'] };
+  const changed = replaced(bound, 'await hostHere()', JSON.stringify({ hostId: hostBindingOf(hostFacts), hostFacts }));
+  const withoutFacts = replaced(changed, '...identity, hostId, hostFacts', '...identity, hostId');
+  await expect(startAndStop(withoutFacts)).rejects.toThrow('HOST_ID_MISMATCH');
+  await startAndStop(changed);
 });
