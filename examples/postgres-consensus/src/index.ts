@@ -8,6 +8,8 @@ import { parseSettings } from './settings.ts';
 /** A consensus engine that keeps the log in PostgreSQL. Throws `OPTION_INVALID` for invalid settings. */
 export function postgresEngine(settings: Readonly<Record<string, unknown>>): SharedConsensus {
   const { url, snapshotEntries, inFlightBytesMax } = parseSettings(settings);
+  // Opening checks the URL, and makes no connection.
+  void openPostgres(url).close();
   return {
     join: async (join) => joinTriad(openPostgres(url), join),
     create: <Result>(context: ConsensusContext) =>

@@ -4,6 +4,9 @@ import { type Database, firstLease, type Lease, type Snapshot } from './database
 
 const pageEntriesMax = 1_000;
 
+/** With an unencoded `@`, `/`, `?` or `#`, a part of the password would count as the host, and so appear in errors. */
+const urlPattern = /^postgres(ql)?:\/\/([^@/?#]*@)?[^@]+$/;
+
 /** The SQLSTATEs of a failed login, an unknown database or schema, and a missing permission. */
 const refusals = /^(28...|3D000|3F000|42501)$/;
 
@@ -95,6 +98,7 @@ export function openPostgres(url: string): Database {
 
 /** The driver connects when a statement needs it, and so again after a restart of the database. */
 function connect(url: string): postgres.Sql {
+  if (!URL.canParse(url) || !urlPattern.test(url)) throw invalidUrl();
   try {
     return postgres(url, {
       // The second connection saves snapshots.
@@ -109,6 +113,11 @@ function connect(url: string): postgres.Sql {
     });
   } catch {
     // The driver's error may quote the password.
-    throw new LicError('OPTION_INVALID', 'The consensus setting "url" is not a valid PostgreSQL URL.');
+    throw invalidUrl();
   }
+}
+
+function invalidUrl(): LicError {
+  const form = 'postgres://USER:PASSWORD@HOST:PORT/DATABASE, with special characters percent-encoded';
+  return new LicError('OPTION_INVALID', `The consensus setting "url" must have the form ${form}.`);
 }

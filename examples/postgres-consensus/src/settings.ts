@@ -11,7 +11,7 @@ export function parseSettings(settings: Readonly<Record<string, unknown>>): Sett
   const { url, snapshotEntries = 10_000, inFlightBytesMax = 4 * 1024 * 1024, ...others } = settings;
   const [unknown] = Object.keys(others);
   if (unknown !== undefined) throw invalid(unknown, 'is unknown; expected url, snapshotEntries or inFlightBytesMax');
-  if (typeof url !== 'string' || !/^\w+:\/\//.test(url)) throw invalid('url', "must be the database's URL");
+  if (typeof url !== 'string') throw invalid('url', "must be the database's URL");
   return {
     url,
     snapshotEntries: wholeNumber('snapshotEntries', snapshotEntries, 1),

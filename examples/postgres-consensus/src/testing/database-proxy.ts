@@ -27,6 +27,7 @@ export class DatabaseProxy {
   readonly answers = new Valve();
   readonly #sockets = new Set<Socket>();
   readonly #server = createServer({ noDelay: true });
+  #breaksAtAnswer = false;
 
   /** Resolves to the URL that reaches the same database through this proxy. */
   async listen(databaseUrl: string): Promise<string> {
@@ -34,12 +35,21 @@ export class DatabaseProxy {
     const target = { host: url.hostname, port: Number(url.port), noDelay: true };
     this.#server.on('connection', (near) => {
       const far = connect(target);
+      far.on('data', () => {
+        if (this.#breaksAtAnswer) this.reset();
+        this.#breaksAtAnswer = false;
+      });
       this.#forward(near, far, this.requests);
       this.#forward(far, near, this.answers);
     });
     await once(this.#server.listen(0, '127.0.0.1'), 'listening');
     url.port = String((this.#server.address() as AddressInfo).port);
     return url.href;
+  }
+
+  /** Lets the next request take effect, and breaks the connection instead of passing the answer on. */
+  breakAtNextAnswer(): void {
+    this.#breaksAtAnswer = true;
   }
 
   /** Breaks all connections, and loses what they hold. */

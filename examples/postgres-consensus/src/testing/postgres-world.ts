@@ -36,6 +36,16 @@ export async function postgresWorld(databaseUrl: string): Promise<PostgresWorld>
   const url = `${databaseUrl}?search_path=${schema}`;
   const sql = postgres(url, { max: 1, onnotice: false });
   const execute = async (statements: readonly string[]) => void (await sql.unsafe(statements.join(';')).simple());
+  const copyOf = async (from: string): Promise<string> => {
+    const to = newName();
+    await execute([
+      'set transaction isolation level repeatable read',
+      `create schema ${to}`,
+      ...tables.map((table) => `create table ${to}.${table} (like ${from}.${table} including all)`),
+      ...tables.map((table) => `insert into ${to}.${table} table ${from}.${table}`),
+    ]);
+    return to;
+  };
   await execute([`create schema ${schema}`]);
   const hub = new MemoryPeerHub();
   const servers = await Promise.all(
@@ -59,12 +69,14 @@ export async function postgresWorld(databaseUrl: string): Promise<PostgresWorld>
     until: async (condition) => void (await until('the condition of the case', condition)),
     pass: sleep,
     async backUp() {
-      const copy = newName();
-      const copies = tables.map((table) => `create table ${copy}_${table} as table ${table}`);
-      await execute(['set transaction isolation level repeatable read', ...copies]);
-      const restores = tables.map((table) => `delete from ${table}; insert into ${table} table ${copy}_${table}`);
-      // The engine's statements lock the tables in this order too.
-      return () => execute(['lock lic_snapshot, lic_lease, lic_log in exclusive mode', ...restores]);
+      const copy = await copyOf(schema);
+      return async () => {
+        const restored = await copyOf(copy);
+        await execute([
+          `alter schema ${schema} rename to ${newName()}`,
+          `alter schema ${restored} rename to ${schema}`,
+        ]);
+      };
     },
     dispose,
     [Symbol.asyncDispose]: dispose,

@@ -1,0 +1,90 @@
+import { Readable } from 'node:stream';
+import { json } from 'node:stream/consumers';
+import { type Consensus, silentLogger } from '@lic/interfaces';
+import { runtime } from '@lic/runtime';
+import { postgresPassword } from '@lic/support/postgres';
+import { describePostgres } from '@lic/support/testing/describe-postgres';
+import { until } from '@lic/support/waiting';
+import type { ConsensusServer } from '@lic/testkit';
+import { expect, it } from 'vitest';
+import { postgresEngine } from './index.ts';
+import { postgresWorld } from './testing/postgres-world.ts';
+
+/** Starts an engine on a state machine whose result is the list of all commands so far. */
+async function start(server: ConsensusServer): Promise<Consensus<string>> {
+  let texts: readonly string[] = [];
+  const consensus = await server.boot();
+  await consensus.start({
+    prepare() {},
+    apply(_, command) {
+      texts = [...texts, new TextDecoder().decode(command)];
+      return texts.join();
+    },
+    snapshot: () => Readable.from([Buffer.from(JSON.stringify(texts))]),
+    async restore(chunks) {
+      texts = (await json(chunks)) as string[];
+    },
+    hash: () => texts.join(),
+  });
+  return consensus;
+}
+
+async function reaches(consensus: Consensus<string>, state: string): Promise<void> {
+  await until(`the server is ${state}`, () => consensus.status().state === state, { seen: () => consensus.status() });
+}
+
+async function commit(consensus: Consensus<string>, text: string): Promise<string> {
+  await reaches(consensus, 'in-control');
+  return (await consensus.propose(Buffer.from(text))).result;
+}
+
+describePostgres('the engine', (cluster) => {
+  it('says why it is isolated while the database is down, and continues after its restart', async () => {
+    await using world = await postgresWorld(await cluster().createDatabase());
+    const consensus = await start(world.servers[0]!);
+    await commit(consensus, 'before');
+    await cluster().primary.kill();
+    await reaches(consensus, 'isolated');
+    const refusal = String(await consensus.readBarrier().catch(String));
+    await cluster().primary.start();
+    expect(refusal).toContain('the database');
+    expect(refusal).not.toContain(postgresPassword);
+    expect(await commit(consensus, 'after')).toBe('before,after');
+  });
+
+  it('commits a command once if the connection breaks before the answer', async () => {
+    await using world = await postgresWorld(await cluster().createDatabase());
+    const server = world.servers[0]!;
+    const consensus = await start(server);
+    await commit(consensus, 'first');
+    server.proxy.breakAtNextAnswer();
+    expect(await commit(consensus, 'second')).toBe('first,second');
+    await server.kill();
+    expect(await commit(await start(server), 'third')).toBe('first,second,third');
+  });
+
+  it.each([0, 3, 30])('is fenced by a restored log that has grown by %i commands since', async (count) => {
+    await using world = await postgresWorld(await cluster().createDatabase());
+    const server = world.servers[0]!;
+    const witness = await start(server);
+    await commit(witness, 'kept');
+    const restore = await world.backUp();
+    await commit(witness, 'lost');
+    server.proxy.requests.close('paused');
+    await restore();
+    if (count > 0) {
+      const newcomer = await start(world.servers[1]!);
+      for (let done = 0; done < count; done++) await commit(newcomer, 'other');
+    }
+    server.proxy.requests.open('paused');
+    await reaches(witness, 'fenced');
+    expect(witness.status().trouble).toContain('an older copy may have been restored');
+  });
+
+  it('does not wait for a database that refuses the password', async () => {
+    const url = (await cluster().createDatabase()).replace(postgresPassword, 'wrong');
+    const { signal } = new AbortController();
+    const join = { runtime, logger: silentLogger, proposal: Uint8Array.of(1), signal, onWaiting() {} };
+    await expect(postgresEngine({ url }).join(join)).rejects.toMatchObject({ code: 'CONSENSUS_REFUSED' });
+  });
+});
