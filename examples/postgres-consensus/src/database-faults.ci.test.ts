@@ -45,10 +45,10 @@ describePostgres('the engine', (cluster) => {
     await commit(consensus, 'before');
     await cluster().primary.kill();
     await reaches(consensus, 'isolated');
-    const refusal = String(await consensus.readBarrier().catch(String));
+    const { isolatedBecause } = consensus.status();
     await cluster().primary.start();
-    expect(refusal).toContain('the database');
-    expect(refusal).not.toContain(postgresPassword);
+    expect(isolatedBecause).toContain('The database');
+    expect(isolatedBecause).not.toContain(postgresPassword);
     expect(await commit(consensus, 'after')).toBe('before,after');
   });
 

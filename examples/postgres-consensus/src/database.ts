@@ -1,4 +1,4 @@
-import type { ConfiguredMember, LogEntry, PeerId } from '@lic/interfaces';
+import { type ConfiguredMember, errorMessage, type LogEntry, type PeerId } from '@lic/interfaces';
 
 /**
  * What the engine needs from a database. Each call is atomic, sees all calls that were answered before it, and is durable
@@ -60,4 +60,9 @@ export interface Swap {
 export interface Snapshot extends Position {
   readonly members: readonly ConfiguredMember[];
   readonly state: Uint8Array;
+}
+
+/** Why a call failed. If a host has several addresses, Node's error has no message, but contains one error for each. */
+export function reasonOf(error: unknown): string {
+  return errorMessage(error instanceof AggregateError ? error.errors[0] : error);
 }

@@ -1,5 +1,5 @@
-import { errorMessage, isLicError, type SharedJoin } from '@lic/interfaces';
-import type { Database } from './database.ts';
+import { isLicError, type SharedJoin } from '@lic/interfaces';
+import { type Database, reasonOf } from './database.ts';
 
 const retryMs = 250;
 
@@ -17,7 +17,7 @@ export async function joinTriad(database: Database, join: SharedJoin): Promise<U
       } catch (error) {
         signal.throwIfAborted();
         if (isLicError(error, 'CONSENSUS_REFUSED')) throw error;
-        const reason = `The server waits for the database: ${errorMessage(error)}`;
+        const reason = `The server waits for the database: ${reasonOf(error)}`;
         if (reason !== reported) join.onWaiting(reason);
         reported = reason;
       }

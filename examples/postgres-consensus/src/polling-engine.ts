@@ -1,5 +1,6 @@
-import { type ConfiguredMember, type ConsensusState, errorMessage, type PeerId, type Timer } from '@lic/interfaces';
+import type { ConfiguredMember, ConsensusState, PeerId, Timer } from '@lic/interfaces';
 import type { Engine } from '@lic/replication';
+import { reasonOf } from './database.ts';
 import { takeoverDelayMs } from './election.ts';
 import { Leadership } from './leadership.ts';
 import { PeerProgress } from './peer-progress.ts';
@@ -85,7 +86,7 @@ export class PollingEngine<Result> implements Engine {
 
   get isolatedBecause(): string | undefined {
     if (this.#silentMs <= this.#parts.context.timing.electionTimeoutMaxMs) return undefined;
-    return this.#failure === null ? 'the database does not answer' : `the database is unavailable: ${this.#failure}`;
+    return this.#failure === null ? 'The database does not answer' : `The database is unavailable: ${this.#failure}`;
   }
 
   progress(): ReturnType<Engine['progress']> {
@@ -178,7 +179,7 @@ export class PollingEngine<Result> implements Engine {
       }
     } catch (error) {
       // The next round tries again.
-      this.#failure = errorMessage(error);
+      this.#failure = reasonOf(error);
     }
     this.#isStepping = false;
   }
