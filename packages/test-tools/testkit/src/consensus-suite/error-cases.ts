@@ -1,8 +1,9 @@
 import { commandBytesMax, isLicError } from '@lic/interfaces';
 import { expect } from '../suite/expect.ts';
 import type { CaseContext } from './case-context.ts';
+import { History } from './history.ts';
 import { command, textOf } from './recording-machine.ts';
-import { outcomeOf } from './triad.ts';
+import { deposedCodes, outcomeOf } from './triad.ts';
 
 /** Each code says whether the command may still be applied. (`NO_QUORUM`: see the leadership cases.) */
 export function errorCases({ cases: { describe, it }, inTriad }: CaseContext): void {
@@ -59,14 +60,21 @@ export function errorCases({ cases: { describe, it }, inTriad }: CaseContext): v
     it(
       'is BUSY while too many bytes are in flight, and applies nothing; a moment later there is room',
       '`BUSY`: certainly not applied; too many proposals are in flight, try again later.',
-      inTriad(async (triad, { consensus }) => {
+      inTriad(async (triad, leader) => {
+        const history = new History(triad);
         const size = 100_000;
         const fitting = Math.floor(triad.world.inFlightBytesMax / size);
-        const calls = Array.from({ length: fitting + 2 }, () => outcomeOf(consensus.propose(new Uint8Array(size))));
+        const large = (serial: number): Uint8Array => command(`${serial}`.padEnd(size));
+        const calls = Array.from({ length: fitting + 2 }, (_, at) => history.propose(leader, large(at)));
         const codes = await triad.world.run(Promise.all(calls));
-        expect(codes).toEqual([...Array.from({ length: fitting }, () => 'done'), 'BUSY', 'BUSY']);
-        expect(await triad.outcome(consensus.propose(new Uint8Array(size)))).toBe('done');
-        expect((await triad.agreed()).length).toBe(fitting + 1);
+        // On a busy machine, a real engine may lose leadership while it commits this much data.
+        const isDeposed = leader.events.some((event) => event.startsWith('lost'));
+        const allowed = isDeposed ? ['done', ...deposedCodes] : ['done'];
+        expect(codes.slice(0, fitting).filter((code) => !allowed.includes(code))).toEqual([]);
+        expect(codes.slice(fitting)).toEqual(['BUSY', 'BUSY']);
+        await history.verify();
+        expect(await triad.world.run(history.propose(await triad.confirmed(), large(calls.length)))).toBe('done');
+        await history.verify();
       }),
     );
   });

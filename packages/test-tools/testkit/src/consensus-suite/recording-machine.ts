@@ -106,7 +106,8 @@ export function bulkyCommand(serial: number): Uint8Array {
 export function textOf(bytes: Uint8Array): string {
   const isText = bytes.length <= 1_000 && bytes.every((byte) => byte >= 0x20 && byte < 0x7f);
   if (isText) return new TextDecoder().decode(bytes);
-  const hash = bytes.reduce((sum, byte) => Math.imul(sum ^ byte, 0x01000193), 0x811c9dc5);
+  let hash = 0x811c9dc5 | 0;
+  for (let at = 0; at < bytes.length; at++) hash = Math.imul(hash ^ bytes[at]!, 0x01000193);
   return `${bytes.length} bytes #${(hash >>> 0).toString(16)}`;
 }
 
