@@ -13,7 +13,7 @@ import { root } from './process.mjs';
 /** The directory of the package `@lic/server`. */
 export const serverDirectory = join(root, 'apps/server');
 
-/** The script's path in that package. `bin/lic.js` runs it. */
+/** The script's path in that package. `bin/launch.js` runs it. */
 export const commandScript = 'dist/command/lic.cjs';
 
 /**

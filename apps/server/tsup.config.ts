@@ -1,3 +1,7 @@
 import { preset } from '../../tooling/tsup.ts';
 
-export default preset({ entry: { testing: 'src/test-server/index.ts' } });
+export default {
+  ...preset({ entry: { index: 'src/index.ts', testing: 'src/test-server/index.ts' } }),
+  // The launcher finds the bundled command relative to its own file.
+  external: [/^node:/, '@lic/server/bin/launch.js'],
+};

@@ -1,7 +1,8 @@
 // `node pack-offline.mjs DIRECTORY NAME…` packs built packages with all that they depend on, so that a test can install
 // them without a registry. The tarballs have no declarations, because a test run builds none.
+// For the name of an example, it packs only what the example depends on.
 import { basename, dirname, join } from 'node:path';
-import { manifestOf, publishedDirectories, withDependencies } from '../packages.mjs';
+import { manifestOf, packageDirectories, publishedDirectories, withDependencies } from '../packages.mjs';
 import { succeed } from '../process.mjs';
 import { inTemporaryDirectory } from './files.mjs';
 import { packStaged } from './pack.mjs';
@@ -9,10 +10,10 @@ import { shippedDependenciesOf, stagePackage } from './stage.mjs';
 
 const [destination = '.', ...names] = process.argv.slice(2);
 const published = publishedDirectories();
-const named = published.filter((directory) => names.includes(manifestOf(directory).name));
+const named = packageDirectories().filter((directory) => names.includes(manifestOf(directory).name));
 const needed = withDependencies(named, shippedDependenciesOf);
 const ours = needed.filter((directory) => published.includes(directory));
-const thirdParty = needed.filter((directory) => !published.includes(directory));
+const thirdParty = needed.filter((directory) => !published.includes(directory) && !named.includes(directory));
 
 await inTemporaryDirectory(async (stage) => {
   const staged = (/** @type {string} */ directory) => join(stage, basename(directory));

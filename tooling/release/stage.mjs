@@ -26,7 +26,8 @@ const unpublished = /[.]test[.]|^testing$|^fixtures$|[.]md$/;
  */
 export const stagePackage = async (from, to, { withTypes } = { withTypes: true }) => {
   // The type check writes the declarations of libraries only.
-  if (from === serverDirectory) await succeed(process.execPath, [compiler, '-p', join(from, 'tsconfig.exports.json')]);
+  if (from === serverDirectory && withTypes)
+    await succeed(process.execPath, [compiler, '-p', join(from, 'tsconfig.exports.json')]);
   const manifest = publishedManifest(from);
   const wanted = withTypes ? manifest : withoutKeys(manifest, ['types']);
   if (from === clientDirectory) await stageClientCode(wanted, to);
@@ -87,7 +88,7 @@ const publishedManifest = (directory) => {
 
 /**
  * The directories of the packages that an installed package needs. The command's dependencies are bundled, so for
- * `@lic/server` only those of the test server count.
+ * `@lic/server` only those of its exports count.
  *
  * @param {string} directory
  */
@@ -95,7 +96,7 @@ export const shippedDependenciesOf = (directory) => {
   if (directory === clientDirectory)
     return dependenciesOf(directory).filter((other) => !bundledIntoClient.includes(manifestOf(other).name));
   if (directory !== serverDirectory) return dependenciesOf(directory);
-  const imported = reachedFrom([join(directory, 'src/test-server/index.ts')])
+  const imported = reachedFrom(['src/index.ts', 'src/test-server/index.ts'].map((entry) => join(directory, entry)))
     .flatMap(importsOf)
     .map((name) => name.replace(/\/internal$/, ''));
   return dependenciesOf(directory).filter((other) => imported.includes(manifestOf(other).name));

@@ -17,6 +17,7 @@ const slowFiles: readonly string[] = [
   'labs/e2e/src/borrow.ci.test.ts',
   'labs/e2e/src/tutorials/tutorials.ci.test.ts',
   'labs/e2e/src/tutorials/build-a-server.ci.test.ts',
+  'labs/e2e/src/tutorials/custom-command.ci.test.ts',
   'labs/e2e/src/released/side-by-side.ci.test.ts',
   'packages/test-tools/simulator/src/seeds/seeds.ci.test.ts',
   'packages/vendor-side/vendor-office/src/ten-years.ci.test.ts',

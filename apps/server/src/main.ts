@@ -14,6 +14,7 @@ import { printError, style } from './output/print.ts';
 import { startLookupThreads } from './system/lookup-threads.ts';
 import { closeLostStreams } from './system/lost-terminal.ts';
 import { closeUnaskedDebugger } from './system/no-debugger.ts';
+import { installPlugIns, type PlugIns } from './system/plug-ins.ts';
 import { usageErrorCodes } from './system/usage-error.ts';
 
 process.once('exit', closeLostStreams);
@@ -25,12 +26,16 @@ const jobStartMs = 200;
  * Runs `lic` with these arguments, and resolves to the exit code: 0 for success, 1 for a denial or failure, 2 for a
  * usage error. `lic run` returns the exit code of its program.
  */
-export async function run(args: readonly string[]): Promise<number> {
+export async function run(args: readonly string[], plugIns?: PlugIns): Promise<number> {
   let exitCode = 0;
   const program = buildProgram((code) => {
     exitCode = code;
   });
   try {
+    if (plugIns !== undefined) {
+      const { checkPlugIns } = await import('./config/check-plug-ins.ts');
+      installPlugIns(checkPlugIns(plugIns));
+    }
     await program.parseAsync(withLongOptions(args), { from: 'user' });
     return exitCode;
   } catch (error) {
@@ -45,7 +50,7 @@ export async function run(args: readonly string[]): Promise<number> {
 }
 
 /** Runs `lic` as this process, with its arguments and exit code. */
-export async function start(): Promise<void> {
+export async function start(plugIns?: PlugIns): Promise<void> {
   const args = argumentsForName(process);
   if (args === undefined) {
     printError('lmutil: this is lic, which has only the command lmstat. For administration, see lic --help.');
@@ -62,7 +67,7 @@ export async function start(): Promise<void> {
   // Node uses exit code 13 for a top-level await that never settles. An unfinished command must not look like a
   // success.
   process.exitCode = 13;
-  process.exitCode = await run(args);
+  process.exitCode = await run(args, plugIns);
 }
 
 /** Loads the modules of a short job, so that the code cache has them compiled. */

@@ -1,4 +1,5 @@
 // Code that only lic's own packages use. It may change in any version.
+export { schemeOf, withoutScheme } from './address-scheme.ts';
 export { asideName } from './aside-name.ts';
 export { type DraftFileSystem, replaceAtomically } from './atomic-replacement.ts';
 export { type AnswerTimeout, BlockedTime, blockAdvice, blockLimits, setAnswerTimeout } from './blocked-time.ts';

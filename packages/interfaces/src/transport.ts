@@ -221,7 +221,10 @@ export interface Listener {
  * If the name's lookup is the cause of `DIAL_TIMEOUT` or `DIAL_FAILED`, `lookupFailureOf` says how.
  */
 export interface Transport {
-  /** The URL schemes it serves, without colon: `['tcp', 'tls']`. */
+  /**
+   * The URL schemes it serves, without colon: `['tcp', 'tls']`. A scheme is in lower case. It begins with a letter, and
+   * may go on with letters, digits, `+`, `-` and `.`.
+   */
   readonly schemes: readonly string[];
   /**
    * Maps each scheme without TLS to the scheme with TLS, as in `{ tcp: 'tls' }`, even if the transport serves only the

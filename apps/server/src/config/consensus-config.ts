@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { plugIns } from '../system/plug-ins.ts';
 
 const isEndpoint = (text: string): boolean =>
   /^https?:\/\/[^/?#]+\/?$/.test(text) && URL.canParse(text) && !new URL(text).username;
@@ -11,7 +12,8 @@ const etcdSchema = (file: z.ZodType<string, string>) =>
       kind: z.literal('etcd').meta({
         type: '`raft`, `etcd`',
         default: '`raft`',
-        description: "`raft`: on the servers' own disks. `etcd`: in an etcd cluster, which the other keys describe.",
+        description:
+          "`raft`: on the servers' own disks. `etcd`: in an etcd cluster, which the other keys describe. A [custom build](../guides/custom-command.md) may have more kinds, with keys of their own.",
       }),
       endpoints: z.array(z.string().refine(isEndpoint, 'expected http://host:port or https://host:port')).min(1).meta({
         type: 'URLs',
@@ -54,10 +56,28 @@ const etcdSchema = (file: z.ZodType<string, string>) =>
     });
 
 /** The key `consensus`; `file` is the schema of a path. */
-export const consensusSchema = (file: z.ZodType<string, string>) =>
-  z.discriminatedUnion('kind', [raftSchema, etcdSchema(file)], {
-    error: 'expected {kind: raft}, or {kind: etcd, endpoints: …}',
+export function consensusSchema(file: z.ZodType<string, string>) {
+  const kinds = Object.keys(plugIns().engines);
+  // A plug-in checks its own keys.
+  const added = kinds.map((kind) => z.looseObject({ kind: z.literal(kind) }));
+  const forms = ['{kind: raft}', ...kinds.map((kind) => `{kind: ${kind}, …}`), 'or {kind: etcd, endpoints: …}'];
+  const expected = `expected ${forms.join(', ')}`;
+  // The manual and the errors take their keys from the last alternative.
+  return z.discriminatedUnion('kind', [raftSchema, ...added, etcdSchema(file)], {
+    error: ({ code }) =>
+      code === 'invalid_union' ? `${expected}; this command was built with no other engine` : expected,
   });
+}
+
+/** Whether the log is in a service that all servers share, and not on their own disks. */
+export function hasSharedLog({ consensus }: { readonly consensus?: { readonly kind: string } | undefined }): boolean {
+  return (consensus?.kind ?? 'raft') !== 'raft';
+}
+
+/** Whether a checked value of `consensus` has the keys of etcd. */
+export function isEtcd(consensus: { readonly kind: string }): consensus is EtcdConfig {
+  return consensus.kind === 'etcd';
+}
 
 /** The value of `consensus` for etcd. */
 export type EtcdConfig = z.output<ReturnType<typeof etcdSchema>>;

@@ -16,7 +16,7 @@ export const siteConfigSchema = (file: z.ZodType<string, string>, key: z.ZodType
         z.strictObject({
           vendor: z.string().min(1).describe('The name that is shown.'),
           servers: z
-            .array(z.string().refine(isDialable, addressExpected))
+            .array(z.string().refine(isDialable, { error: addressExpected }))
             .min(1)
             .meta({ type: 'addresses', description: 'One address of each server.' }),
           vendorKey: key.meta({ type: 'key or path', description: "That vendor's public key." }),

@@ -1,5 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import { certificatesIn } from '@lic/runtime/internal';
+import { isEtcd } from '../config/consensus-config.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import { readPem } from '../files/read-file.ts';
 
@@ -25,7 +26,7 @@ export function readCertificateFiles(config: ServerConfig): Promise<readonly Cer
   ): Promise<CertificateFiles> => ({ key, cert: await readAll(paths?.cert), ca: await readAll(paths?.ca) });
   return Promise.all([
     read('tls', tls),
-    read('consensus.tls', consensus.kind === 'etcd' ? consensus.tls : undefined),
+    read('consensus.tls', isEtcd(consensus) ? consensus.tls : undefined),
     read('directory', directory),
     read('signIn', signIn),
     read('alerts', alerts),

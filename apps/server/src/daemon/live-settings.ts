@@ -5,12 +5,13 @@ import type { AlertOptions, DirectoryOptions, SignInOptions } from '@lic/server-
 import { RenewableTls, type TlsSettings } from '@lic/sockets/node';
 import { tcp } from '@lic/transport-tcp';
 import { ws } from '@lic/transport-ws';
-import { hostIn } from '../config/address.ts';
+import { hasHostAndPort, hostIn } from '../config/address.ts';
 import { loadOrMakeAdminToken } from '../config/admin-token.ts';
 import { asConfigError } from '../config/as-config-error.ts';
 import { readTlsFiles } from '../config/read-credentials.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import { loadOrMakeCertificate } from '../keys/certificate.ts';
+import { plugIns } from '../system/plug-ins.ts';
 import { readAlerts } from './alerts/read-alerts.ts';
 import { type CertificateFiles, readCertificateFiles } from './certificate-files.ts';
 import { readDirectory } from './read-directory.ts';
@@ -45,7 +46,8 @@ export class LiveSettings {
     this.signIn = signIn;
     this.#tls = new RenewableTls(tls);
     const trustedProxies = config.trustedProxies && parseAddressRanges(config.trustedProxies);
-    this.transports = [tcp, ws].map((make) => make({ tls: this.#tls, trustedProxies }));
+    const builtIn = [tcp, ws].map((make) => make({ tls: this.#tls, trustedProxies }));
+    this.transports = [...builtIn, ...plugIns().transports];
   }
 
   /** Throws `CONFIG_INVALID`. */
@@ -114,7 +116,7 @@ export async function readConfiguredTls(tls: NonNullable<ServerConfig['tls']>): 
 
 /** The names and IP addresses that clients may use for a server bound to these addresses. */
 function localHostNames(addresses: readonly string[]): readonly string[] {
-  const bound = addresses.map(hostIn);
+  const bound = addresses.filter(hasHostAndPort).map(hostIn);
   const named = bound.filter((host) => host !== '0.0.0.0' && host !== '::');
   return [...new Set([hostname(), 'localhost', '127.0.0.1', '::1', ...named])];
 }

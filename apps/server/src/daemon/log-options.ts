@@ -1,5 +1,6 @@
 import { fileLogStore, raft } from '@lic/consensus';
 import { type EtcdOptions, etcd } from '@lic/consensus-etcd';
+import { errorMessage, LicError, type SharedConsensus } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import type { DiskServerOptions, SharedServerOptions } from '@lic/server-app';
 import { asConfigError } from '../config/as-config-error.ts';
@@ -9,15 +10,62 @@ import { readTlsFiles } from '../config/read-credentials.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import { fileKinds } from '../files/file-kinds.ts';
 import { readText } from '../files/read-file.ts';
+import { type EngineFactory, plugIns } from '../system/plug-ins.ts';
+import { usageError } from '../system/usage-error.ts';
 
 type LogOptions = Pick<DiskServerOptions, 'consensus' | 'store'> | Pick<SharedServerOptions, 'consensus'>;
 
-/** The configured consensus engine, with its log store if it needs one. */
+type Engine = (config: ServerConfig) => Promise<LogOptions>;
+
+/** The configured consensus engine, with its log store if it needs one. Throws `CONFIG_INVALID`. */
 export async function logOptions(config: ServerConfig): Promise<LogOptions> {
-  const { consensus, snapshotEntries, data } = config;
-  const limits = snapshotEntries === undefined ? {} : { snapshotEntries };
-  if (consensus.kind === 'etcd') return { consensus: etcd({ ...(await etcdOptions(consensus)), limits }) };
-  return { consensus: raft(limits), store: fileLogStore({ directory: logDirectory(data), runtime }) };
+  const { kind } = config.consensus;
+  const engine = engines().get(kind);
+  if (engine === undefined) throw unusable(kind, 'this command was built without it');
+  return engine(config);
+}
+
+/** The engines of this command, by `consensus.kind`. */
+function engines(): ReadonlyMap<string, Engine> {
+  const added = Object.entries(plugIns().engines).map(([kind, create]) => [kind, plugInEngine(create)] as const);
+  return new Map([['raft', raftEngine], ['etcd', etcdEngine], ...added]);
+}
+
+const limitsOf = ({ snapshotEntries }: ServerConfig) => (snapshotEntries === undefined ? {} : { snapshotEntries });
+
+async function raftEngine(config: ServerConfig): Promise<LogOptions> {
+  return { consensus: raft(limitsOf(config)), store: fileLogStore({ directory: logDirectory(config.data), runtime }) };
+}
+
+async function etcdEngine(config: ServerConfig): Promise<LogOptions> {
+  // The kind that has selected this engine has also selected its schema.
+  const options = await etcdOptions(config.consensus as EtcdConfig);
+  return { consensus: etcd({ ...options, limits: limitsOf(config) }) };
+}
+
+function plugInEngine(create: EngineFactory): Engine {
+  return async ({ consensus: { kind, ...settings } }) => {
+    let consensus: SharedConsensus | undefined;
+    try {
+      consensus = await create(settings);
+    } catch (error) {
+      throw unusable(kind, errorMessage(error), error);
+    }
+    if (typeof consensus?.join === 'function' && typeof consensus.create === 'function') return { consensus };
+    throw new LicError(
+      'OPTION_INVALID',
+      `options of main: engines.${kind}: expected it to return an object with the methods join and create`,
+    );
+  };
+}
+
+/** The message quotes no setting, since any of them may be a secret. */
+function unusable(kind: string, reason: string, cause?: unknown): LicError {
+  return usageError(
+    `The configuration can't be used:\n  consensus (kind: ${kind}): ${reason}`,
+    'CONFIG_INVALID',
+    cause,
+  );
 }
 
 async function etcdOptions(config: EtcdConfig): Promise<EtcdOptions> {

@@ -1,6 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { sha256Hex } from '@lic/core';
+import { withoutScheme } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
 import * as z from 'zod';
 import { makeDirectory } from '../files/make-directory.ts';
@@ -23,9 +24,8 @@ const directory = (): string => stateDirectory('sign-ins');
 
 /** The same for all ways to write the address of one port. */
 const portOf = (address: string): string =>
-  address
+  withoutScheme(address)
     .toLowerCase()
-    .replace(/^\w+:\/\//, '')
     .replace(/^localhost:/, '127.0.0.1:');
 
 const hasExpired = ({ until }: SavedSignIn): boolean => Date.parse(until) <= runtime.now();

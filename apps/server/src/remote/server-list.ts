@@ -6,13 +6,14 @@ import { parseServers, parseSetting, type Setting } from '@lic/client/node';
 import { errorCode, errorMessage, type TransportFactory } from '@lic/interfaces';
 import { pastedSecret } from '@lic/interfaces/internal';
 import { httpProxy, type TcpOptions, tcp } from '@lic/transport-tcp';
-import { isDialable } from '../config/address.ts';
+import { hasHostAndPort, isDialable, requireTransports } from '../config/address.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import { fileKinds } from '../files/file-kinds.ts';
 import { readPem, readText } from '../files/read-file.ts';
 import { readVendorKey } from '../keys/key-files.ts';
 import { printError } from '../output/print.ts';
 import { userName } from '../system/own-user.ts';
+import { plugIns } from '../system/plug-ins.ts';
 import { usageError } from '../system/usage-error.ts';
 import { type ConfiguredTriad, configIn, configuredTriad, triadAddresses } from './default-servers.ts';
 import { findHostedSeats, type HostedSeats, namedActivation } from './hosted-seats.ts';
@@ -122,10 +123,10 @@ export async function listServers(options: ServerListOptions): Promise<readonly 
 
 /** An entry of `--servers` has a form that products accept, or is a whole address, which may also have an IPv6 zone. */
 function addressesIn(entry: string): readonly string[] {
-  if (isDialable(entry.trim())) return [entry.trim()];
+  if (isDialable(entry.trim()) && hasHostAndPort(entry.trim())) return [entry.trim()];
   try {
     const addresses = parseServers(entry, '--servers');
-    if (addresses.length > 0) return addresses;
+    if (addresses.length > 0) return requireTransports(addresses, '--servers');
   } catch (error) {
     throw usageError(errorMessage(error));
   }
@@ -143,9 +144,11 @@ function serversFromEnvironment(): string | undefined {
 
 /** What `--servers` names, or else LIC_SERVERS unless there is a `--dir`. */
 export function settingOf({ servers, dir }: ConnectOptions): Setting {
+  const source = servers === undefined ? 'LIC_SERVERS' : '--servers';
+  const variable = dir === undefined ? process.env['LIC_SERVERS'] : undefined;
   try {
-    if (servers !== undefined) return parseSetting(servers, '--servers');
-    return parseSetting((dir === undefined && process.env['LIC_SERVERS']) || '', 'LIC_SERVERS');
+    const { addresses, paths } = parseSetting(servers ?? variable ?? '', source);
+    return { addresses: requireTransports(addresses, source), paths };
   } catch (error) {
     throw usageError(errorMessage(error));
   }
@@ -240,7 +243,7 @@ export function resolveProxy({ proxy }: ServerListOptions): TcpOptions['proxy'] 
 /** The transports of the command. With `ca`, these CAs must have signed the certificates of servers. */
 export function transportsWith(ca?: Uint8Array, proxy?: TcpOptions['proxy']): readonly TransportFactory[] {
   const options = { proxy, ...(ca && { tls: { dial: { ca: Buffer.from(ca) } } }) };
-  return [tcp(options), wsOnDemand(options)];
+  return [tcp(options), wsOnDemand(options), ...plugIns().transports];
 }
 
 /** The vendor's public key: `--vendor-key`, else that of the triad in `--dir`, else LIC_VENDOR_KEY. */

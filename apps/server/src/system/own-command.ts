@@ -1,12 +1,19 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { isCustomBuild } from './plug-ins.ts';
 import { quoted } from './shell-words.ts';
 
 const isSingleExecutable = (): boolean => process.getBuiltinModule('node:sea').isSea();
 
 /** The program and arguments that start this `lic` as another process. */
 export function ownCommand(...args: readonly string[]): readonly [program: string, args: readonly string[]] {
-  return [process.execPath, isSingleExecutable() ? args : [...process.argv.slice(1, 2), ...args]];
+  return [process.execPath, isSingleExecutable() ? args : [...nodeFlags(), ...process.argv.slice(1, 2), ...args]];
+}
+
+/** A custom build may need Node's flags to load, such as `--import`. Only one process can have the debugger's port. */
+function nodeFlags(): readonly string[] {
+  if (!isCustomBuild()) return [];
+  return process.execArgv.filter((flag, at, all) => !flag.startsWith('--inspect') && all[at - 1] !== '--inspect-port');
 }
 
 /** The command that the user types to start this `lic`, for hints. */

@@ -9,6 +9,8 @@ import { serverFileBytesMax, serverFiles } from './setting-locations.ts';
 test.each([
   ['lic1', ['tls://lic1:7411']],
   ['lic1:1, 2@lic2;@lic3', ['tls://lic1:1', 'tls://lic2:2', 'tls://lic3:7411']],
+  ['h2://a:1,H2://2@b x-y.z+tls://[::1]:3', ['h2://a:1', 'h2://b:2', 'x-y.z+tls://[::1]:3']],
+  ['unix:///run/a.sock,b', ['unix:///run/a.sock', 'tls://b:7411']],
   ['1@a:2@b', ['tls://a:1', 'tls://b:2']],
   ['tcp://a TCP://5@b wss://c', ['tcp://a:7411', 'tcp://b:5', 'wss://c:7412']],
   ['\uFEFF# ours\r\n[::1]:5 # first\r\n5@[::1]\r\n', ['tls://[::1]:5']],
@@ -16,11 +18,14 @@ test.each([
   expect(parseServers(text)).toEqual(servers);
 });
 
-test.each(['a:0', 'a:65536', '1@a:2', '7411', '::1', 'http://a:80', '/opt/license.dat'])('%s is refused', (entry) => {
-  expect(() => serversFrom({ vendor: 'acme', env: { LIC_SERVERS: entry } })).toThrow(
-    `"${entry}" in LIC_SERVERS is not`,
-  );
-});
+test.each(['a:0', 'a:65536', '1@a:2', '7411', '::1', 'h2://', '2h://a:80', '/opt/license.dat'])(
+  '%s is refused',
+  (entry) => {
+    expect(() => serversFrom({ vendor: 'acme', env: { LIC_SERVERS: entry } })).toThrow(
+      `"${entry}" in LIC_SERVERS is not`,
+    );
+  },
+);
 
 test("the vendor's variable overrides the common one, and both override files", () => {
   const home = testDirectory();

@@ -7,7 +7,8 @@ export interface Address {
   readonly port: number;
 }
 
-const pattern = /^([a-z]+):\/\/(?:\[([0-9a-f:.]+(?:%[\w.-]+)?)\]|([\w.-]+)):(\d{1,5})$/i;
+/** It matches any scheme, since the transport's own list decides. */
+const pattern = /^([^:]+):\/\/(?:\[([0-9a-f:.]+(?:%[\w.-]+)?)\]|([\w.-]+)):(\d{1,5})$/i;
 
 /**
  * Parses `scheme://host:port`, with IPv6 hosts in brackets. Throws `ADDRESS_INVALID` for anything else, and for a port

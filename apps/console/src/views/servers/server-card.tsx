@@ -1,5 +1,6 @@
 import type { StatusEvent } from '@lic/http-api';
 import { plain } from '@lic/interfaces';
+import { withoutScheme } from '@lic/interfaces/internal';
 import { controlReasonText } from '@lic/protocol';
 import { describeForming } from '@lic/protocol/api';
 import { connection } from '../../page/connection.ts';
@@ -53,7 +54,7 @@ export function ServerCard({ server: { name, rank, state, drained }, children }:
 
 /** A server's machine, with the port if another server has the same host. */
 export function ServerHost({ server, servers }: { readonly server: Server; readonly servers: readonly Server[] }) {
-  const endpointOf = ({ addresses: [first = ''] }: Server): string => first.replace(/^\w+:\/\//, '');
+  const endpointOf = ({ addresses: [first = ''] }: Server): string => withoutScheme(first);
   const hostOf = (one: Server): string => endpointOf(one).replace(/:\d+$/, '');
   const isShared = servers.some((other) => other !== server && hostOf(other) === hostOf(server));
   return <p class="host">{plain(isShared ? endpointOf(server) : hostOf(server))}</p>;

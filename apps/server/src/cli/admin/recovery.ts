@@ -61,7 +61,7 @@ const consequences = [
   'Nothing is granted until the longest hold time has passed, so that no seat is granted twice.',
   'If the data directory is damaged, the log after the damage is lost.',
   'Running servers with an older copy or another history keep a copy of their log, and are resynced. Any other server must return with an empty data directory.',
-  'With the log in etcd: entries lost there are lost as above, and the other servers return after `lic repair`.',
+  'With a shared log, as in etcd: entries lost there are lost as above, and the other servers return after `lic repair`.',
 ] as const;
 
 const rollbackConsequences = [

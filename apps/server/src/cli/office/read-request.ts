@@ -7,7 +7,7 @@ import { plain } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
 
 /** A field that `lic identity` prints, as a line or in JSON. Each value has a prefix with a colon, unlike prose. */
-const fieldPattern = /\b(key|hostId|address)(?:": ?"|[^\S\n]+)(\w+:[^\s"]+)/g;
+const fieldPattern = /\b(key|hostId|address)(?:": ?"|[^\S\n]+)([\w+.-]+:[^\s"]+)/g;
 
 /** Reads the file of `--request` or `--rehost`. */
 export async function readRequest(path: string): Promise<LicenseRequest> {

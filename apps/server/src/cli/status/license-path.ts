@@ -3,6 +3,7 @@ import { parseServers } from '@lic/client/node';
 import { parseLicense, splitLicenses } from '@lic/core';
 import { serversOfLicense } from '@lic/flexnet';
 import { errorMessage } from '@lic/interfaces';
+import { requireTransports } from '../../config/address.ts';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { readAnyText } from '../../files/read-file.ts';
 import { printError } from '../../output/print.ts';
@@ -38,7 +39,11 @@ export async function readLicensePath(text: string, source: string): Promise<rea
 async function readEntry(entry: string, source: string): Promise<readonly PathServer[]> {
   const hasScheme = entry.includes('://');
   const isFile = !hasScheme && (/[\\/]|^[^@]*\.(?:lic|dat|json)$/i.test(entry) || existsSync(entry));
-  if (!isFile) return parseServers(entry, source).map((address) => ({ address, isSchemeAssumed: !hasScheme }));
+  if (!isFile)
+    return requireTransports(parseServers(entry, source), source).map((address) => ({
+      address,
+      isSchemeAssumed: !hasScheme,
+    }));
   const { text } = await readAnyText(entry, fileKinds.flexnetLicense);
   const servers = text.trimStart().startsWith('{')
     ? parseLicense(splitLicenses(text)[0]).servers.map(({ address }) => ({ address, isSchemeAssumed: false }))

@@ -18,7 +18,7 @@ function configSchema(base: string) {
     .transform((file) => resolve(base, file));
   const releasedAt = z.union(releaseSchema.options, 'expected a date such as 2026-12-31');
   const vendor = z.strictObject({
-    servers: z.array(z.string().refine(isDialable, addressExpected)).min(1),
+    servers: z.array(z.string().refine(isDialable, { error: addressExpected })).min(1),
     /** The vendor's public key, or its file. */
     vendorKey: z.union([z.string().regex(/^(ed25519|rsa):/, keyExpected), path], keyExpected),
     ca: path.optional(),

@@ -2,6 +2,7 @@ import { stat } from 'node:fs/promises';
 import { checkServerIdentity, joinLicenses, needsSharedLog, type VerifiedLicenses, verifyLicenses } from '@lic/core';
 import { errorCode, LicError } from '@lic/interfaces';
 import { configuredServers } from '../../config/configured-servers.ts';
+import { hasSharedLog } from '../../config/consensus-config.ts';
 import type { ServerConfig } from '../../config/server-config.ts';
 import { licenseFiles } from '../../daemon/license-file.ts';
 import { nearestExisting } from '../../files/nearest-existing.ts';
@@ -21,9 +22,10 @@ const notPossible = (why: string): LicError => new LicError('RESTORE_NOT_POSSIBL
 
 /** Changes nothing. Throws `RESTORE_NOT_POSSIBLE`, and the errors of licenses and keys. */
 export async function planRestore({ ledger }: Backup, config: ServerConfig): Promise<RestorePlan> {
-  if (config.consensus.kind !== 'raft')
+  const { kind } = config.consensus;
+  if (hasSharedLog(config))
     throw notPossible(
-      'This server keeps its log in etcd. Restore a backup of etcd, or configure the server to keep its log on disk.',
+      `This server keeps its log in ${kind}. Restore a backup of ${kind}, or configure the server to keep its log on disk.`,
     );
   await checkOwner(config.data);
   const identity = await readIdentity(config.identity);

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { readUsageFileName } from '@lic/core';
 import { errorCode, LicError } from '@lic/interfaces';
 import { adminTokenPath } from '../../config/admin-token.ts';
+import { hasSharedLog } from '../../config/consensus-config.ts';
 import { firstStartMiB, logDirectory, usageDirectory } from '../../config/data-paths.ts';
 import type { ServerConfig } from '../../config/server-config.ts';
 import { usesOwnCertificate } from '../../daemon/live-settings.ts';
@@ -98,7 +99,7 @@ async function checkSecret(path: string): Promise<void> {
 }
 
 async function checkLog(config: ServerConfig): Promise<void> {
-  if (config.consensus.kind !== 'raft') return;
+  if (hasSharedLog(config)) return;
   const directory = logDirectory(config.data);
   const names = await namesIn(directory);
   if (!names.some((name) => name.endsWith('.seg'))) await checkSpace(config.data, config);
@@ -127,9 +128,9 @@ async function checkOtherFiles(data: string): Promise<readonly Finding[]> {
   }
 }
 
-async function checkSpace(directory: string, { consensus }: ServerConfig): Promise<void> {
+async function checkSpace(directory: string, config: ServerConfig): Promise<void> {
   const disk = await statfs(directory).catch(() => undefined);
-  if (consensus.kind !== 'raft' || disk === undefined || disk.blocks === 0) return;
+  if (hasSharedLog(config) || disk === undefined || disk.blocks === 0) return;
   const freeMiB = Math.floor((disk.bavail * disk.bsize) / 2 ** 20);
   if (freeMiB < firstStartMiB)
     throw new LicError('ENOSPC', `The disk of ${directory} has ${freeMiB} MiB left. A log needs ${firstStartMiB} MiB.`);

@@ -2,13 +2,15 @@ import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { createConnection, createServer } from 'node:net';
 import type { License } from '@lic/core';
-import { errorCode, fixedResolver } from '@lic/interfaces';
-import { isLoopback } from '@lic/interfaces/internal';
-import { hostIn, portIn } from '../../config/address.ts';
+import { errorCode, fixedResolver, silentLogger } from '@lic/interfaces';
+import { isLoopback, schemeOf } from '@lic/interfaces/internal';
+import { runtime } from '@lic/runtime';
+import { hasHostAndPort, hasTransport, hostIn, isPlugInAddress, portIn } from '../../config/address.ts';
 import { configuredServers } from '../../config/configured-servers.ts';
 import type { ServerConfig } from '../../config/server-config.ts';
 import { connect } from '../../remote/requests.ts';
 import { transportsWith } from '../../remote/server-list.ts';
+import { plugIns } from '../../system/plug-ins.ts';
 import { missedFamilies } from './address-families.ts';
 import { type Finding, failed, passed, warning } from './finding.ts';
 import { listenAddress, localAddress } from './server-addresses.ts';
@@ -29,7 +31,9 @@ const bindFailures: Readonly<Record<string, string>> = {
  */
 export async function checkListening(addresses: readonly string[], key?: string): Promise<readonly Finding[]> {
   const findings: Finding[] = [];
-  const sockets = addresses.map((address) => ({ address, socket: createServer((client) => client.destroy()) }));
+  const sockets = addresses
+    .filter((address) => !isPlugInAddress(address))
+    .map((address) => ({ address, socket: createServer((client) => client.destroy()) }));
   for (const { address, socket } of sockets) {
     try {
       await once(socket.listen(portIn(address), hostIn(address)), 'listening');
@@ -43,8 +47,24 @@ export async function checkListening(addresses: readonly string[], key?: string)
       );
     }
   }
+  for (const address of addresses.filter(isPlugInAddress)) findings.push(await checkPlugInListening(address, key));
   await Promise.all(sockets.map(({ socket }) => once(socket.close(), 'close')));
   return findings;
+}
+
+/** Only the plug-in knows what its address means, so it listens there for a moment. */
+async function checkPlugInListening(address: string, key: string | undefined): Promise<Finding> {
+  const transport = plugIns()
+    .transports.map((create) => create({ runtime, logger: silentLogger }))
+    .find(({ schemes }) => schemes.includes(schemeOf(address) ?? ''));
+  try {
+    const listener = await transport?.listen(address, { onConnection: (connection) => connection.close() });
+    await listener?.close();
+    return passed('listen', `${address} is free`);
+  } catch (error) {
+    const isOwn = key !== undefined && (await answersAt(address, key));
+    return isOwn ? passed('listen', `${address} is in use by this server, which runs`) : failed('listen', error);
+  }
 }
 
 /** A firewall may drop the packets for a port that is not in use yet. */
@@ -103,7 +123,7 @@ export async function checkServers(
 ): Promise<readonly Finding[]> {
   const servers = configuredServers(config, license);
   const resolving = servers.flatMap(({ name, addresses }) =>
-    [...new Set(addresses.map(hostIn))].map((host) =>
+    [...new Set(addresses.filter(hasHostAndPort).map(hostIn))].map((host) =>
       resolve(host).then(
         ({ address }) => passed('servers', `${name} is at ${host}${address === host ? '' : ` (${address})`}`),
         (error: unknown) =>
@@ -116,18 +136,25 @@ export async function checkServers(
     ),
   );
   const unknown = (config.servers ?? []).filter(({ name }) => !servers.some((server) => server.name === name));
+  const unserved = servers.flatMap(({ addresses }) => addresses).filter((address) => !hasTransport(address));
   const own = servers.find((server) => server.key === key)?.addresses ?? [];
   const unbound = own.filter((advertised) => !config.listen.some((bound) => accepts(bound, advertised)));
   return [
     ...(await Promise.all(resolving)),
     ...unknown.map(({ name }) => warning('servers', `The license names no server ${name}, so this entry is ignored.`)),
+    ...unserved.map((address) =>
+      warning(
+        'servers',
+        `This command has no transport for ${address}. Use the vendor's build of it, or set \`servers\`.`,
+      ),
+    ),
     ...unbound.map((address) =>
       warning(
         'listen',
         `Clients connect to this server at ${address}, but it does not listen there. Is that port forwarded?`,
       ),
     ),
-    ...(await Promise.all(own.map((address) => checkFamilies(address, config.listen)))).flat(),
+    ...(await Promise.all(own.filter(hasHostAndPort).map((address) => checkFamilies(address, config.listen)))).flat(),
   ];
 }
 
@@ -144,7 +171,8 @@ async function checkFamilies(advertised: string, listen: readonly string[]): Pro
 }
 
 function accepts(bound: string, advertised: string): boolean {
-  const isWebSocket = (address: string): boolean => /^ws/i.test(address);
+  if (!hasHostAndPort(advertised)) return bound === advertised;
+  const protocolOf = (address: string) => schemeOf(address.replace(/^tls:/i, 'tcp:').replace(/^wss:/i, 'ws:'));
   const isReached = !isLoopback(hostIn(bound)) || isLoopback(hostIn(advertised));
-  return isReached && portIn(bound) === portIn(advertised) && isWebSocket(bound) === isWebSocket(advertised);
+  return isReached && portIn(bound) === portIn(advertised) && protocolOf(bound) === protocolOf(advertised);
 }

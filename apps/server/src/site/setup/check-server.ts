@@ -4,6 +4,7 @@ import { checkServerIdentity, featureGraceEndMs, type License, needsSharedLog, v
 import { errorMessage, LicError } from '@lic/interfaces';
 import { noticeLine } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
+import { hasSharedLog } from '../../config/consensus-config.ts';
 import { logDirectory, usageDirectory } from '../../config/data-paths.ts';
 import type { ServerConfig } from '../../config/server-config.ts';
 import { readAlerts } from '../../daemon/alerts/read-alerts.ts';
@@ -62,19 +63,19 @@ export async function checkServer(config: ServerConfig, licenseText?: string): P
 }
 
 /** Whether the server has run before. A failed start leaves the log directory, but no usage record. */
-async function hasLog({ data, consensus }: ServerConfig): Promise<boolean> {
-  const records = await readdir(usageDirectory(data)).catch(() => []);
-  return consensus.kind === 'raft' && existsSync(logDirectory(data)) && records.length > 0;
+async function hasLog(config: ServerConfig): Promise<boolean> {
+  const records = await readdir(usageDirectory(config.data)).catch(() => []);
+  return !hasSharedLog(config) && existsSync(logDirectory(config.data)) && records.length > 0;
 }
 
-function checkLicense(license: License, { consensus }: ServerConfig): readonly Finding[] {
+function checkLicense(license: License, config: ServerConfig): readonly Finding[] {
   const findings = [passed('license', `${license.id} for ${license.licensee}, signed by ${license.vendor}`)];
   const expired = license.features.filter((feature) => featureGraceEndMs(feature) <= runtime.now()).length;
   if (expired > 0)
     findings.push(
       warning('license', `Features that have expired: ${expired} of ${license.features.length}. See lic inspect.`),
     );
-  const limit = consensus.kind === 'raft' ? needsSharedLog(license) : null;
+  const limit = hasSharedLog(config) ? null : needsSharedLog(license);
   if (limit !== null) findings.push(failed('consensus', new LicError('SERVERS_NEED_SHARED_LOG', limit)));
   return findings;
 }

@@ -1,8 +1,8 @@
 import { isIPv6 } from 'node:net';
 import { hostname } from 'node:os';
 import { type LicenseServer, licenseServerSchema } from '@lic/core';
-import { isLoopback } from '@lic/interfaces/internal';
-import { hostIn, isDialable, portIn } from '../../config/address.ts';
+import { isLoopback, withoutScheme } from '@lic/interfaces/internal';
+import { hostIn, isDialable, isPlugInAddress, portIn } from '../../config/address.ts';
 import { usageError } from '../../system/usage-error.ts';
 
 /** An entry of `servers` in a configuration. */
@@ -36,14 +36,23 @@ export function addressServers(
     name,
     addresses: addressesOf(typed[at] ?? '', portIn(address), hasWeb),
   }));
-  const endpoints = addressed.flatMap(({ addresses }) => addresses.map((address) => address.replace(/^\w+:\/\//, '')));
+  const endpoints = addressed.flatMap(({ addresses }) => addresses.map(withoutScheme));
   const twice = endpoints.find((endpoint, at) => endpoints.indexOf(endpoint) !== at);
   if (twice === undefined) return addressed;
   const hint = hasWeb ? ' Each takes its port and the next one, unless --no-web is given.' : '';
   throw usageError(`Two servers would listen at ${twice}.${hint}`);
 }
 
+/** Throws `USAGE` for the address of a plug-in, since a set-up can't know which ports and interfaces that needs. */
+export function refusePlugInAddress(address: string): void {
+  if (!isPlugInAddress(address)) return;
+  throw usageError(
+    `This command sets up only tls:// and wss:// addresses, not ${address}. Pass --servers with host:port for each server, and then edit \`listen\` and \`servers\` in the configuration.`,
+  );
+}
+
 function addressesOf(text: string, defaultPort: number, hasWeb: boolean): string[] {
+  refusePlugInAddress(text);
   const endpoint = bracketed(text.replace(/^(?:tcp|tls|wss?):\/\//, '').replace(/^(\d+)@(.+)/, '$2:$1'));
   const isWebSocket = /^wss?:\/\//.test(text);
   const first = `${isWebSocket ? 'wss' : 'tls'}://${/:\d+$/.test(endpoint) ? endpoint : `${endpoint}:${defaultPort}`}`;

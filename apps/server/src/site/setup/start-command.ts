@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { debianService } from '../../config/debian-service.ts';
 import { typedCommand } from '../../system/own-command.ts';
+import { isCustomBuild } from '../../system/plug-ins.ts';
 import { quoted } from '../../system/shell-words.ts';
 
 /**
@@ -16,6 +17,8 @@ export function unitOf(
   configPath: string,
   hasUnits = existsSync('/lib/systemd/system/lic.service'),
 ): string | undefined {
+  // The units start the stock command.
+  if (isCustomBuild()) return undefined;
   return hasUnits ? debianService(resolve(configPath))?.unit : undefined;
 }
 

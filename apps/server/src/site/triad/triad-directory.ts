@@ -3,6 +3,7 @@ import { dirname, join, resolve } from 'node:path';
 import { type License, needsSharedLog } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import { stringify } from 'yaml';
+import { hasSharedLog } from '../../config/consensus-config.ts';
 import { parseServerConfig, readServerConfig, type ServerConfigFile } from '../../config/server-config.ts';
 import { makeDirectory } from '../../files/make-directory.ts';
 import { replaceFile } from '../../files/replace-file.ts';
@@ -64,8 +65,7 @@ export async function prepareTriadDirectory(options: TriadDirectoryOptions): Pro
   const { license, text } = chosen;
   const drafts = license.servers.map(({ name, rank }) => draftServer({ options, directory, license, name, rank }));
   const limit = needsSharedLog(license);
-  if (limit !== null && (options.overrides.consensus?.kind ?? 'raft') === 'raft')
-    throw new LicError('SERVERS_NEED_SHARED_LOG', limit);
+  if (limit !== null && !hasSharedLog(options.overrides)) throw new LicError('SERVERS_NEED_SHARED_LOG', limit);
   await checkNotRunning(directory, license.servers);
   const servers = drafts.map(({ server }) => server);
   const isFirstStart = !(await Promise.all(servers.map(({ configPath }) => exists(configPath)))).includes(true);

@@ -3,7 +3,7 @@ import type { SiteMember } from '@lic/protocol/api';
 import { hostIn, portIn } from '../../config/address.ts';
 import { configuredServers } from '../../config/configured-servers.ts';
 import { usageError } from '../../system/usage-error.ts';
-import { type AddressedServer, addressServers } from '../setup/server-addresses.ts';
+import { type AddressedServer, addressServers, refusePlugInAddress } from '../setup/server-addresses.ts';
 
 /** The license's ports are tried first, then those this much higher, and so on. */
 export const portStep = 100;
@@ -39,6 +39,7 @@ export async function chooseAddresses(
     const servers = licensed.map(({ name }, at) => ({ name, addresses: chosen.servers[at]?.addresses ?? [] }));
     return { servers, isAdopted: true };
   }
+  for (const { address } of licensed) refusePlugInAddress(address);
   const known = members.flatMap(({ servers }) => servers);
   // A vendor's servers may be stopped, and their ports are still theirs.
   const usedPorts = new Set(known.flatMap(({ addresses }) => addresses.map(portIn)));
@@ -46,7 +47,7 @@ export async function chooseAddresses(
     const list = licensed.map(({ key, address }) => {
       // The site knows better than the vendor what its machines are called.
       const host = hostIn(known.find((server) => server.key === key)?.addresses[0] ?? address);
-      const scheme = address.startsWith('ws') ? 'wss' : 'tls';
+      const scheme = /^wss?:/.test(address) ? 'wss' : 'tls';
       return `${scheme}://${host.includes(':') ? `[${host}]` : host}:${portIn(address) + attempt * portStep}`;
     });
     const servers = addressServers(list.join(), licensed, hasWeb);

@@ -47,7 +47,7 @@ export async function draftVendor(first: string, { license, vendorKey }: GivenLi
   // The machine's key is copied, so that it can later be replaced for one vendor at a time.
   const identityFrom = existsSync(join(directory, 'identity.key')) ? undefined : site.identity;
   const own = checkServerIdentity(license, await readIdentity(identityFrom ?? join(directory, 'identity.key')));
-  const hasWeb = site.listen.some((address) => address.startsWith('ws'));
+  const hasWeb = site.listen.some((address) => /^wss?:/.test(address));
   const { servers, isAgreed } =
     options.servers === undefined
       ? await agreedAddresses(license, local, hasWeb)

@@ -62,7 +62,7 @@ function ownSetting({ servers = [], serversOrigin }: NodeClientOptions, transpor
   const name = serversOrigin ?? (typeof servers === 'string' ? undefined : originOf(servers));
   // A whole address in a list is left to the transports, since a custom one has a syntax of its own.
   const parse = (entry: string): Setting =>
-    entry !== servers && /^\w+:\/\/[^\s,;]+$/.test(entry)
+    entry !== servers && /^[^\s,;:]+:\/\/[^\s,;]+$/.test(entry)
       ? { addresses: [entry], paths: [] }
       : parseSetting(entry, name);
   return found(() => entries.map(parse), { name }, transports);

@@ -12,6 +12,6 @@ export function needsSharedLog({ servers }: Pick<License, 'servers'>): string | 
   if (length <= 1 || length === 3) return null;
   return (
     `The license names ${length} servers. With local logs, a license must name one server or three; ${length === 2 ? 'two' : 'so many'} need a log ` +
-    'in an etcd cluster (consensus: {kind: etcd, …} in their configuration).'
+    'in an etcd cluster (consensus: {kind: etcd, …} in their configuration), or another shared log.'
   );
 }

@@ -1,3 +1,4 @@
+import { withoutScheme } from '@lic/interfaces/internal';
 import { type Notice, notice } from '@lic/protocol';
 import type { Refusal } from '../../cluster/peers/refusals.ts';
 import type { TriadPeers } from '../../cluster/peers/triad-peers.ts';
@@ -34,7 +35,7 @@ export function refusalNotices(
     // A handshake times out if a server is paused. The notice about its link says so, and ends with the pause.
     if (isReplaced || misdirected.has(cause) || cause === 'HANDSHAKE_TIMEOUT') continue;
     // The port of a server that dials differs for each connection.
-    const host = address.replace(/^\w+:\/\//, '').replace(/:\d+$/, '');
+    const host = withoutScheme(address).replace(/:\d+$/, '');
     const who = peer !== null && roster.isServer(peer) ? `${roster.nameOf(peer)} at ${host}` : host;
     const about = `${cause}/${who}`;
     // This server's own refusal says more than the other side's refusal.
