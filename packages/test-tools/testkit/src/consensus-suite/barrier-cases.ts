@@ -34,7 +34,7 @@ export function barrierCases({ cases: { describe, it }, inTriad, itWith }: CaseC
       inTriad(async (triad, old) => {
         // The responses to these are in flight when the process is paused, and arrive first when it resumes.
         void outcomeOf(old.consensus.readBarrier());
-        void outcomeOf(old.consensus.propose(command('under way')));
+        void outcomeOf(old.consensus.propose(command('in flight')));
         await triad.world.pass(0);
         old.server.pause();
         const next = await triad.decided(triad.without(old));

@@ -4,7 +4,7 @@ import type { CaseContext } from './case-context.ts';
 import { History } from './history.ts';
 import { type Life, membersOf, type Triad } from './triad.ts';
 
-const seeds = [1, 2];
+const seeds = [1, 2, 3];
 
 /** Disturbs a busy triad, and ends the disturbance. */
 type Fault = (triad: Triad, history: History, leader: Life) => Promise<void>;
