@@ -77,6 +77,15 @@ describe('a product that blocks its thread', () => {
     await close();
   });
 
+  test('checks in at a close, even if the license has expired during the block', async () => {
+    const { start } = await machineWith({ expiresAt: '2026-01-01T00:01:00Z' });
+    const { checkout, close, runtime } = await start();
+    const grant = await checkout('compare');
+    runtime.work(100_000);
+    await close();
+    expect(grant.ended).toEqual({ code: 'checkedIn' });
+  });
+
   test('gets no warning about listeners when many operations await one renewal', async () => {
     const callers = 12;
     const { start, store } = await machineWith({ count: callers });

@@ -1,0 +1,8 @@
+import { notice } from '@lic/protocol';
+import { expect, it } from 'vitest';
+import { sharedLogAdvice } from './shared-log-advice.ts';
+
+it('advises only a recovery for a rollback, since stopping all servers would erase the proof', () => {
+  const advice = sharedLogAdvice(notice('ROLLED_BACK', ''), { quorum: true, servers: [] });
+  expect(advice).toMatch(/^Run `lic recover --rolled-back`/);
+});
