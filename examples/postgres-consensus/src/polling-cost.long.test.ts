@@ -12,6 +12,8 @@ import { postgresEngine } from './index.ts';
 
 const members = ['a', 'b', 'c'].map((id) => ({ id, incarnation: sharedIncarnation }));
 const timing = { roundMs: 100, electionTimeoutMinMs: 500, electionTimeoutMaxMs: 1_000 };
+/** The window of the measurement. Polling for its end would add to the CPU time that is measured. */
+const measuredMs = 20_000;
 const machine = { prepare() {}, apply() {}, snapshot: () => Readable.from([]), async restore() {}, hash: () => '' };
 
 async function counters(database: PostgresServer) {
@@ -49,7 +51,7 @@ describePostgres(
       await until('all have caught up', () => servers.every((one) => one.status().appliedIndex > 5_000));
 
       const before = await counters(primary);
-      await sleep(20_000);
+      await sleep(measuredMs);
       const after = await counters(primary);
       const rate = (key: keyof typeof after) => (after[key] - before[key]) / (after.seconds - before.seconds);
       for (const key of ['statements', 'walBytes', 'databaseCpuMs', 'enginesCpuMs'] as const)
