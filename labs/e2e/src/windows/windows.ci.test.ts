@@ -50,7 +50,7 @@ async function finish(run: WineProcess): ReturnType<WineProcess['ended']> {
 async function bundled(entry: string, name: string): Promise<string> {
   const js = "import { createRequire as requireFor } from 'node:module'; const require = requireFor(import.meta.url);";
   const outfile = directory.at(name);
-  const options = { bundle: true, platform: 'node', format: 'esm', banner: { js } } as const;
+  const options = { bundle: true, platform: 'node', format: 'esm', target: 'node20', banner: { js } } as const;
   await build({ ...options, entryPoints: [entry], outfile, conditions: ['@lic/source'] });
   return outfile;
 }
