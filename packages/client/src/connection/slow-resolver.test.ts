@@ -34,6 +34,16 @@ test.each([5_000, 25_000])('lookups of %i ms use up no timeout of a checkout or 
   expect(grant.holds).toBe(true);
 });
 
+test('a block after a slow lookup does not use up the wait for a leader', async () => {
+  const { options, run, world, runtime, triad } = await behindResolver(5_000);
+  triad.setLeader(null);
+  const checkout = createClient({ ...options, controlWaitMs: 2_000 }).checkout('compare');
+  await world.run({ forMs: 5_700 });
+  runtime.work(4_000);
+  world.schedule(4_300, () => triad.setLeader(1));
+  expect((await run(checkout)).holds).toBe(true);
+});
+
 test('a slow lookup does not use up the timeout of a connection to one server', async () => {
   const { options, run, addresses } = await behindResolver(5_000);
   const connection = await run(connectTo(addresses[0] ?? '', { ...options, connectTimeoutMs: 2_000 }));

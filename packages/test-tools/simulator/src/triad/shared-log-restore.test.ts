@@ -146,6 +146,16 @@ describe('a shared log that was restored from a backup', () => {
 });
 
 describe('an intact shared log', () => {
+  it('serves only after the wait for peers that refuse connections, since a firewall may do that', async () => {
+    const cluster = await Cluster.start({ log: 'shared', features });
+    for (const server of cluster.servers) server.kill();
+    await cluster.run(10_000);
+    const startMs = cluster.world.nowMs;
+    await cluster.during(cluster.server(1).start({ isNew: false }));
+    expect(await checkout(cluster)).toBe('granted');
+    expect(cluster.world.nowMs - startMs).toBeGreaterThanOrEqual(4_000);
+  });
+
   it('is not recovered beside a server that lags, and a failover waits for no silent peer', async () => {
     const cluster = await Cluster.start({ log: 'shared', features });
     cluster.service.cutOff(cluster.server(3).name);
