@@ -31,6 +31,8 @@ export class Liveness {
    * logs.
    */
   readonly #lost = new Map<string, { readonly sinceMs: number; readonly behind: number }>();
+  /** The latest term in which a leader was seen, and since when. */
+  #leadership = { term: 0, sinceMs: 0 };
   /** How often a bound was checked. */
   judged = 0;
 
@@ -88,11 +90,16 @@ export class Liveness {
       electionTimeouts * plan.timing.electionTimeoutMaxMs +
       control.server.inspect().ledger.longestHoldMs() +
       clientWayMsMax;
+    const term = control.server.inspect().consensus?.term ?? 0;
+    if (term > this.#leadership.term) this.#leadership = { term, sinceMs: nowMs() };
+    // An overloaded leader may answer each repeat with `BUSY`. Such a call ends only when its client gives up, and a
+    // client gives each new leader `controlWaitMs` (guarantee F4).
+    const retriesFromMs = plan.raft.inFlightMax === undefined ? 0 : this.#leadership.sinceMs;
     for (const product of products()) {
       // One of them is enough, because a stand-by relays.
       const quietMs = Math.min(...core.map(({ name }) => tracker.quietSinceMs([product.name, name]) ?? Infinity));
       for (const { sinceMs, waitMs } of product.pending.values()) {
-        const fromMs = Math.max(sinceMs + waitMs, quietMs, coreHealthyMs);
+        const fromMs = Math.max(sinceMs + waitMs, quietMs, coreHealthyMs, retriesFromMs);
         if (nowMs() - fromMs > boundMs)
           fail(
             'progress',
