@@ -1,13 +1,15 @@
 import { Readable } from 'node:stream';
 import { json } from 'node:stream/consumers';
-import { type Consensus, silentLogger } from '@lic/interfaces';
+import { type Consensus, sharedIncarnation, silentLogger } from '@lic/interfaces';
+import { MemoryPeerHub } from '@lic/replication';
 import { runtime } from '@lic/runtime';
 import { postgresPassword } from '@lic/support/postgres';
 import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { until } from '@lic/support/waiting';
 import type { ConsensusServer } from '@lic/testkit';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { postgresEngine } from './index.ts';
+import { emptyMachine } from './testing/empty-machine.ts';
 import { postgresWorld } from './testing/postgres-world.ts';
 
 /** Starts an engine on a state machine whose result is the list of all commands so far. */
@@ -29,7 +31,7 @@ async function start(server: ConsensusServer): Promise<Consensus<string>> {
   return consensus;
 }
 
-async function reaches(consensus: Consensus<string>, state: string): Promise<void> {
+async function reaches(consensus: Consensus<unknown>, state: string): Promise<void> {
   await until(`the server is ${state}`, () => consensus.status().state === state, { seen: () => consensus.status() });
 }
 
@@ -79,6 +81,30 @@ describePostgres('the engine', (cluster) => {
     server.proxy.requests.open('paused');
     await reaches(witness, 'fenced');
     expect(witness.status().trouble).toContain('an older copy may have been restored');
+  });
+
+  it('leaves the leader in control while a server reads many pages of the log within one round', async () => {
+    const engine = postgresEngine({ url: await cluster().createDatabase() });
+    const hub = new MemoryPeerHub();
+    const members = ['a', 'b'].map((id) => ({ id, incarnation: sharedIncarnation }));
+    // The test ends within the first round, so the lease can't expire.
+    const timing = { roundMs: 600_000, electionTimeoutMinMs: 1_200_000, electionTimeoutMaxMs: 2_400_000 };
+    const formation = { instance: 'test', members };
+    const context = { runtime, logger: silentLogger, formation, timing, rankOf: () => 1 };
+    const boot = async (id: string): Promise<Consensus<void>> => {
+      const self = { id, incarnation: sharedIncarnation };
+      const consensus = engine.create<void>({ ...context, self, network: hub.join(id) });
+      onTestFinished(() => consensus.stop());
+      await consensus.start(emptyMachine);
+      return consensus;
+    };
+    const leader = await boot('a');
+    await reaches(leader, 'in-control');
+    await Promise.all(Array.from({ length: 3_000 }, () => leader.propose(Uint8Array.of(1))));
+    const follower = await boot('b');
+    await until('the follower has caught up', () => follower.status().appliedIndex > 3_000);
+    await leader.readBarrier();
+    expect(follower.status().state).toBe('standby');
   });
 
   it('does not wait for a database that refuses the password', async () => {

@@ -1,6 +1,5 @@
 // Measures the README's figures, with the default timing and with fsync.
 import { readFileSync } from 'node:fs';
-import { Readable } from 'node:stream';
 import { sharedIncarnation, silentLogger } from '@lic/interfaces';
 import { MemoryPeerHub } from '@lic/replication';
 import { runtime } from '@lic/runtime';
@@ -9,12 +8,12 @@ import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { sleep, until } from '@lic/support/waiting';
 import { expect, it, onTestFinished } from 'vitest';
 import { postgresEngine } from './index.ts';
+import { emptyMachine } from './testing/empty-machine.ts';
 
 const members = ['a', 'b', 'c'].map((id) => ({ id, incarnation: sharedIncarnation }));
 const timing = { roundMs: 100, electionTimeoutMinMs: 500, electionTimeoutMaxMs: 1_000 };
 /** The window of the measurement. Polling for its end would add to the CPU time that is measured. */
 const measuredMs = 20_000;
-const machine = { prepare() {}, apply() {}, snapshot: () => Readable.from([]), async restore() {}, hash: () => '' };
 
 async function counters(database: PostgresServer) {
   const calls = "select sum(calls) from pg_stat_statements where userid = 'lic'::regrole";
@@ -43,7 +42,7 @@ describePostgres(
       const servers = members.map((self) => engine.create<void>({ ...context, self, network: hub.join(self.id) }));
       for (const server of servers) {
         onTestFinished(() => server.stop());
-        await server.start(machine);
+        await server.start(emptyMachine);
       }
       const leaderOf = () => until('a server leads', () => servers.find((one) => one.status().state === 'in-control'));
       const leader = await leaderOf();

@@ -22,7 +22,7 @@ export class PollingEngine<Result> implements Engine {
   /** How long no step has succeeded, and the last error in that time. */
   #silentMs = 0;
   #failure: string | null = null;
-  /** How long the polls have found the same lease. */
+  /** How long the polls have found the same lease, and no new entries. */
   #leaseAgeMs = 0;
   #isElectable = true;
   #suspended: string | null = null;
@@ -191,9 +191,11 @@ export class PollingEngine<Result> implements Engine {
     await replica.poll();
     this.#onAnswer();
     const { lease, position, members } = replica;
-    this.#leaseAgeMs = lease.stamp === oldLease.stamp ? this.#leaseAgeMs + context.timing.roundMs : 0;
-    const isCatchingUp = oldPosition.index < position.index && position.index < lease.index;
-    if (isCatchingUp) this.#requestStep();
+    const hasAdvanced = position.index > oldPosition.index;
+    // A server that catches up polls without a break, so those polls don't count as rounds.
+    const isQuietRound = lease.stamp === oldLease.stamp && !hasAdvanced;
+    this.#leaseAgeMs = isQuietRound ? this.#leaseAgeMs + context.timing.roundMs : 0;
+    if (hasAdvanced && position.index < lease.index) this.#requestStep();
     if (this.trouble !== null) return;
     if (this.leader !== null) this.#peers.report(this.leader, replica.applier.index);
 
