@@ -285,6 +285,16 @@ describe('while the leader waits for the answer', () => {
     },
   );
 
+  it('a resume and a second cut outdate the answer, even under the same process id', async () => {
+    const { desk, first, next, request, answer } = await asked();
+    await first.resume(await desk.link(7));
+    await desk.cut(first);
+    next.link.send(answer);
+    expect(next.noting(await next.link.answer(request.id))).toMatchObject(denied);
+    expect(desk.featuresOf(first)).toEqual(['compare']);
+    expect(await desk.ask(next)).toMatchObject(granted);
+  });
+
   it("a session's later requests wait in order, and the answer passes those beyond the connection's limit", async () => {
     const desk = await Desk.start([compare(), compare({ name: 'mesh', count: 500 })]);
     await desk.crashed(7);

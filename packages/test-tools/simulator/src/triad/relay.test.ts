@@ -35,6 +35,22 @@ async function relayed(cluster: Cluster, by: ClusterServer, host?: string): Prom
 const grantsOf = (server: ClusterServer): number => server.server.inspect().ledger.summary().grants;
 const relayedBy = ({ grants }: StatusReport): (string | undefined)[] => grants.map((grant) => grant.relayedBy);
 
+it('a deposed leader relays after a failback', { tags: 'slow' }, async () => {
+  const cluster = await Cluster.start({ features });
+  const primary = cluster.server(1);
+  const link = await cluster.link(primary);
+  await link.admin(primary.adminToken, { verb: 'drain', server: primary.name });
+  await cluster.run(2_000);
+  const deposed = await cluster.leader();
+  expect(deposed.name).not.toBe(primary.name);
+  await link.admin(primary.adminToken, { verb: 'undrain', server: primary.name });
+  await cluster.run(30_000);
+  expect((await cluster.leader()).name).toBe(primary.name);
+
+  const session = await relayed(cluster, deposed);
+  expect(await session.checkout()).toMatchObject({ t: 'granted' });
+});
+
 describe('a stand-by that asks to be avoided', () => {
   it('tells new and connected clients while it is drained', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ features });
