@@ -238,7 +238,17 @@ export const importOrder = {
     'queries',
     'node',
   ],
-  'packages/server-app/src': ['edge', 'options', 'cluster', 'usage', 'sessions', 'observe', 'admin', 'lifecycle'],
+  'packages/server-app/src': [
+    'edge',
+    'options',
+    'cluster',
+    'usage',
+    'sessions',
+    'observe',
+    'admin',
+    'hosted',
+    'lifecycle',
+  ],
   'packages/server-app/src/edge': ['.', 'clients', 'relay'],
   'packages/server-app/src/cluster': [
     'peers',

@@ -6,5 +6,5 @@ export { PolicyReviewer } from './admin/policy/policy-reviewer.ts';
 export { acceptClock, type ClockDecision, clockAtStart, decideClock } from './cluster/clock/license-time.ts';
 export { prepareInSlices } from './cluster/replica/preparation-slices.ts';
 export { isAdministrative } from './edge/clients/hub-link.ts';
-export { isKeyValid } from './sessions/credentials.ts';
+export { isKeyValid } from './hosted/credentials.ts';
 export { oldUsageFiles } from './usage/old-files.ts';

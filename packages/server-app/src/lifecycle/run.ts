@@ -12,6 +12,7 @@ import { type RestartRequest, restartAsIs, type SupervisorHandle } from '../clus
 import { readServer, type ServerReadings } from '../observe/metrics/server-readings.ts';
 import type { ServerOptions } from '../options/server-options.ts';
 import type { ApiParts } from './api-backend.ts';
+import { behaviourOf } from './composition/behaviour-of.ts';
 import type { ComposedServer, ServerParts } from './composition/components.ts';
 import { composeMember, composeServer } from './composition/compose.ts';
 import { LocalLogBackend } from './log-backend/local-log-backend.ts';
@@ -45,11 +46,16 @@ export class ServerRun {
     });
     this.joined.catch(() => {});
     const { runtime, timing } = options;
+    const behaviour = behaviourOf(options);
     this.#parts = {
       options,
       transports,
       supervisor,
-      backend: options.store === undefined ? new SharedLogBackend(options, request) : new LocalLogBackend(options),
+      behaviour,
+      backend:
+        options.store === undefined
+          ? new SharedLogBackend(options, request, behaviour.recovery)
+          : new LocalLogBackend(options),
       recovery: {
         joined: this.joined,
         restart: (next) => void runtime.setTimer(timing.roundMs, () => supervisor.restart(next)),

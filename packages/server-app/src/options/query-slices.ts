@@ -1,12 +1,13 @@
+import type { Runtime } from '@lic/interfaces';
 import { inSlices } from '@lic/overload';
-import type { ServerOptions } from './server-options.ts';
+import type { AdminHooks } from './admin-hooks.ts';
 
-/** Runs the work of a query in time slices. A host decides when each slice begins, and charges the server for it. */
+/** Runs the work of a query in time slices. The hook `nextQuerySlice` decides when each slice begins. */
 export async function inQuerySlices<Result>(
-  { runtime, host }: Pick<ServerOptions, 'runtime' | 'host'>,
+  { runtime, adminHooks }: { readonly runtime: Runtime; readonly adminHooks: AdminHooks },
   work: Iterator<void, Result>,
   sliceMsMax?: number,
 ): Promise<Result> {
-  await host?.nextQuerySlice?.();
-  return inSlices(runtime, work, sliceMsMax, host?.nextQuerySlice);
+  await adminHooks.nextQuerySlice?.();
+  return inSlices(runtime, work, sliceMsMax, adminHooks.nextQuerySlice);
 }

@@ -2,7 +2,6 @@ import { SmallMap } from '@lic/interfaces';
 import { limits } from '@lic/overload';
 import type { ClientLink } from '../edge/clients/client-link.ts';
 import { isOverHttp } from '../edge/clients/over-http.ts';
-import type { ServerHost } from '../options/server-host.ts';
 
 /** The connection that a session is bound to. A session has one at a time (guarantee Q2 One connection). */
 export interface Binding {
@@ -17,15 +16,15 @@ export class Bindings {
   /** The sessions of HTTP callers that are between two requests, and so have no connection. */
   readonly #idleOverHttp = new Set<string>();
   readonly #costMs: (link: Pick<ClientLink, 'isEncrypted'>) => number;
-  readonly #host: Pick<ServerHost, 'returnMs'> | undefined;
+  readonly #returnMsMin: () => number;
   #returnMs = 0;
 
   /**
    * `returnMsOfClient` is the time that a server takes for each client that reconnects, ms. Default: `limits.storm`.
-   * The clients of a server with a `host` reconnect together with those of the host's other servers.
+   * `returnMsMin` gives the lower bound of the time for all clients.
    */
-  constructor(returnMsOfClient?: number, host?: Pick<ServerHost, 'returnMs'>) {
-    this.#host = host;
+  constructor(returnMsOfClient?: number, returnMsMin = () => 0) {
+    this.#returnMsMin = returnMsMin;
     this.#costMs = ({ isEncrypted }) =>
       returnMsOfClient ?? (isEncrypted ? limits.storm.tlsReconnectMs : limits.storm.reconnectMs);
   }
@@ -39,7 +38,7 @@ export class Bindings {
   returnMsWith(absentSessions: number): number {
     const bound = this.#bySession.size;
     const sessionMs = bound === 0 ? this.#costMs({ isEncrypted: true }) : this.#returnMs / bound;
-    return Math.max(this.#returnMs + absentSessions * sessionMs, this.#host?.returnMs() ?? 0);
+    return Math.max(this.#returnMs + absentSessions * sessionMs, this.#returnMsMin());
   }
 
   /** The number of sessions whose clients need not reconnect, because they are bound or use HTTP. */

@@ -2,19 +2,14 @@ import { errorCode, type Timer } from '@lic/interfaces';
 import type { MemberContext } from '../cluster/replica/context.ts';
 
 type DeadlineSchedulerParts = Pick<MemberContext, 'runtime' | 'logger' | 'ledger' | 'propose' | 'clock'> & {
-  /** Whether a hosting process runs this server. That process stores the time itself. */
-  readonly isHosted: boolean;
+  /** The longest time without a command, ms. */
+  readonly idleMsMax: number;
 };
 
 /** The longest and shortest pause before the next check, ms. The agreed clock may be stepped meanwhile. */
 const pollMsMax = 60_000;
 const pollMsMin = 10;
 const retryMs = 500;
-/**
- * The longest time without a command, ms. A server that starts measures a leap from its last entry, so it would take a
- * quiet night for one (guarantee T2 No leaps).
- */
-const idleMsMax = 300_000;
 
 /**
  * Proposes a `tick` when the next deadline of license time is due, or the log has been idle for long (guarantee T1
@@ -48,9 +43,9 @@ export class DeadlineScheduler {
 
   /** The license time at which the next tick is due. */
   #dueMs(): number {
-    const { ledger, isHosted } = this.#parts;
+    const { ledger, idleMsMax } = this.#parts;
     const deadlineMs = this.#deadlineMs ?? Infinity;
-    return isHosted ? deadlineMs : Math.min(deadlineMs, ledger.summary().licenseTimeMs + idleMsMax);
+    return Math.min(deadlineMs, ledger.summary().licenseTimeMs + idleMsMax);
   }
 
   #arm(leastMs: number): void {

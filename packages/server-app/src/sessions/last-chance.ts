@@ -2,7 +2,6 @@ import { type DenialCode, type DenialCodeEntry, denialCodes } from '@lic/core';
 import type { SessionMessage } from '@lic/protocol';
 import type { MemberContext } from '../cluster/replica/context.ts';
 import type { ClientLink } from '../edge/clients/client-link.ts';
-import type { ServerHost } from '../options/server-host.ts';
 import type { CrashedProcesses } from './crashed-processes.ts';
 import {
   forecastDenial,
@@ -13,9 +12,10 @@ import {
   shortageOf,
 } from './seat-request.ts';
 import type { RequestContext } from './session-commands.ts';
+import type { LicenseSource } from './session-hooks.ts';
 
 interface LastChanceParts extends Pick<MemberContext, 'ledger' | 'signerGuard'> {
-  readonly host: Pick<ServerHost, 'beforeDenial' | 'onQueued'> | undefined;
+  readonly licenseSource: LicenseSource | undefined;
   readonly crashes: Pick<CrashedProcesses, 'isEmpty' | 'hasPredecessor' | 'free'>;
   readonly contextOf: (features: readonly string[], link: ClientLink) => RequestContext;
   /** Proposes a request before its first `await`, and answers it. */
@@ -26,8 +26,8 @@ interface LastChanceParts extends Pick<MemberContext, 'ledger' | 'signerGuard'> 
 type Chance = Promise<void> | undefined;
 
 /**
- * Holds back a request that would be denied, until the seats of its crashed predecessors are reclaimed, or else the
- * host has looked for a newer license. The request is not in the log meanwhile, so no denial is recorded that either
+ * Holds back a request that would be denied, until the seats of its crashed predecessors are reclaimed, or else a
+ * newer license has been asked for. The request is not in the log meanwhile, so no denial is recorded that either
  * has made false, and it still runs exactly once (I5).
  */
 export class LastChance {
@@ -43,24 +43,25 @@ export class LastChance {
 
   /** Serves a request, now or after its last chance. */
   request(link: ClientLink, message: SessionMessage): Promise<void> {
-    const { host, crashes } = this.#parts;
-    const mayHaveChance = host !== undefined || !crashes.isEmpty;
+    const { licenseSource, crashes } = this.#parts;
+    const mayHaveChance = licenseSource !== undefined || !crashes.isEmpty;
     if (mayHaveChance && isSeatRequest(message)) return this.#serveAfterChance(link, message);
     return this.#serveInOrder(link, message, undefined);
   }
 
-  /** Called for each denial. The host's forecast omits the terms of borrowing, so the next attempt finds the license. */
+  /** Called for each denial. The forecast omits the terms of borrowing, so the next attempt finds the license. */
   denied(code: DenialCode): void {
-    if (mayPurchaseHelp(code)) void this.#parts.host?.beforeDenial();
+    if (mayPurchaseHelp(code)) void this.#parts.licenseSource?.beforeDenial();
   }
 
   async #serveAfterChance(link: ClientLink, message: SeatRequest): Promise<void> {
     const queue = this.#parts.ledger.queueNameOf(message.feature);
     const askedBefore = this.#asked.get(queue) ?? 0;
-    const askHost = (): Chance => this.#askHost(link, message, askedBefore);
+    const askForLicense = (): Chance => this.#askForLicense(link, message, askedBefore);
     const chance =
-      this.#freePredecessors(link, message, askedBefore)?.then((hasFreed) => (hasFreed ? undefined : askHost())) ??
-      askHost();
+      this.#freePredecessors(link, message, askedBefore)?.then((hasFreed) =>
+        hasFreed ? undefined : askForLicense(),
+      ) ?? askForLicense();
     this.#count(queue, message.count);
     try {
       await this.#serveInOrder(link, message, chance);
@@ -99,15 +100,14 @@ export class LastChance {
     return shortage && crashes.free(link, user, shortage);
   }
 
-  /** Asks the host if the request would be denied. */
-  #askHost(link: ClientLink, message: SeatRequest, askedBefore: number): Chance {
-    const { host } = this.#parts;
-    if (host === undefined) return undefined;
+  /** Asks for a newer license if the request would be denied. */
+  #askForLicense(link: ClientLink, message: SeatRequest, askedBefore: number): Chance {
+    const { licenseSource } = this.#parts;
+    if (licenseSource === undefined) return undefined;
     const code = this.#forecast(link, message, { askedBefore, hasBorrowTerms: false });
     if (code === undefined || !mayPurchaseHelp(code)) return undefined;
-    if (!this.#canQueue(link, message)) return host.beforeDenial();
-    if (host.onQueued === undefined) void host.beforeDenial();
-    else host.onQueued();
+    if (!this.#canQueue(link, message)) return licenseSource.beforeDenial();
+    licenseSource.onQueued();
     return undefined;
   }
 

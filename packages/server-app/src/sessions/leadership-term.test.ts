@@ -2,6 +2,7 @@ import { type Denial, recoverVersion } from '@lic/core';
 import { silentLogger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it, vi } from 'vitest';
+import { ownBehaviour } from '../lifecycle/composition/own-behaviour.ts';
 import { LeadershipTerm, type LeadershipTermParts } from './leadership-term.ts';
 
 const holdMs = 10_000;
@@ -21,6 +22,7 @@ function waitingLeader() {
     clock: { stampMs: () => 0 },
     status: { changed() {} },
     recovery: { isDue: () => false, done },
+    hooks: ownBehaviour.termHooks(),
     rivals: { lead() {}, stop() {} },
     createSessions: () => ({ stop() {} }),
     async propose({ kind }: { kind: string }) {

@@ -2,8 +2,8 @@ import { type Denial, parseLicense, recoverVersion, versionNeededBy } from '@lic
 import { errorCode, LicError, type Timer } from '@lic/interfaces';
 import { licensesOf } from '../cluster/license/licenses-of.ts';
 import type { MemberContext } from '../cluster/replica/context.ts';
+import type { Unstamped } from '../cluster/replica/propose.ts';
 import type { RivalWatch } from '../cluster/rivals/rival-watch.ts';
-import type { ServerHost } from '../options/server-host.ts';
 import type { SessionService } from './session-service.ts';
 import { openingIn } from './timed-denial.ts';
 
@@ -22,12 +22,17 @@ export interface LossCheck {
   recovered(): void;
 }
 
-/** What the term of a hosted server does in addition. */
-interface HostedTerm {
-  readonly host: Pick<ServerHost, 'openingWaitMs' | 'onFailed'>;
-  /** Brings the ledger up to the present. */
-  catchUp(): Promise<void>;
-  onServing(): void;
+/** The steps at the beginning of a term that depend on who runs the server. */
+export interface TermHooks {
+  /** Brings the ledger up to the present, before anything is served. */
+  catchUp?(): Promise<void>;
+  /** The command that records a recovery. */
+  readonly recoverCommand: Extract<Unstamped, { kind: 'recover' }>;
+  /** How long checkouts have to stay closed from now on, if the log says that they are closed, ms. */
+  openingWaitMs(longestHoldMs: number): number;
+  /** Called if the term could not begin. `retry` makes another attempt after a pause. */
+  onFailed(error: unknown, retry: () => void): void;
+  onServing?(): void;
 }
 
 export interface LeadershipTermParts
@@ -41,7 +46,7 @@ export interface LeadershipTermParts
   readonly isNew: boolean;
   readonly recovery: Recovery;
   readonly losses?: LossCheck | undefined;
-  readonly hosted?: HostedTerm | undefined;
+  readonly hooks: TermHooks;
   readonly rivals: Pick<RivalWatch, 'lead' | 'stop' | 'recoveredMs'>;
   /** The highest ledger version that all servers know; null if a server does not report its version. */
   readonly versionKnownByAll: () => Promise<number | null>;
@@ -130,23 +135,22 @@ export class LeadershipTerm {
   }
 
   async #begin(term: number): Promise<void> {
-    const { ledger, logger, runtime, recovery, losses, rivals, hosted, propose } = this.#parts;
-    const openingWaitMs = (): number => hosted?.host.openingWaitMs(ledger.longestHoldMs()) ?? ledger.longestHoldMs();
+    const { ledger, logger, runtime, recovery, losses, rivals, hooks, propose } = this.#parts;
+    const openingWaitMs = (): number => hooks.openingWaitMs(ledger.longestHoldMs());
     try {
       const hasLostEntries = losses !== undefined && (await losses.beforeServing());
       if (this.#term !== term) return;
       if (ledger.summary().licenseHash === null) await this.#initialize();
-      if (hosted !== undefined) await hosted.catchUp();
+      if (hooks.catchUp !== undefined) await hooks.catchUp();
       if (hasLostEntries || recovery.isDue()) await this.#recover();
       // The wait of a hosted server may have passed while it slept, and its first checkout must not be denied then.
       if (!ledger.summary().isOpen && openingWaitMs() === 0) await propose({ kind: 'opened' });
     } catch (error) {
       if (this.#term !== term) return;
-      // No other server can take over, and a client waits: the host decides when to try again.
-      if (hosted !== undefined) return hosted.host.onFailed(error);
-      logger.debug('the ledger could not be initialized yet', { code: errorCode(error) });
-      this.#timer = runtime.setTimer(retryMs, () => void this.#begin(term));
-      return;
+      return hooks.onFailed(error, () => {
+        logger.debug('the ledger could not be initialized yet', { code: errorCode(error) });
+        this.#timer = runtime.setTimer(retryMs, () => void this.#begin(term));
+      });
     }
     if (this.#term !== term) return;
     const meeting = rivals.lead();
@@ -154,7 +158,7 @@ export class LeadershipTerm {
     if (this.#term !== term) return;
     this.#serve(this.#parts.createSessions());
     if (!ledger.summary().isOpen) this.#enableCheckouts(term, openingWaitMs());
-    hosted?.onServing();
+    hooks.onServing?.();
   }
 
   #serve(sessions: SessionService | undefined): void {
@@ -197,7 +201,7 @@ export class LeadershipTerm {
     // A server that does not know these rules is fenced until it is updated.
     if (ledger.summary().ledgerVersion < recoverVersion)
       await propose({ kind: 'raiseVersion', ledgerVersion: recoverVersion });
-    const { reply } = await propose({ kind: 'recover', ...(this.#parts.hosted && { isHosted: true }) });
+    const { reply } = await propose({ ...this.#parts.hooks.recoverCommand });
     if (reply.kind === 'rejected') throw new LicError(reply.code, reply.message);
     rivals.recoveredMs = runtime.monotonic();
     this.#parts.losses?.recovered();

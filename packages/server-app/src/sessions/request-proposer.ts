@@ -6,7 +6,6 @@ import type { Unstamped } from '../cluster/replica/propose.ts';
 import type { ClientLink } from '../edge/clients/client-link.ts';
 import { consensusErrorReply, errorReply } from '../edge/clients/refusals.ts';
 import type { AddressShares } from './address-shares.ts';
-import { credentialOf } from './credentials.ts';
 import type { SeatAssigner } from './seat-assigner.ts';
 import {
   borrowCommand,
@@ -16,12 +15,13 @@ import {
   type RequestContext,
   sessionCommand,
 } from './session-commands.ts';
+import type { KeyRules } from './session-hooks.ts';
 
 export interface RequestProposerParts
   extends Pick<MemberContext, 'ledger' | 'propose' | 'clock' | 'status' | 'isHalted'> {
   readonly queue: SeatAssigner;
   readonly shares: AddressShares;
-  readonly isHosted: boolean;
+  readonly keys: Pick<KeyRules, 'credentialOf'>;
 }
 
 const refused = Promise.resolve(undefined);
@@ -82,12 +82,12 @@ export class RequestProposer {
 
   /** The context of a request for these features on this connection at this moment. */
   contextOf(features: readonly string[], link?: ClientLink): RequestContext {
-    const { ledger, queue, isHalted, isHosted } = this.#parts;
+    const { queue, isHalted, keys } = this.#parts;
     return {
       isPastQueue: features.every((feature) => queue.mayPass(feature)),
       isHalted: isHalted(),
       address: link && knownHost(link),
-      credential: isHosted && link !== undefined ? credentialOf(ledger, link) : undefined,
+      credential: link && keys.credentialOf(link),
     };
   }
 

@@ -5,18 +5,19 @@ import type { MemberContext } from '../cluster/replica/context.ts';
 import type { AddressShares } from './address-shares.ts';
 import type { Bindings } from './bindings.ts';
 import type { CrashedProcesses } from './crashed-processes.ts';
-import { closeAfterKeyDenial } from './credentials.ts';
 import type { Disconnects } from './disconnects.ts';
 import type { EndingGrants } from './ending-grants.ts';
 import type { HoldTimers } from './hold-timers.ts';
 import type { SeatAssigner } from './seat-assigner.ts';
+import type { KeyRules } from './session-hooks.ts';
 import { deniedMessage, wireGrant } from './session-replies.ts';
 import type { TimedRequest } from './timed-denial.ts';
 
 export interface SessionEventsParts
-  extends Pick<MemberContext, 'runtime' | 'ledger' | 'options' | 'signerGuard' | 'propose' | 'logger'> {
+  extends Pick<MemberContext, 'ledger' | 'options' | 'signerGuard' | 'propose' | 'logger'> {
   readonly bindings: Bindings;
   readonly queue: Pick<SeatAssigner, 'linkBeingServed'>;
+  readonly keys: Pick<KeyRules, 'denied'>;
   readonly holds: HoldTimers;
   readonly endings: EndingGrants;
   readonly shares: AddressShares;
@@ -153,7 +154,7 @@ export class SessionEvents {
       items: [entry],
     });
     link.send(deniedMessage({ seq: checkoutSeq, claimed, seesNames }, { epoch, denial: shown }));
-    closeAfterKeyDenial(this.#parts.runtime, link, denial);
+    this.#parts.keys.denied(link, denial);
   }
 
   #send(session: string, message: ServerMessage): void {

@@ -6,7 +6,6 @@ import { isOverHttp } from '../edge/clients/over-http.ts';
 import { errorReply } from '../edge/clients/refusals.ts';
 import type { BorrowRequests } from './borrow-requests.ts';
 import type { ClientActivity } from './client-activity.ts';
-import { closeAfterKeyDenial, isKeyValid, mayHaveNewerKey } from './credentials.ts';
 import { LastChance } from './last-chance.ts';
 import type { ReturnEstimate } from './return-estimate.ts';
 import { keyReuseOf } from './reused-key.ts';
@@ -32,7 +31,7 @@ export class SessionService {
   #isStopped = false;
 
   constructor(parts: SessionServiceParts) {
-    const { options, ledger, signerGuard } = parts;
+    const { hooks, ledger, signerGuard } = parts;
     this.#parts = parts;
     this.#components = createTermComponents(parts);
     this.activity = this.#components.activity;
@@ -41,7 +40,7 @@ export class SessionService {
     this.#lastChance = new LastChance({
       ledger,
       signerGuard,
-      host: options.host,
+      licenseSource: hooks.licenseSource,
       crashes: this.#components.crashes,
       contextOf: (features, link) => this.#components.proposer.contextOf(features, link),
       serve: (link, message) => this.#serve(link, message),
@@ -56,8 +55,7 @@ export class SessionService {
 
   /** Answers a request that goes through the log. */
   request(link: ClientLink, message: SessionMessage): Promise<void> {
-    const { options, ledger, clock } = this.#parts;
-    if (options.host !== undefined && mayHaveNewerKey(ledger, { link, message, nowMs: clock.stampMs() })) {
+    if (this.#parts.hooks.keys.needsNewConnection(link, message)) {
       link.close();
       return Promise.resolve();
     }
@@ -96,7 +94,7 @@ export class SessionService {
     if (reply.kind === 'granted' || reply.kind === 'queued') holds.changed(session);
     if (reply.kind === 'granted') {
       disconnects.granted(session);
-      this.#checkHostedLease(session);
+      this.#parts.hooks.leaseChecks.beforeAnswer?.(this.#components.leases, session);
     }
     if (isOpening && 'epoch' in reply && reply.kind !== 'refused') this.#bind(session, link, reply.epoch ?? 0);
     if (message.t === 'borrow' && reply.kind === 'borrowed') {
@@ -104,13 +102,12 @@ export class SessionService {
       return;
     }
     this.#answer(link, reply.kind === 'denied' ? this.#denied(link, message, reply) : replyMessage({ id, seq }, reply));
-    if (reply.kind === 'denied') closeAfterKeyDenial(this.#parts.runtime, link, reply.denial);
+    if (reply.kind === 'denied') this.#parts.hooks.keys.denied(link, reply.denial);
   }
 
   /** An ended personal key does not renew a session that holds nothing, since a session keeps a hosted server awake. */
-  #renewHold({ personalKey }: ClientLink, session: string): void {
-    const { ledger, clock } = this.#parts;
-    const hasKeyEnded = personalKey !== undefined && !isKeyValid(ledger.personalKeyBy?.(personalKey), clock.stampMs());
+  #renewHold(link: ClientLink, session: string): void {
+    const hasKeyEnded = this.#parts.hooks.keys.hasEnded(link);
     if (!hasKeyEnded || this.#mayHoldSeats(session)) this.#components.holds.received(session);
   }
 
@@ -185,7 +182,7 @@ export class SessionService {
     if (this.#isStopped || view === undefined || !bindings.isBoundTo(session, link, epoch)) {
       return this.#refuseHeartbeat(link, message);
     }
-    this.#checkHostedLease(session);
+    this.#parts.hooks.leaseChecks.beforeAnswer?.(this.#components.leases, session);
     const ending = [...endings.of(session)];
     const { returnOverMs, spreadOverMs } = this.returnEstimate.times;
     const leaseMs = view.leaseMsMin;
@@ -249,12 +246,6 @@ export class SessionService {
       if (receipt !== undefined) message.receipt = receipt;
     }
     link.send(message);
-  }
-
-  /** A hosted customer can't size the process, so even a feature's own short lease has to outlast its clients' return. */
-  #checkHostedLease(session: string): void {
-    const { options, ledger } = this.#parts;
-    if (options.host !== undefined) this.#components.leases.check(ledger.session(session)?.leaseMsMin);
   }
 
   #isBound(link: ClientLink, { session, epoch, id }: SessionMessage): boolean {

@@ -20,6 +20,7 @@ import { RequestsInFlight } from './requests-in-flight.ts';
 import { ReturnEstimate } from './return-estimate.ts';
 import { SeatAssigner } from './seat-assigner.ts';
 import { SessionEvents } from './session-events.ts';
+import type { SessionHooks } from './session-hooks.ts';
 import { type TimedRequest, timedDenial } from './timed-denial.ts';
 
 /** What a `SessionService` uses of its server. All of it outlasts the term. */
@@ -39,6 +40,7 @@ export interface SessionServiceParts
     | 'propose'
     | 'isHalted'
   > {
+  readonly hooks: SessionHooks;
   readonly activeClock: ActiveClock;
   readonly borrows: BorrowService;
   /** Gives `NOT_OPEN_YET` the time at which this leader enables checkouts. */
@@ -51,8 +53,9 @@ export type TermComponents = Readonly<ReturnType<typeof createTermComponents>>;
 export function createTermComponents(parts: SessionServiceParts) {
   const { options, runtime, logger, ledger, signerGuard, peers } = parts;
   const { clock, status, isOverloaded, propose, isHalted, activeClock, borrows } = parts;
-  const isHosted = options.host !== undefined;
-  const bindings = new Bindings(options.returnMsOfClient, options.host);
+  const { hooks } = parts;
+  const { keys } = hooks;
+  const bindings = new Bindings(options.returnMsOfClient, hooks.returnMsMin);
   const holds = new HoldTimers({
     runtime,
     logger,
@@ -62,7 +65,7 @@ export function createTermComponents(parts: SessionServiceParts) {
     onReclaiming: (session) => bindings.unbind(session),
   });
   const queue = new SeatAssigner({ bindings, runtime, logger, ledger, signerGuard, isOverloaded, propose, isHalted });
-  const deadlines = new DeadlineScheduler({ runtime, logger, ledger, clock, propose, isHosted });
+  const deadlines = new DeadlineScheduler({ runtime, logger, ledger, clock, propose, idleMsMax: hooks.logIdleMsMax });
   const endings = new EndingGrants(ledger.endingGrants());
   const inFlight = new RequestsInFlight();
   const activity = new ClientActivity({ ledger, bindings, holds, inFlight });
@@ -70,9 +73,8 @@ export function createTermComponents(parts: SessionServiceParts) {
   const disconnects = new Disconnects({ logger, ledger, propose });
   // Absent sessions raise no extension, since they may be dead. The one in force outlasts their return.
   const leases = new LeaseExtender({ returnMs: () => bindings.returnMs, runtime, logger, ledger, propose });
-  // A host would pay for this timer thousands of times, so its servers check when they answer.
-  if (!isHosted) leases.start();
-  const proposer = new RequestProposer({ queue, shares, ledger, clock, status, propose, isHalted, isHosted });
+  hooks.leaseChecks.atStart?.(leases);
+  const proposer = new RequestProposer({ queue, shares, ledger, clock, status, propose, isHalted, keys });
   const crashes = new CrashedProcesses({
     runtime,
     ledger,
@@ -84,10 +86,10 @@ export function createTermComponents(parts: SessionServiceParts) {
     inFlight,
   });
   const withTimes = (denial: Denial, request: TimedRequest): Denial =>
-    timedDenial({ options, ledger, clock, activity, holds }, parts.withOpeningTime(denial), request);
+    timedDenial({ hooks, ledger, clock, activity, holds }, parts.withOpeningTime(denial), request);
   const events = new SessionEvents({
     options,
-    runtime,
+    keys,
     logger,
     ledger,
     signerGuard,

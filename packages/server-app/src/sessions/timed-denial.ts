@@ -5,9 +5,11 @@ import type { ClientActivity } from './client-activity.ts';
 import type { HoldTimers } from './hold-timers.ts';
 import type { Claimed } from './masked-denial.ts';
 import { shortageOf } from './seat-request.ts';
+import type { SessionHooks } from './session-hooks.ts';
 
-export interface TimedDenialParts extends Pick<MemberContext, 'options' | 'ledger' | 'clock'> {
+export interface TimedDenialParts extends Pick<MemberContext, 'ledger' | 'clock'> {
   readonly activity: Pick<ClientActivity, 'hasStoppedResponding'>;
+  readonly hooks: Pick<SessionHooks, 'denialsWithSilentHolders'>;
   readonly holds: Pick<HoldTimers, 'silentMs'>;
 }
 
@@ -20,13 +22,11 @@ export interface TimedRequest {
 
 /** Adds the times to a denial that the ledger can't know, since only the leader knows which holders are silent. */
 export function timedDenial(parts: TimedDenialParts, denial: Denial, request: TimedRequest): Denial {
-  const { options } = parts;
   const items = request.items.filter(({ feature }) => feature === denial.feature);
   const shortage = shortageOf(denial.code, items);
   if (shortage === undefined) return denial;
   const shown = withEarlierProgram(parts, denial, request, shortage);
-  // Hosted leases are long, so a user needs to know of other holders that have gone too. Their sessions are few.
-  const tellsOfOthers = options.host !== undefined && (denial.code === 'NO_SEATS' || denial.code === 'WAIT_OVER');
+  const tellsOfOthers = parts.hooks.denialsWithSilentHolders.includes(denial.code);
   return tellsOfOthers ? withSilentHolder(parts, shown, shortage) : shown;
 }
 

@@ -4,11 +4,20 @@ import type { MemberContext } from '../cluster/replica/context.ts';
 import { createPropose, type Propose } from '../cluster/replica/propose.ts';
 import type { ProposalGate } from '../edge/proposal-gate.ts';
 
+/** Decides when the unsigned lines of the usage record are signed. */
+export interface SigningSchedule {
+  /** The time from now until the next signature, ms. `dueAtMs`: see {@link UsageSigner.dueAtMs}. */
+  waitMs(longestMs: number, dueAtMs: number): number;
+  /** Called after each scheduled signature. */
+  signed?(signer: Pick<UsageSigner, 'schedule'>): void;
+}
+
 interface UsageSignerParts
   extends Pick<
     MemberContext,
     'runtime' | 'logger' | 'options' | 'ledger' | 'propose' | 'status' | 'clock' | 'consensus'
   > {
+  readonly signing: SigningSchedule;
   readonly gate: Pick<ProposalGate, 'closedDuring'>;
 }
 
@@ -89,12 +98,9 @@ export class UsageSigner {
     this.#timer?.cancel();
   }
 
-  /** A hosted server counts from the first unsigned line, so that its signatures don't depend on when it woke. */
   #waitMs(): number {
-    const { options, clock } = this.#parts;
-    const longestMs = options.usage?.signAfterMs ?? signAfterMsDefault;
-    // That line is in the future if the host has set license time back.
-    return options.host === undefined ? longestMs : Math.min(longestMs, this.dueAtMs - clock.stampMs());
+    const { options, signing } = this.#parts;
+    return signing.waitMs(options.usage?.signAfterMs ?? signAfterMsDefault, this.dueAtMs);
   }
 
   async #sign(): Promise<void> {
@@ -110,8 +116,7 @@ export class UsageSigner {
     } finally {
       this.#isSigning = false;
     }
-    // The signature's own command may have added lines, which a waking server would sign as well.
-    if (isSigned && this.#parts.options.host !== undefined) this.schedule();
+    if (isSigned) this.#parts.signing.signed?.(this);
   }
 
   async #serveWaiters(): Promise<void> {

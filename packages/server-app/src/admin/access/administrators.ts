@@ -14,7 +14,6 @@ import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { ClientLink } from '../../edge/clients/client-link.ts';
 import { wrongToken } from '../../edge/clients/refusals.ts';
 import { isSameText } from '../../edge/clients/same-text.ts';
-import { limitKeyOf } from '../../edge/limit-key.ts';
 import { BearerKeys } from './bearer-keys.ts';
 import { type FailedAttempt, FailedAttempts } from './failed-attempts.ts';
 import { RolesInForce } from './roles-in-force.ts';
@@ -29,7 +28,18 @@ const sendersMax = 100;
 
 type AdministratorsParts = Pick<
   ServerContext,
-  'options' | 'runtime' | 'logger' | 'self' | 'ledger' | 'roster' | 'peers' | 'calls' | 'clock' | 'status'
+  | 'options'
+  | 'adminHooks'
+  | 'limitKeyOf'
+  | 'runtime'
+  | 'logger'
+  | 'self'
+  | 'ledger'
+  | 'roster'
+  | 'peers'
+  | 'calls'
+  | 'clock'
+  | 'status'
 >;
 
 /**
@@ -50,7 +60,7 @@ export class Administrators {
   constructor(context: AdministratorsParts) {
     const { options, runtime, logger, ledger, peers, calls, clock, status } = context;
     this.#context = context;
-    this.#attempts = new FailedAttempts({ runtime, logger }, (address) => limitKeyOf(options, address));
+    this.#attempts = new FailedAttempts({ runtime, logger }, context.limitKeyOf);
     this.#tokens = new ServerTokens({ options, runtime, peers, calls });
     this.#roles = new RolesInForce({ runtime, ledger, clock, status });
     this.#bearerKeys = new BearerKeys(runtime, (key) => this.#roles.find(key) !== undefined);
@@ -72,9 +82,9 @@ export class Administrators {
     const { token, proof } = message;
     const key = proof?.key ?? (await adminKeyOf(token ?? '')).publicKey;
     let sender = await this.#senderWith(key);
-    const { host } = this.#context.options;
-    if (sender === undefined && host?.beforeUnknownKey !== undefined) {
-      await host.beforeUnknownKey();
+    const { beforeUnknownKey } = this.#context.adminHooks;
+    if (sender === undefined && beforeUnknownKey !== undefined) {
+      await beforeUnknownKey();
       sender = await this.#senderWith(key);
     }
     const what = message.t === 'admin' ? message.request.verb : 'status';
@@ -96,7 +106,7 @@ export class Administrators {
     const { options, self } = this.#context;
     const isOwnToken = (): boolean => isSameText(secret, options.adminToken);
     if (isOwnToken()) return { by: self, isValid: isOwnToken };
-    const key = await this.#bearerKeys.keyOf(secret, limitKeyOf(this.#context.options, address));
+    const key = await this.#bearerKeys.keyOf(secret, this.#context.limitKeyOf(address));
     const isValid = (): boolean => this.#roles.find(key) !== undefined;
     if (!isValid()) throw await this.#refusal(key, { address, what: 'HTTP' });
     return { by: key, isValid };

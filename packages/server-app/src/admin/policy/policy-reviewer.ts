@@ -1,8 +1,9 @@
 import { invalidPolicy } from '@lic/core/policy-text';
+import type { Runtime } from '@lic/interfaces';
 import { LicError } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
 import { runtime as realRuntime } from '@lic/runtime';
-import type { ServerOptions } from '../../options/server-options.ts';
+import type { AdminHooks } from '../../options/admin-hooks.ts';
 import { type ReviewedPolicy, type ReviewRequest, review } from './review.ts';
 import { ReviewThread } from './review-thread.ts';
 
@@ -15,24 +16,29 @@ const thread = typeof LIC_REVIEW_PROGRAM === 'string' ? new ReviewThread(LIC_REV
 /** The dry runs of one server that may be pending. */
 export const pendingChecksMax = 32;
 
+interface PolicyReviewerParts {
+  readonly runtime: Runtime;
+  readonly adminHooks?: Pick<AdminHooks, 'nextQuerySlice' | 'checkPolicy'>;
+}
+
 /** Parses and checks the policies that one server is sent, without blocking its event loop. */
 export class PolicyReviewer {
-  readonly #options: Pick<ServerOptions, 'runtime' | 'host'>;
+  readonly #parts: PolicyReviewerParts;
   readonly #checks = new SerialQueue();
   #pendingChecks = 0;
 
-  constructor(options: Pick<ServerOptions, 'runtime' | 'host'>) {
-    this.#options = options;
+  constructor(parts: PolicyReviewerParts) {
+    this.#parts = parts;
   }
 
   /** Throws `POLICY_INVALID` with the lines that are wrong. */
   async read(request: ReviewRequest): Promise<ReviewedPolicy> {
-    const { runtime, host } = this.#options;
-    await host?.nextQuerySlice?.();
+    const { runtime, adminHooks } = this.#parts;
+    await adminHooks?.nextQuerySlice?.();
     // Virtual time would not wait for a thread.
     const reviewed = thread && runtime.hasRealTimers ? await thread.review(request) : review(request);
     if (!('document' in reviewed)) throw invalidPolicy(reviewed.errors);
-    host?.checkPolicy(reviewed.document);
+    adminHooks?.checkPolicy?.(reviewed.document);
     if (reviewed.errors.length > 0) throw invalidPolicy(reviewed.errors);
     return reviewed;
   }

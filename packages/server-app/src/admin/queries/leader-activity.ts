@@ -21,7 +21,7 @@ export interface KnownActivity {
 }
 
 export interface LeaderActivityParts
-  extends Pick<ServerContext, 'options' | 'runtime' | 'calls' | 'status' | 'self' | 'clock'> {
+  extends Pick<ServerContext, 'adminHooks' | 'runtime' | 'calls' | 'status' | 'self' | 'clock'> {
   /** Undefined unless this server is the leader. */
   readonly activity: () => Iterator<void, Activity> | undefined;
 }
@@ -34,7 +34,7 @@ export function leaderActivity(parts: LeaderActivityParts): () => Promise<KnownA
   const { runtime, calls, status, self, clock } = parts;
   const own = kept(runtime, keptMs, async () => {
     const work = parts.activity();
-    return work === undefined ? null : inQuerySlices(parts.options, work, limits.lowPriority.searchSliceMsMax);
+    return work === undefined ? null : inQuerySlices(parts, work, limits.lowPriority.searchSliceMsMax);
   });
   calls.handle('sessions.activity', own);
   const ask = async () => {

@@ -4,7 +4,6 @@ import { type Clock, type Concurrency, ConcurrencyLimiter, LowPriorityScheduler,
 import type { QueryRequest } from '@lic/protocol';
 import { type Caller, describeActions, type LicenseFiles, type Licenses } from '@lic/protocol/api';
 import type { ServerContext } from '../../cluster/replica/context.ts';
-import { limitKeyOf } from '../../edge/limit-key.ts';
 import { inQuerySlices } from '../../options/query-slices.ts';
 import type { Administrators } from '../access/administrators.ts';
 import type { AdminOutcome } from '../verbs/verbs.ts';
@@ -50,7 +49,7 @@ export interface QueryServiceParts
   extends RecordQueriesParts,
     StatementParts,
     LeaderActivityParts,
-    Pick<ServerContext, 'roster'> {
+    Pick<ServerContext, 'roster' | 'limitKeyOf'> {
   readonly administrators: Pick<Administrators, 'find'>;
 }
 
@@ -66,14 +65,29 @@ export class QueryService {
   #licenses: Licenses & { readonly hash: string | null } = { hash: null, licenses: [] };
 
   constructor(parts: QueryServiceParts) {
-    const { options, runtime, logger, self, ledger, license, peers, calls, clock, status, usage, activity } = parts;
+    const {
+      options,
+      adminHooks,
+      runtime,
+      logger,
+      self,
+      ledger,
+      license,
+      peers,
+      calls,
+      clock,
+      status,
+      usage,
+      activity,
+    } = parts;
     this.#parts = parts;
     this.#denials = new RecentDenials(ledger);
     this.#record = new RecordQueries({ options, runtime, logger, ledger, clock, usage });
-    this.#statements = new Statements({ options, runtime, self, ledger, license, peers, calls, clock, status }, () =>
-      this.#record.reader(),
+    this.#statements = new Statements(
+      { options, adminHooks, runtime, self, ledger, license, peers, calls, clock, status },
+      () => this.#record.reader(),
     );
-    this.#activity = leaderActivity({ options, runtime, self, calls, status, clock, activity });
+    this.#activity = leaderActivity({ adminHooks, runtime, self, calls, status, clock, activity });
     const surveys = new ConcurrencyLimiter(limits.queries.searches, tooManyRequests);
     this.#lanes = {
       // Callers share a survey, and its time is spent waiting.
@@ -93,19 +107,17 @@ export class QueryService {
 
   /** `by`: as `Administrators.check` gives it; undefined for an anonymous caller. */
   callerOf(by: string | undefined): Caller {
-    const { administrators, options, roster, self } = this.#parts;
+    const { administrators, options, adminHooks, roster, self } = this.#parts;
     const { name = null, role = null } = (by === undefined ? undefined : administrators.find(by)) ?? {};
     const seesNames = hasPermission(role, 'seeNames') || options.areNamesPublic === true;
-    const { signIn, host } = options;
+    const { signIn } = options;
     const offered = signIn && { signIn: { provider: signIn.provider.name, loginRedirect: signIn.loginRedirect } };
-    const renewUrl = host?.renewUrl?.();
-    const hosted = host && { hosted: renewUrl === undefined ? {} : { renewUrl } };
-    return { name, role, seesNames, server: roster.nameOf(self), ...offered, ...hosted };
+    return { name, role, seesNames, server: roster.nameOf(self), ...offered, ...adminHooks.callerDetails() };
   }
 
   /** The caller's permission must have been checked. Rejects with `BUSY` if too many queries wait. */
   async run(query: QueryRequest, address: string, by: string | undefined): Promise<AdminOutcome> {
-    const key = by ?? limitKeyOf(this.#parts.options, address);
+    const key = by ?? this.#parts.limitKeyOf(address);
     const caller = this.callerOf(by);
     const lane = this.#lanes[slowLanes[query.verb] ?? (needsRecordedUsers(query, caller) ? 'history' : 'ledger')];
     const result = await lane(key, () => this.#answer(query, caller, address));
@@ -114,10 +126,10 @@ export class QueryService {
   }
 
   async #answer(query: QueryRequest, caller: Caller, address: string): Promise<AdminOutcome['result']> {
-    const { options, ledger } = this.#parts;
-    await options.host?.nextQuerySlice?.();
+    const { adminHooks, ledger } = this.#parts;
+    await adminHooks.nextQuerySlice?.();
     const sliced = <Page>(work: Iterator<void, Page>) =>
-      inQuerySlices(options, work, limits.lowPriority.searchSliceMsMax);
+      inQuerySlices(this.#parts, work, limits.lowPriority.searchSliceMsMax);
     switch (query.verb) {
       case 'me':
         return caller.role === 'helpdesk' ? { ...caller, role: null, laterRole: caller.role } : caller;

@@ -1,5 +1,5 @@
 import { encodeBase64url, type Statement, statementSignedBytes } from '@lic/core';
-import { errorMessage, LicError } from '@lic/interfaces';
+import { LicError } from '@lic/interfaces';
 import type { UsageReader } from '@lic/usage';
 import * as z from 'zod';
 import type { ServerContext } from '../../cluster/replica/context.ts';
@@ -13,7 +13,7 @@ const confirmedSchema = z.object({ records: z.int(), nowMs: z.number() });
 
 export type StatementParts = Pick<
   ServerContext,
-  'runtime' | 'options' | 'ledger' | 'license' | 'clock' | 'status' | 'calls' | 'peers' | 'self'
+  'runtime' | 'options' | 'adminHooks' | 'ledger' | 'license' | 'clock' | 'status' | 'calls' | 'peers' | 'self'
 >;
 
 /** Computes and signs statements. The caller chooses only the month. */
@@ -56,15 +56,9 @@ export class Statements {
    * report too little. Returns the license time up to which they are complete.
    */
   async #catchUp(): Promise<number> {
-    const { options, runtime, ledger } = this.#parts;
+    const { adminHooks, runtime, ledger } = this.#parts;
     const { records, nowMs } = await this.#confirm().catch((cause: unknown) => {
-      if (options.host !== undefined)
-        throw new LicError('NOT_READY', "The hosted server can't confirm the usage record. Try again.", {
-          cause,
-          retryable: true,
-        });
-      const message = `A statement needs a server in control, of version 0.2.0 or later, that confirms the usage record: ${errorMessage(cause)}`;
-      throw new LicError('NO_QUORUM', message, { cause, retryable: true });
+      throw adminHooks.unconfirmedUsageError(cause);
     });
     for (let waitedMs = 0; ledger.usage().records < records; waitedMs += catchUpStepMs) {
       if (waitedMs >= confirmMs)

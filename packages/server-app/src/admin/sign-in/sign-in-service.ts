@@ -4,7 +4,6 @@ import type { SignInRequest } from '@lic/protocol';
 import * as z from 'zod';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { Propose } from '../../cluster/replica/propose.ts';
-import { limitKeyOf } from '../../edge/limit-key.ts';
 import type { SignInOptions } from '../../options/sign-in-options.ts';
 import { requireSignIns } from '../verbs/administrator-verbs.ts';
 import type { AdminOutcome, OutcomeOf } from '../verbs/verbs.ts';
@@ -32,7 +31,7 @@ type Registration = z.infer<typeof registrationSchema>;
 export interface SignInParts
   extends Pick<
     ServerContext,
-    'options' | 'runtime' | 'logger' | 'self' | 'ledger' | 'peers' | 'calls' | 'clock' | 'status'
+    'options' | 'limitKeyOf' | 'runtime' | 'logger' | 'self' | 'ledger' | 'peers' | 'calls' | 'clock' | 'status'
   > {
   /** Undefined until the server has joined its triad. */
   readonly propose: () => Propose | undefined;
@@ -54,8 +53,8 @@ export class SignInService {
 
   /** Throws `LicError`s: `BUSY`, `NO_QUORUM`, `SIGN_IN_NOT_CONFIGURED`, `NO_ROLE`, and those of the provider. */
   run(request: SignInRequest, address: string): Promise<AdminOutcome> {
-    const { options, ledger, logger } = this.#parts;
-    return this.#limiter.admit(limitKeyOf(options, address), async () => {
+    const { options, ledger, logger, limitKeyOf } = this.#parts;
+    return this.#limiter.admit(limitKeyOf(address), async () => {
       const { signIn } = options;
       if (signIn === undefined)
         throw new LicError('SIGN_IN_NOT_CONFIGURED', 'This server has no `signIn` in its configuration. Use a secret.');

@@ -35,7 +35,7 @@ export class AdminService {
       commit,
       licenseChanges: new SerialQueue(),
       policyChanges: new SerialQueue(),
-      policyReviewer: new PolicyReviewer(context.options),
+      policyReviewer: new PolicyReviewer(context),
     };
     calls.handle('admin.run', async (params, from) => {
       const { by, request: asked } = forwardedSchema.safeParse(params).data ?? { by: from, request: params };

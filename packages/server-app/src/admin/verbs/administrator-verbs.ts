@@ -4,7 +4,7 @@ import { roleTimeMs } from '../access/roles-in-force.ts';
 import type { Verb, VerbContext } from './verbs.ts';
 
 /** Lists the administrators and the sign-ins, as a quorum confirms them. */
-export const admins: Verb<'admins'> = async ({ options, ledger, consensus, clock, runtime }) => {
+export const admins: Verb<'admins'> = async ({ adminHooks, ledger, consensus, clock, runtime }) => {
   await consensus.readBarrier();
   const nowMs = roleTimeMs({ clock, runtime });
   const administrators = ledger.administrators().map(({ untilMs, ...one }) => ({
@@ -15,20 +15,20 @@ export const admins: Verb<'admins'> = async ({ options, ledger, consensus, clock
   const signIns = (ledger.signIns?.() ?? [])
     .filter(({ untilMs }) => nowMs < untilMs)
     .map(({ name, role, subject, untilMs }) => ({ name, role, subject, until: new Date(untilMs).toISOString() }));
-  const alsoToken = options.host === undefined ? ' The admin.token of a server also gives full access.' : '';
+  const count = `${administrators.length} administrator${administrators.length === 1 ? '' : 's'}.`;
   const message =
     administrators.length === 0
       ? 'There are no named administrators. The admin.token of a server gives full access.'
-      : `${administrators.length} administrator${administrators.length === 1 ? '' : 's'}.${alsoToken}`;
+      : [count, ...adminHooks.otherAccess].join(' ');
   return { message, result: { administrators, ...(signIns.length > 0 && { signIns }) } };
 };
 
-export const adminAdd: Verb<'adminAdd'> = async ({ options, ledger, clock, commit }, { name, key, role, forMs }) => {
+export const adminAdd: Verb<'adminAdd'> = async ({ adminHooks, ledger, clock, commit }, { name, key, role, forMs }) => {
   if (role === 'helpdesk') requireSignIns(ledger);
   const isReplaced = ledger.administrators().some((one) => one.name === name && one.key !== key);
   const untilMs = forMs === undefined ? undefined : Math.round(clock.stampMs()) + forMs;
   await commit({ kind: 'admin', name, right: { key, role, ...(untilMs === undefined ? {} : { untilMs }) } });
-  await keepAtHost(options);
+  await keepCopy(adminHooks);
   const until = untilMs === undefined ? undefined : new Date(untilMs).toISOString();
   const end = until === undefined ? '' : ` until ${until.slice(0, 16).replace('T', ' ')} UTC`;
   return {
@@ -37,7 +37,7 @@ export const adminAdd: Verb<'adminAdd'> = async ({ options, ledger, clock, commi
   };
 };
 
-export const adminRemove: Verb<'adminRemove'> = async ({ options, ledger, commit }, { name }) => {
+export const adminRemove: Verb<'adminRemove'> = async ({ adminHooks, ledger, commit }, { name }) => {
   const isNamed = (one: { readonly name: string }): boolean => one.name === name;
   const isSignedIn = ledger.signIns?.().some(isNamed) === true;
   if (isSignedIn && !ledger.administrators().some(isNamed))
@@ -46,7 +46,7 @@ export const adminRemove: Verb<'adminRemove'> = async ({ options, ledger, commit
       `${name} has a role from the identity provider. Take it away there, and then run "lic admin sign-out ${name}".`,
     );
   await commit({ kind: 'admin', name });
-  await keepAtHost(options);
+  await keepCopy(adminHooks);
   if (isSignedIn) await commit({ kind: 'signOut', name });
   return { message: `${name} is no longer an administrator on any server.`, result: { name } };
 };
@@ -67,9 +67,9 @@ export const signOut: Verb<'signOut'> = async ({ ledger, commit }, _request, by)
 };
 
 /** The change is in the ledger already. A failure must not pass for a refusal, after which a new secret is discarded. */
-async function keepAtHost({ host }: VerbContext['options']): Promise<void> {
+async function keepCopy(hooks: VerbContext['adminHooks']): Promise<void> {
   try {
-    await host?.keepAdministrators?.();
+    await hooks.keepAdministrators?.();
   } catch (cause) {
     throw new LicError('UNKNOWN', 'The change of administrators could not be stored completely.', { cause });
   }

@@ -26,8 +26,8 @@ export const revoke: Verb<'revoke'> = async (context, { grants, reason }) => {
 
 /** Ends all grants of a dead holder, in whatever sessions. Grants that it obtains meanwhile are not looked for. */
 export const remove: Verb<'remove'> = async (context, { holder, reason }) => {
-  const { options, ledger } = context;
-  const found = await inQuerySlices(options, grantsOf(ledger, holder));
+  const { ledger } = context;
+  const found = await inQuerySlices(context, grantsOf(ledger, holder));
   const grants = found.filter(({ state }) => state === 'active').map(({ id }) => id);
   if (grants.length === 0) {
     const message = `${holderText(holder)} holds no grant that can be removed. \`lic status\` with a token lists the holders.`;

@@ -95,14 +95,14 @@ type Preview = PolicyPreview & {
 };
 
 async function previewOf(
-  { options, ledger }: VerbContext,
+  { runtime, adminHooks, ledger }: VerbContext,
   document: PolicyDocument,
   newGroups: readonly GroupUpdate[],
 ): Promise<Preview> {
   const inForce = ledger.policy();
   const supposed = new Map(newGroups.map(({ directory, members }) => [directory, members]));
   const preview = await inQuerySlices(
-    options,
+    { runtime, adminHooks },
     ledger.previewPolicy(document, (group) => supposed.get(group)),
   );
   const changesOf = (textsOf: typeof priceTexts) => {
@@ -113,7 +113,7 @@ async function previewOf(
     };
   };
   const [prices, matching] = [changesOf(priceTexts), changesOf(matchingTexts)];
-  const groups = await inQuerySlices(options, groupChangesInSteps(inForce?.document, document));
+  const groups = await inQuerySlices({ runtime, adminHooks }, groupChangesInSteps(inForce?.document, document));
   const directoryGroups = directoryChanges(ledger, document, newGroups);
   return { ...preview, prices, matching, groups, directoryGroups, revision: revisionOf(inForce?.text) };
 }

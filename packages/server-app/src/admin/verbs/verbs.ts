@@ -33,6 +33,7 @@ export interface VerbContext
   extends Pick<
     MemberContext,
     | 'options'
+    | 'adminHooks'
     | 'runtime'
     | 'logger'
     | 'self'
@@ -51,6 +52,7 @@ export interface VerbContext
   readonly administrators: Pick<Administrators, 'checkRole'>;
   readonly alerts: Pick<AlertService, 'test'>;
   readonly reports: NoticeSource;
+  readonly userVerbs: UserVerbs;
   readonly backups: BackupService;
   readonly borrows: BorrowService;
   readonly directory: DirectorySync;
@@ -82,6 +84,9 @@ export type Verb<Name extends ControlRequest['verb']> = (
   request: Extract<ControlRequest, { verb: Name }>,
   by: string,
 ) => Promise<OutcomeOf<Name>>;
+
+/** The verbs that manage personal keys. */
+export type UserVerbs = { readonly [Name in 'userKeys' | 'userAdd' | 'userRemove' | 'userRequire']: Verb<Name> };
 
 /** Whether a verb is carried out by `RecoveryService`. */
 export function isRecoveryRequest(request: AdminRequest): request is RecoveryRequest {

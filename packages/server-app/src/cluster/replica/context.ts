@@ -1,6 +1,7 @@
 import type { DirectoryViews, Ledger, LedgerResult } from '@lic/core';
 import type { HoldingViews } from '@lic/core/internal';
 import type { Consensus, ConsensusTiming, Logger, PeerId, Runtime } from '@lic/interfaces';
+import type { AdminHooks } from '../../options/admin-hooks.ts';
 import type { ServerOptions } from '../../options/server-options.ts';
 import type { TriadClock } from '../clock/triad-clock.ts';
 import type { LicenseService } from '../license/license-service.ts';
@@ -30,6 +31,9 @@ export interface ServerContext {
   /** A random id of this run of the server. It distinguishes two processes with one identity. */
   readonly bootId: string;
   readonly logRules: LogRules;
+  readonly adminHooks: AdminHooks;
+  /** The key under which a client's address counts in the limits of one address. */
+  readonly limitKeyOf: (address: string) => string;
   readonly ledger: Ledger & DirectoryViews & HoldingViews;
   readonly license: LicenseService;
   readonly signerGuard: SignerGuard;

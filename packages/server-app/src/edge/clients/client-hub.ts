@@ -2,7 +2,6 @@ import type { Connection, Logger, PeerId, Runtime, Timer } from '@lic/interfaces
 import { AddressRateLimiter, InboxGroup, type InboxPolicy, limits, MemoryLimit } from '@lic/overload';
 import { encodeServerMessage, prepareClientMessages, type ServerMessage } from '@lic/protocol';
 import { clientLimit, type LimitedOptions } from '../client-limits.ts';
-import { type HostOption, limitKeyOf } from '../limit-key.ts';
 import type { RelayedBy } from './client-link.ts';
 import type { ConnectionCounts } from './connection-counts.ts';
 import { type ClientHandlers, HubLink, type HubLinkParts, type UnreadAnswers } from './hub-link.ts';
@@ -14,7 +13,9 @@ export interface ClientHubParts extends Pick<InboxPolicy, 'isStormExpected' | 's
   readonly runtime: Runtime;
   readonly logger: Logger;
   readonly handlers: ClientHandlers;
-  readonly limits: LimitedOptions & HostOption;
+  readonly limits: LimitedOptions;
+  /** The key under which a client's address counts in the limits of one address. */
+  readonly limitKeyOf: (address: string) => string;
   readonly pages: Pick<WebPages, 'mayConnect' | 'mayAdminister'>;
   readonly counts: Pick<ConnectionCounts, 'opened' | 'closed'>;
   /** Takes a connection of another server, which begins with a binary frame. */
@@ -55,7 +56,7 @@ export class ClientHub {
       ),
       notifications: new Notifications<HubLink>(parts.runtime, (link, text) => link.sendText(text)),
       pages: parts.pages,
-      limitKeyOf: (address) => limitKeyOf(parts.limits, address),
+      limitKeyOf: parts.limitKeyOf,
       onEnd: (link, reason) => {
         this.#links.delete(link);
         if (!link.hasSession && parts.servesSessions() && !parts.isStormExpected())

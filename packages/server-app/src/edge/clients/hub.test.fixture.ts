@@ -94,7 +94,7 @@ const welcome: WelcomeMessage = {
   signature: 's',
 };
 
-export function makeHub(runtime: VirtualRuntime): TestHub {
+export function makeHub(runtime: VirtualRuntime, limitKeyOf = (address: string) => address): TestHub {
   const limits: TestHub['limits'] = {};
   const test: TestHub = {
     limits,
@@ -107,6 +107,7 @@ export function makeHub(runtime: VirtualRuntime): TestHub {
       runtime,
       logger: silentLogger,
       limits,
+      limitKeyOf,
       pages: { mayConnect: () => true, mayAdminister: () => true },
       counts: { opened: () => {}, closed: () => {} },
       isStormExpected: () => false,

@@ -13,7 +13,10 @@ import type { AdminComponents, ComposedServer, LayerParts, Member } from './comp
 /** Creates the admin components of every server: authentication, queries, recovery and sign-in. */
 export function composeAdmin({ backend, recovery, context, usage, server }: LayerParts): AdminComponents {
   const { options, runtime, logger, self, ledger, license, roster, peers, calls, clock, status } = context;
+  const { adminHooks, limitKeyOf } = context;
   const administrators = new Administrators({
+    adminHooks,
+    limitKeyOf,
     options,
     runtime,
     logger,
@@ -37,6 +40,8 @@ export function composeAdmin({ backend, recovery, context, usage, server }: Laye
     },
   });
   const queries = new QueryService({
+    adminHooks,
+    limitKeyOf,
     options,
     runtime,
     logger,
@@ -75,6 +80,7 @@ export function composeAdmin({ backend, recovery, context, usage, server }: Laye
     },
   });
   const signIns = new SignInService({
+    limitKeyOf,
     options,
     runtime,
     logger,
@@ -91,7 +97,7 @@ export function composeAdmin({ backend, recovery, context, usage, server }: Laye
 
 /** Creates the service for the admin requests that the leader carries out. */
 export function composeMemberAdmin(
-  { administrators, alerts, reports }: ComposedServer,
+  { administrators, alerts, reports, behaviour }: ComposedServer,
   context: MemberContext,
   parts: Pick<Member, 'failback' | 'states' | 'term' | 'signer' | 'directory'> & { readonly borrows: BorrowService },
 ): AdminService {
@@ -121,6 +127,8 @@ export function composeMemberAdmin(
     administrators,
     alerts,
     reports,
+    adminHooks: context.adminHooks,
+    userVerbs: behaviour.userVerbs,
     backups: new BackupService({ runtime, self, ledger, roster, signer, isHalted: () => states.isHalted }),
     recover: () => term.recover(),
     withOpeningTime: (denial) => term.withOpeningTime(denial),

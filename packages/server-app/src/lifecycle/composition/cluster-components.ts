@@ -1,7 +1,5 @@
 import { createLedger, ledgerVersions } from '@lic/core';
 import { notice } from '@lic/protocol';
-import { createHostedClock } from '../../cluster/clock/hosted-clock.ts';
-import { createTriadClock } from '../../cluster/clock/triad-clock.ts';
 import { generateId } from '../../cluster/forming/directory-record.ts';
 import { FailbackController } from '../../cluster/leadership/failback-controller.ts';
 import { Suspensions } from '../../cluster/leadership/suspensions.ts';
@@ -34,7 +32,7 @@ interface ClusterCallbacks extends Pick<ServerContext, 'facts' | 'isOverloaded'>
 
 /** Creates the ledger, the links to the peers, the clock and the status: the context of all other components. */
 export function composeCluster(
-  { options, transports, backend }: ServerParts,
+  { options, behaviour, transports, backend }: ServerParts,
   { facts, isOverloaded, rivalWatch }: ClusterCallbacks,
 ): ClusterComponents {
   const { runtime, logger, identity, scheme, timing } = options;
@@ -67,23 +65,22 @@ export function composeCluster(
   const calls = createPeerCalls(peers, { runtime });
   serverAddresses.follow({ runtime, peers, calls, onChange: () => roster.readdressed() });
   const licenseTimeMs = (): number => ledger.summary().licenseTimeMs;
-  const clock =
-    options.host !== undefined
-      ? createHostedClock(runtime, licenseTimeMs)
-      : createTriadClock({
-          runtime,
-          logger,
-          network: peers,
-          members: () => roster.voters,
-          licenseTimeMs,
-          isAloneEnough: logRules.isOwnClockEnough,
-        });
+  const clock = behaviour.createClock({
+    runtime,
+    logger,
+    network: peers,
+    members: () => roster.voters,
+    licenseTimeMs,
+    isAloneEnough: logRules.isOwnClockEnough,
+  });
   const status = new ServerStatus({ logRules, ledger, roster, peers, clock });
   clock.onChange(() => status.changed());
-  if (options.host !== undefined) status.onChange(() => options.host?.onChange());
+  status.onChange(behaviour.onChange);
   const signerGuard = new SignerGuard({ runtime, logger, self, ledger, license });
   const context: ClusterComponents = {
     options,
+    adminHooks: behaviour.adminHooks,
+    limitKeyOf: behaviour.limitKeyOf,
     runtime,
     logger,
     timing,

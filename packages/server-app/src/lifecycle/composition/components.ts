@@ -38,10 +38,12 @@ import type { UsageRecorder } from '../../usage/usage-recorder.ts';
 import type { UsageSigner } from '../../usage/usage-signer.ts';
 import type { LogBackend } from '../log-backend/log-backend.ts';
 import type { ClientRouter } from '../routing/client-router.ts';
+import type { Behaviour } from './behaviour.ts';
 
 /** What the composition of a server takes from outside. */
 export interface ServerParts {
   readonly options: ServerOptions;
+  readonly behaviour: Behaviour;
   readonly transports: readonly Transport[];
   readonly backend: LogBackend;
   readonly supervisor: SupervisorHandle;
@@ -51,6 +53,7 @@ export interface ServerParts {
 
 /** The components of every server, whether or not it has joined its triad. */
 export interface ComposedServer extends ClusterComponents, ObserveComponents, AdminComponents, EdgeComponents {
+  readonly behaviour: Behaviour;
   readonly stateMachine: LedgerStateMachine;
   readonly activeClock: ActiveClock;
   /** The usage recorder; undefined if no usage record is kept. */

@@ -11,11 +11,9 @@ import { SlowestDisk } from '../../observe/watchers/slowest-disk.ts';
 import { ActiveClock } from '../../sessions/active-clock.ts';
 import { BorrowService } from '../../sessions/borrow-service.ts';
 import type { LeadershipTerm } from '../../sessions/leadership-term.ts';
-import { Waking } from '../../sessions/waking.ts';
 import { UsageRecorder } from '../../usage/usage-recorder.ts';
 import { UsageSigner } from '../../usage/usage-signer.ts';
 import type { JoinedLog } from '../log-backend/log-backend.ts';
-import { LostEntriesCheck } from '../log-backend/lost-entries-check.ts';
 import { composeAdmin, composeMemberAdmin } from './admin-components.ts';
 import { composeCluster, composeMemberCluster } from './cluster-components.ts';
 import type { ComposedServer, LayerParts, Member, ServerParts } from './components.ts';
@@ -24,12 +22,9 @@ import { composeObserve, factsOf } from './observe-components.ts';
 import { composeConsensus, composeStateMachine, followConsensus, watchDataDirectory } from './replicated-log.ts';
 import { composeTerm } from './session-components.ts';
 
-/** A hosted server looks for stalls this seldom, ms: its process has thousands, and their leases are long. */
-const hostedStallPollMs = 2_500;
-
 /** Creates the components that a server has from its start, layer by layer. Nothing is dialled, read or written yet. */
 export function composeServer(parts: ServerParts): ComposedServer {
-  const { options, supervisor } = parts;
+  const { options, behaviour, supervisor } = parts;
   const context = composeCluster(parts, {
     facts: () => factsOf(server, supervisor),
     isOverloaded: () => isOverloaded(server, supervisor),
@@ -47,13 +42,14 @@ export function composeServer(parts: ServerParts): ComposedServer {
     ...observe,
     ...admin,
     ...edge,
+    behaviour,
     usage,
     stateMachine: composeStateMachine(layerParts),
     activeClock: new ActiveClock(
       options.runtime,
       options.settings.marginMs,
       context.isOverloaded,
-      options.host && hostedStallPollMs,
+      behaviour.stallPollMs,
     ),
     member: undefined,
   };
@@ -62,7 +58,7 @@ export function composeServer(parts: ServerParts): ComposedServer {
 
 /** Creates the components that a server has as a member of its triad. It takes no part before `consensus.start`. */
 export function composeMember(server: ComposedServer, joined: JoinedLog, parts: ServerParts): Member {
-  const { activeClock, localActions, rollbacks, usage, reports, demand } = server;
+  const { behaviour, activeClock, localActions, rollbacks, usage, reports, demand } = server;
   const { consensus, gate, propose } = composeConsensus(server, joined);
   const context: MemberContext = { ...server, consensus, propose, isHalted: () => states.isHalted || rivals.isHalted };
   const { options, runtime, logger, timing, logRules, self, ledger, license, signerGuard } = context;
@@ -73,27 +69,37 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
   const borrows = new BorrowService({ options, logRules, ledger, peers, propose });
   const { isNew } = joined.formed;
   const { recovery } = parts.backend;
-  const signer = new UsageSigner({ options, runtime, logger, ledger, clock, status, consensus, propose, gate });
-  const { host } = options;
-  const waking =
-    host && new Waking({ options, runtime, self, logRules, ledger, license, signerGuard, clock, propose, signer });
-  const hosted = host &&
-    waking && {
-      host,
-      catchUp: () => waking.catchUp(),
-      onServing: () =>
-        host.onServing({
-          installLicense: () => waking.installLicense(),
-          administer: (request) => admin.run(request, self),
-          deleteOldUsage: async (nowMs, keepDays) => (await usage?.deleteOld(nowMs, keepDays)) ?? 0,
-        }),
-    };
+  const signing = behaviour.signing(clock);
+  const signer = new UsageSigner({
+    options,
+    runtime,
+    logger,
+    ledger,
+    clock,
+    status,
+    consensus,
+    propose,
+    gate,
+    signing,
+  });
+  const hooks = behaviour.termHooks({
+    options,
+    runtime,
+    self,
+    logRules,
+    ledger,
+    license,
+    signerGuard,
+    clock,
+    propose,
+    signer,
+    usage,
+    administer: (request) => admin.run(request, self),
+  });
   const recover = (): Promise<void> => term.recover();
-  // A hosted server has no peers to ask.
-  const losses =
-    logRules.canLoseEntriesUnnoticed && host === undefined
-      ? new LostEntriesCheck({ runtime, logger, timing, ledger, peers, calls, status, usage, recover })
-      : undefined;
+  const losses = logRules.canLoseEntriesUnnoticed
+    ? behaviour.createLossCheck?.({ runtime, logger, timing, ledger, peers, calls, status, usage, recover })
+    : undefined;
   const term: LeadershipTerm = composeTerm(context, {
     activeClock,
     borrows,
@@ -102,7 +108,8 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
     isNew,
     recovery,
     losses,
-    hosted,
+    hooks,
+    sessionHooks: behaviour.sessionHooks(context),
   });
   const directory = new DirectorySync({ options, runtime, logger, ledger, status, propose });
   const admin = composeMemberAdmin(server, context, { failback, states, borrows, term, signer, directory });
@@ -115,33 +122,32 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
   const readiness = new Readiness({ runtime, timing, status, consensus }, disk);
   const logFiles = new LogFilesWatch({ runtime, logger, store: options.store });
   const sweeper = new AcknowledgementSweeper({ runtime, logger, ledger, status, propose, reports, demand });
-  // A hosted server raises the ledger version when it wakes, but one that wakes during an upgrade may never sleep again.
   const awaitsUpgrade = (options.ledgerVersions ?? ledgerVersions).max < ledgerVersions.max;
-  // A hosted server has no peers, directory or disk to watch, and its process pays for each timer thousands of times.
-  const tasks =
-    host !== undefined
-      ? [members, term, signer, localActions, sweeper, rollbacks, ...(awaitsUpgrade ? [versions] : [])]
-      : [
-          failback,
-          states,
-          versions,
-          duplicates,
-          members,
-          term,
-          signer,
-          directory,
-          localActions,
-          logFiles,
-          noticeLog,
-          disk,
-          slowestDisk,
-          readiness,
-          sweeper,
-          new IncidentRecorder({ options, runtime, logger, self, ledger, calls, status, propose }),
-          rollbacks,
-          ...detectors,
-          ...(losses ? [losses] : []),
-        ];
+  const tasks = behaviour.chooseTasks({
+    // A server that starts during an upgrade has to raise the ledger version later.
+    essential: () => [members, term, signer, localActions, sweeper, rollbacks, ...(awaitsUpgrade ? [versions] : [])],
+    all: () => [
+      failback,
+      states,
+      versions,
+      duplicates,
+      members,
+      term,
+      signer,
+      directory,
+      localActions,
+      logFiles,
+      noticeLog,
+      disk,
+      slowestDisk,
+      readiness,
+      sweeper,
+      new IncidentRecorder({ options, runtime, logger, self, ledger, calls, status, propose }),
+      rollbacks,
+      ...detectors,
+      ...(losses ? [losses] : []),
+    ],
+  });
   const member = {
     ...context,
     ...cluster,

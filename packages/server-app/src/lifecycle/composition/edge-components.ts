@@ -4,19 +4,16 @@ import type { SupervisorHandle } from '../../cluster/replica/restart-request.ts'
 import { ClientDetour } from '../../cluster/rivals/client-detour.ts';
 import { ClientHub } from '../../edge/clients/client-hub.ts';
 import { ConnectionCounts } from '../../edge/clients/connection-counts.ts';
-import { isOverHttp } from '../../edge/clients/over-http.ts';
-import { errorReply } from '../../edge/clients/refusals.ts';
 import { WebPages } from '../../edge/clients/web-pages.ts';
 import { Relays } from '../../edge/relay/relays.ts';
-import { choosesServer } from '../../observe/watchers/relay-watch.ts';
-import { withUserOfKey } from '../../sessions/credentials.ts';
 import { ClientRouter } from '../routing/client-router.ts';
+import { receiveMessage } from '../routing/receive-message.ts';
 import { makeWelcome } from '../routing/welcome.ts';
 import type { AdminComponents, ComposedServer, EdgeComponents, LayerParts, ObserveComponents } from './components.ts';
 
 /** Creates the components that hold the clients' connections, and routes their messages to the services. */
 export function composeEdge(
-  { options, context, usage, server }: LayerParts,
+  { options, behaviour, context, usage, server }: LayerParts,
   observe: ObserveComponents,
   admin: AdminComponents,
 ): EdgeComponents {
@@ -49,11 +46,13 @@ export function composeEdge(
     detour: new ClientDetour({ runtime, timing, ledger, announce: (link) => announcer.announceTo(link) }),
     admin: () => server().member?.admin,
     recovery: recoveries,
-    nextQuerySlice: options.host?.nextQuerySlice,
+    nextQuerySlice: context.adminHooks.nextQuerySlice,
   });
+  const receiver = { admission: behaviour.admission(ledger), relayWatch, router };
   const pages = new WebPages(options, roster);
   const hub = new ClientHub({
     limits: options,
+    limitKeyOf: context.limitKeyOf,
     pages,
     counts,
     runtime,
@@ -67,24 +66,15 @@ export function composeEdge(
         if (hello.receipt !== undefined) rollbacks.shown(hello.receipt);
         const returnTimes = sessions()?.returnEstimate.times;
         const slowestWriteMs = server().member?.slowestDisk.writeMs ?? 0;
-        return makeWelcome(context, { relays, returnTimes, slowestWriteMs }, hello, connection);
+        const repeatAfterMsMin = behaviour.repeatAfterMsMin(timing);
+        return makeWelcome(context, { relays, returnTimes, slowestWriteMs, repeatAfterMsMin }, hello, connection);
       },
       greeted: (link, welcome) => {
         link.shownLicense = signerGuard.shown(welcome.licenseHash);
         announcer.announceChanges(link, welcome);
       },
       mayBeLong: (sender) => administrators.mayBeLong(sender),
-      message: (link, sent): Promise<void> | undefined => {
-        const message = withUserOfKey(ledger, link, sent);
-        if (link.relayedBy !== undefined && !isOverHttp(link) && choosesServer(link))
-          relayWatch.received(link, link.relayedBy);
-        if (options.host !== undefined) link.delay(options.host.delayAfter(message, link.personalKey));
-        const refusal = options.host?.refusalOf(message, link.personalKey);
-        if (refusal === undefined || message.t === 'processesEnded') return router.receive(link, message);
-        const { code, message: text, details } = refusal;
-        link.send(errorReply(code, text, { ...('id' in message && { id: message.id }), ...(details && { details }) }));
-        return undefined;
-      },
+      message: (link, message): Promise<void> | undefined => receiveMessage(receiver, link, message),
       closed: (link, reason) => {
         relays.closed(link);
         sessions()?.linkClosed(link, reason);
@@ -95,8 +85,8 @@ export function composeEdge(
 }
 
 /** Whether clients wait for the server or its host to read their messages, or many reconnect after a failover. */
-export function isOverloaded({ options, hub, member }: ComposedServer, supervisor: SupervisorHandle): boolean {
-  if (options.host?.isOverloaded() === true) return true;
+export function isOverloaded({ behaviour, hub, member }: ComposedServer, supervisor: SupervisorHandle): boolean {
+  if (behaviour.isProcessOverloaded()) return true;
   const longestWaitMs = Math.max(hub.longestWaitMs, supervisor.longestWaitMs());
   return longestWaitMs > limits.storm.waitMsMin || member?.term.sessions?.isReconnectStorm === true;
 }

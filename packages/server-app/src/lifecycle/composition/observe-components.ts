@@ -11,7 +11,14 @@ import { RollbackDetector } from '../../observe/watchers/rollback-detector.ts';
 import type { ComposedServer, LayerParts, ObserveComponents } from './components.ts';
 
 /** Creates status reports, alerts, and the watchers whose notices they carry. */
-export function composeObserve({ options, transports, context, usage, server }: LayerParts): ObserveComponents {
+export function composeObserve({
+  options,
+  behaviour,
+  transports,
+  context,
+  usage,
+  server,
+}: LayerParts): ObserveComponents {
   const { runtime, logger, timing, self, ledger, license, roster, peers, calls, clock, status, facts } = context;
   const rollbacks = new RollbackDetector({ options, runtime, logger, ledger, roster, peers, calls, status, usage });
   const demand = new DemandWatch({ options, runtime, ledger, clock });
@@ -28,19 +35,19 @@ export function composeObserve({ options, transports, context, usage, server }: 
     clock,
     status,
     facts,
-    adviceOnLog: options.host === undefined ? context.logRules.adviceOn : undefined,
+    adviceOnLog: behaviour.adviceOnLog(context.logRules),
     addresses: options.checksAddresses === true ? addressCheck : undefined,
     control: () => server().member?.failback.gained,
     controlChanges: () => server().member?.failback.history.changes ?? [],
     notices: () => [
       ...relayWatch.notices(server().hub.relayed(choosesServer)),
       ...demand.notices(),
-      ...(options.host?.notices?.() ?? []),
+      ...behaviour.notices(),
     ],
     adviceFor: (notice) => options.adviceFor?.(notice),
     areNamesPublic: options.areNamesPublic,
-    nextQuerySlice: options.host?.nextQuerySlice,
-    isHosted: options.host !== undefined,
+    nextQuerySlice: context.adminHooks.nextQuerySlice,
+    checkReport: behaviour.checkReport,
     relayed: () => server().hub.relayed(),
     relayedBy: (session) => server().member?.term.sessions?.relayedBy(session),
     freeInMs: (grant) => server().member?.term.sessions?.activity.freeInMs(grant),

@@ -14,8 +14,8 @@ import type { ComposedServer, LayerParts, Member, ServerParts } from './componen
 const lostText = 'Its triad continues as a new instance, and this server has no data of that instance yet.';
 
 /** Makes the ledger the state machine of consensus, and passes each applied command's events on to the components. */
-export function composeStateMachine({ context, usage, server }: LayerParts): LedgerStateMachine {
-  const { options, ledger, logger, license, roster, signerGuard, status } = context;
+export function composeStateMachine({ behaviour, context, usage, server }: LayerParts): LedgerStateMachine {
+  const { ledger, logger, license, roster, signerGuard, status } = context;
   const followLicense = (): void => {
     const inForce = ledger.license();
     const { licenseHash } = ledger.summary();
@@ -41,18 +41,18 @@ export function composeStateMachine({ context, usage, server }: LayerParts): Led
       member?.term.sessions?.applied(events);
       if (lines.length > 0) member?.signer.schedule();
       queries.applied(result);
-      options.host?.counter?.applied(result, index);
-      options.host?.onChange();
+      behaviour.counter?.applied(result, index);
+      behaviour.onChange();
     },
     onRestored: () => {
       usage?.restored();
-      options.host?.counter?.restored();
+      behaviour.counter?.restored();
       followLicense();
       void server().member?.checkForOlderCopy();
     },
     keepUsage: async () => {
       await usage?.keep();
-      await options.host?.counter?.keep();
+      await behaviour.counter?.keep();
     },
   });
 }

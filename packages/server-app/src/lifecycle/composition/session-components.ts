@@ -2,20 +2,22 @@ import type { MemberContext } from '../../cluster/replica/context.ts';
 import type { ActiveClock } from '../../sessions/active-clock.ts';
 import type { BorrowService } from '../../sessions/borrow-service.ts';
 import { LeadershipTerm, type LeadershipTermParts } from '../../sessions/leadership-term.ts';
+import type { SessionHooks } from '../../sessions/session-hooks.ts';
 import { SessionService } from '../../sessions/session-service.ts';
 import type { Member } from './components.ts';
 
 interface TermParts
-  extends Pick<LeadershipTermParts, 'isNew' | 'recovery' | 'losses' | 'rivals' | 'hosted'>,
+  extends Pick<LeadershipTermParts, 'isNew' | 'recovery' | 'losses' | 'rivals' | 'hooks'>,
     Pick<Member, 'versions'> {
   readonly activeClock: ActiveClock;
+  readonly sessionHooks: SessionHooks;
   readonly borrows: BorrowService;
 }
 
 /** Creates the component that serves sessions, with a new `SessionService` in each of this server's terms as leader. */
 export function composeTerm(
   context: MemberContext,
-  { activeClock, borrows, rivals, versions, isNew, recovery, losses, hosted }: TermParts,
+  { activeClock, borrows, rivals, versions, isNew, recovery, losses, hooks, sessionHooks }: TermParts,
 ): LeadershipTerm {
   const { options, runtime, logger, logRules, ledger, license, signerGuard } = context;
   const { peers, clock, status, isOverloaded, consensus, propose, isHalted } = context;
@@ -35,6 +37,7 @@ export function composeTerm(
       isHalted,
       activeClock,
       borrows,
+      hooks: sessionHooks,
       withOpeningTime: (denial) => term.withOpeningTime(denial),
     });
   const term = new LeadershipTerm({
@@ -51,7 +54,7 @@ export function composeTerm(
     isNew,
     recovery,
     losses,
-    hosted,
+    hooks,
     versionKnownByAll: () => versions.knownByAll(logRules.versionWaitMs.initial),
   });
   return term;

@@ -21,7 +21,7 @@ interface Report {
   verdict: 'unchecked' | 'lost' | 'settled';
 }
 
-interface LostEntriesCheckParts
+export interface LostEntriesCheckParts
   extends RecordWitnesses,
     Pick<ServerContext, 'runtime' | 'logger' | 'timing' | 'peers' | 'calls'> {
   /** Commits a recovery while this server serves sessions. */

@@ -27,13 +27,13 @@ export class SharedLogBackend implements LogBackend {
   readonly #options: SharedServerOptions;
   readonly #isNew: boolean;
 
-  /** `request`: what the server was restarted for, if it was. */
-  constructor(options: SharedServerOptions, request?: RestartRequest) {
+  /** `request`: what the server was restarted for, if it was. A given `recovery` replaces the request's. */
+  constructor(options: SharedServerOptions, request?: RestartRequest, recovery?: Recovery) {
     this.#options = options;
     // A restarted server may have granted seats that the service has lost, so it is no longer new.
     this.#isNew = options.isNew && request === undefined;
     let isDue = request?.isRecovering === true;
-    this.recovery = options.host?.recovery ?? {
+    this.recovery = recovery ?? {
       isDue: () => isDue,
       done: async () => {
         isDue = false;

@@ -24,7 +24,7 @@ import type { ClientLink } from '../../edge/clients/client-link.ts';
 import { consensusErrorReply, errorReply, wrongToken } from '../../edge/clients/refusals.ts';
 import type { Relays } from '../../edge/relay/relays.ts';
 import type { StatusService } from '../../observe/status/status-service.ts';
-import type { ServerHost } from '../../options/server-host.ts';
+import type { AdminHooks } from '../../options/admin-hooks.ts';
 import type { SessionService } from '../../sessions/session-service.ts';
 import type { UsageRecorder } from '../../usage/usage-recorder.ts';
 import { ReportSender } from './report-sender.ts';
@@ -44,7 +44,7 @@ export interface ClientRouterParts extends Pick<ServerContext, 'runtime' | 'logg
   readonly usage: Pick<UsageRecorder, 'read'> | undefined;
   readonly relays: Pick<Relays, 'pass'>;
   readonly detour: Pick<ClientDetour, 'refuses'>;
-  readonly nextQuerySlice?: ServerHost['nextQuerySlice'];
+  readonly nextQuerySlice?: AdminHooks['nextQuerySlice'];
 }
 
 /** The receiver of a verb's answer: a client, or a caller of the HTTP plug-in. */

@@ -2,7 +2,7 @@ import type { Runtime } from '@lic/interfaces';
 import { LowPriorityScheduler, limits } from '@lic/overload';
 import type { ClientLink } from '../../edge/clients/client-link.ts';
 import type { StatusService } from '../../observe/status/status-service.ts';
-import type { ServerHost } from '../../options/server-host.ts';
+import type { AdminHooks } from '../../options/admin-hooks.ts';
 
 /**
  * Answers status requests at low priority: a report may take a millisecond to send, and a thousand requests may have
@@ -11,9 +11,9 @@ import type { ServerHost } from '../../options/server-host.ts';
 export class ReportSender {
   readonly #reports: Pick<StatusService, 'reportText'>;
   readonly #scheduler: LowPriorityScheduler;
-  readonly #nextSlice: ServerHost['nextQuerySlice'];
+  readonly #nextSlice: AdminHooks['nextQuerySlice'];
 
-  constructor(runtime: Runtime, reports: Pick<StatusService, 'reportText'>, nextSlice?: ServerHost['nextQuerySlice']) {
+  constructor(runtime: Runtime, reports: Pick<StatusService, 'reportText'>, nextSlice?: AdminHooks['nextQuerySlice']) {
     this.#nextSlice = nextSlice;
     this.#reports = reports;
     this.#scheduler = new LowPriorityScheduler(runtime, limits.lowPriority.reportShare);

@@ -7,17 +7,6 @@ import type { Relays } from '../../edge/relay/relays.ts';
 import type { ReturnTimes } from '../../sessions/return-estimate.ts';
 
 /**
- * How long clients wait for an answer before they repeat a request through another server: 2.5 peer rounds (`lan`: 250
- * ms, `wan`: 1 s).
- */
-const repeatAfterRounds = 2.5;
-/**
- * The same for a hosted server, which has no peers, ms. Clients give up a silent connection after four times this, and
- * a call waits for 10 s. A client that connects to an overloaded process gets the longest time that leaves room for a
- * new handshake, since each connection that it gives up adds to the load.
- */
-const hostedRepeatAfterMs = { usual: 1_000, overloaded: 2_000 };
-/**
  * Clients that dial all servers after a slow answer are given a longer wait: this much for each session, up to a limit,
  * ms.
  */
@@ -33,12 +22,14 @@ const encoder = new TextEncoder();
 
 type WelcomeParts = Pick<
   ServerContext,
-  'options' | 'runtime' | 'timing' | 'self' | 'bootId' | 'ledger' | 'license' | 'roster' | 'peers' | 'status'
+  'options' | 'runtime' | 'self' | 'bootId' | 'ledger' | 'license' | 'roster' | 'peers' | 'status'
 >;
 
 interface WelcomeFacts {
   readonly relays: Pick<Relays, 'isOpen'>;
   readonly returnTimes: ReturnTimes | undefined;
+  /** The shortest time for which a client waits for an answer before it repeats a request, ms. */
+  readonly repeatAfterMsMin: number;
   /** See `SlowestDisk.writeMs`. */
   readonly slowestWriteMs: number;
 }
@@ -50,7 +41,7 @@ interface WelcomeFacts {
  */
 export async function makeWelcome(
   context: WelcomeParts,
-  { relays, returnTimes, slowestWriteMs }: WelcomeFacts,
+  { relays, returnTimes, slowestWriteMs, repeatAfterMsMin }: WelcomeFacts,
   hello: HelloMessage,
   { certificateSha256, remote: { origin } }: Pick<Connection, 'remote' | 'certificateSha256'>,
 ): Promise<WelcomeMessage> {
@@ -86,7 +77,7 @@ export async function makeWelcome(
     servers: servers.flatMap((endpoint) => hintOf(endpoint) ?? []).map(forPage),
     settings: {
       repeatAfterMs: Math.max(
-        leastRepeatAfterMs(context),
+        repeatAfterMsMin,
         Math.min(slowestWriteMs, slowDiskWaitMsMax),
         Math.min(impatientMs, repeatAfterMsMax),
       ),
@@ -102,9 +93,4 @@ export async function makeWelcome(
   const signature = await options.scheme.sign(options.identity.privateKeyPem, encoder.encode(welcomeText(welcome)));
   // A spread with a new field would make V8 allocate a hidden class for each welcome, in the old generation.
   return Object.assign(welcome, { signature: Buffer.from(signature).toString('base64url') });
-}
-
-function leastRepeatAfterMs({ options: { host }, timing }: WelcomeParts): number {
-  if (host === undefined) return repeatAfterRounds * timing.roundMs;
-  return host.isOverloaded() ? hostedRepeatAfterMs.overloaded : hostedRepeatAfterMs.usual;
 }

@@ -6,6 +6,7 @@ import type { TriadClock } from '../../cluster/clock/triad-clock.ts';
 import type { Json, PeerCalls } from '../../cluster/peers/peer-calls.ts';
 import type { TriadPeers } from '../../cluster/peers/triad-peers.ts';
 import type { LeaderView } from '../../cluster/replica/leader-view.ts';
+import { refuseStaleReport } from '../../hosted/administration.ts';
 import { StatusService, type StatusServiceParts, statusLimits } from './status-service.ts';
 
 const facts = {
@@ -105,7 +106,7 @@ it('is made by the next leader if the last one has gone silent', async () => {
 });
 
 it('is refused by a hosted server that can not confirm it, which has no quorum to speak of', async () => {
-  const more = { isHosted: true, status: status('fenced', 'b') };
+  const more = { checkReport: refuseStaleReport, status: status('fenced', 'b') };
   await expect(reportsBeside(null, more).report(true)).rejects.toMatchObject({ code: 'NOT_READY' });
   await expect(reportsBeside(null, more).reportText(false)).rejects.toMatchObject({ code: 'NOT_READY' });
   expect(await reportsBeside(null, more).brief()).toMatchObject({ stale: true });

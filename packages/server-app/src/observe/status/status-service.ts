@@ -1,5 +1,5 @@
 import type { GrantView } from '@lic/core';
-import { type ConsensusTiming, LicError, type PeerId } from '@lic/interfaces';
+import type { ConsensusTiming, PeerId } from '@lic/interfaces';
 import { SharedWork } from '@lic/overload';
 import {
   type ControlChange,
@@ -19,7 +19,7 @@ import { type HashNote, newestCommonIndex } from '../../cluster/replica/ledger-s
 import { type ServerFacts, serverFactsSchema } from '../../cluster/replica/server-facts.ts';
 import type { ServerStatus } from '../../cluster/replica/server-status.ts';
 import type { PeerRoster } from '../../cluster/roster/peer-roster.ts';
-import type { ServerHost } from '../../options/server-host.ts';
+import type { AdminHooks } from '../../options/admin-hooks.ts';
 import type { AddressCheck } from '../watchers/address-check.ts';
 import { withAcknowledgements } from './acknowledgements.ts';
 import { historyNotice } from './histories.ts';
@@ -38,9 +38,9 @@ export interface StatusServiceParts
   readonly adviceOnLog?: ServerContext['logRules']['adviceOn'] | undefined;
   /** Whether everybody sees who holds seats. */
   readonly areNamesPublic?: boolean | undefined;
-  /** Whether a hosting process runs this server. */
-  readonly isHosted?: boolean;
-  readonly nextQuerySlice?: ServerHost['nextQuerySlice'];
+  /** Throws if callers may not be given this report. */
+  readonly checkReport?: ((report: StatusReport) => void) | undefined;
+  readonly nextQuerySlice?: AdminHooks['nextQuerySlice'];
   /** If absent, the servers' addresses are not checked. */
   readonly addresses?: Pick<AddressCheck, 'check'> | undefined;
   /** Since when and why this server is the leader. */
@@ -122,7 +122,7 @@ export class StatusService {
     this.#hasKnownLeader ||= isKnown;
   }
 
-  /** `isFull`: users and hosts are not masked. Throws only `NOT_READY`, and only on a hosted server. */
+  /** `isFull`: users and hosts are not masked. Throws only what `checkReport` throws. */
   async report(isFull: boolean): Promise<StatusReport> {
     const report = await this.#forCaller();
     return isFull ? report.full : report.masked;
@@ -139,11 +139,10 @@ export class StatusService {
     return this.#parts.status.view().state === 'in-control' ? this.#own(false) : (await this.#reports.next()).full;
   }
 
-  /** Readers take a stale report for a lost quorum, and advise to start the other servers. A hosted server has none. */
   async #forCaller(): Promise<RenderedReport> {
     const report = await this.#reports.next();
-    if (this.#parts.isHosted !== true || !report.full.stale) return report;
-    throw new LicError('NOT_READY', 'The server of your hosted seats is interrupted. Try again.', { retryable: true });
+    this.#parts.checkReport?.(report.full);
+    return report;
   }
 
   async #report(): Promise<StatusReport> {

@@ -1,17 +1,28 @@
 import { type Ledger, type PersonalKeyViews, personalKeysVersion, type UserHoldings } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import type { ControlRequest } from '@lic/protocol';
-import type { ServerHost } from '../../options/server-host.ts';
-import type { Verb, VerbContext } from './verbs.ts';
+import { noPersonalKeys } from '../admin/verbs/refused-user-verbs.ts';
+import type { OutcomeOf, UserVerbs, VerbContext } from '../admin/verbs/verbs.ts';
+import type { ServerHost } from '../options/server-host.ts';
 
 type Issuer = NonNullable<ServerHost['personalKeys']>;
-type AddRequest = Extract<ControlRequest, { verb: 'userAdd' }>;
+type RequestOf<Name> = Extract<ControlRequest, { verb: Name }>;
 
 /** Nobody could tell a name with such characters from the one without them. */
 const invisible = /^\s|\s$|[\p{Cc}\p{Cs}]/u;
 
-export const userKeys: Verb<'userKeys'> = async (context, { names }) => {
-  const { keys } = personalKeysIn(context);
+/** The verbs of a server whose host lets it issue personal keys. */
+export function userVerbsOf(issuer: Issuer): UserVerbs {
+  return {
+    userKeys,
+    userAdd: (context, request) => userAdd(context, request, issuer),
+    userRemove: (context, request) => userRemove(context, request, issuer),
+    userRequire: (context, request) => userRequire(context, request, issuer),
+  };
+}
+
+async function userKeys(context: VerbContext, { names }: RequestOf<'userKeys'>): Promise<OutcomeOf<'userKeys'>> {
+  const keys = personalKeysIn(context);
   await context.consensus.readBarrier();
   const found = names === undefined ? keys.personalKeys() : keysOfNames(keys, names);
   const holdings = keys.holdingsOfUsers(found.map(({ name }) => name));
@@ -26,10 +37,14 @@ export const userKeys: Verb<'userKeys'> = async (context, { names }) => {
   const isRequired = keys.requiresPersonalKeys();
   const message = `${keysText(users.length)}.${isRequired ? ' The license key takes no seats.' : ''}`;
   return { message, result: { users, isRequired } };
-};
+}
 
-export const userAdd: Verb<'userAdd'> = async (context, request) => {
-  const { keys, issuer } = personalKeysIn(context);
+async function userAdd(
+  context: VerbContext,
+  request: RequestOf<'userAdd'>,
+  issuer: Issuer,
+): Promise<OutcomeOf<'userAdd'>> {
+  const keys = personalKeysIn(context);
   const { users, isJob, forMs, replace, dryRun } = request;
   for (const { name } of users) checkName(name);
   const untilMs = forMs === undefined ? undefined : Math.round(context.clock.stampMs()) + forMs;
@@ -64,10 +79,14 @@ export const userAdd: Verb<'userAdd'> = async (context, request) => {
     message: `${dryRun === true ? 'This would issue' : 'Issued'} ${keysText(added.length)}.`,
     result: { label: issuer.label, added, skipped, ...expiry, isRequired: keys.requiresPersonalKeys() },
   };
-};
+}
 
-export const userRemove: Verb<'userRemove'> = async (context, { names }) => {
-  const { keys, issuer } = personalKeysIn(context);
+async function userRemove(
+  context: VerbContext,
+  { names }: RequestOf<'userRemove'>,
+  issuer: Issuer,
+): Promise<OutcomeOf<'userRemove'>> {
+  const keys = personalKeysIn(context);
   const removed = keysOfNames(keys, names).map(({ name }) => name);
   const unknown = names.filter((name) => keys.personalKeysOf(name).length === 0);
   await context.commit({ kind: 'userRemove', names });
@@ -78,10 +97,14 @@ export const userRemove: Verb<'userRemove'> = async (context, { names }) => {
     message: `Removed ${keysText(removed.length)}.`,
     result: { removed, unknown, ...remainderOf(holdings), isRequired: keys.requiresPersonalKeys() },
   };
-};
+}
 
-export const userRequire: Verb<'userRequire'> = async (context, { isRequired }) => {
-  const { keys, issuer } = personalKeysIn(context);
+async function userRequire(
+  context: VerbContext,
+  { isRequired }: RequestOf<'userRequire'>,
+  issuer: Issuer,
+): Promise<OutcomeOf<'userRequire'>> {
+  const keys = personalKeysIn(context);
   await context.commit({ kind: 'userRequire', on: isRequired });
   await keepAtHost(issuer);
   if (!isRequired) return { message: 'The license key takes seats under any name.', result: { isRequired } };
@@ -91,24 +114,18 @@ export const userRequire: Verb<'userRequire'> = async (context, { isRequired }) 
     message: `The license key takes no more seats. Its running seats and the administration go on.${caution}`,
     result: { isRequired },
   };
-};
+}
 
-/** Throws on a customer's own servers, and before the ledger version of personal keys. */
-function personalKeysIn({ options, ledger }: VerbContext): { keys: PersonalKeyViews; issuer: Issuer } {
-  const issuer = options.host?.personalKeys;
-  if (issuer === undefined || !hasKeyViews(ledger))
-    throw new LicError(
-      'ADMIN_FAILED',
-      'Personal keys are only for hosted seats. Your own servers ignore them, and go by the name that a client reports. To keep a user out, exclude that name in the policy.',
-      { details: { reason: 'ONLY_FOR_HOSTED_SEATS' } },
-    );
+/** Throws before the ledger version of personal keys. */
+function personalKeysIn({ ledger }: VerbContext): PersonalKeyViews {
+  if (!hasKeyViews(ledger)) throw noPersonalKeys();
   const { ledgerVersion } = ledger.summary();
   if (ledgerVersion < personalKeysVersion)
     throw new LicError(
       'LEDGER_VERSION',
       `Personal keys need ledger version ${personalKeysVersion}: ${ledgerVersion} is in force. Try again once your vendor has upgraded all hosting processes.`,
     );
-  return { keys: ledger, issuer };
+  return ledger;
 }
 
 function hasKeyViews<One extends Pick<Ledger, 'personalKeys'>>(ledger: One): ledger is One & PersonalKeyViews {
@@ -130,11 +147,11 @@ function checkName(name: string): void {
   throw new LicError('ADMIN_FAILED', message, { details: { reason: 'NAME_INVALID' } });
 }
 
-function hasKey(keys: PersonalKeyViews, { name, key }: AddRequest['users'][number]): boolean {
+function hasKey(keys: PersonalKeyViews, { name, key }: RequestOf<'userAdd'>['users'][number]): boolean {
   return keys.personalKeysOf(name).some((held) => held.key === key);
 }
 
-function hasOtherKey(keys: PersonalKeyViews, user: AddRequest['users'][number]): boolean {
+function hasOtherKey(keys: PersonalKeyViews, user: RequestOf<'userAdd'>['users'][number]): boolean {
   return keys.personalKeysOf(user.name).length > 0 && !hasKey(keys, user);
 }
 

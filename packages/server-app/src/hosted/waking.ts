@@ -4,9 +4,10 @@ import { SerialQueue } from '@lic/overload';
 import type { VerifiedLicense } from '../cluster/license/license-service.ts';
 import { licensesOf } from '../cluster/license/licenses-of.ts';
 import type { MemberContext } from '../cluster/replica/context.ts';
+import type { ServerHost } from '../options/server-host.ts';
 import type { UsageSigner } from '../usage/usage-signer.ts';
 
-interface WakingParts
+export interface WakingParts
   extends Pick<
     MemberContext,
     'options' | 'runtime' | 'self' | 'logRules' | 'ledger' | 'license' | 'signerGuard' | 'clock' | 'propose'
@@ -25,10 +26,12 @@ interface Missed {
  * done at its own license time, so that verdicts and the usage record don't depend on whether the server slept.
  */
 export class Waking {
+  readonly #host: Pick<ServerHost, 'silentForMs'>;
   readonly #parts: WakingParts;
   readonly #installs = new SerialQueue();
 
-  constructor(parts: WakingParts) {
+  constructor(host: Pick<ServerHost, 'silentForMs'>, parts: WakingParts) {
+    this.#host = host;
     this.#parts = parts;
   }
 
@@ -62,9 +65,9 @@ export class Waking {
 
   /** Sessions outlive a restart of the host. If none of their clients has returned, a running server reclaims them. */
   #missedReclaims(): Missed[] {
-    const { options, runtime, ledger, propose } = this.#parts;
+    const { runtime, ledger, propose } = this.#parts;
     const silentMs = ledger.longestHoldMs();
-    const overdueMs = (options.host?.silentForMs() ?? 0) - silentMs;
+    const overdueMs = this.#host.silentForMs() - silentMs;
     if (overdueMs <= 0 || ledger.summary().sessions === 0) return [];
     const run = () =>
       Promise.all([...ledger.sessionIds()].map((session) => propose({ kind: 'reclaim', session, silentMs })));

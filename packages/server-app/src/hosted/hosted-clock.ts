@@ -1,5 +1,5 @@
 import type { Runtime } from '@lic/interfaces';
-import type { TriadClock } from './triad-clock.ts';
+import type { TriadClock } from '../cluster/clock/triad-clock.ts';
 
 /**
  * The clock of a hosted server. Its host has applied guarantee T2 No leaps to the runtime's time, so the time since the

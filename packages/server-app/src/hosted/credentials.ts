@@ -1,4 +1,5 @@
 // What a hosted server does with the key of a connection (guarantee Q4 Personal keys). The ledger decides what it gets.
+
 import {
   type Denial,
   type DenialCodeEntry,
@@ -9,12 +10,12 @@ import {
   personalKeysVersion,
 } from '@lic/core';
 import type { Runtime } from '@lic/interfaces';
-import type { ClientMessage, HelloMessage, SessionMessage } from '@lic/protocol';
+import type { SessionMessage } from '@lic/protocol';
+import type { Request } from '../edge/clients/admission.ts';
 import type { ClientLink } from '../edge/clients/client-link.ts';
 import { isOverHttp } from '../edge/clients/over-http.ts';
-import { isSeatRequest } from './seat-request.ts';
+import { isSeatRequest } from '../sessions/seat-request.ts';
 
-type Request = Exclude<ClientMessage, HelloMessage>;
 type Keyed = Pick<ClientLink, 'personalKey'>;
 
 /** The `credential` that a hosted server adds to the requests of this connection. */

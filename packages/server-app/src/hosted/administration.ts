@@ -1,0 +1,30 @@
+import { LicError } from '@lic/interfaces';
+import type { StatusReport } from '@lic/protocol';
+import type { AdminHooks } from '../options/admin-hooks.ts';
+import type { ServerHost } from '../options/server-host.ts';
+
+/** Lets the host schedule queries, limit policies and keep the administrators. */
+export function hostedAdminHooks(host: ServerHost): AdminHooks {
+  return {
+    nextQuerySlice: host.nextQuerySlice?.bind(host),
+    checkPolicy: (document) => host.checkPolicy(document),
+    beforeUnknownKey: host.beforeUnknownKey?.bind(host),
+    keepAdministrators: host.keepAdministrators?.bind(host),
+    otherAccess: [],
+    callerDetails() {
+      const renewUrl = host.renewUrl?.();
+      return { hosted: renewUrl === undefined ? {} : { renewUrl } };
+    },
+    unconfirmedUsageError: (cause) =>
+      new LicError('NOT_READY', "The hosted server can't confirm the usage record. Try again.", {
+        cause,
+        retryable: true,
+      }),
+  };
+}
+
+/** Readers take a stale report for a lost quorum, and advise to start the other servers. A hosted server has none. */
+export function refuseStaleReport({ stale }: StatusReport): void {
+  if (stale)
+    throw new LicError('NOT_READY', 'The server of your hosted seats is interrupted. Try again.', { retryable: true });
+}

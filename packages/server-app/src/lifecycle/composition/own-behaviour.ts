@@ -1,0 +1,53 @@
+import { errorMessage, LicError } from '@lic/interfaces';
+import { refusedUserVerbs } from '../../admin/verbs/refused-user-verbs.ts';
+import { createTriadClock } from '../../cluster/clock/triad-clock.ts';
+import { LostEntriesCheck } from '../log-backend/lost-entries-check.ts';
+import type { Behaviour } from './behaviour.ts';
+
+/** Clients repeat a request through another server after so many peer rounds (`lan`: 250 ms, `wan`: 1 s). */
+const repeatAfterRounds = 2.5;
+/**
+ * The longest time without a command, ms. A server that starts measures a leap from its last entry, so it would take a
+ * quiet night for one (guarantee T2 No leaps).
+ */
+const logIdleMsMax = 300_000;
+
+/** The defaults: the behaviour of a customer's own server. */
+export const ownBehaviour = {
+  // All machines of a site may be in one IPv6 /64, so each address counts by itself.
+  limitKeyOf: (address) => address,
+  admission: () => ({ identifyUser: (_link, message) => message, throttle: () => {}, refusalOf: () => undefined }),
+  repeatAfterMsMin: ({ roundMs }) => repeatAfterRounds * roundMs,
+  isProcessOverloaded: () => false,
+
+  createClock: createTriadClock,
+  termHooks: () => ({
+    recoverCommand: { kind: 'recover' },
+    openingWaitMs: (longestHoldMs) => longestHoldMs,
+    onFailed: (_error, retry) => retry(),
+  }),
+  sessionHooks: () => ({
+    keys: { credentialOf: () => undefined, hasEnded: () => false, needsNewConnection: () => false, denied: () => {} },
+    logIdleMsMax,
+    denialsWithSilentHolders: [],
+    returnMsMin: () => 0,
+    leaseChecks: { atStart: (leases) => leases.start() },
+  }),
+  signing: () => ({ waitMs: (longestMs) => longestMs }),
+  chooseTasks: (tasks) => tasks.all(),
+
+  createLossCheck: (parts) => new LostEntriesCheck(parts),
+  onChange: () => {},
+
+  adminHooks: {
+    otherAccess: ['The admin.token of a server also gives full access.'],
+    callerDetails: () => ({}),
+    unconfirmedUsageError(cause) {
+      const message = `A statement needs a server in control, of version 0.2.0 or later, that confirms the usage record: ${errorMessage(cause)}`;
+      return new LicError('NO_QUORUM', message, { cause, retryable: true });
+    },
+  },
+  userVerbs: refusedUserVerbs,
+  notices: () => [],
+  adviceOnLog: (rules) => rules.adviceOn,
+} satisfies Behaviour;
