@@ -257,6 +257,7 @@ export const importOrder = {
     ['leadership', 'rivals'],
     'members',
   ],
+  'packages/server-app/src/sessions': ['table', ['holds', 'queue'], 'crashes', 'requests', ['replies', 'borrows']],
   'packages/server-app/src/observe': ['watchers', ['status', 'alerts', 'metrics']],
   'packages/server-app/src/admin': [
     'policy',

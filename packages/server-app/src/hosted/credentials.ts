@@ -14,7 +14,7 @@ import type { SessionMessage } from '@lic/protocol';
 import type { Request } from '../edge/clients/admission.ts';
 import type { ClientLink } from '../edge/clients/client-link.ts';
 import { isOverHttp } from '../edge/clients/over-http.ts';
-import { isSeatRequest } from '../sessions/seat-request.ts';
+import { isSeatRequest } from '../sessions/requests/seat-request.ts';
 
 type Keyed = Pick<ClientLink, 'personalKey'>;
 

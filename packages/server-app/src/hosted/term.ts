@@ -13,7 +13,7 @@ export function hostedTermHooks(host: ServerHost, parts: TermHookParts): TermHoo
   const waking = new Waking(host, parts);
   return {
     catchUp: () => waking.catchUp(),
-    recoverCommand: { kind: 'recover', isHosted: true },
+    recoverCommand: () => ({ kind: 'recover', isHosted: true }),
     openingWaitMs: (longestHoldMs) => host.openingWaitMs(longestHoldMs),
     // No other server can take over, and a client waits: the host decides when to try again.
     onFailed: (error) => host.onFailed(error),

@@ -4,8 +4,8 @@ import { licensesOf } from '../cluster/license/licenses-of.ts';
 import type { MemberContext } from '../cluster/replica/context.ts';
 import type { Unstamped } from '../cluster/replica/propose.ts';
 import type { RivalWatch } from '../cluster/rivals/rival-watch.ts';
+import { openingIn } from './replies/timed-denial.ts';
 import type { SessionService } from './session-service.ts';
-import { openingIn } from './timed-denial.ts';
 
 /** An operator's `lic recover` that may not be in the log yet. */
 export interface Recovery {
@@ -27,7 +27,7 @@ export interface TermHooks {
   /** Brings the ledger up to the present, before anything is served. */
   catchUp?(): Promise<void>;
   /** The command that records a recovery. */
-  readonly recoverCommand: Extract<Unstamped, { kind: 'recover' }>;
+  recoverCommand(): Extract<Unstamped, { kind: 'recover' }>;
   /** How long checkouts have to stay closed from now on, if the log says that they are closed, ms. */
   openingWaitMs(longestHoldMs: number): number;
   /** Called if the term could not begin. `retry` makes another attempt after a pause. */
@@ -201,7 +201,7 @@ export class LeadershipTerm {
     // A server that does not know these rules is fenced until it is updated.
     if (ledger.summary().ledgerVersion < recoverVersion)
       await propose({ kind: 'raiseVersion', ledgerVersion: recoverVersion });
-    const { reply } = await propose({ ...this.#parts.hooks.recoverCommand });
+    const { reply } = await propose(this.#parts.hooks.recoverCommand());
     if (reply.kind === 'rejected') throw new LicError(reply.code, reply.message);
     rivals.recoveredMs = runtime.monotonic();
     this.#parts.losses?.recovered();

@@ -2,27 +2,24 @@ import type { Denial, GrantView, LedgerEvent, LedgerReply, QueueView } from '@li
 import { errorCode } from '@lic/interfaces';
 import type { ServerMessage } from '@lic/protocol';
 import type { MemberContext } from '../cluster/replica/context.ts';
-import type { AddressShares } from './address-shares.ts';
-import type { Bindings } from './bindings.ts';
-import type { CrashedProcesses } from './crashed-processes.ts';
-import type { Disconnects } from './disconnects.ts';
-import type { EndingGrants } from './ending-grants.ts';
-import type { HoldTimers } from './hold-timers.ts';
-import type { SeatAssigner } from './seat-assigner.ts';
-import type { KeyRules } from './session-hooks.ts';
-import { deniedMessage, wireGrant } from './session-replies.ts';
-import type { TimedRequest } from './timed-denial.ts';
+import { releaseIfClosed } from './holds/disconnects.ts';
+import type { EndingGrants } from './holds/ending-grants.ts';
+import type { HoldTimers } from './holds/hold-timers.ts';
+import type { SeatAssigner } from './queue/seat-assigner.ts';
+import { deniedMessage, wireGrant } from './replies/session-replies.ts';
+import type { TimedRequest } from './replies/timed-denial.ts';
+import type { KeyRules } from './requests/request-hooks.ts';
+import type { AddressShares } from './table/address-shares.ts';
+import type { SessionTable } from './table/session-table.ts';
 
 export interface SessionEventsParts
   extends Pick<MemberContext, 'ledger' | 'options' | 'signerGuard' | 'propose' | 'logger'> {
-  readonly bindings: Bindings;
+  readonly table: SessionTable;
   readonly queue: Pick<SeatAssigner, 'linkBeingServed'>;
   readonly keys: Pick<KeyRules, 'denied'>;
   readonly holds: HoldTimers;
   readonly endings: EndingGrants;
   readonly shares: AddressShares;
-  readonly disconnects: Disconnects;
-  readonly crashes: Pick<CrashedProcesses, 'forget'>;
   /** Adds the times to a denial that the ledger can't know. */
   readonly withTimes: (denial: Denial, request: TimedRequest) => Denial;
 }
@@ -38,7 +35,7 @@ export class SessionEvents {
   }
 
   applied(event: LedgerEvent): void {
-    const { holds, bindings, disconnects, shares } = this.#parts;
+    const { holds, table, shares } = this.#parts;
     shares.applied(event);
     switch (event.kind) {
       case 'granted':
@@ -59,9 +56,7 @@ export class SessionEvents {
         return;
       case 'sessionEnded':
         holds.ended(event.session);
-        bindings.unbind(event.session);
-        disconnects.forget(event.session);
-        this.#parts.crashes.forget(event.session);
+        table.delete(event.session);
         return;
       default:
     }
@@ -85,10 +80,10 @@ export class SessionEvents {
   }
 
   #grantedFromQueue(grant: GrantView): void {
-    const { holds, disconnects, bindings, queue, signerGuard } = this.#parts;
+    const { holds, table, queue, signerGuard } = this.#parts;
     holds.changed(grant.session);
-    disconnects.granted(grant.session);
-    const binding = bindings.get(grant.session);
+    releaseIfClosed(this.#parts, grant.session);
+    const binding = table.bindingOf(grant.session);
     const link = binding?.link ?? queue.linkBeingServed(grant.session);
     if (link === undefined ? signerGuard.isSignerNew : !signerGuard.trustsInForce(link)) {
       this.#takeBack(grant);
@@ -140,10 +135,10 @@ export class SessionEvents {
   }
 
   #unqueued({ entry, denial }: Extract<LedgerEvent, { kind: 'unqueued' }>): void {
-    const { holds, bindings, ledger, options, withTimes } = this.#parts;
+    const { holds, table, ledger, options, withTimes } = this.#parts;
     const { session, checkoutSeq } = entry;
     holds.changed(session);
-    const binding = bindings.get(session);
+    const binding = table.bindingOf(session);
     if (denial === undefined || binding === undefined) return;
     const claimed = ledger.session(session);
     const seesNames = binding.link.hasRole === true || options.areNamesPublic;
@@ -158,6 +153,6 @@ export class SessionEvents {
   }
 
   #send(session: string, message: ServerMessage): void {
-    this.#parts.bindings.get(session)?.link.notify(message);
+    this.#parts.table.bindingOf(session)?.link.notify(message);
   }
 }

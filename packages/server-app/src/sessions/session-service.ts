@@ -4,20 +4,19 @@ import type { ClientMessage, ResumeMessage, ServerMessage, SessionMessage } from
 import type { ClientLink } from '../edge/clients/client-link.ts';
 import { isOverHttp } from '../edge/clients/over-http.ts';
 import { errorReply } from '../edge/clients/refusals.ts';
-import type { BorrowRequests } from './borrow-requests.ts';
-import type { ClientActivity } from './client-activity.ts';
-import { LastChance } from './last-chance.ts';
-import type { ReturnEstimate } from './return-estimate.ts';
-import { keyReuseOf } from './reused-key.ts';
-import { isSeatRequest, itemsOf } from './seat-request.ts';
-import { type RequestContext, resumeCommand } from './session-commands.ts';
-import { replyMessage } from './session-replies.ts';
+import type { BorrowRequests } from './borrows/borrow-requests.ts';
+import type { ClientActivity } from './holds/client-activity.ts';
+import type { ReturnEstimate } from './holds/return-estimate.ts';
+import { replyMessage } from './replies/session-replies.ts';
+import { keyReuseOf } from './requests/reused-key.ts';
+import { isSeatRequest, itemsOf } from './requests/seat-request.ts';
+import { type RequestContext, resumeCommand } from './requests/session-commands.ts';
 import { createTermComponents, type SessionServiceParts, type TermComponents } from './term-components.ts';
 
 type Message<Type extends ClientMessage['t']> = Extract<ClientMessage, { t: Type }>;
 
 /**
- * Serves sessions for one term as leader: their bindings, holds and queue entries last as long as the term. A request
+ * Serves sessions for one term as leader: their records, holds and queue entries last as long as the term. A request
  * is answered only once its command was committed in this term. A heartbeat is answered only once a quorum has
  * confirmed the leadership (guarantee L2 Confirmed heartbeats).
  */
@@ -27,24 +26,14 @@ export class SessionService {
   readonly borrowRequests: BorrowRequests;
   readonly #parts: SessionServiceParts;
   readonly #components: TermComponents;
-  readonly #lastChance: LastChance;
   #isStopped = false;
 
   constructor(parts: SessionServiceParts) {
-    const { hooks, ledger, signerGuard } = parts;
     this.#parts = parts;
     this.#components = createTermComponents(parts);
     this.activity = this.#components.activity;
     this.returnEstimate = this.#components.returnEstimate;
     this.borrowRequests = this.#components.borrowRequests;
-    this.#lastChance = new LastChance({
-      ledger,
-      signerGuard,
-      licenseSource: hooks.licenseSource,
-      crashes: this.#components.crashes,
-      contextOf: (features, link) => this.#components.proposer.contextOf(features, link),
-      serve: (link, message) => this.#serve(link, message),
-    });
   }
 
   /** Called when this server's term has ended. The service grants and confirms nothing from then on. */
@@ -53,13 +42,22 @@ export class SessionService {
     this.#components.stop();
   }
 
-  /** Answers a request that goes through the log. */
-  request(link: ClientLink, message: SessionMessage): Promise<void> {
-    if (this.#parts.hooks.keys.needsNewConnection(link, message)) {
-      link.close();
-      return Promise.resolve();
+  /** Answers a request that goes through the log. Unless the request has to wait, it is proposed before this returns. */
+  async request(link: ClientLink, message: SessionMessage): Promise<void> {
+    const { lastChance, order } = this.#components;
+    if (this.#parts.hooks.keys.needsNewConnection(link, message)) return link.close();
+    const chance = lastChance.begin(link, message);
+    try {
+      const wait = order.enter(message.session, chance?.ready);
+      if (wait !== undefined) {
+        await wait;
+        order.leave(message.session, wait);
+        if (!this.#isStillAdmitted(link, message)) return;
+      }
+      await this.#serve(link, message);
+    } finally {
+      chance?.end();
     }
-    return this.#lastChance.request(link, message);
   }
 
   /** Takes a client's answer to `checkProcesses`. */
@@ -67,8 +65,17 @@ export class SessionService {
     this.#components.crashes.questions.answered(link, message);
   }
 
+  /**
+   * Whether a request that has waited is still served. A client whose connection has ended repeats its request, which
+   * must not find a stored denial. And a new license may have a signer that this client has not verified.
+   */
+  #isStillAdmitted(link: ClientLink, message: SessionMessage): boolean {
+    return !isSeatRequest(message) || (link.isOpen && this.#parts.signerGuard.admits(link));
+  }
+
+  /** Proposes a request before its first `await`, and answers it. */
   async #serve(link: ClientLink, message: SessionMessage): Promise<void> {
-    const { shares, holds, inFlight, proposer, disconnects } = this.#components;
+    const { shares, holds, inFlight, proposer, releaseIfClosed } = this.#components;
     const isOpening = mayOpen(message);
     if (!isOpening && !this.#isBound(link, message)) return;
     // A repeated first request does not count against the address's limit again.
@@ -93,7 +100,7 @@ export class SessionService {
     // The new grant or queue entry may have the session's shortest lease.
     if (reply.kind === 'granted' || reply.kind === 'queued') holds.changed(session);
     if (reply.kind === 'granted') {
-      disconnects.granted(session);
+      releaseIfClosed(session);
       this.#parts.hooks.leaseChecks.beforeAnswer?.(this.#components.leases, session);
     }
     if (isOpening && 'epoch' in reply && reply.kind !== 'refused') this.#bind(session, link, reply.epoch ?? 0);
@@ -129,7 +136,7 @@ export class SessionService {
       address: link.address,
       isBorrow: message.t === 'borrow',
     });
-    this.#lastChance.denied(denial.code);
+    this.#components.lastChance.denied(denial.code);
     const request = { session, asker: claimed, items: isSeatRequest(message) ? itemsOf(message) : [] };
     return replyMessage(
       { id, seq, claimed, seesNames },
@@ -139,7 +146,7 @@ export class SessionService {
 
   /** Binds a session to the connection that asks for it. A resume never takes a seat (I6). */
   async resume(link: ClientLink, message: ResumeMessage): Promise<void> {
-    const { queue, inFlight, crashes, proposer, shares, storm } = this.#components;
+    const { queue, inFlight, table, proposer, shares, storm } = this.#components;
     const { id, session } = message;
     // A reclaim that is in flight comes first in the log: the answer lists what the reclaim has left.
     this.#renewHold(link, session);
@@ -149,7 +156,7 @@ export class SessionService {
     const result = await proposer.propose(link, id, resumeCommand(message));
     inFlight.ended(session);
     // Another process may have the session now, even if it is not bound below.
-    if (result?.reply.kind !== 'refused') crashes.forget(session);
+    if (result?.reply.kind !== 'refused') table.forgetProcess(session);
     for (const feature of features) queue.entered(feature);
     if (result === undefined || this.#withholds(link, id, result.reply)) return;
     if (result.reply.kind === 'resumed') {
@@ -164,9 +171,9 @@ export class SessionService {
    * server is the leader.
    */
   async heartbeat(link: ClientLink, message: Message<'heartbeat'>): Promise<void> {
-    const { bindings, receipts, proposer, endings, idle } = this.#components;
+    const { table, receipts, proposer, endings, idle } = this.#components;
     const { session, epoch, number } = message;
-    if (!bindings.isBoundTo(session, link, epoch)) return this.#refuseHeartbeat(link, message);
+    if (!table.isBoundTo(session, link, epoch)) return this.#refuseHeartbeat(link, message);
     this.#renewHold(link, session);
     receipts.renew();
     try {
@@ -179,7 +186,7 @@ export class SessionService {
     // Meanwhile the session may have been bound elsewhere, or its reclaim may be in flight: then its lease is not
     // extended.
     const view = this.#parts.ledger.session(session);
-    if (this.#isStopped || view === undefined || !bindings.isBoundTo(session, link, epoch)) {
+    if (this.#isStopped || view === undefined || !table.isBoundTo(session, link, epoch)) {
       return this.#refuseHeartbeat(link, message);
     }
     this.#parts.hooks.leaseChecks.beforeAnswer?.(this.#components.leases, session);
@@ -196,12 +203,9 @@ export class SessionService {
    * on disconnect).
    */
   linkClosed(link: ClientLink, reason: CloseReason): void {
-    const { crashes, bindings, disconnects } = this.#components;
+    const { crashes, table, releaseIfClosed } = this.#components;
     crashes.questions.linkClosed(link);
-    for (const { session, epoch } of bindings.unbindLink(link)) {
-      crashes.disconnected(session, link);
-      if (reason.kind === 'orderly') disconnects.left(session, epoch);
-    }
+    for (const session of table.linkClosed(link, reason)) releaseIfClosed(session);
   }
 
   /** Called with the events of each command that this server has applied, in log order. */
@@ -224,12 +228,12 @@ export class SessionService {
 
   /** The number of sessions whose clients need not reconnect, because they are bound or use HTTP. */
   get settledSessions(): number {
-    return this.#components.bindings.settled;
+    return this.#components.table.settled;
   }
 
   /** The stand-by through which a session is bound; undefined if it is bound directly, or not bound. */
   relayedBy(session: string): PeerId | undefined {
-    return this.#components.bindings.get(session)?.link.relayedBy;
+    return this.#components.table.bindingOf(session)?.link.relayedBy;
   }
 
   /**
@@ -250,7 +254,7 @@ export class SessionService {
 
   #isBound(link: ClientLink, { session, epoch, id }: SessionMessage): boolean {
     // A request of an unknown session is answered by the ledger, which may know how the session ended.
-    if (this.#components.bindings.isBoundTo(session, link, epoch) || this.#parts.ledger.session(session) === undefined)
+    if (this.#components.table.isBoundTo(session, link, epoch) || this.#parts.ledger.session(session) === undefined)
       return true;
     const [code, what] = this.#isSuperseded(session, epoch)
       ? (['SUPERSEDED', 'A newer connection of this session exists.'] as const)
@@ -277,24 +281,21 @@ export class SessionService {
 
   /** Whether the session is bound under an epoch that the asking connection does not know. */
   #isSuperseded(session: string, epoch: number): boolean {
-    return (this.#components.bindings.get(session)?.epoch ?? epoch) > epoch;
+    return (this.#components.table.bindingOf(session)?.epoch ?? epoch) > epoch;
   }
 
   #bind(session: string, link: ClientLink, epoch: number): void {
-    const { holds, disconnects, bindings, crashes, shares, queue } = this.#components;
+    const { holds, releaseIfClosed, table, shares, queue } = this.#components;
     // A reclaim that was proposed earlier comes earlier in the log. If the session were bound now, its heartbeats would
     // be answered while the reclaim is in flight. While the session is unbound, its client is sent RESUME, and that
     // resume comes after the reclaim.
     if (holds.isReclaiming(session)) return;
     // A first request that is denied begins no session.
     if (this.#parts.ledger.session(session) === undefined) return;
-    disconnects.forget(session);
-    bindings.bind(session, link, epoch);
-    if (bindings.has(session)) crashes.forget(session);
-    else crashes.disconnected(session, link);
+    table.bind(session, link, epoch);
     link.beginSession();
     shares.bound(session, link.limitKey);
-    if (link.end?.kind === 'orderly') disconnects.left(session, epoch);
+    releaseIfClosed(session);
     queue.serve();
   }
 

@@ -1,27 +1,29 @@
 import type { Denial } from '@lic/core';
 import { StormDetector } from '@lic/overload';
 import type { MemberContext } from '../cluster/replica/context.ts';
-import type { ActiveClock } from './active-clock.ts';
-import { AddressShares } from './address-shares.ts';
-import { Bindings } from './bindings.ts';
-import { BorrowRequests } from './borrow-requests.ts';
-import type { BorrowService } from './borrow-service.ts';
-import { ClientActivity } from './client-activity.ts';
-import { CrashedProcesses } from './crashed-processes.ts';
-import { DeadlineScheduler } from './deadline-scheduler.ts';
-import { Disconnects } from './disconnects.ts';
-import { EndingGrants } from './ending-grants.ts';
-import { HoldTimers } from './hold-timers.ts';
-import { IdleMonitor } from './idle-monitor.ts';
-import { LeaseExtender } from './lease-extender.ts';
-import { ReceiptSigner } from './receipts.ts';
-import { RequestProposer } from './request-proposer.ts';
-import { RequestsInFlight } from './requests-in-flight.ts';
-import { ReturnEstimate } from './return-estimate.ts';
-import { SeatAssigner } from './seat-assigner.ts';
+import { BorrowRequests } from './borrows/borrow-requests.ts';
+import type { BorrowService } from './borrows/borrow-service.ts';
+import { CrashedProcesses } from './crashes/crashed-processes.ts';
+import type { ActiveClock } from './holds/active-clock.ts';
+import { ClientActivity } from './holds/client-activity.ts';
+import { DeadlineScheduler } from './holds/deadline-scheduler.ts';
+import { releaseIfClosed } from './holds/disconnects.ts';
+import { EndingGrants } from './holds/ending-grants.ts';
+import { HoldTimers } from './holds/hold-timers.ts';
+import { IdleMonitor } from './holds/idle-monitor.ts';
+import { LeaseExtender } from './holds/lease-extender.ts';
+import { ReceiptSigner } from './holds/receipts.ts';
+import { ReturnEstimate } from './holds/return-estimate.ts';
+import { SeatAssigner } from './queue/seat-assigner.ts';
+import { type TimedRequest, timedDenial } from './replies/timed-denial.ts';
+import { LastChance } from './requests/last-chance.ts';
+import { RequestOrder } from './requests/request-order.ts';
+import { RequestProposer } from './requests/request-proposer.ts';
 import { SessionEvents } from './session-events.ts';
 import type { SessionHooks } from './session-hooks.ts';
-import { type TimedRequest, timedDenial } from './timed-denial.ts';
+import { AddressShares } from './table/address-shares.ts';
+import { RequestsInFlight } from './table/requests-in-flight.ts';
+import { SessionTable } from './table/session-table.ts';
 
 /** What a `SessionService` uses of its server. All of it outlasts the term. */
 export interface SessionServiceParts
@@ -54,39 +56,42 @@ export function createTermComponents(parts: SessionServiceParts) {
   const { options, runtime, logger, ledger, signerGuard, peers } = parts;
   const { clock, status, isOverloaded, propose, isHalted, activeClock, borrows } = parts;
   const { hooks } = parts;
-  const { keys } = hooks;
-  const bindings = new Bindings(options.returnMsOfClient, hooks.returnMsMin);
+  const { keys, licenseSource, denialsWithSilentHolders } = hooks;
+  const table = new SessionTable({
+    userOf: (session) => ledger.session(session)?.user,
+    returnMsOfClient: options.returnMsOfClient,
+    returnMsMin: hooks.returnMsMin,
+  });
   const holds = new HoldTimers({
     runtime,
     logger,
     ledger,
     propose,
     clock: activeClock,
-    onReclaiming: (session) => bindings.unbind(session),
+    onReclaiming: (session) => table.reclaiming(session),
   });
-  const queue = new SeatAssigner({ bindings, runtime, logger, ledger, signerGuard, isOverloaded, propose, isHalted });
+  const queue = new SeatAssigner({ table, runtime, logger, ledger, signerGuard, isOverloaded, propose, isHalted });
   const deadlines = new DeadlineScheduler({ runtime, logger, ledger, clock, propose, idleMsMax: hooks.logIdleMsMax });
   const endings = new EndingGrants(ledger.endingGrants());
   const inFlight = new RequestsInFlight();
-  const activity = new ClientActivity({ ledger, bindings, holds, inFlight });
+  const activity = new ClientActivity({ ledger, table, holds, inFlight });
   const shares = new AddressShares(ledger, options);
-  const disconnects = new Disconnects({ logger, ledger, propose });
   // Absent sessions raise no extension, since they may be dead. The one in force outlasts their return.
-  const leases = new LeaseExtender({ returnMs: () => bindings.returnMs, runtime, logger, ledger, propose });
+  const leases = new LeaseExtender({ returnMs: () => table.returnMs, runtime, logger, ledger, propose });
   hooks.leaseChecks.atStart?.(leases);
   const proposer = new RequestProposer({ queue, shares, ledger, clock, status, propose, isHalted, keys });
   const crashes = new CrashedProcesses({
     runtime,
     ledger,
     clock: activeClock,
-    bindings,
+    table,
     holds,
     queue,
     leases,
     inFlight,
   });
   const withTimes = (denial: Denial, request: TimedRequest): Denial =>
-    timedDenial({ hooks, ledger, clock, activity, holds }, parts.withOpeningTime(denial), request);
+    timedDenial({ denialsWithSilentHolders, ledger, clock, activity, holds }, parts.withOpeningTime(denial), request);
   const events = new SessionEvents({
     options,
     keys,
@@ -94,17 +99,15 @@ export function createTermComponents(parts: SessionServiceParts) {
     ledger,
     signerGuard,
     propose,
-    bindings,
+    table,
     queue,
     holds,
     endings,
     shares,
-    disconnects,
-    crashes,
     withTimes,
   });
   return {
-    bindings,
+    table,
     holds,
     queue,
     deadlines,
@@ -112,15 +115,17 @@ export function createTermComponents(parts: SessionServiceParts) {
     inFlight,
     activity,
     shares,
-    disconnects,
     leases,
     proposer,
     crashes,
     events,
     withTimes,
+    releaseIfClosed: (session: string): void => releaseIfClosed({ table, ledger, propose, logger }, session),
+    lastChance: new LastChance({ ledger, crashes, proposer, licenseSource }),
+    order: new RequestOrder(),
     idle: new IdleMonitor({ logger, ledger, propose }),
     storm: new StormDetector(runtime),
-    returnEstimate: new ReturnEstimate({ runtime, ledger, bindings, leaseMs: options.settings.leaseMs }),
+    returnEstimate: new ReturnEstimate({ runtime, ledger, table, leaseMs: options.settings.leaseMs }),
     receipts: new ReceiptSigner({ options, runtime, logger, ledger, peers }),
     borrowRequests: new BorrowRequests({ runtime, ledger, borrows, proposer }),
     stop(): void {

@@ -2,7 +2,7 @@ import { limits } from '@lic/overload';
 import * as z from 'zod';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { inQuerySlices } from '../../options/query-slices.ts';
-import type { Activity } from '../../sessions/client-activity.ts';
+import type { Activity } from '../../sessions/holds/client-activity.ts';
 import { kept } from './kept.ts';
 
 /** How long an answer is cached, and how long the leader may take for it, ms. */

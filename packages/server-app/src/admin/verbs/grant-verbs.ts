@@ -1,7 +1,7 @@
 import type { LedgerCommand } from '@lic/core';
 import { hourMs, isLicError, LicError, minuteMs } from '@lic/interfaces';
 import { inQuerySlices } from '../../options/query-slices.ts';
-import { notInForce } from '../../sessions/session-commands.ts';
+import { notInForce } from '../../sessions/requests/session-commands.ts';
 import { grantsOf, holderText } from './holder.ts';
 import type { Verb, VerbContext } from './verbs.ts';
 

@@ -7,7 +7,7 @@ import { RecoveryService } from '../../admin/recovery/recovery-service.ts';
 import { SignInService } from '../../admin/sign-in/sign-in-service.ts';
 import { AdminService } from '../../admin/verbs/admin-service.ts';
 import type { MemberContext } from '../../cluster/replica/context.ts';
-import type { BorrowService } from '../../sessions/borrow-service.ts';
+import type { BorrowService } from '../../sessions/borrows/borrow-service.ts';
 import type { AdminComponents, ComposedServer, LayerParts, Member } from './components.ts';
 
 /** Creates the admin components of every server: authentication, queries, recovery and sign-in. */

@@ -32,7 +32,7 @@ import type { RelayWatch } from '../../observe/watchers/relay-watch.ts';
 import type { RollbackDetector } from '../../observe/watchers/rollback-detector.ts';
 import type { SlowestDisk } from '../../observe/watchers/slowest-disk.ts';
 import type { ServerOptions } from '../../options/server-options.ts';
-import type { ActiveClock } from '../../sessions/active-clock.ts';
+import type { ActiveClock } from '../../sessions/holds/active-clock.ts';
 import type { LeadershipTerm } from '../../sessions/leadership-term.ts';
 import type { UsageRecorder } from '../../usage/usage-recorder.ts';
 import type { UsageSigner } from '../../usage/usage-signer.ts';

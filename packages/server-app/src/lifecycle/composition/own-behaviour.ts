@@ -22,7 +22,7 @@ export const ownBehaviour = {
 
   createClock: createTriadClock,
   termHooks: () => ({
-    recoverCommand: { kind: 'recover' },
+    recoverCommand: () => ({ kind: 'recover' }),
     openingWaitMs: (longestHoldMs) => longestHoldMs,
     onFailed: (_error, retry) => retry(),
   }),

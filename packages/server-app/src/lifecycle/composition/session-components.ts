@@ -1,6 +1,6 @@
 import type { MemberContext } from '../../cluster/replica/context.ts';
-import type { ActiveClock } from '../../sessions/active-clock.ts';
-import type { BorrowService } from '../../sessions/borrow-service.ts';
+import type { BorrowService } from '../../sessions/borrows/borrow-service.ts';
+import type { ActiveClock } from '../../sessions/holds/active-clock.ts';
 import { LeadershipTerm, type LeadershipTermParts } from '../../sessions/leadership-term.ts';
 import type { SessionHooks } from '../../sessions/session-hooks.ts';
 import { SessionService } from '../../sessions/session-service.ts';

@@ -4,7 +4,7 @@ import { type ControlHint, type HelloMessage, negotiate, type WelcomeMessage, we
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { hintOf } from '../../cluster/replica/leader-view.ts';
 import type { Relays } from '../../edge/relay/relays.ts';
-import type { ReturnTimes } from '../../sessions/return-estimate.ts';
+import type { ReturnTimes } from '../../sessions/holds/return-estimate.ts';
 
 /**
  * Clients that dial all servers after a slow answer are given a longer wait: this much for each session, up to a limit,

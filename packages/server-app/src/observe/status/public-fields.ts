@@ -1,4 +1,4 @@
-import { masked } from '../../sessions/masked.ts';
+import { masked } from '../../sessions/replies/masked.ts';
 
 /** Returns what a caller without a role sees of a value. Undefined leaves the field out. */
 type Mask<Value> = (value: Value, areNamesPublic: boolean) => Value | undefined;

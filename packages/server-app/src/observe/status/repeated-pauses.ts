@@ -1,6 +1,6 @@
 import { failoverBudget } from '../../cluster/replica/failover-budget.ts';
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
-import type { ActiveClock } from '../../sessions/active-clock.ts';
+import type { ActiveClock } from '../../sessions/holds/active-clock.ts';
 
 /** The recent past from which the next pauses are predicted, ms. */
 const windowMs = 40_000;

@@ -3,7 +3,7 @@ import { type Notice, notice } from '@lic/protocol';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import { failoverBudget } from '../../cluster/replica/failover-budget.ts';
 import { PeriodicTask } from '../../cluster/replica/periodic-task.ts';
-import type { ActiveClock } from '../../sessions/active-clock.ts';
+import type { ActiveClock } from '../../sessions/holds/active-clock.ts';
 
 type Write = NonNullable<LocalLogStatus['lastWrite']>;
 

@@ -2,7 +2,7 @@ import { errorCode, type PeerId, type Timer } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import * as z from 'zod';
 import type { ServerContext } from '../../cluster/replica/context.ts';
-import { isSigned, parseReceipt } from '../../sessions/receipts.ts';
+import { isSigned, parseReceipt } from '../../sessions/holds/receipts.ts';
 import { lacksRecord } from '../../usage/lacks-record.ts';
 import { readSmallFile, replaceSmallFile } from '../../usage/small-file.ts';
 import { type UsageMark, usageMarkSchema } from '../../usage/usage-mark.ts';

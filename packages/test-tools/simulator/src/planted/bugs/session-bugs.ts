@@ -57,7 +57,9 @@ export const sessionBugs: readonly PlantedBug[] = [
         latency: { minMs: 0.1, maxMs: 0.5 },
       },
     },
-    patches: [{ file: `${sessions}/hold-timers.ts`, find: '    this.#parts.onReclaiming(session);\n', replace: '' }],
+    patches: [
+      { file: `${sessions}/holds/hold-timers.ts`, find: '    this.#parts.onReclaiming(session);\n', replace: '' },
+    ],
   },
   {
     name: 'holds-not-restarted',
@@ -71,7 +73,7 @@ export const sessionBugs: readonly PlantedBug[] = [
     },
     patches: [
       {
-        file: `${sessions}/hold-timers.ts`,
+        file: `${sessions}/holds/hold-timers.ts`,
         find: 'this.#startedMs = clock.now();',
         replace: 'this.#startedMs = clock.now() - ledger.longestHoldMs();',
       },
@@ -84,7 +86,7 @@ export const sessionBugs: readonly PlantedBug[] = [
     focus: { faults: [], actions: [], plan: { hold: { minMs: 3_000, maxMs: 20_000 } } },
     patches: [
       {
-        file: `${sessions}/hold-timers.ts`,
+        file: `${sessions}/holds/hold-timers.ts`,
         find: '    else watch.lastMessageMs = this.#parts.clock.now();\n',
         replace: '',
       },
@@ -116,7 +118,7 @@ export const sessionBugs: readonly PlantedBug[] = [
     },
     patches: [
       {
-        file: `${sessions}/hold-timers.ts`,
+        file: `${sessions}/holds/hold-timers.ts`,
         find: 'this.#parts.clock.now() + holdMs);',
         replace: 'this.#parts.clock.now() + holdMs / 8);',
       },
@@ -143,18 +145,18 @@ export const sessionBugs: readonly PlantedBug[] = [
     focus: { faults: ['crash', 'isolate', 'cutClient'], actions: [], plan: { waitMsMax: 10_000 } },
     patches: [
       {
-        file: `${sessions}/seat-assigner.ts`,
+        file: `${sessions}/queue/seat-assigner.ts`,
         find: 'ledger.assignable((session) => this.#mayServe(session))',
         replace: 'ledger.assignable(() => true)',
       },
       {
-        file: `${sessions}/seat-assigner.ts`,
-        find: 'const { propose, bindings, logger, runtime } = this.#parts;',
+        file: `${sessions}/queue/seat-assigner.ts`,
+        find: 'const { propose, table, logger, runtime } = this.#parts;',
         replace: 'const { propose, ledger, logger, runtime } = this.#parts;',
       },
       {
-        file: `${sessions}/seat-assigner.ts`,
-        find: 'const epoch = bindings.get(entry.session)?.epoch ?? 0;',
+        file: `${sessions}/queue/seat-assigner.ts`,
+        find: 'const epoch = table.bindingOf(entry.session)?.epoch ?? 0;',
         replace: 'const epoch = ledger.session(entry.session)?.epoch ?? 0;',
       },
     ],
@@ -175,7 +177,11 @@ export const sessionBugs: readonly PlantedBug[] = [
       },
     },
     patches: [
-      { file: `${sessions}/seat-assigner.ts`, find: '#isHeadAwaited = true;', replace: '#isHeadAwaited = false;' },
+      {
+        file: `${sessions}/queue/seat-assigner.ts`,
+        find: '#isHeadAwaited = true;',
+        replace: '#isHeadAwaited = false;',
+      },
     ],
   },
   {
@@ -195,7 +201,7 @@ export const sessionBugs: readonly PlantedBug[] = [
     },
     patches: [
       {
-        file: `${sessions}/crashed-processes.ts`,
+        file: `${sessions}/crashes/crashed-processes.ts`,
         find: 'suspects.filter(({ processId }) => ended.includes(processId))',
         replace: 'suspects',
       },

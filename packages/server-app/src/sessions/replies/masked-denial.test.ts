@@ -11,7 +11,7 @@ import {
 } from '@lic/core';
 import { generatedInput, type SeededRandom, seededRandom } from '@lic/testkit';
 import { expect, it } from 'vitest';
-import type { Unstamped } from '../cluster/replica/propose.ts';
+import type { Unstamped } from '../../cluster/replica/propose.ts';
 import type { Claimed } from './masked-denial.ts';
 import { deniedMessage } from './session-replies.ts';
 

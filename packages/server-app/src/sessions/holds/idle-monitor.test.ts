@@ -1,7 +1,7 @@
 import type { GrantView, LedgerResult } from '@lic/core';
 import { silentLogger } from '@lic/interfaces';
 import { expect, test } from 'vitest';
-import type { Unstamped } from '../cluster/replica/propose.ts';
+import type { Unstamped } from '../../cluster/replica/propose.ts';
 import { IdleMonitor } from './idle-monitor.ts';
 
 const held: Omit<GrantView, 'id' | 'session' | 'state'> = {

@@ -1,6 +1,6 @@
 import { ledgerLimits } from '@lic/core';
 import { errorCode, type HeapItem, IndexedHeap, type Timer } from '@lic/interfaces';
-import type { MemberContext } from '../cluster/replica/context.ts';
+import type { MemberContext } from '../../cluster/replica/context.ts';
 import type { ActiveClock } from './active-clock.ts';
 
 export interface HoldTimersParts extends Pick<MemberContext, 'runtime' | 'logger' | 'ledger' | 'propose'> {

@@ -1,16 +1,16 @@
 import type { AssignableView, Ledger } from '@lic/core';
 import { errorCode, type Timer } from '@lic/interfaces';
 import { limits } from '@lic/overload';
-import type { SignerGuard } from '../cluster/license/signer-guard.ts';
-import type { MemberContext } from '../cluster/replica/context.ts';
-import type { ClientLink } from '../edge/clients/client-link.ts';
-import type { Bindings } from './bindings.ts';
+import type { SignerGuard } from '../../cluster/license/signer-guard.ts';
+import type { MemberContext } from '../../cluster/replica/context.ts';
+import type { ClientLink } from '../../edge/clients/client-link.ts';
+import type { SessionTable } from '../table/session-table.ts';
 
 export interface SeatAssignerParts
   extends Pick<MemberContext, 'runtime' | 'logger' | 'propose' | 'isHalted' | 'isOverloaded'> {
   readonly ledger: Pick<Ledger, 'assignable' | 'queue' | 'queueHeads' | 'queueNameOf' | 'summary'>;
   readonly signerGuard: Pick<SignerGuard, 'admits'>;
-  readonly bindings: Bindings;
+  readonly table: SessionTable;
 }
 
 /**
@@ -76,12 +76,12 @@ export class SeatAssigner {
 
   /** Whether a new checkout may overtake the queue of the feature, because no queued checkout can be served now. */
   mayPass(feature: string): boolean {
-    const { ledger, bindings } = this.#parts;
+    const { ledger, table } = this.#parts;
     if (this.#isHeadAwaited || ledger.summary().queued === 0) return false;
     // Features that share pools have one queue.
     const name = ledger.queueNameOf(feature);
     for (const other of this.#entering.keys()) if (ledger.queueNameOf(other) === name) return false;
-    for (const entry of ledger.queue(feature)) if (bindings.has(entry.session)) return false;
+    for (const entry of ledger.queue(feature)) if (table.isBound(entry.session)) return false;
     return true;
   }
 
@@ -106,7 +106,7 @@ export class SeatAssigner {
     const leading = this.#isHeadAwaited ? this.#entriesBeforeAbsent() : undefined;
     for (const entry of ledger.assignable((session) => this.#mayServe(session))) {
       if (this.#assigning.has(entry.id) || leading?.has(entry.id) === false) continue;
-      this.#assigning.set(entry.id, { session: entry.session, link: this.#parts.bindings.get(entry.session)?.link });
+      this.#assigning.set(entry.id, { session: entry.session, link: this.#parts.table.bindingOf(entry.session)?.link });
       void this.#assign(entry);
     }
   }
@@ -117,26 +117,26 @@ export class SeatAssigner {
   }
 
   #mayServe(session: string): boolean {
-    const binding = this.#parts.bindings.get(session);
+    const binding = this.#parts.table.bindingOf(session);
     return binding !== undefined && this.#parts.signerGuard.admits(binding.link);
   }
 
   /** The ids of each queue's entries up to the first unbound one, which becomes the head once they are served. */
   #entriesBeforeAbsent(): Set<string> {
-    const { ledger, bindings } = this.#parts;
+    const { ledger, table } = this.#parts;
     const ids = new Set<string>();
     for (const head of ledger.queueHeads())
       for (const { id, session } of ledger.queue(head.feature)) {
-        if (!bindings.has(session)) break;
+        if (!table.isBound(session)) break;
         ids.add(id);
       }
     return ids;
   }
 
   async #assign(entry: AssignableView): Promise<void> {
-    const { propose, bindings, logger, runtime } = this.#parts;
+    const { propose, table, logger, runtime } = this.#parts;
     try {
-      const epoch = bindings.get(entry.session)?.epoch ?? 0;
+      const epoch = table.bindingOf(entry.session)?.epoch ?? 0;
       const from = entry.pool === undefined ? {} : { pool: entry.pool };
       await propose({ kind: 'assign', entry: entry.id, epoch, ...from });
     } catch (error) {

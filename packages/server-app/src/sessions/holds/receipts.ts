@@ -1,6 +1,6 @@
 import type { SignatureScheme } from '@lic/interfaces';
-import type { ServerContext } from '../cluster/replica/context.ts';
-import type { UsageMark } from '../usage/usage-mark.ts';
+import type { ServerContext } from '../../cluster/replica/context.ts';
+import type { UsageMark } from '../../usage/usage-mark.ts';
 
 /**
  * A position in the history of a triad instance, signed by one of its servers. Clients keep its text, and show it in

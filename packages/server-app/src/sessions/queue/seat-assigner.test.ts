@@ -2,8 +2,8 @@ import type { AssignableView, Ledger, LedgerResult, QueueView } from '@lic/core'
 import { silentLogger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';
-import type { ClientLink } from '../edge/clients/client-link.ts';
-import { Bindings } from './bindings.ts';
+import type { ClientLink } from '../../edge/clients/client-link.ts';
+import { SessionTable } from '../table/session-table.ts';
 import { SeatAssigner, type SeatAssignerParts } from './seat-assigner.ts';
 
 /**
@@ -24,13 +24,13 @@ async function servedPastHead(overloadedMs: number): Promise<number> {
     assignable: () =>
       Number.isNaN(servedMs) ? [{ id: 'q2', session: 'second', feature: 'compare' } as AssignableView] : [],
   };
-  const bindings = new Bindings();
-  bindings.bind('second', { isOpen: true } as ClientLink, 1);
+  const table = new SessionTable({ userOf: () => undefined });
+  table.bind('second', { isOpen: true } as ClientLink, 1);
   const assigner = new SeatAssigner({
     runtime,
     logger: silentLogger,
     ledger,
-    bindings,
+    table,
     signerGuard: { admits: () => true },
     isHalted: () => false,
     isOverloaded: () => sinceMs() < overloadedMs,

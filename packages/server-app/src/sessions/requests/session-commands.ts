@@ -11,7 +11,7 @@ import {
   termsVersion,
 } from '@lic/core';
 import type { BorrowMessage, CheckoutMessage, ConsumeMessage, ResumeMessage, SessionMessage } from '@lic/protocol';
-import type { Unstamped } from '../cluster/replica/propose.ts';
+import type { Unstamped } from '../../cluster/replica/propose.ts';
 
 /** A command that is still being built. Copying it for each optional field would take most of a checkout's time. */
 type Writable<Part> = { -readonly [Key in keyof Part]: Part[Key] };

@@ -1,9 +1,9 @@
 import { type GrantView, parseLicense, signBorrowToken, verifyBorrowToken } from '@lic/core';
 import { errorMessage, isLicError, LicError } from '@lic/interfaces';
 import type { BorrowMessage, ServerMessage } from '@lic/protocol';
-import type { MemberContext } from '../cluster/replica/context.ts';
-import type { Propose } from '../cluster/replica/propose.ts';
-import { errorReply } from '../edge/clients/refusals.ts';
+import type { MemberContext } from '../../cluster/replica/context.ts';
+import type { Propose } from '../../cluster/replica/propose.ts';
+import { errorReply } from '../../edge/clients/refusals.ts';
 
 type BorrowServiceParts = Pick<MemberContext, 'ledger' | 'propose' | 'options' | 'peers' | 'logRules'>;
 

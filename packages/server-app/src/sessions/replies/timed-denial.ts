@@ -1,15 +1,14 @@
 import { type Denial, denialCodes } from '@lic/core';
 import type { Shortage } from '@lic/core/internal';
-import type { MemberContext } from '../cluster/replica/context.ts';
-import type { ClientActivity } from './client-activity.ts';
-import type { HoldTimers } from './hold-timers.ts';
+import type { MemberContext } from '../../cluster/replica/context.ts';
+import type { ClientActivity } from '../holds/client-activity.ts';
+import type { HoldTimers } from '../holds/hold-timers.ts';
+import { shortageOf } from '../requests/seat-request.ts';
 import type { Claimed } from './masked-denial.ts';
-import { shortageOf } from './seat-request.ts';
-import type { SessionHooks } from './session-hooks.ts';
 
 export interface TimedDenialParts extends Pick<MemberContext, 'ledger' | 'clock'> {
   readonly activity: Pick<ClientActivity, 'hasStoppedResponding'>;
-  readonly hooks: Pick<SessionHooks, 'denialsWithSilentHolders'>;
+  readonly denialsWithSilentHolders: readonly Denial['code'][];
   readonly holds: Pick<HoldTimers, 'silentMs'>;
 }
 
@@ -26,7 +25,7 @@ export function timedDenial(parts: TimedDenialParts, denial: Denial, request: Ti
   const shortage = shortageOf(denial.code, items);
   if (shortage === undefined) return denial;
   const shown = withEarlierProgram(parts, denial, request, shortage);
-  const tellsOfOthers = parts.hooks.denialsWithSilentHolders.includes(denial.code);
+  const tellsOfOthers = parts.denialsWithSilentHolders.includes(denial.code);
   return tellsOfOthers ? withSilentHolder(parts, shown, shortage) : shown;
 }
 

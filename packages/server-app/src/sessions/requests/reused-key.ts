@@ -1,6 +1,6 @@
 import type { GrantView, Ledger } from '@lic/core';
 import type { BorrowMessage, SessionMessage } from '@lic/protocol';
-import { LicenseTimelines } from '../cluster/license/license-timelines.ts';
+import { LicenseTimelines } from '../../cluster/license/license-timelines.ts';
 
 /**
  * The largest allowed difference between the expiry that a repeated borrow asks for and the borrow's actual expiry, ms.

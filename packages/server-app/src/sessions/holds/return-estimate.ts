@@ -2,7 +2,7 @@ import type { Ledger } from '@lic/core';
 import type { Runtime } from '@lic/interfaces';
 import { limits } from '@lic/overload';
 import type { WelcomeMessage } from '@lic/protocol';
-import type { Bindings } from './bindings.ts';
+import type { SessionTable } from '../table/session-table.ts';
 
 /** What clients are told for the loss of their server. A time is left out while the clients are too few to need it. */
 export type ReturnTimes = Pick<WelcomeMessage['settings'], 'returnOverMs' | 'spreadOverMs'>;
@@ -10,7 +10,7 @@ export type ReturnTimes = Pick<WelcomeMessage['settings'], 'returnOverMs' | 'spr
 interface ReturnEstimateParts {
   readonly runtime: Pick<Runtime, 'monotonic'>;
   readonly ledger: { summary(): Pick<ReturnType<Ledger['summary']>, 'sessions'> };
-  readonly bindings: Pick<Bindings, 'settled' | 'returnMsWith'>;
+  readonly table: Pick<SessionTable, 'settled' | 'returnMsWith'>;
   /** The default lease, ms. */
   readonly leaseMs: number;
 }
@@ -32,7 +32,7 @@ export class ReturnEstimate {
 
   get times(): ReturnTimes {
     const { spreadMsMin, spreadFactor, announcedMsMin } = limits.storm;
-    const returnMs = Math.round(this.#parts.bindings.returnMsWith(this.#absentSessions));
+    const returnMs = Math.round(this.#parts.table.returnMsWith(this.#absentSessions));
     if (returnMs < spreadMsMin) return {};
     const spreadOverMs = spreadFactor * returnMs;
     return returnMs < announcedMsMin ? { spreadOverMs } : { returnOverMs: returnMs, spreadOverMs };
@@ -49,7 +49,7 @@ export class ReturnEstimate {
 
   /** At most as many as the term began with, so that clients can't raise the estimate by abandoning sessions. */
   get #absentSessions(): number {
-    const { ledger, bindings } = this.#parts;
-    return Math.max(0, Math.min(this.#inheritedSessions, ledger.summary().sessions - bindings.settled));
+    const { ledger, table } = this.#parts;
+    return Math.max(0, Math.min(this.#inheritedSessions, ledger.summary().sessions - table.settled));
   }
 }

@@ -1,6 +1,6 @@
 import type { GrantView, LedgerReply, QueueView } from '@lic/core';
 import type { ServerMessage, WireGrant, WireQueuePlace } from '@lic/protocol';
-import { errorReply } from '../edge/clients/refusals.ts';
+import { errorReply } from '../../edge/clients/refusals.ts';
 import { type Claimed, maskedDenial } from './masked-denial.ts';
 
 /** The request that is answered. */

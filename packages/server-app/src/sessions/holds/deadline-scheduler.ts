@@ -1,5 +1,5 @@
 import { errorCode, type Timer } from '@lic/interfaces';
-import type { MemberContext } from '../cluster/replica/context.ts';
+import type { MemberContext } from '../../cluster/replica/context.ts';
 
 type DeadlineSchedulerParts = Pick<MemberContext, 'runtime' | 'logger' | 'ledger' | 'propose' | 'clock'> & {
   /** The longest time without a command, ms. */

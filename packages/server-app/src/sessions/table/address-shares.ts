@@ -1,6 +1,6 @@
 import type { Ledger, LedgerEvent } from '@lic/core';
 import { KeyedCounter } from '@lic/overload';
-import { clientLimit, type LimitedOptions } from '../edge/client-limits.ts';
+import { clientLimit, type LimitedOptions } from '../../edge/client-limits.ts';
 
 /**
  * Enforces the quotas of each address in one term: its sessions and its queue entries. Sessions from before the term

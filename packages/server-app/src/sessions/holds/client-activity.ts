@@ -1,9 +1,10 @@
 import type { GrantView, Ledger } from '@lic/core';
 import { activityLimits } from '@lic/protocol';
-import type { Binding, Bindings } from './bindings.ts';
+import type { RequestsInFlight } from '../table/requests-in-flight.ts';
+import type { Binding } from '../table/session-record.ts';
+import type { SessionTable } from '../table/session-table.ts';
 import type { HoldTimers } from './hold-timers.ts';
 import type { IdleTimes } from './idle-monitor.ts';
-import type { RequestsInFlight } from './requests-in-flight.ts';
 
 /** The sessions that are silent and the grants that are idle, each with the duration of that state, ms. */
 export interface Activity {
@@ -20,7 +21,7 @@ export interface ClientActivityParts {
     Ledger,
     'grant' | 'session' | 'sessionIds' | 'leaseExtensionMs' | 'endingGrants' | 'endingHoldMs'
   >;
-  readonly bindings: Pick<Bindings, 'get' | 'isSettled'>;
+  readonly table: Pick<SessionTable, 'bindingOf' | 'isSettled'>;
   readonly holds: Pick<HoldTimers, 'silentMs' | 'endingLeftMs'>;
   readonly inFlight: Pick<RequestsInFlight, 'has'>;
 }
@@ -40,8 +41,8 @@ export class ClientActivity {
 
   /** Records the idle times of a heartbeat that the leader has confirmed. */
   received(session: string, times: IdleTimes | undefined): void {
-    const { bindings, ledger } = this.#parts;
-    const binding = bindings.get(session);
+    const { table, ledger } = this.#parts;
+    const binding = table.bindingOf(session);
     if (binding === undefined) return;
     // A client may only report its own grants.
     const idle = times?.filter(
@@ -53,13 +54,13 @@ export class ClientActivity {
 
   /** Collects the activity of all sessions. It yields between batches, so that other work can run. */
   *report(): Generator<void, Activity> {
-    const { ledger, bindings, holds } = this.#parts;
+    const { ledger, table, holds } = this.#parts;
     const activity: Activity = { silent: [], idle: [], ending: [] };
     let seen = 0;
     for (const session of ledger.sessionIds()) {
       const silentMs = Math.floor(holds.silentMs(session));
       if (silentMs > this.#normalSilenceMs(session)) activity.silent.push([session, silentMs]);
-      const binding = bindings.get(session);
+      const binding = table.bindingOf(session);
       for (const grant of (binding && this.#idle.get(binding)) ?? []) activity.idle.push(grant);
       if (++seen % sessionsPerStep === 0) yield;
     }
@@ -72,10 +73,10 @@ export class ClientActivity {
 
   /** Whether the session has lost its connection, or is late with its heartbeats. */
   hasStoppedResponding(session: string): boolean {
-    const { bindings, holds, inFlight } = this.#parts;
+    const { table, holds, inFlight } = this.#parts;
     // A session is bound only with the answer to its first request or resume.
     if (inFlight.has(session)) return false;
-    return !bindings.isSettled(session) || holds.silentMs(session) > this.#normalSilenceMs(session);
+    return !table.isSettled(session) || holds.silentMs(session) > this.#normalSilenceMs(session);
   }
 
   /**
@@ -95,8 +96,8 @@ export class ClientActivity {
    * reconnects at once if it has lost its connection.
    */
   #normalSilenceMs(session: string): number {
-    const { ledger, bindings } = this.#parts;
+    const { ledger, table } = this.#parts;
     const halfLeaseMs = ((ledger.session(session)?.leaseMsMin ?? Infinity) + ledger.leaseExtensionMs()) / 2;
-    return bindings.isSettled(session) ? halfLeaseMs : Math.min(halfLeaseMs, activityLimits.disconnectedMsMin);
+    return table.isSettled(session) ? halfLeaseMs : Math.min(halfLeaseMs, activityLimits.disconnectedMsMin);
   }
 }

@@ -4,10 +4,10 @@ import { ReturnEstimate } from './return-estimate.ts';
 /** A term that begins with these sessions. Each client takes 10 ms. */
 function termWith(sessions: number) {
   const facts = { nowMs: 0, sessions };
-  const bindings = { settled: 0, returnMsWith: (absent: number): number => 10 * (bindings.settled + absent) };
+  const table = { settled: 0, returnMsWith: (absent: number): number => 10 * (table.settled + absent) };
   const runtime = { monotonic: () => facts.nowMs };
-  const estimate = new ReturnEstimate({ runtime, ledger: { summary: () => facts }, bindings, leaseMs: 60_000 });
-  return { facts, bindings, estimate };
+  const estimate = new ReturnEstimate({ runtime, ledger: { summary: () => facts }, table, leaseMs: 60_000 });
+  return { facts, table, estimate };
 }
 
 it.each([
@@ -26,10 +26,10 @@ it('does not count the sessions that clients abandon during the term', () => {
 });
 
 it('awaits holders until all are back, or for their spread and half a lease', () => {
-  const { facts, bindings, estimate } = termWith(100);
-  bindings.settled = 100;
+  const { facts, table, estimate } = termWith(100);
+  table.settled = 100;
   expect(estimate.isAwaitingHolders).toBe(false);
-  bindings.settled = 99;
+  table.settled = 99;
   facts.nowMs = 32_999;
   expect(estimate.isAwaitingHolders).toBe(true);
   facts.nowMs = 33_000;

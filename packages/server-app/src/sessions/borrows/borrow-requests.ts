@@ -1,11 +1,11 @@
 import { termsVersion } from '@lic/core';
 import { isLicError } from '@lic/interfaces';
 import type { ClientMessage } from '@lic/protocol';
-import type { MemberContext } from '../cluster/replica/context.ts';
-import type { ClientLink } from '../edge/clients/client-link.ts';
-import { consensusErrorReply, errorReply } from '../edge/clients/refusals.ts';
+import type { MemberContext } from '../../cluster/replica/context.ts';
+import type { ClientLink } from '../../edge/clients/client-link.ts';
+import { consensusErrorReply, errorReply } from '../../edge/clients/refusals.ts';
+import type { RequestProposer } from '../requests/request-proposer.ts';
 import type { BorrowService } from './borrow-service.ts';
-import type { RequestProposer } from './request-proposer.ts';
 import { UnknownReturns } from './unknown-returns.ts';
 
 interface BorrowRequestsParts extends Pick<MemberContext, 'runtime' | 'ledger'> {

@@ -1,6 +1,6 @@
 import type { Runtime } from '@lic/interfaces';
 import type { ClientMessage } from '@lic/protocol';
-import type { ClientLink } from '../edge/clients/client-link.ts';
+import type { ClientLink } from '../../edge/clients/client-link.ts';
 
 /** How long a request waits for the client's answer, ms. */
 const answerMsMax = 2_000;

@@ -1,12 +1,13 @@
 import { bookingsVersion, type LedgerResult, termsVersion } from '@lic/core';
 import { isLicError } from '@lic/interfaces';
 import type { BorrowMessage, CheckoutMessage, ConsumeMessage, ControlHint, SessionMessage } from '@lic/protocol';
-import type { MemberContext } from '../cluster/replica/context.ts';
-import type { Unstamped } from '../cluster/replica/propose.ts';
-import type { ClientLink } from '../edge/clients/client-link.ts';
-import { consensusErrorReply, errorReply } from '../edge/clients/refusals.ts';
-import type { AddressShares } from './address-shares.ts';
-import type { SeatAssigner } from './seat-assigner.ts';
+import type { MemberContext } from '../../cluster/replica/context.ts';
+import type { Unstamped } from '../../cluster/replica/propose.ts';
+import type { ClientLink } from '../../edge/clients/client-link.ts';
+import { consensusErrorReply, errorReply } from '../../edge/clients/refusals.ts';
+import type { SeatAssigner } from '../queue/seat-assigner.ts';
+import type { AddressShares } from '../table/address-shares.ts';
+import type { KeyRules } from './request-hooks.ts';
 import {
   borrowCommand,
   checkoutCommand,
@@ -15,7 +16,6 @@ import {
   type RequestContext,
   sessionCommand,
 } from './session-commands.ts';
-import type { KeyRules } from './session-hooks.ts';
 
 export interface RequestProposerParts
   extends Pick<MemberContext, 'ledger' | 'propose' | 'clock' | 'status' | 'isHalted'> {

@@ -1,7 +1,7 @@
 import type { Ledger } from '@lic/core';
 import { errorCode } from '@lic/interfaces';
 import type { ClientMessage } from '@lic/protocol';
-import type { MemberContext } from '../cluster/replica/context.ts';
+import type { MemberContext } from '../../cluster/replica/context.ts';
 
 export interface IdleMonitorParts extends Pick<MemberContext, 'logger' | 'propose'> {
   readonly ledger: Pick<Ledger, 'grant' | 'idleMsFor'>;

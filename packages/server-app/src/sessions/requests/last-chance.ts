@@ -1,8 +1,10 @@
 import { type DenialCode, type DenialCodeEntry, denialCodes } from '@lic/core';
 import type { SessionMessage } from '@lic/protocol';
-import type { MemberContext } from '../cluster/replica/context.ts';
-import type { ClientLink } from '../edge/clients/client-link.ts';
-import type { CrashedProcesses } from './crashed-processes.ts';
+import type { MemberContext } from '../../cluster/replica/context.ts';
+import type { ClientLink } from '../../edge/clients/client-link.ts';
+import type { CrashedProcesses } from '../crashes/crashed-processes.ts';
+import type { LicenseSource } from './request-hooks.ts';
+import type { RequestProposer } from './request-proposer.ts';
 import {
   forecastDenial,
   isSeatRequest,
@@ -11,19 +13,20 @@ import {
   type Supposition,
   shortageOf,
 } from './seat-request.ts';
-import type { RequestContext } from './session-commands.ts';
-import type { LicenseSource } from './session-hooks.ts';
 
-interface LastChanceParts extends Pick<MemberContext, 'ledger' | 'signerGuard'> {
+interface LastChanceParts extends Pick<MemberContext, 'ledger'> {
   readonly licenseSource: LicenseSource | undefined;
   readonly crashes: Pick<CrashedProcesses, 'isEmpty' | 'hasPredecessor' | 'free'>;
-  readonly contextOf: (features: readonly string[], link: ClientLink) => RequestContext;
-  /** Proposes a request before its first `await`, and answers it. */
-  readonly serve: (link: ClientLink, message: SessionMessage) => Promise<void>;
+  readonly proposer: Pick<RequestProposer, 'contextOf'>;
 }
 
-/** What a request has to wait for; undefined if it can be proposed at once. */
-type Chance = Promise<void> | undefined;
+/** The last chance of one request. */
+interface Chance {
+  /** What the request has to wait for; undefined if it can be proposed at once. */
+  readonly ready: Promise<void> | undefined;
+  /** Called once the request is answered. Until then, its seats count in the forecasts for other requests. */
+  end(): void;
+}
 
 /**
  * Holds back a request that would be denied, until the seats of its crashed predecessors are reclaimed, or else a
@@ -32,8 +35,6 @@ type Chance = Promise<void> | undefined;
  */
 export class LastChance {
   readonly #parts: LastChanceParts;
-  /** For each session with a request that is held back: resolves once its newest request is proposed. */
-  readonly #held = new Map<string, Promise<unknown>>();
   /** The seats or units that unanswered requests ask for, by the name of their queue. */
   readonly #asked = new Map<string, number>();
 
@@ -41,50 +42,23 @@ export class LastChance {
     this.#parts = parts;
   }
 
-  /** Serves a request, now or after its last chance. */
-  request(link: ClientLink, message: SessionMessage): Promise<void> {
-    const { licenseSource, crashes } = this.#parts;
+  /** Begins what may still avert the request's denial. Returns undefined if nothing could. */
+  begin(link: ClientLink, message: SessionMessage): Chance | undefined {
+    const { ledger, licenseSource, crashes } = this.#parts;
     const mayHaveChance = licenseSource !== undefined || !crashes.isEmpty;
-    if (mayHaveChance && isSeatRequest(message)) return this.#serveAfterChance(link, message);
-    return this.#serveInOrder(link, message, undefined);
+    if (!mayHaveChance || !isSeatRequest(message)) return undefined;
+    const queue = ledger.queueNameOf(message.feature);
+    const askedBefore = this.#asked.get(queue) ?? 0;
+    const askForLicense = () => this.#askForLicense(link, message, askedBefore);
+    const freeing = this.#freePredecessors(link, message, askedBefore);
+    const ready = freeing?.then((hasFreed) => (hasFreed ? undefined : askForLicense())) ?? askForLicense();
+    this.#count(queue, message.count);
+    return { ready, end: () => this.#count(queue, -message.count) };
   }
 
   /** Called for each denial. The forecast omits the terms of borrowing, so the next attempt finds the license. */
   denied(code: DenialCode): void {
     if (mayPurchaseHelp(code)) void this.#parts.licenseSource?.beforeDenial();
-  }
-
-  async #serveAfterChance(link: ClientLink, message: SeatRequest): Promise<void> {
-    const queue = this.#parts.ledger.queueNameOf(message.feature);
-    const askedBefore = this.#asked.get(queue) ?? 0;
-    const askForLicense = (): Chance => this.#askForLicense(link, message, askedBefore);
-    const chance =
-      this.#freePredecessors(link, message, askedBefore)?.then((hasFreed) =>
-        hasFreed ? undefined : askForLicense(),
-      ) ?? askForLicense();
-    this.#count(queue, message.count);
-    try {
-      await this.#serveInOrder(link, message, chance);
-    } finally {
-      this.#count(queue, -message.count);
-    }
-  }
-
-  /** The ledger refuses a sequence number that skips one, so later requests of the same session wait as well. */
-  #serveInOrder(link: ClientLink, message: SessionMessage, chance: Chance): Promise<void> {
-    const { serve, signerGuard } = this.#parts;
-    const earlier = this.#held.get(message.session);
-    if (earlier === undefined && chance === undefined) return serve(link, message);
-    const proposed = Promise.all([earlier, chance]).then(() => {
-      if (this.#held.get(message.session) === proposed) this.#held.delete(message.session);
-      // A client whose connection has ended repeats its request, which must not find a stored denial. And a new license
-      // may have a signer that this client has not verified.
-      const isAdmitted = !isSeatRequest(message) || (link.isOpen && signerGuard.admits(link));
-      // The object keeps the next request from waiting for this answer.
-      return { answered: isAdmitted ? serve(link, message) : undefined };
-    });
-    this.#held.set(message.session, proposed);
-    return proposed.then(({ answered }) => answered);
   }
 
   /** Asks the client about its predecessors if the request would be denied or queued. See `CrashedProcesses.free`. */
@@ -101,7 +75,7 @@ export class LastChance {
   }
 
   /** Asks for a newer license if the request would be denied. */
-  #askForLicense(link: ClientLink, message: SeatRequest, askedBefore: number): Chance {
+  #askForLicense(link: ClientLink, message: SeatRequest, askedBefore: number): Chance['ready'] {
     const { licenseSource } = this.#parts;
     if (licenseSource === undefined) return undefined;
     const code = this.#forecast(link, message, { askedBefore, hasBorrowTerms: false });
@@ -124,8 +98,8 @@ export class LastChance {
     message: SeatRequest,
     supposed: Pick<Supposition, 'askedBefore' | 'hasBorrowTerms'>,
   ): DenialCode | undefined {
-    const { ledger, contextOf } = this.#parts;
-    const { isPastQueue, credential } = contextOf([message.feature], link);
+    const { ledger, proposer } = this.#parts;
+    const { isPastQueue, credential } = proposer.contextOf([message.feature], link);
     return forecastDenial(ledger, message, { ...supposed, address: link.address, isPastQueue, credential });
   }
 
