@@ -22,7 +22,10 @@ export function isDiskStalled(raft: Raft): boolean {
   return state.write !== null && state.now - state.write.at > raft.config.timing.electionTimeoutMaxMs;
 }
 
-/** Whether this server may vote, and could make a vote durable now. */
+/**
+ * Whether this server may vote, and could make a vote durable now. Raft assumes that a disk forgets no vote, but one
+ * that was restored from a copy does. `isProved` says that the rollback check has found no such loss.
+ */
 function canVote(raft: Raft): boolean {
   return raft.state.isProved && !isMuted(raft.state) && raft.state.disk === 'well' && !isDiskStalled(raft);
 }
@@ -80,7 +83,8 @@ export function tickElection(raft: Raft): void {
   const { state } = raft;
   if (state.now >= leaderMissedAt(raft)) beginFastRetries(raft);
   if (state.now > leaderExpiresAt(raft)) setLeader(state, null);
-  if (state.toAsk.size > 0 && state.now >= state.askedWitnessesAt + raft.config.timing.electionTimeoutMinMs)
+  const isRollbackCheckUnanswered = state.toAsk.size > 0;
+  if (isRollbackCheckUnanswered && state.now >= state.askedWitnessesAt + raft.config.timing.electionTimeoutMinMs)
     sendRollbackChecks(raft);
   maybePassRollbackCheck(raft);
   if (state.now < electionAt(raft)) return;

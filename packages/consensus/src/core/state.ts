@@ -198,7 +198,10 @@ export interface RaftState {
 
   /** Why this server is muted; empty if it is not. */
   mutes: Set<MuteReason>;
-  /** Whether the rollback check has passed. Until it has, this server neither votes nor acknowledges. */
+  /**
+   * Whether the rollback check has passed: the peers' answers prove that this server's disk still has all that it
+   * acknowledged to them before its start. Until then, this server neither votes nor acknowledges.
+   */
   isProved: boolean;
   /**
    * The term in which the rollback check passed; Infinity until then. Acknowledgements of earlier terms are from before
@@ -207,8 +210,9 @@ export interface RaftState {
   provedTerm: number;
   /** The log on disk when the server started. */
   stored: StoredLog;
-  /** The peers that have not answered the rollback check yet, and when they were last asked. */
+  /** The peers that have not answered the rollback check yet. They are asked again even after it has passed. */
   toAsk: Set<PeerId>;
+  /** When the rollback check was last sent to them. */
   askedWitnessesAt: number;
   /** The time at which the rollback check stops waiting for all peers, and the answers of a quorum suffice. */
   provingUntil: number;

@@ -40,7 +40,7 @@ export const notFormed = rejected('NOT_FORMED', 'The ledger is not initialized: 
 /** Applies one command: first advances license time, then carries the command out. Has no effect outside `state`. */
 export function applyCommand(state: LedgerState, command: LedgerCommand): LedgerResult {
   const reply = command.kind === 'open' ? applyInitialize(state, command) : applyFormed(state, command);
-  if (state.areOffersOpen) trimBookings(state);
+  if (state.isRescanDue) trimBookings(state);
   serveOffers(state);
   const events = state.settle();
   return { reply, events, lines: state.version < termsVersion ? noLines : linesOf(state, events) };

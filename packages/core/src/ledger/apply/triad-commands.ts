@@ -26,7 +26,7 @@ import { recounting } from './members-command.ts';
 export function applyEnableCheckouts(state: LedgerState): LedgerReply {
   if (!state.isOpen) {
     state.events.push({ kind: 'opened' });
-    state.areOffersOpen = true;
+    state.isRescanDue = true;
   }
   state.isOpen = true;
   return ok;
@@ -52,7 +52,7 @@ export function applyRecover(state: LedgerState, { isHosted }: RecoverCommand): 
 export function applyYield(state: LedgerState, { on }: YieldCommand): LedgerReply {
   if (state.isYielding === on) return ok;
   state.isYielding = on;
-  state.areOffersOpen = true;
+  state.isRescanDue = true;
   state.events.push({ kind: 'yieldChanged' });
   return ok;
 }

@@ -8,14 +8,14 @@ import { compareQueued, type Pool, type QueuedCheckout } from '../state/records.
 // Whether the entry belongs to a booking of several features. Such a booking waits as one queue entry for each feature,
 // its *parts*, which are served together.
 
-export function isJoint({ books }: QueuedCheckout): boolean {
-  return books.length > 1;
+export function isJoint({ featuresToBook }: QueuedCheckout): boolean {
+  return featuresToBook.length > 1;
 }
 
 /** All entries that are served or end together with this one, in order. */
 export function partsOf(entry: QueuedCheckout): readonly QueuedCheckout[] {
   if (!isJoint(entry)) return entry.isLive ? [entry] : [];
-  return entry.books.flatMap((_, at) => {
+  return entry.featuresToBook.flatMap((_, at) => {
     const part = entry.session.outcomes.get(firstSeqOf(entry) + at);
     return part?.kind === kinds.queued ? [part] : [];
   });
@@ -47,6 +47,6 @@ function isAhead(part: QueuedCheckout, entry: QueuedCheckout): boolean {
   return !isSibling && compareQueued(part, entry) < 0;
 }
 
-function firstSeqOf({ checkoutSeq, books, feature }: QueuedCheckout): number {
-  return checkoutSeq - Math.max(0, books.indexOf(feature.name));
+function firstSeqOf({ checkoutSeq, featuresToBook, feature }: QueuedCheckout): number {
+  return checkoutSeq - Math.max(0, featuresToBook.indexOf(feature.name));
 }

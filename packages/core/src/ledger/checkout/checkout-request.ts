@@ -60,11 +60,11 @@ export function runCheckout(state: LedgerState, session: Session, request: Check
  * limits when the next is decided.
  */
 function enqueueBooking(state: LedgerState, session: Session, command: CheckoutCommand): QueuedCheckout[] | Denial {
-  const books = itemsOf(command).map(({ feature }) => feature);
+  const featuresToBook = itemsOf(command).map(({ feature }) => feature);
   const entries: QueuedCheckout[] = [];
   for (const single of singlesOf(command)) {
     const decision = decideCheckout(state, session, single, true);
-    if (decision.kind === 'wait') entries.push(enqueue(state, session, single, decision, books));
+    if (decision.kind === 'wait') entries.push(enqueue(state, session, single, decision, featuresToBook));
     if (decision.kind !== 'deny') continue;
     for (const entry of entries) dropQueuedCheckout(state, entry);
     return decision.denial;

@@ -20,13 +20,13 @@ import { kinds } from '../state/record-kinds.ts';
 import { positionOf, viewQueuedCheckout } from '../state/record-views.ts';
 import { compareQueued, type Feature, type QueuedCheckout, type Session } from '../state/records.ts';
 
-/** Inserts a checkout into its feature's queue. For a booking, `books` names all its features. */
+/** Inserts a checkout into its feature's queue. For a booking, `featuresToBook` names all its features. */
 export function enqueue(
   state: LedgerState,
   session: Session,
   command: CheckoutCommand,
   request: { readonly feature: Feature; readonly need: Need; readonly count: number },
-  books: readonly string[] = [],
+  featuresToBook: readonly string[] = [],
 ): QueuedCheckout {
   const passedMs = Math.min(ledgerLimits.bookingPassedMsMax, Math.ceil(command.waitMs! / 2));
   const { pool } = fittingSources(request.feature, request.need)[0]!;
@@ -46,8 +46,8 @@ export function enqueue(
       leaseMs: pool.leaseMs,
       holdMs: pool.holdMs,
       booking: command.booking,
-      books,
-      keepsFromMs: books.length > 1 ? state.timeMs + passedMs : 0,
+      featuresToBook,
+      keepsFromMs: featuresToBook.length > 1 ? state.timeMs + passedMs : 0,
       personalKey: personalKeyIn(state, command),
     },
     request.feature,
@@ -78,11 +78,11 @@ export function newQueuedCheckout(fields: Omit<FieldsOf<'queued'>, 'feature'>, f
     leaseMs: fields.leaseMs,
     holdMs: fields.holdMs,
     booking: fields.booking,
-    books: fields.books,
+    featuresToBook: fields.featuresToBook,
     keepsFromMs: fields.keepsFromMs,
     personalKey: fields.personalKey,
     keyExpiry: undefined,
-    isBooking: fields.books.length > 0,
+    isBooking: fields.featuresToBook.length > 0,
     priority: 0,
     heapIndex: -1,
   };

@@ -85,7 +85,7 @@ function jointlyAssignable(
   entry: QueuedCheckout,
   isBound: (session: string) => boolean,
 ): Pool | undefined {
-  if (entry.books[0] !== entry.feature.name) return undefined;
+  if (entry.featuresToBook[0] !== entry.feature.name) return undefined;
   const parts = partsOf(entry);
   const pool = seatsForAll(state, parts)?.[0]?.source.pool;
   const passes = (part: QueuedCheckout): boolean => {
@@ -138,16 +138,16 @@ export function applyAssign(state: LedgerState, command: AssignCommand): LedgerR
  * known other users of the seats (guarantee M5 Recovery).
  */
 export function serveOffers(state: LedgerState): void {
-  if (!state.areOffersOpen && state.offers.size === 0) return;
+  if (!state.isRescanDue && state.offers.size === 0) return;
   if (!state.isOpen || state.isYielding) {
     // `opened` examines all queue entries again.
-    state.areOffersOpen = false;
+    state.isRescanDue = false;
     state.offers.clear();
     return;
   }
   const entries = new Set<QueuedCheckout>();
-  for (const queue of state.areOffersOpen ? state.queued : []) for (const entry of queue.checkouts) entries.add(entry);
-  state.areOffersOpen = false;
+  for (const queue of state.isRescanDue ? state.queued : []) for (const entry of queue.checkouts) entries.add(entry);
+  state.isRescanDue = false;
   while (entries.size > 0 || state.offers.size > 0) {
     for (const { waiting } of state.offers) for (const entry of waiting) entries.add(entry);
     state.offers.clear();

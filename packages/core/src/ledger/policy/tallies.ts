@@ -47,7 +47,7 @@ export function changeTallies(policy: PolicyIndex | undefined, grant: Taken, cha
 export function countQueued(state: LedgerState, entry: QueuedCheckout): void {
   const priorityOf = (feature: string) => evaluatePolicy(state, feature, entry)?.priority ?? 0;
   // The parts of a booking have one priority, so that any two bookings have the same order in all queues.
-  entry.priority = entry.isBooking ? Math.min(...entry.books.map(priorityOf)) : priorityOf(entry.feature.name);
+  entry.priority = entry.isBooking ? Math.min(...entry.featuresToBook.map(priorityOf)) : priorityOf(entry.feature.name);
   changeQueuedTallies(state, entry, 'add');
 }
 

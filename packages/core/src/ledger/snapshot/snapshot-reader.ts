@@ -148,7 +148,7 @@ class SnapshotReader {
       throw new RangeError('the records have another hash than the one written with them');
     state.isSweepDue = isSweepLeft(state);
     // The last command before the snapshot has served all queued checkouts that need no seat.
-    state.areOffersOpen = false;
+    state.isRescanDue = false;
     return state;
   }
 

@@ -238,11 +238,11 @@ export class LedgerState {
   readonly offers = new Set<Holder | BookingKey>();
   /**
    * Set when the license terms or the time have changed so that any queued checkout might now share seats.
-   * `serveOffers` then examines all queues.
+   * `trimBookings` then examines all bookings, and `serveOffers` all queues.
    */
-  areOffersOpen = false;
+  isRescanDue = false;
   /** License time at which the next pool begins or expires; Infinity if there is no such time. */
-  boundaryMs = Number.POSITIVE_INFINITY;
+  nextPoolChangeMs = Number.POSITIVE_INFINITY;
   /** Set if a pool has expired or was removed, and may still have grants or queue entries to end. */
   isSweepDue = false;
   /** The events of the current command. */

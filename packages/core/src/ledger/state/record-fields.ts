@@ -190,7 +190,7 @@ export const recordFields = {
       countMin: hasMore ? stream.uint(entry.countMin) : count,
       address: hasMore ? stream.name(entry.address) : '',
       booking: hasBooking ? stream.text(entry.booking ?? '') : undefined,
-      books: hasBooking ? names(stream, entry.books) : noNames,
+      featuresToBook: hasBooking ? names(stream, entry.featuresToBook) : noNames,
       keepsFromMs: hasBooking ? stream.uint(entry.keepsFromMs) : 0,
       personalKey: (marked & keyFollows) === 0 ? undefined : stream.text(entry.personalKey ?? ''),
     };

@@ -133,7 +133,7 @@ export function viewQueuedCheckout(entry: QueuedCheckout): QueueView {
     checkoutSeq: entry.checkoutSeq,
     position: positionOf(entry),
     untilMs: entry.untilMs,
-    ...(entry.books.length > 1 && { isJoint: true }),
+    ...(entry.featuresToBook.length > 1 && { isJoint: true }),
   };
   return entry.version === undefined ? view : { ...view, version: entry.version.text };
 }

@@ -373,10 +373,10 @@ export interface QueuedCheckout extends RecordBase {
   readonly untilMs: number;
   readonly leaseMs: number;
   readonly holdMs: number;
-  /** The hash of the key that the checkout shows, or books under. */
+  /** The hash of the booking key: a booking is made under it, and an ordinary checkout draws from that booking. */
   booking: string | undefined;
   /** The names of all features of the booking, in order. Empty if the checkout is not a booking. */
-  readonly books: readonly string[];
+  readonly featuresToBook: readonly string[];
   /** For a booking of several features: the license time from which free seats are kept for it. */
   readonly keepsFromMs: number;
   /** The public key of the personal key with which the checkout was made. */

@@ -47,23 +47,26 @@ export function fitPools(state: LedgerState, license: License, settings: LedgerS
   formQueues(state);
   reindexQueues(state);
   for (const feature of state.features.values()) dropUnusedFeature(state, feature);
-  findBoundary(state);
+  recountPools(state);
 }
 
-/** Finds the next license time at which a pool begins or expires. O(pools), and runs only after such a change. */
-export function findBoundary(state: LedgerState): void {
-  state.boundaryMs = Number.POSITIVE_INFINITY;
+/**
+ * Counts the seats that are licensed now, and finds the next license time at which a pool begins or expires. It is
+ * O(pools), and runs only after such a change.
+ */
+export function recountPools(state: LedgerState): void {
+  state.nextPoolChangeMs = Number.POSITIVE_INFINITY;
   for (const pool of state.licensed) {
     for (const { startsAtMs, expiresAtMs, endsAtMs } of pool.parts) {
       // When the licensed period expires and the grace period begins, only reports change. They still need a command.
       for (const at of [startsAtMs, expiresAtMs, endsAtMs])
-        if (at > state.timeMs && at < state.boundaryMs) state.boundaryMs = at;
+        if (at > state.timeMs && at < state.nextPoolChangeMs) state.nextPoolChangeMs = at;
       if (endsAtMs <= state.timeMs) featureOf(state, pool.featureName).queue.mayHaveStranded = true;
     }
     countParts(pool, state.timeMs);
   }
   state.isSweepDue = true;
-  state.areOffersOpen = true;
+  state.isRescanDue = true;
 }
 
 /** Sums the pool's parts at this license time. */

@@ -10,7 +10,7 @@ import { endLinger } from '../pools/lingering.ts';
 import { forgetSession } from '../sessions/ended-sessions.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Linger, QueuedCheckout } from '../state/records.ts';
-import { findBoundary } from './fit-pools.ts';
+import { recountPools } from './fit-pools.ts';
 import { sweep } from './sweep.ts';
 
 /**
@@ -20,7 +20,7 @@ import { sweep } from './sweep.ts';
  */
 export function advanceTime(state: LedgerState, at: number): void {
   state.timeMs = Math.max(state.timeMs, Math.floor(at));
-  if (state.timeMs >= state.boundaryMs) findBoundary(state);
+  if (state.timeMs >= state.nextPoolChangeMs) recountPools(state);
   let budget: number = ledgerLimits.endsPerCommandMax;
   for (let linger = dueLinger(state); linger !== undefined && budget > 0; linger = dueLinger(state)) {
     endLinger(state, linger);
@@ -38,7 +38,7 @@ export function advanceTime(state: LedgerState, at: number): void {
     budget--;
   }
   if (state.isSweepDue) sweep(state, budget);
-  if (state.areOffersOpen) trimBookings(state);
+  if (state.isRescanDue) trimBookings(state);
   recordRepeats(state, budget);
   forgetSessions(state);
   dropExpiredMeters(state);
@@ -54,14 +54,14 @@ export function rewindTime(state: LedgerState, toMs: number): void {
   for (let one = state.endedSessions.first(); one; one = state.endedSessions.first()) forgetSession(state, one);
   for (let one = state.consumptions.first(); one; one = state.consumptions.first()) forgetConsumption(state, one);
   state.timeMs = toMs;
-  findBoundary(state);
+  recountPools(state);
 }
 
 /** The license time of the next deadline; null if there is none. */
 export function nextDeadlineMs(state: LedgerState): number | null {
   if (state.isSweepDue) return state.timeMs;
   const next = Math.min(
-    state.boundaryMs,
+    state.nextPoolChangeMs,
     state.deadlines.first()?.untilMs ?? Number.POSITIVE_INFINITY,
     state.keyExpiries.first()?.untilMs ?? Number.POSITIVE_INFINITY,
     state.lingerEnds.first()?.untilMs ?? Number.POSITIVE_INFINITY,
