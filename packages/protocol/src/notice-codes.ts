@@ -323,6 +323,12 @@ export const noticeCodes = {
       'More hosted seats are in use than the count and the overdraft allow, as after an add-on has ended. After a day, the newest surplus grants are revoked.',
     advice: 'Close the programs that you can spare, or buy more seats. Borrowed seats last until their borrows end.',
   },
+  OVER_RESERVED: {
+    severity: 'warning',
+    isPublic: true,
+    meaning: 'The policy reserves more seats of a feature than are licensed now, overdraft included.',
+    advice: 'Lower the reservations in the policy, or add seats.',
+  },
   POOL_FULL: {
     severity: 'warning',
     isPublic: true,

@@ -41,7 +41,7 @@ import { type HoldingViews, holdingsOf, sessionsInTheWay } from './queries/holdi
 import { personalKeyViews } from './queries/personal-key-views.ts';
 import { explainPolicy, previewPolicy } from './queries/policy-report.ts';
 import { replyWithoutEffect } from './queries/reply-without-effect.ts';
-import { viewReserved } from './queries/reserved-seats.ts';
+import { viewOverReserved, viewReserved } from './queries/reserved-seats.ts';
 import { shownDenial } from './queries/shown-denial.ts';
 import { surpluses, surplusGrants } from './queries/surplus.ts';
 import { grantsOf, queuedCheckoutsOf } from './sessions/sessions.ts';
@@ -247,6 +247,7 @@ export function createLedger(options: LedgerOptions): Ledger & DirectoryViews & 
     directoryLinks: () => state.userGroups?.links ?? [],
     directoryGroup: (directory) => state.directory.byName.get(directory),
     explainPolicy: (feature, asker) => explainPolicy(state, feature, asker),
+    overReserved: () => viewOverReserved(state),
     idleMsFor(id) {
       const grant = state.grants.get(serialOf('g', id));
       return grant === undefined ? undefined : idleMsOfGrant(state, grant);

@@ -14,6 +14,7 @@ import type {
   DirectoryGroupView,
   GrantView,
   NamedSeatView,
+  OverReservedView,
   PoolView,
   QueueView,
   SessionView,
@@ -145,6 +146,8 @@ export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyV
   groupsOf(user: string): readonly string[];
   /** Explains how the policy in force applies to `asker`. */
   explainPolicy(feature: string, asker: Asker): PolicyExplanation;
+  /** The features of which the policy reserves more seats than are licensed now. O(pools). */
+  overReserved?(): readonly OverReservedView[];
   /** How long a grant may be idle before it is made *ending*, ms. Undefined if there is no limit, or no such grant. */
   idleMsFor(grant: string): number | undefined;
   /** The shortest hold that a session can have under the license, settings and extension in force, ms. */

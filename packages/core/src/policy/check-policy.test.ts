@@ -153,13 +153,13 @@ describe('a policy that contradicts itself or can never match', () => {
     ],
     [
       'more reserved than there is',
-      ['compare: { reserve: [{ user: ann, count: 4 },', '  { user: bob, count: 3 }] }'],
+      ['compare: { reserve: [{ user: ann, count: 6 },', '  { user: bob, count: 3 }] }'],
       '6 compare: reserve user bob 3: only 2 seats of "compare" are not reserved yet',
     ],
     [
       'more reserved with what is reserved of every feature',
       ["'*': { reserve: [{ user: ann, count: 4 }] }", 'render: { reserve: [{ user: bob, count: 2 }] }'],
-      '6 render: reserve user bob 2: only 1 seats of "render"',
+      '5 *: reserve user ann 4: only 3 seats of "render"',
     ],
     ['uncounted seats reserved', ['view: { reserve: [{ user: ann, count: 1 }] }'], 'the feature is uncounted'],
     ['a place in no queue', ['view: { priority: [{ user: ann, level: 1 }] }'], 'nobody ever waits for a seat'],

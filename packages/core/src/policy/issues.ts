@@ -3,7 +3,7 @@ export interface PolicyIssue {
   /** The issue's line in the file, from 1. */
   readonly line: number;
   readonly message: string;
-  /** The rule is valid but has no effect under this license. It may have one under another. */
+  /** The rule is valid but has no effect, or only a partial one, under this license. */
   readonly isRemark?: true;
 }
 

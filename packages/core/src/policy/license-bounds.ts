@@ -3,6 +3,7 @@ import type { LicenseFeature } from '../license/license.ts';
 import { featureNames, type SuppliedFeature, unpackFeatures } from '../license/packages.ts';
 import { isBorrowerKind, type PolicyRule, policyLimits, ruleText, settingKinds } from './document.ts';
 import type { PolicyIssue } from './issues.ts';
+import { reservedShare } from './reservations.ts';
 
 /** One version of a feature, summed over all license files. */
 interface Licensed {
@@ -193,13 +194,17 @@ export class LicenseBounds {
   }
 
   /**
-   * Finds reservations that can never be met, because earlier ones leave too few seats. It stops after `rulesMax`
+   * Finds reservations that are not met in full, because earlier ones leave too few seats. It stops after `rulesMax`
    * remarks, since rules for every feature could fill the memory with one for each rule and feature.
    */
   overReserved(rules: readonly PolicyRule[]): readonly PolicyIssue[] {
-    const left = new Map<string, number>();
+    const reserved = new Map<string, number>();
     let found = 0;
-    return rules.flatMap((rule) => {
+    const ordered = [
+      ...rules.filter(({ feature }) => feature !== '*'),
+      ...rules.filter(({ feature }) => feature === '*'),
+    ];
+    return ordered.flatMap((rule) => {
       if (rule.kind !== 'reserve' || found >= policyLimits.rulesMax) return [];
       const names =
         rule.feature === '*'
@@ -208,11 +213,13 @@ export class LicenseBounds {
       return names.flatMap((name) => {
         const pools = this.#pools.get(name);
         if (pools === undefined) return [];
-        const before = left.get(name) ?? sum(pools.map(({ count }) => count));
-        left.set(name, before - rule.count!);
-        if (before >= rule.count!) return [];
+        const free = sum(pools.map((pool) => pool.count + this.#overdraftOf(pool)));
+        const ahead = reserved.get(name) ?? 0;
+        reserved.set(name, ahead + rule.count!);
+        const share = reservedShare({ free, ahead, unused: rule.count! });
+        if (share === rule.count) return [];
         found++;
-        const message = `${ruleText(rule)}: only ${Math.max(0, before)} seats of "${name}" are not reserved yet.`;
+        const message = `${ruleText(rule)}: only ${share} seats of "${name}" are not reserved yet.`;
         return [{ line: rule.line, message, isRemark: true }];
       });
     });

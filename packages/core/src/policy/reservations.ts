@@ -1,4 +1,5 @@
 import { NumberSet } from './number-set.ts';
+import { PrefixSums } from './prefix-sums.ts';
 import type { SubjectRule } from './rule-subjects.ts';
 import { Tally } from './tally.ts';
 
@@ -23,21 +24,37 @@ export class Reservations {
   readonly #all: readonly CountedRule[];
   /** Positions of the reservations that are not used up. */
   readonly #unused: NumberSet;
-  /** Reserved seats that are kept free, because the subjects of the rules have not taken them. */
+  /** The unused seats of each reservation, by its position. */
+  readonly #unusedSeats: PrefixSums;
+  /** All reserved seats, used or not. */
+  readonly total: number;
+  /** Reserved seats that the subjects of the rules have not taken. Fewer seats may be free. */
   kept = 0;
 
   /** @param all Each rule at its position `at`. */
   constructor(all: readonly CountedRule[]) {
     this.#all = all;
     this.#unused = new NumberSet(all.length);
-    for (const one of all) this.#note(one);
+    this.#unusedSeats = new PrefixSums(all.length);
+    this.total = all.reduce((sum, { count }) => sum + count, 0);
+    for (const one of all) this.#note(one, 0);
   }
 
   /** Changes the tally of a reservation, and updates `kept`. */
   change(counted: CountedRule, change: (tally: Tally) => void): void {
-    this.kept -= unusedOf(counted);
+    const unusedBefore = unusedOf(counted);
     change(counted.tally);
-    this.#note(counted);
+    this.#note(counted, unusedBefore);
+  }
+
+  /** How many of `free` seats go to a reservation. O(log rules). */
+  shareOf(counted: CountedRule, free: number): number {
+    return reservedShare({ free, ahead: this.#unusedSeats.before(counted.at), unused: unusedOf(counted) });
+  }
+
+  /** How many of `free` seats go to other reservations than `own`. */
+  keptFrom(own: readonly { readonly counted: CountedRule }[], free: number): number {
+    return own.reduce((left, { counted }) => left - this.shareOf(counted, free), Math.min(this.kept, free));
   }
 
   /** The first reservation that keeps seats free and is not one of `own`. */
@@ -52,9 +69,10 @@ export class Reservations {
     for (let at = this.#unused.next(0); at !== undefined; at = this.#unused.next(at + 1)) yield this.#all[at]!;
   }
 
-  #note(counted: CountedRule): void {
+  #note(counted: CountedRule, unusedBefore: number): void {
     const unused = unusedOf(counted);
-    this.kept += unused;
+    this.kept += unused - unusedBefore;
+    this.#unusedSeats.add(counted.at, unused - unusedBefore);
     if (unused > 0) this.#unused.add(counted.at);
     else this.#unused.delete(counted.at);
   }
@@ -63,4 +81,12 @@ export class Reservations {
 /** Seats of a reservation that its subjects have not taken. */
 export function unusedOf({ count, tally }: CountedRule): number {
   return Math.max(0, count - tally.of(''));
+}
+
+/**
+ * The free seats go to the unused reservations in the order of their rules, to the last one partly. Returns the share
+ * of a reservation with `unused` seats, if the earlier ones have `ahead` unused seats together.
+ */
+export function reservedShare({ free, ahead, unused }: Readonly<Record<'free' | 'ahead' | 'unused', number>>): number {
+  return Math.max(0, Math.min(unused, free - ahead));
 }

@@ -212,6 +212,7 @@ export class SessionService {
   applied(events: readonly LedgerEvent[]): void {
     for (const event of events) this.#components.events.applied(event);
     if (events.length > 0) this.#components.queue.serve();
+    else this.#components.queue.serveIfVersionRaised();
     this.#components.deadlines.applied();
     this.#components.receipts.renew();
   }

@@ -51,7 +51,11 @@ export function PolicyTrial({ preview }: { readonly preview: PolicyPreview }) {
       )}
       {denied.length > 0 && <Table label="Who would be denied" rows={denied} columns={columns} limit={5} empty="" />}
       {remarks.length > 0 && (
-        <Issues tone="info" title="These rules have no effect under this license." issues={remarks} />
+        <Issues
+          tone="info"
+          title="These rules have no effect, or only a partial one, under this license."
+          issues={remarks}
+        />
       )}
     </>
   );

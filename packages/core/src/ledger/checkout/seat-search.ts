@@ -1,7 +1,7 @@
 import { unkeptSeats } from '../bookings/joint-bookings.ts';
 import { ownReserved, reservedForOthers } from '../policy/reserve-rules.ts';
 import { type Claim, claimOn, type Part } from '../pools/claims.ts';
-import { freeSeats, isFloating, roomIn } from '../pools/free-seats.ts';
+import { floatingRoomIn, freeSeats, isFloating, roomIn } from '../pools/free-seats.ts';
 import { seatsHad, seatsNeeded } from '../pools/holders.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Pool, Source } from '../state/records.ts';
@@ -60,8 +60,7 @@ function unreservedSeats(
 ): number {
   const kept = reservedForOthers(state, name, claim);
   if (kept === 0) return Number.POSITIVE_INFINITY;
-  const pools = state.features.get(name)?.pools ?? [];
-  return pools.reduce((sum, pool) => sum + (isFloating(pool) ? Math.max(0, roomIn(pool)) : 0), 0) - kept;
+  return floatingRoomIn(state.features.get(name)?.pools ?? []) - kept;
 }
 
 /** The first source in which the claim needs no free seat, because it shares a seat or reuses lingering seats. */

@@ -163,6 +163,17 @@ export interface SurplusView extends Pick<PoolView, 'feature' | 'version' | 'inU
   readonly allowed: number;
 }
 
+/** A feature of which the policy reserves more seats than are licensed now. */
+export interface OverReservedView {
+  readonly feature: string;
+  /** The sum of its `reserve` rules. */
+  readonly reserved: number;
+  /** The floating seats of all its versions, including the overdraft. */
+  readonly seats: number;
+  /** Whether earlier rules are served first. Before ledger version 14, the reservations block each other. */
+  readonly isOrdered: boolean;
+}
+
 /** Seats that a `reserve` rule keeps free for its subject. */
 export interface ReservationView {
   readonly by: SelectorKind;

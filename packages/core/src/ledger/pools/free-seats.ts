@@ -31,3 +31,8 @@ function licensed(pool: Pool): number {
   const { count, overdraft } = pool.units ?? pool;
   return count + overdraft;
 }
+
+/** The free floating seats of all these pools, including the overdraft. */
+export function floatingRoomIn(pools: readonly Pool[]): number {
+  return pools.reduce((sum, pool) => sum + (isFloating(pool) ? Math.max(0, roomIn(pool)) : 0), 0);
+}

@@ -8,11 +8,11 @@ import {
 } from '../../policy/document.ts';
 import { membershipsOf } from '../../policy/name-table.ts';
 import { PolicyIndex } from '../../policy/policy-index.ts';
-import { unusedOf } from '../../policy/reservations.ts';
 import { type DirectoryLookup, UserGroups } from '../../policy/user-groups.ts';
 import { seatsOf } from '../borrows/borrow-records.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { askerOf } from '../policy/access.ts';
+import { reservableSeats } from '../policy/reserve-rules.ts';
 import { claimOn } from '../pools/claims.ts';
 import { fittingSources } from '../pools/sources.ts';
 import { FrozenView } from '../state/frozen-view.ts';
@@ -48,6 +48,7 @@ export interface PolicyExplanation {
   /** The rule that decides; absent if none does. */
   readonly rule?: RuleView;
   readonly limits: readonly (RuleView & { readonly has: number; readonly max: number })[];
+  /** The client's reservations, each with its share of the free seats. */
   readonly reserved: readonly (RuleView & { readonly unused: number })[];
   /** Free seats that are reserved for others. */
   readonly keptForOthers: number;
@@ -198,7 +199,12 @@ export function explainPolicy(state: LedgerState, feature: string, asker: Asker)
     has: tally.of(subject),
     max: count,
   }));
-  const reserved = verdict.reserve.map(({ counted }) => ({ ...viewRule(counted.rule), unused: unusedOf(counted) }));
+  const { reservations } = policy.of(feature);
+  const free = reservableSeats(state, feature);
+  const reserved = verdict.reserve.map(({ counted }) => ({
+    ...viewRule(counted.rule),
+    unused: reservations.shareOf(counted, free),
+  }));
   const full = limits.find(({ has, max }) => has >= max);
   const barring = verdict.excludedBy ?? verdict.notIncludedBy;
   const rule = barring === undefined ? full && { line: full.line, text: full.text } : viewRule(barring);
@@ -215,7 +221,7 @@ export function explainPolicy(state: LedgerState, feature: string, asker: Asker)
     ...(rule === undefined ? {} : { code, rule }),
     limits,
     reserved,
-    keptForOthers: policy.of(feature).reservations.kept - reserved.reduce((sum, { unused }) => sum + unused, 0),
+    keptForOthers: reservations.keptFrom(verdict.reserve, free),
     priority: verdict.priority,
     ...optional('priorityRule', verdict.priorityBy && viewRule(verdict.priorityBy)),
     ...optional('idleMs', setting('idle')?.ms),

@@ -1,6 +1,7 @@
-import { type Reservations, unusedOf } from '../../policy/reservations.ts';
+import type { Reservations } from '../../policy/reservations.ts';
+import { orderedReservationsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
-import type { PoolView, ReservationView } from '../contract/views.ts';
+import type { OverReservedView, PoolView, ReservationView } from '../contract/views.ts';
 import { freeSeats, isFloating, roomIn } from '../pools/free-seats.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Pool } from '../state/records.ts';
@@ -12,9 +13,7 @@ import type { Pool } from '../state/records.ts';
 export function viewReserved(state: LedgerState, pool: Pool): Pick<PoolView, 'reserved' | 'reservations'> {
   const reservations = state.policy?.of(pool.featureName).reservations;
   if (reservations === undefined || reservations.kept === 0) return {};
-  const pools = (state.features.get(pool.featureName)?.pools ?? [])
-    .filter((one) => isFloating(one) && one.units === undefined)
-    .reverse();
+  const pools = seatPoolsOf(state, pool.featureName).reverse();
   if (pools.some(({ count }) => count === Number.POSITIVE_INFINITY)) return {};
 
   let left = reservations.kept;
@@ -35,13 +34,28 @@ export function viewReserved(state: LedgerState, pool: Pool): Pick<PoolView, 're
 /** The subjects of the kept seats from `from` to `to`, if these seats are numbered in the order of the rules. */
 function subjectsOf(reservations: Reservations, from: number, to: number): ReservationView[] {
   const found: ReservationView[] = [];
-  let start = 0;
   for (const counted of reservations.unused()) {
-    if (start >= to || found.length === ledgerLimits.reservationsListedMax) break;
-    const end = start + unusedOf(counted);
-    const count = Math.min(end, to) - Math.max(start, from);
+    const share = reservations.shareOf(counted, to);
+    if (share === 0 || found.length === ledgerLimits.reservationsListedMax) break;
+    const count = share - reservations.shareOf(counted, from);
     if (count > 0) found.push({ by: counted.rule.by, name: counted.rule.name, count });
-    start = end;
   }
   return found;
+}
+
+/** The features that have floating seats now, but fewer than the policy reserves. */
+export function viewOverReserved(state: LedgerState): OverReservedView[] {
+  const { policy } = state;
+  if (policy === undefined) return [];
+  const isOrdered = state.version >= orderedReservationsVersion;
+  return [...state.features.keys()].flatMap((feature) => {
+    if (!policy.counts(feature)) return [];
+    const reserved = policy.of(feature).reservations.total;
+    const seats = seatPoolsOf(state, feature).reduce((sum, { count, overdraft }) => sum + count + overdraft, 0);
+    return seats > 0 && reserved > seats ? [{ feature, reserved, seats, isOrdered }] : [];
+  });
+}
+
+function seatPoolsOf(state: LedgerState, feature: string): Pool[] {
+  return (state.features.get(feature)?.pools ?? []).filter((pool) => isFloating(pool) && pool.units === undefined);
 }

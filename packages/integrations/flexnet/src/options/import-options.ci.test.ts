@@ -286,7 +286,7 @@ INCREMENT fem acme 1.0 31-dec-2030 4 USER_BASED asset_info=lab SIGN="0B 0C"
 });
 
 it('notes reservations that work together differently than in FlexNet', () => {
-  expect(imported('RESERVE 8 cad USER ann', 'RESERVE 8 cad USER bob').whys).toMatch(/^only 2 seats.*block each other/);
+  expect(imported('RESERVE 8 cad USER ann', 'RESERVE 8 cad USER bob').whys).toMatch(/^only 7 seats.*served first/);
   for (const other of ['GROUP g', 'HOST n1'])
     expect(imported('RESERVE 1 cad USER ann', `RESERVE 1 cad ${other}`, 'GROUP g ann bob').whys).toContain(
       'both reservations',
@@ -310,7 +310,7 @@ it('keeps rules that have no effect under this license only, and the check accep
     expect(notes).toContainEqual({
       line,
       keyword: expect.any(String),
-      why: expect.stringMatching(/^no effect in "cad"/),
+      why: expect.stringMatching(lines[line - 1]?.startsWith('RESERVE') ? /served first/ : /^no effect in "cad"/),
     });
 });
 

@@ -36,7 +36,7 @@ export function settlePolicy(groups: Groups, draft: PolicyDraft, { features, add
     if (removed.size > 0) continue;
     for (const { line, message } of issues)
       for (const rule of written.rulesAt.get(line)!)
-        for (const from of rule.lines) addNote(from, remarkText(rule, inOptions(message, written), draft));
+        for (const from of rule.lines) addNote(from, remarkText(rule, inOptions(message, written)));
     return written.text;
   }
 }
@@ -48,13 +48,10 @@ function consequenceOf({ feature, kind, selector }: DraftRule, draft: PolicyDraf
   return forAll ? ` The limit of line ${forAll.lines[0]} now applies instead.` : '';
 }
 
-/** Reservations that exceed the seats together are not without effect: each keeps seats from the others. */
-function remarkText({ feature, kind }: DraftRule, message: string, draft: PolicyDraft): string {
-  const isBlocking =
-    message.endsWith('not reserved yet.') &&
-    draft.rules.filter((rule) => rule.kind === kind && rule.feature === feature).length > 1;
-  return isBlocking
-    ? `${message} FlexNet serves the earlier reservations first, but in a policy they block each other: lower this one.`
+/** A reservation that exceeds the seats is not without effect: it gets those that the earlier ones leave. */
+function remarkText({ feature }: DraftRule, message: string): string {
+  return message.endsWith('not reserved yet.')
+    ? `${message} Earlier reservations are served first.`
     : `no effect in "${feature}": ${message}`;
 }
 

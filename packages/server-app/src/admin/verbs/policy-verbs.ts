@@ -1,6 +1,9 @@
 import {
+  featureGraceEndMs,
   featureNames,
+  featureStartMs,
   type GroupChange,
+  type LicenseFeature,
   type PolicyDocument,
   type PolicyExplanation,
   type PolicyPreview,
@@ -19,7 +22,7 @@ import type { Verb, VerbContext } from './verbs.ts';
 
 export const policyCheck: Verb<'policyCheck'> = async (context, request) => {
   const text = plainYaml(request.text);
-  const features = context.ledger.license()?.features ?? [];
+  const features = presentFeatures(context);
   const policy = await context.policyReviewer.readForCheck({ text, features });
   const { document, remarks, warnings } = policy;
   const newGroups = await context.directory.newGroups.read(policy, 'check');
@@ -33,7 +36,7 @@ export const policyApply: Verb<'policyApply'> = (context, request) =>
 
 async function replacePolicy(context: VerbContext, { text, ifRevision }: Parameters<Verb<'policyApply'>>[1]) {
   const { ledger, commit, policyReviewer } = context;
-  const policy = await policyReviewer.read({ text, features: ledger.license()?.features ?? [] });
+  const policy = await policyReviewer.read({ text, features: presentFeatures(context) });
   const { document, remarks, warnings } = policy;
   const tooNew = policyVersionProblem(document, ledger.summary().ledgerVersion);
   if (tooNew !== undefined) throw new LicError('LEDGER_VERSION', `${tooNew} Update all servers first.`);
@@ -48,6 +51,19 @@ async function replacePolicy(context: VerbContext, { text, ifRevision }: Paramet
   const issues = { remarks, warnings: [...warnings, ...directoryWarnings(policy, newGroups)] };
   const facts = { rules: document.rules.length, ...preview, revision: revisionOf(text), ...issues };
   return outcomeOf([message, ...summaryOf(preview, 'are'), ...linesOf(issues)], facts);
+}
+
+/**
+ * The licensed features with the seats that they have now, so that an expired add-on does not count. A feature that
+ * has no seats at all now is checked with those of its other periods.
+ */
+function presentFeatures({ ledger, clock }: VerbContext): readonly LicenseFeature[] {
+  const features = ledger.license()?.features ?? [];
+  const timeMs = Math.max(ledger.summary().licenseTimeMs, clock.stampMs());
+  const isInForce = (one: LicenseFeature): boolean => featureStartMs(one) <= timeMs && timeMs < featureGraceEndMs(one);
+  const present = featureNames(features.filter(isInForce));
+  const isServedByOthers = (one: LicenseFeature): boolean => [...featureNames([one])].some((name) => present.has(name));
+  return features.map((one) => (!isInForce(one) && isServedByOthers(one) ? { ...one, count: 0, overdraft: 0 } : one));
 }
 
 /** A repeated request, whose policy is in force already, overwrites nothing. */
@@ -149,7 +165,7 @@ function linesOf({ remarks, warnings }: Record<'remarks' | 'warnings', readonly 
   const section = (title: string, issues: readonly PolicyIssue[]) =>
     issues.length === 0 ? [] : [title, ...issues.map(({ line, message }) => `  line ${line}: ${message}`)];
   return [
-    ...section('These rules have no effect under this license:', remarks),
+    ...section('These rules have no effect, or only a partial one, under this license:', remarks),
     ...section('Warning: these lines may not do what you mean:', warnings),
   ];
 }

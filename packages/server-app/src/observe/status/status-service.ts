@@ -29,6 +29,7 @@ import { redundancyOf } from './redundancy.ts';
 import { RenderedReport } from './rendered-report.ts';
 import { type KnownServer, noticesOfServer } from './report-notices.ts';
 import { grantInReport, poolInReport } from './report-rows.ts';
+import { reservationNotices } from './reservation-notices.ts';
 
 export interface StatusServiceParts
   extends Pick<ServerContext, 'runtime' | 'logger' | 'ledger' | 'peers' | 'calls' | 'clock' | 'timing' | 'facts'> {
@@ -279,6 +280,7 @@ export class StatusService {
         ...one,
         advice: this.#parts.adviceFor?.(one) ?? one.advice,
       })),
+      ...reservationNotices(ledger),
       ...this.#parts.notices(),
       ...redundancy.notices,
       ...servers.flatMap(({ id, name }) => {

@@ -37,9 +37,11 @@ export class SeatAssigner {
   #haltedTimer: Timer | undefined;
   #isHeadAwaited = true;
   #isStopped = false;
+  #ledgerVersion: number;
 
   constructor(parts: SeatAssignerParts) {
     this.#parts = parts;
+    this.#ledgerVersion = parts.ledger.summary().ledgerVersion;
     this.#awaitHead(limits.storm.graceMsMax);
   }
 
@@ -109,6 +111,14 @@ export class SeatAssigner {
       this.#assigning.set(entry.id, { session: entry.session, link: this.#parts.table.bindingOf(entry.session)?.link });
       void this.#assign(entry);
     }
+  }
+
+  /** A raise of the ledger version has no event, but the new rules may have a seat for a queued checkout. */
+  serveIfVersionRaised(): void {
+    const { ledgerVersion } = this.#parts.ledger.summary();
+    if (ledgerVersion === this.#ledgerVersion) return;
+    this.#ledgerVersion = ledgerVersion;
+    this.serve();
   }
 
   /** The connection for which a seat is being assigned to this session. It may have ended meanwhile. */

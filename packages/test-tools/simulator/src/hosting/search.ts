@@ -1,4 +1,4 @@
-import { ledgerVersions } from '@lic/core';
+import { personalKeysVersion } from '@lic/core';
 import type { SeededRandom } from '@lic/testkit';
 import { hostingLimits } from '../../../../vendor-side/hosting/src/process/hosting-limits.ts';
 import type { PlantedFault } from '../../../../vendor-side/hosting/src/storage/testing/memory-store.ts';
@@ -36,7 +36,7 @@ export async function playSeed(seed: number, options: SearchOptions = {}): Promi
   const episodes = only === undefined ? episodesOf(seed, random) : [[only]];
   cluster.balancers.balancing = random.pick(['hash', 'hash', 'standBy']);
   if (episodes.flat().includes('upgrade'))
-    for (const machine of cluster.machines) machine.ledgerVersionMax = ledgerVersions.max - 1;
+    for (const machine of cluster.machines) machine.ledgerVersionMax = personalKeysVersion - 1;
 
   await cluster.play(async () => {
     await cluster.start();

@@ -4,6 +4,7 @@ import { Knowledge } from './model/knowledge.ts';
 import { type MonthPlan, planMonth } from './plan.ts';
 import { Site } from './site.ts';
 import type { Scene } from './team/computer.ts';
+import { formDepartments, policyRequestOf } from './team/departments.ts';
 import { Staff } from './team/staff.ts';
 import { Team } from './team/team.ts';
 import { Internet } from './world/internet.ts';
@@ -45,6 +46,7 @@ export function playMonth(seed: number, trace?: (line: string) => void): Promise
       const team = new Team(scene, { directory, variables: await site.open() });
       const staff = site.sale && new Staff(scene, team, site.sale);
       await staff?.handOutKeys(plan);
+      if (plan.reservations.length > 0) await applyPolicy({ ...scene, plan, site, team, staff });
       await team.showStatus();
       for (const beginsMs of plan.episodesMs) {
         await timeline.skip(beginsMs, [...site.processes, ...team.processes]);
@@ -55,6 +57,15 @@ export function playMonth(seed: number, trace?: (line: string) => void): Promise
     const { violations, exceptions, counts } = scene.findings;
     return { plan, violations, exceptions, counts, events: timeline.world.events };
   });
+}
+
+async function applyPolicy({ plan, site, team, knowledge, findings }: Month): Promise<void> {
+  const computers = team.members.map(({ name }) => name);
+  knowledge.departments = formDepartments(computers, plan.reservations);
+  const request = policyRequestOf(knowledge.departments);
+  if (site.sale === undefined) await site.administerOwnServers(request);
+  else await (await team.administratorsProgram()).administer(request, site.sale.adminSecret);
+  findings.count('policies');
 }
 
 /** Something that may happen to the servers, the license or the keys in an episode. */

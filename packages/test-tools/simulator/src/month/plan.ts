@@ -13,6 +13,8 @@ export interface MonthPlan {
   readonly hasNeighbor: boolean;
   /** Whether most people and jobs have personal keys. */
   readonly hasPersonalKeys: boolean;
+  /** The seats that a policy reserves for each department, often more than are paid. Empty without a policy. */
+  readonly reservations: readonly number[];
   /** The beginnings of the episodes, UTC ms. */
   readonly episodesMs: readonly number[];
   /** The time from which a hosted team wants to move to its own servers. */
@@ -21,6 +23,8 @@ export interface MonthPlan {
 
 /** Any eight seeds in a row have each of these. */
 const kinds = ['triad', 'hosted', 'single', 'hosted', 'hosted', 'single', 'hosted', 'hosted'] as const;
+/** It shares no factor with the number of kinds, so each kind gets policies. */
+const seedsPerPolicy = 7;
 const days = 30;
 const episodes = 5;
 
@@ -37,9 +41,14 @@ export function planMonth(seed: number, random: SeededRandom): MonthPlan {
     isCrowded: isHosted && random.chance(0.4),
     hasNeighbor: isHosted && random.chance(0.2),
     hasPersonalKeys: isHosted && random.fork('hasPersonalKeys').chance(0.5),
+    reservations: seed % seedsPerPolicy === 0 ? planReservations(random.fork('reservations')) : [],
     episodesMs,
     movesAtMs: (movesOut ? episodesMs.at(-2) : undefined) ?? Infinity,
   };
+}
+
+function planReservations(random: SeededRandom): number[] {
+  return Array.from({ length: random.between(2, 3) }, () => random.between(1, 3));
 }
 
 /** Picks mornings and afternoons of working days. One week is a holiday in half of the months. */

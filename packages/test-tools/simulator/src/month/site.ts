@@ -1,4 +1,5 @@
 import { dayMs } from '@lic/interfaces';
+import type { AdminRequest } from '@lic/protocol';
 import type { SeededRandom, SeenAs, VirtualRuntime } from '@lic/testkit';
 import type { Order } from '@lic/vendor';
 import { promised } from './model/knowledge.ts';
@@ -93,6 +94,10 @@ export class Site {
       await vendor.start();
       timeline.note('the office is back');
     });
+  }
+
+  async administerOwnServers(request: AdminRequest): Promise<void> {
+    await this.#own?.administer(request);
   }
 
   async renew(): Promise<void> {

@@ -168,11 +168,7 @@ export class ModelCheckouts extends ModelGrants {
 
   /** The line of the first reservation that keeps seats from the client. */
   protected reservation(pools: readonly ModelSource[], ask: Ask): number | undefined {
-    const lines = pools.map(({ name }) => {
-      const own = this.unusedReservations(name, ask).map(({ line }) => line);
-      return this.unusedReservations(name).find(({ line, unused }) => unused > 0 && !own.includes(line))?.line;
-    });
-    return lines.find((line) => line !== undefined);
+    return pools.flatMap(({ name }) => this.sharesOfOthers(name, ask))[0]?.line;
   }
 
   #denySeats(open: readonly ModelSource[], wanted: Ask, ask: Ask): ModelDenial {

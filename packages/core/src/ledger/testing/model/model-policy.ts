@@ -154,12 +154,12 @@ export class ModelPolicy {
     return sum(this.unusedReservations(feature, ask).map(({ unused }) => unused));
   }
 
-  protected unusedReservations(feature: string, ask?: Ask): readonly { line: number; unused: number }[] {
+  protected unusedReservations(feature: string, ask?: Ask): readonly { rule: PolicyRule; unused: number }[] {
     const all = [feature, '*'].flatMap((name) => this.policy?.rules.filter(isReserving(name)) ?? []);
     const rules = ask === undefined ? all : this.rulesFor('reserve', feature, this.askerOf(ask));
     return rules.map((rule) => {
       const used = sumOfSeats(this.#takenOf(rule, feature, ''));
-      return { line: rule.line, unused: Math.max(0, rule.count! - used) };
+      return { rule, unused: Math.max(0, rule.count! - used) };
     });
   }
 

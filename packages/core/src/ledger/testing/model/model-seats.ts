@@ -1,3 +1,4 @@
+import { orderedReservationsVersion } from '../../contract/ledger-versions.ts';
 import { ledgerLimits } from '../../contract/limits.ts';
 import type { Ask } from './model-policy.ts';
 import type { Lingering, Share } from './model-records.ts';
@@ -5,6 +6,7 @@ import { ModelSources } from './model-sources.ts';
 import {
   countOf,
   inForce,
+  isMetered,
   isNamed,
   type ModelFeature,
   type ModelPool,
@@ -175,14 +177,30 @@ export class ModelSeats extends ModelSources {
 
   /** Free seats of the feature that nobody else has reserved. */
   #unreservedOf(feature: string, ask: Ask): number {
-    const kept = this.reserved(feature) - this.reserved(feature, ask);
-    if (kept === 0) return Number.POSITIVE_INFINITY;
-    const pools = poolsOf(this.features).filter((pool) => pool.name === feature && isFloating(pool));
+    const kept = sum(this.sharesOfOthers(feature, ask).map(({ seats }) => seats));
+    return kept === 0 ? Number.POSITIVE_INFINITY : this.#freeOf(feature) - kept;
+  }
+
+  /** The reservations that keep seats from the request, or from a stranger, in the order of their rules. */
+  sharesOfOthers(feature: string, ask?: Ask): readonly { line: number; seats: number }[] {
+    const own = ask === undefined ? [] : this.unusedReservations(feature, ask).map(({ rule }) => rule);
+    let left = this.ledgerVersion < orderedReservationsVersion ? Number.POSITIVE_INFINITY : this.#freeOf(feature);
+    return this.unusedReservations(feature).flatMap(({ rule, unused }) => {
+      const seats = Math.min(left, unused);
+      left -= seats;
+      return seats === 0 || own.includes(rule) ? [] : [{ line: rule.line, seats }];
+    });
+  }
+
+  #freeOf(feature: string): number {
+    const pools = poolsOf(this.features).filter(
+      (pool) => pool.name === feature && isFloating(pool) && !isMetered(pool),
+    );
     const free = pools.map((pool) => {
       const parts = inForce(pool, this.timeMs);
       return parts.length === 0 ? 0 : Math.max(0, this.capacity(pool, parts) - this.inUse(pool.key));
     });
-    return sum(free) - kept;
+    return sum(free);
   }
 
   /** The `max` rule that seats of the pool would exceed. */

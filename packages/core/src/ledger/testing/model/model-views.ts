@@ -2,7 +2,7 @@ import type { Ledger } from '../../ledger.ts';
 import type { LedgerKeys } from '../ledger-keys.ts';
 import { viewBorrowed, viewLingering } from './model-grant-views.ts';
 import { keyOf, withoutId } from './model-replies.ts';
-import { coveredBy, isMetered, poolsOf } from './model-terms.ts';
+import { coveredBy, isMetered, poolsOf, sum } from './model-terms.ts';
 import type { ReferenceModel } from './reference-model.ts';
 
 /** An asker whom no rule names. */
@@ -21,7 +21,7 @@ export function viewsOfModel(model: ReferenceModel) {
     queues: featuresOf(model).map((name) => model.queueFor(name).map(({ key }) => key)),
     sessions: [...model.clients.keys()].sort(),
     inUse: poolsOf(model.features).map((pool) => (isMetered(pool) ? model.usedOf(pool) : model.inUse(pool.key))),
-    reserved: reservedFeatures(model).map((name) => model.reserved(name)),
+    reserved: reservedFeatures(model).map((name) => sum(model.sharesOfOthers(name).map(({ seats }) => seats))),
     signIns: model.administrators.signInsAt(model.timeMs).map(({ key, role }) => `${key} ${role}`),
     acknowledged: [...model.administrators.acknowledged],
     personalKeys: model.issued.map((one) => {

@@ -37,7 +37,7 @@ const blamesNoQuorum: AdviceRule = ({ error, beganMs, uplink }, knowledge) => {
 
 const namesMove: AdviceRule = (call, knowledge) => {
   const { error, beganMs, uplink } = call;
-  const isDenial = error.code === 'NO_SEATS' || isTrueKeyDenial(call, knowledge);
+  const isDenial = error.code === 'NO_SEATS' || error.code === 'RESERVED' || isTrueKeyDenial(call, knowledge);
   const isPaused = uplink === 'working' && knowledge.pausedSinceMs <= beganMs && !isDenial;
   return isPaused && !/\bmov(e|ing)/.test(error.message) ? 'the seats are being moved' : undefined;
 };

@@ -3,6 +3,7 @@ import type { FailedCall } from './failed-call.ts';
 import type { ExceptionName } from './findings.ts';
 import { isTrueKeyDenial } from './key-check.ts';
 import { type Knowledge, promised, whyFull } from './knowledge.ts';
+import { mayBeReserved } from './reservation-check.ts';
 
 /** An outage that ends this early in a call must not make it fail. */
 const bridgedMs = 2_000;
@@ -22,6 +23,7 @@ export function excuseOf(call: FailedCall, knowledge: Knowledge): 'justified' | 
   if (call.uplink !== 'working' || knowledge.hasLapsed || knowledge.revivedAtMs >= beganMs) return 'justified';
   if (isTrueKeyDenial(call, knowledge)) return 'justified';
   if (error.code === 'NO_SEATS') return excuseOfFullPool(call, knowledge);
+  if (error.code === 'RESERVED') return excuseOfReservation(call, knowledge);
   if (error.code === 'NOT_OPEN_YET') return beganMs <= knowledge.opensAtMs ? 'moving' : undefined;
   if (knowledge.moving.lastMs >= beganMs) return 'moving';
   if (hasHit(knowledge.serverDown.lastMs, call, nowMs)) return 'serverDown';
@@ -37,4 +39,12 @@ function excuseOfFullPool(call: FailedCall, knowledge: Knowledge): ReturnType<ty
   if (why === 'used') return 'justified';
   const isOrderInFlight = knowledge.orderedAtMs >= beganMs - promised.slackMs || knowledge.mayLackOrder(beganMs);
   return why ?? (isOrderInFlight ? 'newOrder' : undefined);
+}
+
+function excuseOfReservation(call: FailedCall, knowledge: Knowledge): ReturnType<typeof excuseOf> {
+  const { beganMs, seat } = call;
+  if (seat === undefined || knowledge.departments.length === 0) return undefined;
+  const others = knowledge.seatsSince(beganMs).filter((other) => other !== seat);
+  const mayBeKept = others.length >= knowledge.seatsBought || mayBeReserved(seat.computer, others, knowledge);
+  return mayBeKept ? 'policy' : excuseOfFullPool(call, knowledge);
 }

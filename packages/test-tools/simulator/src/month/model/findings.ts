@@ -20,6 +20,7 @@ export const exceptionNames = [
   'unheardQuit',
   'recentQuit',
   'unansweredCall',
+  'policy',
   'borrowMargin',
 ] as const;
 export type ExceptionName = (typeof exceptionNames)[number];

@@ -3,6 +3,7 @@ import type { ExceptionName, Findings } from './findings.ts';
 import { isLockedOut, possibleEndsOf } from './key-check.ts';
 import { type Knowledge, promised, type Seat, whyFull } from './knowledge.ts';
 import type { Period } from './period.ts';
+import { mayBeReserved } from './reservation-check.ts';
 import type { KeyEnd, TeamKey } from './team-key.ts';
 
 /** A program that has been granted a seat. */
@@ -118,6 +119,7 @@ export class HolderWatch {
     if (isLockedOut(this.#holder.keys(), nowMs, knowledge)) return 'justified';
     if (nowMs <= knowledge.opensAtMs) return 'moving';
     const others = knowledge.seatsSince(nowMs - promised.slackMs).filter((other) => other !== seat);
+    if (mayBeReserved(seat.computer, others, knowledge)) return 'policy';
     return whyFull(others, knowledge.seatsBought) === undefined ? undefined : 'justified';
   }
 

@@ -38,6 +38,13 @@ interface ReportedEnd {
   readonly atMs: number;
 }
 
+/** Computers for which the policy reserves seats. */
+export interface Department {
+  readonly name: string;
+  readonly computers: readonly string[];
+  readonly reserved: number;
+}
+
 /** The states in which a server waits out a hold. */
 const heldStates = new Set<Seat['state']>(['vanishedMachine', 'crashedProgram', 'unheardQuit', 'unansweredCall']);
 
@@ -60,6 +67,8 @@ export class Knowledge {
   mayWakeUntilMs = -Infinity;
   place: 'own' | 'hosted' | 'movedOut' = 'own';
   seatsBought = 0;
+  /** In the order of the policy's rules. Empty without a policy. */
+  departments: readonly Department[] = [];
   paidUntilMs = 0;
   orderedAtMs = -Infinity;
   /** When a renewal has last ended a lapse. */

@@ -58,6 +58,11 @@ function licenseFaults({ pools: [pool], noticeDetails = [] }: StatusReport, know
   if (hasLapsed) return faults;
 
   if (pool?.count !== seatsBought) faults.push(`the status shows ${pool?.count} seats instead of ${seatsBought}`);
+  const reserved = knowledge.departments.reduce((sum, department) => sum + department.reserved, 0);
+  const surplus = noticeDetails.find(({ code }) => code === 'OVER_RESERVED');
+  const hasSurplus = reserved > seatsBought;
+  if (hasSurplus !== (surplus !== undefined))
+    faults.push(`${reserved} of ${seatsBought} seats are reserved, but the notice is: ${surplus?.text}`);
   const expiresMs = Date.parse(pool?.expiresAt ?? '');
   if (!(Math.abs(expiresMs - paidUntilMs) <= promised.slackMs))
     faults.push(`the status shows the end ${pool?.expiresAt}`);

@@ -301,7 +301,7 @@ export class Program {
     } catch (error) {
       if (!isLicError(error)) throw error;
       // A `retake` may have got the last seat just before, and its answer may still be on its way.
-      if (error.code === 'NO_SEATS') await this.#scene.timeline.pass(answerInFlightMs);
+      if (error.code === 'NO_SEATS' || error.code === 'RESERVED') await this.#scene.timeline.pass(answerInFlightMs);
       const needsOffice = knowledge.place === 'movedOut' || (knowledge.place === 'hosted' && kind === 'runner');
       this.#judge(name, { beganMs, uplink, needsOffice, seat, keys, hasChangedName, error });
       return undefined;

@@ -1,5 +1,6 @@
 import { connectTo } from '@lic/client';
 import { timingProfiles } from '@lic/core/internal';
+import type { AdminRequest } from '@lic/protocol';
 import type { SeenAs, VirtualRuntime } from '@lic/testkit';
 import { keyPair, type NamedServer, vendor as vendorKey } from '../../cluster/cluster-license.ts';
 import { ClusterServer, type ClusterServerParts } from '../../cluster/cluster-server.ts';
@@ -82,14 +83,24 @@ export class OwnServers {
 
   /** Does what `lic license add` does. */
   async addLicense(license: string): Promise<void> {
+    const { address, adminToken } = this.#surroundings.timeline.world.random.pick(this.servers);
+    await using connection = await this.#connectTo(address);
+    const { result } = await connection.admin({ verb: 'licenseAdd', license, dryRun: true }, adminToken);
+    await connection.admin({ verb: 'licenseAdd', license, changeId: String(result['changeId']) }, adminToken);
+  }
+
+  async administer(request: AdminRequest): Promise<void> {
+    const { address, adminToken } = this.#surroundings.timeline.world.random.pick(this.servers);
+    await using connection = await this.#connectTo(address);
+    await connection.admin(request, adminToken);
+  }
+
+  #connectTo(address: string): ReturnType<typeof connectTo> {
     const { timeline, internet } = this.#surroundings;
-    const { address, adminToken } = timeline.world.random.pick(this.servers);
-    await using connection = await connectTo(address, {
+    return connectTo(address, {
       vendorKey: vendorKey.publicKey,
       transports: [internet.network.transport('administrator')],
       runtime: timeline.world.runtime(`administrator#${++this.#logins}`),
     });
-    const { result } = await connection.admin({ verb: 'licenseAdd', license, dryRun: true }, adminToken);
-    await connection.admin({ verb: 'licenseAdd', license, changeId: String(result['changeId']) }, adminToken);
   }
 }

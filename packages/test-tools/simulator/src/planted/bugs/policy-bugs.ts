@@ -61,8 +61,8 @@ export const policyBugs: readonly PlantedBug[] = [
     patches: [
       {
         file: `${ledger}/policy/reserve-rules.ts`,
-        find: '  return kept === 0 ? 0 : kept - ownReserved(state, feature, claim);\n',
-        replace: '  return kept - kept;\n',
+        find: 'reservations.kept === 0) return 0;',
+        replace: 'reservations.kept >= 0) return 0;',
       },
     ],
   },
