@@ -23,6 +23,7 @@ export function hostedSessionHooks(
         else host.onQueued();
       },
     },
+    stayAwake: host.stayAwake,
     // The host stores the time itself.
     logIdleMsMax: Infinity,
     // Hosted leases are long, so a user needs to know of other holders that have gone. Their sessions are few.

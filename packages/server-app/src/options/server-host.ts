@@ -35,6 +35,11 @@ export interface ServerHost {
   beforeDenial(): Promise<void>;
   /** Takes the place of `beforeDenial` for a checkout that is queued, and so does not ask again. */
   readonly onQueued?: (() => void) | undefined;
+  /**
+   * Keeps the server from sleeping until the returned function is called. A sleep would renew the budget of early
+   * reclaims (guarantee L11 Crashed processes).
+   */
+  readonly stayAwake?: (() => () => void) | undefined;
   /** The host's own notices about this server's seats, for the status. */
   notices?(): readonly Notice[];
   /** Where the customer renews, for the answer to `me`. */

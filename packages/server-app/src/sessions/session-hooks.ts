@@ -6,6 +6,8 @@ import type { KeyRules, LicenseSource } from './requests/request-hooks.ts';
 export interface SessionHooks {
   readonly keys: KeyRules;
   readonly licenseSource?: LicenseSource;
+  /** Keeps a server that could sleep awake, until the returned function is called. */
+  readonly stayAwake?: (() => () => void) | undefined;
   /** The longest time without a command in the log, ms. */
   readonly logIdleMsMax: number;
   /** The denials that say when the seat of any silent holder is free. Each of them scans all sessions. */

@@ -89,6 +89,7 @@ export function createTermComponents(parts: SessionServiceParts) {
     queue,
     leases,
     inFlight,
+    stayAwake: hooks.stayAwake,
   });
   const withTimes = (denial: Denial, request: TimedRequest): Denial =>
     timedDenial({ denialsWithSilentHolders, ledger, clock, activity, holds }, parts.withOpeningTime(denial), request);

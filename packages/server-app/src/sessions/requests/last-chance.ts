@@ -16,7 +16,7 @@ import {
 
 interface LastChanceParts extends Pick<MemberContext, 'ledger'> {
   readonly licenseSource: LicenseSource | undefined;
-  readonly crashes: Pick<CrashedProcesses, 'isEmpty' | 'hasPredecessor' | 'free'>;
+  readonly crashes: Pick<CrashedProcesses, 'isEmpty' | 'hasPredecessor' | 'free' | 'freeUnneeded'>;
   readonly proposer: Pick<RequestProposer, 'contextOf'>;
 }
 
@@ -61,7 +61,7 @@ export class LastChance {
     if (mayPurchaseHelp(code)) void this.#parts.licenseSource?.beforeDenial();
   }
 
-  /** Asks the client about its predecessors if the request would be denied or queued. See `CrashedProcesses.free`. */
+  /** Asks the client about its predecessors. Only a request that would be denied or queued waits for the answer. */
   #freePredecessors(link: ClientLink, message: SeatRequest, askedBefore: number): Promise<boolean> | undefined {
     const { ledger, crashes } = this.#parts;
     if (crashes.isEmpty || message.t === 'consume') return undefined;
@@ -70,8 +70,13 @@ export class LastChance {
     const forecast = (asked: number) => this.#forecast(link, message, { askedBefore: asked, hasBorrowTerms: true });
     // Whichever code the sum with the requests in flight gets, it means that they may take the free seats.
     const code = forecast(0) ?? (askedBefore > 0 && forecast(askedBefore) !== undefined ? 'NO_SEATS' : undefined);
-    const shortage = code && shortageOf(code, itemsOf(message));
-    return shortage && crashes.free(link, user, shortage);
+    const items = itemsOf(message);
+    if (code === undefined) {
+      crashes.freeUnneeded(link, user, items);
+      return undefined;
+    }
+    const shortage = shortageOf(code, items);
+    return shortage && crashes.free(link, user, items, shortage);
   }
 
   /** Asks for a newer license if the request would be denied. */

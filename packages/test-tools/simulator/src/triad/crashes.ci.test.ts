@@ -3,6 +3,7 @@ import { grantPageSchema } from '@lic/protocol/api';
 import { describe, expect, it } from 'vitest';
 import { vendor } from '../cluster/cluster-license.ts';
 import { base64url } from '../cluster/scripted-link.ts';
+import type { ScriptedSession } from '../cluster/scripted-session.ts';
 import { compare, Desk, machine, questionsTo } from './crashes.test.fixture.ts';
 
 const holdMs = 61_600;
@@ -125,7 +126,7 @@ describe('a restarted product', () => {
 });
 
 describe('the leader asks nothing', () => {
-  it('while seats are free, or about other users, machines, versions and connected processes', async () => {
+  it('about other users, machines, versions and connected processes', async () => {
     const desk = await Desk.start([compare({ count: 5 }), compare({ version: '11.0' })]);
     const older = await desk.program(2);
     await older.hold({ version: '11.0' });
@@ -135,7 +136,7 @@ describe('the leader asks nothing', () => {
     await desk.crashed(undefined);
     await (await desk.program(5)).hold();
     const next = await desk.program(8);
-    expect(await desk.ask(next)).toMatchObject(granted);
+    expect(await desk.ask(next, next.checkoutMessage({ version: '12.0' }))).toMatchObject(granted);
     expect(await desk.ask(next, next.checkoutMessage({ version: '12.0' }))).toMatchObject(denied);
     expect(questionsTo(next)).toEqual([]);
   });
@@ -147,6 +148,14 @@ describe('the leader asks nothing', () => {
     const desk = await Desk.start([compare(terms)]);
     await desk.crashed(7);
     const next = await desk.program(8);
+    expect(await desk.ask(next)).toMatchObject(denied);
+    expect(questionsTo(next)).toEqual([]);
+  });
+
+  it('about a program that has restarted by exec, and so has kept its process id', async () => {
+    const desk = await Desk.start();
+    await desk.crashed(7);
+    const next = await desk.program(7);
     expect(await desk.ask(next)).toMatchObject(denied);
     expect(questionsTo(next)).toEqual([]);
   });
@@ -197,38 +206,76 @@ describe('a session with mixed grants', () => {
   });
 });
 
-describe('the budget', () => {
-  it('is one session of a small pool within one hold, for each pool', async () => {
-    const desk = await Desk.start([compare(), compare({ name: 'mesh' })]);
+describe('a restart that finds a free seat', () => {
+  it('is asked before its grant, does not wait, and frees the old seat for a colleague', async () => {
+    const desk = await Desk.start([compare({ count: 2 })]);
     await desk.crashed(7);
-    await desk.crashed(6, ['mesh']);
-    const second = await desk.program(8);
-    expect(await desk.ask(second)).toMatchObject(granted);
-    await desk.cluster.run(holdMs - 2_000);
-    second.beat();
-    await desk.cluster.run(20);
-    await desk.cut(second);
-    const third = await desk.program(9);
-    expect(await desk.ask(third)).toMatchObject(denied);
-    expect(await desk.ask(third, third.checkoutMessage({ feature: 'mesh' }))).toMatchObject(granted);
-    await desk.cluster.run(2_000);
-    expect(await desk.ask(third)).toMatchObject(granted);
+    const next = await desk.program(8);
+    const fromMs = desk.cluster.world.nowMs;
+    await next.hold();
+    expect(desk.cluster.world.nowMs - fromMs).toBeLessThan(1_000);
+    expect(next.link.received.slice(-2)).toMatchObject([{ t: 'checkProcesses' }, granted]);
+    const { number } = await next.link.next('checkProcesses', { from: 0 });
+    next.link.send({ t: 'processesEnded', number, ids: [7] });
+    expect(await (await desk.program(1, { host: 'other' })).checkout()).toMatchObject(granted);
   });
 
-  it('goes to the process that has crashed last', async () => {
+  it('is asked once about each predecessor, and again when it needs the seat', async () => {
     const desk = await Desk.start([compare({ count: 5 })]);
     await desk.crashed(6);
-    await desk.crashed(7, ['compare', 'compare', 'compare', 'compare']);
     const next = await desk.program(8);
-    expect(await desk.ask(next, next.checkoutMessage({ count: 4 }))).toMatchObject(granted);
+    await next.hold();
+    await next.hold();
+    await desk.crashed(7);
+    await next.hold();
+    expect(await desk.ask(next)).toMatchObject(granted);
+    expect(questionsTo(next)).toEqual([[6], [7], [6, 7]]);
+  });
+});
+
+describe('the budget', () => {
+  /** Programs that each take a seat and crash. None of them answers a question. */
+  async function crashAll(desk: Desk, count: number): Promise<() => number[]> {
+    const programs: ScriptedSession[] = [];
+    for (let id = 1; id <= count; id++) programs.push(await desk.crashed(id));
+    return () => programs.flatMap((program, at) => (desk.featuresOf(program).length > 0 ? [at + 1] : []));
+  }
+
+  it('is four sessions of a small pool at once, for each pool', async () => {
+    const desk = await Desk.start([compare(), compare({ name: 'mesh' })]);
+    await desk.crashed(1, ['mesh']);
+    await desk.crashed(2);
+    for (const id of [3, 4, 5, 6]) {
+      const restarted = await desk.program(id);
+      expect(await desk.ask(restarted)).toMatchObject(granted);
+      await desk.cut(restarted);
+    }
+    const last = await desk.program(9);
+    expect(await desk.ask(last)).toMatchObject(denied);
+    expect(await desk.ask(last, last.checkoutMessage({ feature: 'mesh' }))).toMatchObject(granted);
   });
 
-  it('is a tenth of a larger pool', async () => {
+  it.each([
+    ['has found a free seat', 6],
+    ['has needed only one seat', 5],
+  ])('goes to the last crashes, and keeps its last spare if the restart %s', async (_, count) => {
+    const desk = await Desk.start([compare({ count })]);
+    const holders = await crashAll(desk, 5);
+    const next = await desk.program(8);
+    expect(await desk.ask(next)).toMatchObject(granted);
+    await desk.cluster.run(100);
+    expect(holders()).toEqual([1, 2]);
+    expect(await desk.ask(next, next.checkoutMessage({ count: count - 2 }))).toMatchObject(granted);
+    expect(holders()).toEqual([1]);
+  });
+
+  it('is a tenth of a larger pool, and three sessions', async () => {
     const desk = await Desk.start([compare({ count: 29 })]);
-    await (await desk.program(1, { host: 'other' })).hold({ count: 26 });
-    const crashed = [await desk.crashed(5), await desk.crashed(6), await desk.crashed(7)];
-    expect(await desk.ask(await desk.program(8))).toMatchObject(granted);
-    expect(crashed.flatMap((program) => desk.featuresOf(program))).toHaveLength(1);
+    await (await desk.program(1, { host: 'other' })).hold({ count: 23 });
+    const holders = await crashAll(desk, 6);
+    const next = await desk.program(8);
+    expect(await desk.ask(next, next.checkoutMessage({ count: 6 }))).toMatchObject(denied);
+    expect(holders()).toEqual([1]);
   });
 });
 

@@ -77,7 +77,10 @@ export interface CustomerServerOptions {
   readonly beforeUnknownKey?: (() => Promise<void>) | undefined;
   /** Called when a change of the administrators' keys is stored. */
   readonly onAdminsChanged?: (() => void) | undefined;
-  /** Called when the server is open for checkouts, and has neither sessions nor connections with a valid key. */
+  /**
+   * Called when the server is open for checkouts, has neither sessions nor connections with a valid key, and its budget
+   * of early reclaims is full.
+   */
   readonly onIdle: () => void;
   /** Called when the server can't go on, as after damage to its log. The process then stops it. */
   readonly onFailed: (error: unknown) => void;

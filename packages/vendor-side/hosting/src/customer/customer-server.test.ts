@@ -283,6 +283,36 @@ describe('a holder that has gone', () => {
     expect(beforeDenial).not.toHaveBeenCalled();
   });
 
+  it.each([1, 2, 4])('keeps the server awake for as many holds after %i reported crashes', async (crashes) => {
+    const onIdle = vi.fn();
+    const customer = await awake(seats(1), { onIdle });
+    for (let id = 1; id <= crashes + 1; id++) {
+      const program = await customer.connect('ann', id);
+      program.ended = [id - 1];
+      expect(await customer.until(program.request(checkout))).toMatchObject(granted);
+      if (id > crashes) await customer.until(program.request({ t: 'goodbye' }));
+      program.close();
+    }
+    onIdle.mockClear();
+    expect(customer.server.sessions).toBe(0);
+    await customer.pass(crashes * holdMs - 5_000);
+    expect(customer.server.isIdle).toBe(false);
+    expect(onIdle).not.toHaveBeenCalled();
+    await customer.pass(10_000);
+    expect(onIdle).toHaveBeenCalledOnce();
+  });
+
+  it('leaves its seat to a colleague, if its restarted product has found a free one', async () => {
+    const customer = await awake(seats(2));
+    const crashed = await customer.connect('ann', 7);
+    await customer.until(crashed.request(checkout));
+    crashed.close();
+    const restarted = await customer.connect('ann', 8);
+    restarted.ended = [7];
+    expect(await customer.until(restarted.request(checkout))).toMatchObject(granted);
+    expect(await customer.ask('bob', checkout)).toMatchObject(granted);
+  });
+
   it('keeps its seat after a FIN, and a denial says for how long', async () => {
     const onIdle = vi.fn();
     const customer = await awake(seats(1, { reclaim: 'disconnect' }), { onIdle });

@@ -65,7 +65,7 @@ class RunningCustomer implements CustomerServer {
   /** What the server takes for its license file, and the keys that may have signed it. */
   #file: Pick<CustomerServerOptions, 'license' | 'vendorKeys'>;
   #phase: 'starting' | 'serving' | 'over' = 'starting';
-  /** The reports and the vendor's requests in flight. Each keeps the server awake. */
+  /** The reports and the vendor's requests in flight, and a spent budget of early reclaims. Each keeps the server awake. */
   #users = 0;
   /** Idleness is reported once, because each report postpones the sleep, and the denials of ended keys must not. */
   #isIdleReported = false;
@@ -303,6 +303,7 @@ class RunningCustomer implements CustomerServer {
         restored: () => this.#figures.restored(),
         keep: () => this.#figures.keep(),
       },
+      stayAwake: () => this.#stayAwake(),
       onServing: (controls) => this.#settleStart.resolve(controls),
       onChange: () => this.#changed(),
       onFailed: (error) => this.#fail(error),
@@ -310,13 +311,20 @@ class RunningCustomer implements CustomerServer {
   }
 
   async #whileAwake<Result>(work: (controls: HostControls) => Promise<Result>): Promise<Result> {
-    this.#users++;
+    const allowSleep = this.#stayAwake();
     try {
       return await work(await this.#controls);
     } finally {
+      allowSleep();
+    }
+  }
+
+  #stayAwake(): () => void {
+    this.#users++;
+    return () => {
       this.#users--;
       this.#usersChanged();
-    }
+    };
   }
 
   #usersChanged(): void {

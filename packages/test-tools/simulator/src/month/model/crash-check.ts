@@ -1,6 +1,9 @@
 // What the model expects after a crash (guarantee L11 Crashed processes).
+import { crashesInBurst, restartsPerBurst } from './crash-bursts.ts';
 import type { FailedCall } from './failed-call.ts';
 import { type Knowledge, promised, type Seat } from './knowledge.ts';
+
+type Call = Pick<FailedCall, 'seat' | 'beganMs'>;
 
 const earlierProgramAdvice = /An earlier program of this user .* the seat is free in about (\d+) s/;
 
@@ -19,12 +22,39 @@ export function isSurelyHeld(seat: Seat, knowledge: Knowledge): boolean {
 
 /** The seat of a crashed program that the servers had to free for this call, if there is one. */
 export function freeableSeatOf(call: FailedCall, knowledge: Knowledge): Seat | undefined {
-  // A tenth of the team's pool is less than a seat, so the budget is one session for each hold.
-  const mayBudgetBeSpent = knowledge.reportedEnds.some(({ computer, atMs }) => {
-    const isOfThisCall = computer === call.seat?.computer && atMs >= call.beganMs;
-    return !isOfThisCall && atMs + knowledge.holdMs + promised.slackMs > call.beganMs;
-  });
-  return mayBudgetBeSpent ? undefined : earlierSeatsOf(call, knowledge).find((seat) => isCrashKnown(seat, knowledge));
+  if (promisedReclaims(call, knowledge).needed === 0) return undefined;
+  return earlierSeatsOf(call, knowledge).find((seat) => isCrashKnown(seat, knowledge));
+}
+
+/** Whether a denial has left the seat of the user's crashed program taken, and only the budget excuses that. */
+export function waitsForBudget(call: FailedCall, knowledge: Knowledge): boolean {
+  if (!earlierProgramAdvice.test(call.error.message) || promisedReclaims(call, knowledge).needed > 0) return false;
+  return earlierSeatsOf(call, knowledge).some((seat) => isCrashKnown(seat, knowledge));
+}
+
+/**
+ * Notes that a call has got its seat, so that the seats of its crashed predecessors must be free in a moment, whether or
+ * not the server has asked about them. Returns their number.
+ */
+export function freePredecessors(call: Call, knowledge: Knowledge): number {
+  const unused = earlierSeatsOf(call, knowledge).filter(({ state }) => state !== 'inUse');
+  if (unused.length > promisedReclaims(call, knowledge).unneeded) return 0;
+  const freeByMs = knowledge.nowMs + promised.slackMs;
+  const crashed = unused
+    .filter((seat) => isCrashKnown(seat, knowledge))
+    .filter(({ crashSeenMs = Infinity, untilMs }) => crashSeenMs <= call.beganMs && untilMs > freeByMs);
+  for (const seat of crashed) seat.untilMs = freeByMs;
+  return crashed.length;
+}
+
+/** How many sessions the budget surely has left for this call, if it needs their seats and if it does not. */
+function promisedReclaims({ seat, beganMs }: Call, knowledge: Knowledge): { needed: number; unneeded: number } {
+  const holdMs = knowledge.holdMs + promised.slackMs;
+  const others = knowledge.reportedEnds.filter(({ computer, atMs }) => computer !== seat?.computer || atMs < beganMs);
+  const left = restartsPerBurst - crashesInBurst(beganMs, others, holdMs);
+  // A tenth of the team's pool is less than a seat, so each hold has room for one session.
+  const regular = others.some(({ atMs }) => atMs + holdMs > beganMs) ? 0 : 1;
+  return { needed: Math.max(regular, left), unneeded: Math.max(regular, left - 1) };
 }
 
 /** What is wrong with what a denial says about an earlier program of its user, if anything is. */
@@ -55,7 +85,7 @@ function earliestEndOf({ crashSeenMs = -Infinity }: Seat, { holdMs }: Knowledge)
 }
 
 /** The seats that other programs of the caller's computer may have had during the call. */
-function earlierSeatsOf({ seat, beganMs }: FailedCall, knowledge: Knowledge): Seat[] {
+function earlierSeatsOf({ seat, beganMs }: Call, knowledge: Knowledge): Seat[] {
   const isEarlier = (other: Seat): boolean => other !== seat && other.computer === seat?.computer;
   return knowledge.seatsSince(beganMs).filter((other) => isEarlier(other) && !other.state.startsWith('borrow'));
 }

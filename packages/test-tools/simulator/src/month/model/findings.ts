@@ -25,6 +25,9 @@ export const exceptionNames = [
 ] as const;
 export type ExceptionName = (typeof exceptionNames)[number];
 
+/** The name of a count that the summary shows even if it is zero. */
+export const budgetWaits = 'restarts denied by the budget of early reclaims';
+
 export interface Violation {
   readonly promise: PromiseName;
   readonly text: string;

@@ -1,4 +1,5 @@
 import { minuteMs, type Timeline } from '../world/timeline.ts';
+import { crashesInBurst } from './crash-bursts.ts';
 import type { ExceptionName } from './findings.ts';
 import { Period } from './period.ts';
 
@@ -126,19 +127,6 @@ export class Knowledge {
     seat.untilMs = Math.min(seat.untilMs, this.nowMs);
   }
 
-  /**
-   * Notes that a call has got its seat. If it has reported the end of one program, that program's seat is free. Returns
-   * whether that is so.
-   */
-  freePredecessor(computer: string, beganMs: number): boolean {
-    const [report, ...rivals] = this.reportedEnds.filter(({ atMs }) => atMs >= beganMs - promised.slackMs);
-    if (report?.computer !== computer || rivals.length > 0 || this.unsteadyMs >= beganMs) return false;
-    const [seat, ...others] = this.heldSeats.filter(({ owner }) => owner === report.program);
-    if (seat === undefined || others.length > 0) return false;
-    this.free(seat);
-    return true;
-  }
-
   /** Notes that the seat's user has given it back on a working network. */
   giveBack(seat: Seat): void {
     seat.state = 'recentQuit';
@@ -167,8 +155,8 @@ export class Knowledge {
 
   /** Whether a server may still count a hold, for a seat or for its budget of early reclaims. */
   get isHoldRunning(): boolean {
-    const reportedMs = this.reportedEnds.at(-1)?.atMs ?? -Infinity;
-    return this.heldSeats.length > 0 || this.nowMs < reportedMs + this.holdMs + promised.slackMs;
+    const crashes = crashesInBurst(this.nowMs, this.reportedEnds, this.holdMs + promised.slackMs);
+    return this.heldSeats.length > 0 || crashes > 0;
   }
 
   /** Applies the passing of time. It must be called each second. */

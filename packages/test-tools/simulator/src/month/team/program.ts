@@ -6,8 +6,9 @@ import type { VirtualRuntime } from '@lic/testkit';
 import { vendor as vendorKey } from '../../cluster/cluster-license.ts';
 import { untruthsIn, wrongForecastIn } from '../model/advice-check.ts';
 import { excuseOf } from '../model/call-check.ts';
-import { noteAnnouncedEnd } from '../model/crash-check.ts';
+import { freePredecessors, noteAnnouncedEnd, waitsForBudget } from '../model/crash-check.ts';
 import type { FailedCall } from '../model/failed-call.ts';
+import { budgetWaits } from '../model/findings.ts';
 import { HolderWatch } from '../model/holder-watch.ts';
 import { isLockedOut, isTrueKeyDenial } from '../model/key-check.ts';
 import { promised, type Seat } from '../model/knowledge.ts';
@@ -295,7 +296,9 @@ export class Program {
       this.#note(`has its ${name}`);
       if (seat !== undefined && isLockedOut(keys, beganMs, knowledge))
         findings.report('endedKeys', `${this.name} has its ${name}, although its key has ended`);
-      if (seat !== undefined && knowledge.freePredecessor(seat.computer, beganMs))
+      // Under a key with another name, a program is another user than its predecessor.
+      const isOneUser = new Set(this.#computer.keys.map((key) => key.name)).size <= 1;
+      if (seat !== undefined && isOneUser && freePredecessors({ seat, beganMs }, knowledge) > 0)
         findings.count('seats got back after a crash');
       return result;
     } catch (error) {
@@ -320,6 +323,7 @@ export class Program {
     for (const fact of untruthsIn(call, knowledge)) findings.report('trueAdvice', `${fact}, but ${failure}`);
     const wrongForecast = wrongForecastIn(call, knowledge);
     if (wrongForecast !== undefined) findings.report('presentStatus', `${wrongForecast}, but ${failure}`);
+    if (waitsForBudget(call, knowledge)) findings.count(budgetWaits);
     noteAnnouncedEnd(call, knowledge);
     if (isTrueKeyDenial(call, knowledge)) {
       findings.count(`denials: ${error.code}`);
