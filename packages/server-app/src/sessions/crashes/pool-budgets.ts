@@ -34,8 +34,10 @@ export class PoolBudgets {
     this.#forgetFull();
   }
 
+  /** The budgets end with the term, so they no longer keep the server awake. */
   stop(): void {
-    this.#timer?.cancel();
+    this.#byPool.clear();
+    this.#forgetFull();
   }
 
   /** Active time may pass more slowly than a timer's, so the timer only leads to another look. */
