@@ -64,6 +64,10 @@ export const userVerbs = () =>
         z.object({
           removed: facts.texts(),
           unknown: facts.texts().describe('names that have no key'),
+          grants: z
+            .array(z.object({ id: z.string(), ...facts.holder(), feature: z.string(), count: z.number() }))
+            .optional()
+            .describe('they go on, because they were taken with the license key'),
           borrows: z
             .array(z.object({ ...facts.holder(), feature: z.string(), count: z.number(), until: facts.instant() }))
             .describe('they stay valid until they run out'),

@@ -171,9 +171,11 @@ function keysOfNames(keys: PersonalKeyViews, names: readonly string[]) {
 
 /** What a removal does not end. */
 function remainderOf(holdings: readonly UserHoldings[]) {
+  const grants = holdings.flatMap((held) => held.activeGrants ?? []);
   const borrows = holdings.flatMap((held) => held.borrows);
   const namedSeats = holdings.flatMap((held) => held.namedSeats);
   return {
+    grants: grants.map(({ id, user, host, feature, count }) => ({ id, user, host, feature, count })),
     borrows: borrows.map(({ user, host, feature, count, untilMs }) => ({
       user,
       host,

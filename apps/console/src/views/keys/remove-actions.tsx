@@ -13,31 +13,42 @@ import { Names, StaffListFields, staffListIn, staffListText, Warnings } from './
 
 type Removal = VerbResult<'userRemove'>;
 
-/** A borrow, or without `until` a named seat, that outlasts its user's key. */
-interface Remainder {
-  readonly user: string;
-  readonly feature: string;
-  readonly until?: string;
-}
+/** What outlasts its user's key. */
+type Remainder = { readonly user: string; readonly feature: string } & (
+  | { readonly kind: 'grant' | 'namedSeat' }
+  | { readonly kind: 'borrow'; readonly until: string }
+);
 
 const consequences = 'Running programs are told to stop, and queued checkouts are denied.';
 
 const remainderColumns: readonly Column<Remainder>[] = [
   { title: 'User', cell: ({ user }) => <Name text={user} /> },
   { title: 'Feature', cell: ({ feature }) => <Name text={feature} /> },
-  {
-    title: 'Keeps',
-    kind: 'half',
-    cell: ({ until }) =>
-      until === undefined ? (
-        'a named seat'
-      ) : (
-        <>
-          a borrow until <Moment at={until} length="local" />
-        </>
-      ),
-  },
+  { title: 'Keeps', kind: 'half', cell: describeRemainder },
 ];
+
+function describeRemainder(remainder: Remainder) {
+  switch (remainder.kind) {
+    case 'grant':
+      return 'a seat under the license key';
+    case 'namedSeat':
+      return 'a named seat';
+    case 'borrow':
+      return (
+        <>
+          a borrow until <Moment at={remainder.until} length="local" />
+        </>
+      );
+  }
+}
+
+function remaindersOf({ grants = [], borrows, namedSeats }: Removal): Remainder[] {
+  return [
+    ...grants.map((grant): Remainder => ({ ...grant, kind: 'grant' })),
+    ...borrows.map((borrow): Remainder => ({ ...borrow, kind: 'borrow' })),
+    ...namedSeats.map((seat): Remainder => ({ ...seat, kind: 'namedSeat' })),
+  ];
+}
 
 export const removeKey = (name: string): Action => ({
   buttonText: 'Remove',
@@ -119,7 +130,7 @@ async function remove(names: readonly string[]): Promise<string | undefined> {
 function report(batches: readonly Removal[], whyStopped?: string): string | undefined {
   const title = `Removed ${countText(batches.flatMap(({ removed }) => removed).length, 'key')}`;
   const warnings = batches.every(({ isRequired }) => isRequired) ? [] : [licenseKeyWarning];
-  const remainders = batches.flatMap(({ borrows, namedSeats }): Remainder[] => [...borrows, ...namedSeats]);
+  const remainders = batches.flatMap(remaindersOf);
   if (remainders.length === 0 && whyStopped === undefined) return [`${title}.`, ...warnings].join(' ');
   showReceipt({
     title,
@@ -132,14 +143,15 @@ function report(batches: readonly Removal[], whyStopped?: string): string | unde
         )}
         <Warnings texts={warnings} />
         <p>
-          A borrow stays valid until it runs out. A named seat keeps its owner until you free it on its feature's page.
+          A seat under the license key goes on until you revoke it. A borrow stays valid until it runs out. A named seat
+          keeps its owner until you free it on its feature's page.
         </p>
         <Table
           label="What remains"
           rows={remainders}
           columns={remainderColumns}
           limit={5}
-          empty="These users have neither."
+          empty="These users keep nothing."
         />
       </>
     ),

@@ -50,6 +50,13 @@ describe('a personal key', () => {
     expect(forecast).toMatchObject({ denial: { code: 'EXCLUDED' } });
   });
 
+  it('leaves only the grants of the license key active when it is removed', () => {
+    const { fixture, ledger } = annWaits();
+    const id = fixture.client('laptop', { user: 'ann' }).take('view', asAnybody);
+    fixture.run({ kind: 'userRemove', names: ['ann'] });
+    expect(ledger.holdingsOfUsers(['ann']).get('ann')).toMatchObject({ seats: 2, activeGrants: [{ id }] });
+  });
+
   it('gets nothing in a session that began under another name', () => {
     const { fixture } = annWaits();
     const ben = fixture.client('ben');

@@ -22,6 +22,8 @@ export interface PersonalKeyView {
 export interface UserHoldings {
   /** The seats of the name's grants and borrows. */
   readonly seats: number;
+  /** The grants that are not ending. */
+  readonly activeGrants?: readonly GrantView[];
   readonly borrows: readonly GrantView[];
   readonly namedSeats: readonly NamedSeatView[];
 }

@@ -2,7 +2,7 @@ import type { PersonalKeyView, PersonalKeyViews, UserHoldings } from '../contrac
 import type { GrantView, NamedSeatView } from '../contract/views.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { type StoredKey, standingOf } from '../state/personal-key-table.ts';
-import { viewBorrow, viewNamedSeat } from '../state/record-views.ts';
+import { viewBorrow, viewGrant, viewNamedSeat } from '../state/record-views.ts';
 import { seatsAsked } from '../state/records.ts';
 
 /** @param state Returns the present state, which a restored snapshot replaces. */
@@ -27,13 +27,23 @@ export function personalKeyViews(state: () => LedgerState): PersonalKeyViews {
   };
 }
 
+interface Tally {
+  seats: number;
+  readonly activeGrants: GrantView[];
+  readonly borrows: GrantView[];
+  readonly namedSeats: NamedSeatView[];
+}
+
 function holdingsOfUsers(state: LedgerState, names: readonly string[]): ReadonlyMap<string, UserHoldings> {
-  const found = new Map<string, { seats: number; borrows: GrantView[]; namedSeats: NamedSeatView[] }>();
-  for (const name of names) found.set(state.personalKeys.canonical(name), { seats: 0, borrows: [], namedSeats: [] });
+  const found = new Map<string, Tally>();
+  for (const name of names)
+    found.set(state.personalKeys.canonical(name), { seats: 0, activeGrants: [], borrows: [], namedSeats: [] });
   const heldBy = (user: string) => found.get(state.personalKeys.canonical(user));
   for (const grant of state.grants.walk()) {
     const held = heldBy(grant.session.user);
-    if (held !== undefined) held.seats += seatsAsked(grant);
+    if (held === undefined) continue;
+    held.seats += seatsAsked(grant);
+    if (grant.endingReason === undefined) held.activeGrants.push(viewGrant(grant));
   }
   for (const borrow of state.borrows.walk()) {
     const held = heldBy(borrow.user);

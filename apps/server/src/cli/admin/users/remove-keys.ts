@@ -78,6 +78,7 @@ function joined(batches: readonly Removal[]): Removal {
   return {
     removed: batches.flatMap(({ removed }) => removed),
     unknown: batches.flatMap(({ unknown }) => unknown),
+    grants: batches.flatMap(({ grants = [] }) => grants),
     borrows: batches.flatMap(({ borrows }) => borrows),
     namedSeats: batches.flatMap(({ namedSeats }) => namedSeats),
     isRequired: batches.every(({ isRequired }) => isRequired),
@@ -85,13 +86,18 @@ function joined(batches: readonly Removal[]): Removal {
 }
 
 function printRemoval(removal: Removal, options: AdminOptions): void {
-  const { removed, borrows, namedSeats } = removal;
+  const { removed, grants = [], borrows, namedSeats } = removal;
   const message =
     removed.length === 0
       ? 'Nobody was removed: the list has all people who have a key.'
       : `Removed ${keysText(removed.length)}, whose grants now end.`;
   printAnswer({ message, result: removal }, options, () => {
     printNames(removed);
+    printRemainder(
+      'These seats go on, because they were taken with the license key. To end one, run: lic revoke GRANT',
+      ['USER', 'HOST', 'FEATURE', 'SEATS', 'GRANT'],
+      grants.map(({ user, host, feature, count, id }) => [user, host, feature, String(count), id]),
+    );
     printRemainder(
       'These borrows stay valid until they run out:',
       ['USER', 'HOST', 'FEATURE', 'SEATS', 'UNTIL'],

@@ -1,7 +1,9 @@
 import { existsSync } from 'node:fs';
 import { readFile, stat, writeFile } from 'node:fs/promises';
+import { userInfo } from 'node:os';
 import { LicError } from '@lic/interfaces';
 import { HostingVendor } from '@lic/support/hosting-vendor';
+import { LicProcess } from '@lic/support/lic-process';
 import { runLic } from '@lic/support/run-lic';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import * as requests from '../../../remote/requests.ts';
@@ -78,6 +80,18 @@ it('issues a key, and lets the helpdesk remove it and see what remains', async (
 
   expect(await user('require', 'on')).toMatchObject({ code: 0, stdout: containing('nobody gets a new seat') });
   expect(await user('list')).toMatchObject({ code: 0, stderr: expect.not.stringContaining('still takes seats') });
+});
+
+it("lists a leaver's seats under the license key, which lic revoke ends", async () => {
+  const name = userInfo().username;
+  await user('add', name);
+  await using program = new LicProcess('checkout', 'cad', '--activation', vendor.officeUrl);
+  await expect.poll(async () => (await user('list')).stdout, { timeout: 60_000 }).toMatch(/never +1/);
+  const { stdout } = await user('remove', name);
+  const row = /These seats go on.*lic revoke GRANT.* cad +1 +(\S+)/s;
+  expect(stdout).toMatch(row);
+  expect(await admin('revoke', row.exec(stdout)![1]!)).toMatchObject({ code: 0 });
+  await program.line('revoked');
 });
 
 it('removes the people whom a list lacks, unless the list looks wrong', async () => {
