@@ -67,6 +67,9 @@ export const staticOpenssl = forLongRun({
   directory: 'lib',
 });
 
+/** From 8.20 on, libcurl ends its lookups in another way than Debian's. */
+export const newestCurl = forLongRun({ title: 'libcurl 8.23', spec: 'libcurl=8.23.0', command: 'curl-config' });
+
 /** For an MPI program that uses the C client. */
 export const mpich = forLongRun({ title: 'MPICH', spec: 'mpich=5.0.2', command: 'mpiexec' });
 

@@ -9,13 +9,26 @@
 enum {
   /** How soon a cancellation is noticed. curl_easy_perform() would take up to a second. */
   POLL_MS = 20,
-  /** libcurl gives each address half of the time that is left for connecting, so a dead first one costs 2 s. */
-  QUICK_CONNECT_MS = 4000,
-  /** With less time left, a request is not begun again. */
-  REST_MS_MIN = 1000,
+  /** An address that has not answered after this many polls is passed over, so a dead first one costs 2 s. */
+  CONNECT_POLLS_MAX = 2000 / POLL_MS,
+  /** After this many addresses, libcurl's own limits apply. */
+  ADDRESSES_MAX = 32,
   /** Winsock has its own numbers for these errors. */
   WINSOCK_RESET = 10054,
   WINSOCK_REFUSED = 10061,
+};
+
+/**
+ * The search for an address that answers. Older versions of libcurl wait for a dead one for half of the request's time.
+ * CURLOPT_CONNECTTIMEOUT_MS can't shorten that, because it also limits the lookup, a tunnel and the TLS handshake.
+ */
+struct search {
+  struct sockaddr_storage tried[ADDRESSES_MAX];
+  size_t tried_count;
+  /** The polls that are left for the newest address. It is 0 until a transfer has opened a socket. */
+  int polls_left;
+  /** From then on, no address is passed over, and no transfer is begun again. */
+  bool is_over;
 };
 
 static size_t receive(char *bytes, size_t size, size_t count, void *post) {
@@ -42,52 +55,88 @@ static CURLcode configure(CURL *curl, lic_post *post, struct curl_slist *headers
   return code == CURLE_OK ? curl_easy_setopt(curl, CURLOPT_URL, post->url) : code;
 }
 
-static CURLcode transfer(CURL *curl, const lic_post *post) {
-  CURLM *multi = curl_multi_init();
-  if (multi == NULL) return CURLE_OUT_OF_MEMORY;
-  int count = 0;
-  CURLMcode state = curl_multi_add_handle(multi, curl);
-  while (state == CURLM_OK && !lic_post_is_cancelled(post) && curl_multi_perform(multi, &count) == CURLM_OK &&
-         count > 0)
-    state = curl_multi_poll(multi, NULL, 0, POLL_MS, NULL);
-  const CURLMsg *end = curl_multi_info_read(multi, &count);
-  CURLcode code = end == NULL ? CURLE_ABORTED_BY_CALLBACK : end->data.result;
-  curl_multi_remove_handle(multi, curl);
-  curl_multi_cleanup(multi);
-  return code;
+/** Notes an address. Returns false if it has been tried before. */
+static bool admit_address(struct search *search, const struct curl_sockaddr *address) {
+  if (search->tried_count == ADDRESSES_MAX || address->addrlen > sizeof *search->tried) search->is_over = true;
+  if (search->is_over) return true;
+  const void *bytes = &address->addr;
+  for (size_t i = 0; i < search->tried_count; i++) {
+    if (memcmp(&search->tried[i], bytes, address->addrlen) == 0) return false;
+  }
+  memcpy(&search->tried[search->tried_count++], bytes, address->addrlen);
+  search->polls_left = CONNECT_POLLS_MAX;
+  return true;
+}
+
+/** Without a socket, libcurl goes on to the name's next address. */
+static curl_socket_t open_socket(void *search, curlsocktype purpose, struct curl_sockaddr *address) {
+  (void)purpose;
+  if (!admit_address(search, address)) return CURL_SOCKET_BAD;
+  int type = address->socktype;
+#ifdef SOCK_CLOEXEC
+  type |= SOCK_CLOEXEC;
+#endif
+  return socket(address->family, type, address->protocol);
 }
 
 /**
- * libcurl's limit for connecting also covers a proxy's tunnel and the TLS handshake, which may take the request's whole
- * time. The first bytes sent show that an address has answered. CURLINFO_CONNECT_TIME_T doesn't in every version.
- * Without OpenSSL, libcurl may not trace a handshake, so a slow one without a proxy needs the second attempt.
- * libcurl does not promise to read a limit again during a transfer. If a version doesn't, that attempt applies too.
+ * The first bytes sent show that an address has answered. CURLINFO_CONNECT_TIME_T doesn't in every version.
+ * Without OpenSSL, libcurl may not trace a handshake, so a slow one without a proxy needs the last transfer.
  */
 // NOLINTNEXTLINE(readability-non-const-parameter): libcurl defines the signature.
-static int lift_connect_limit(CURL *curl, curl_infotype event, char *bytes, size_t length, void *context) {
+static int note_sent_bytes(CURL *curl, curl_infotype event, char *bytes, size_t length, void *context) {
+  (void)curl;
   (void)bytes;
   (void)length;
-  const lic_post *post = context;
-  if (event == CURLINFO_HEADER_OUT || event == CURLINFO_SSL_DATA_OUT)
-    curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)post->timeout_ms);
+  struct search *search = context;
+  if (event == CURLINFO_HEADER_OUT || event == CURLINFO_SSL_DATA_OUT) search->is_over = true;
   return 0;
 }
 
-/** A slow network gets the rest of the time in a second attempt. Nothing was posted if the first could not connect. */
-static CURLcode transfer_from_any_address(CURL *curl, const lic_post *post) {
-  curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)QUICK_CONNECT_MS);
-  curl_easy_setopt(curl, CURLOPT_DEBUGFUNCTION, lift_connect_limit);
-  curl_easy_setopt(curl, CURLOPT_DEBUGDATA, post);
+/** Returns CURLE_AGAIN if the addresses that it has tried are silent. Nothing has been posted then. */
+static CURLcode await_result(CURLM *multi, const lic_post *post, struct search *search) {
+  int count = 0;
+  while (!lic_post_is_cancelled(post) && curl_multi_perform(multi, &count) == CURLM_OK && count > 0) {
+    bool is_connecting = !search->is_over && search->polls_left > 0;
+    if (is_connecting && --search->polls_left == 0) return CURLE_AGAIN;
+    if (curl_multi_poll(multi, NULL, 0, POLL_MS, NULL) != CURLM_OK) break;
+  }
+  const CURLMsg *end = curl_multi_info_read(multi, &count);
+  return end == NULL ? CURLE_ABORTED_BY_CALLBACK : end->data.result;
+}
+
+static CURLcode transfer(CURLM *multi, CURL *curl, const lic_post *post, struct search *search) {
+  if (curl_multi_add_handle(multi, curl) != CURLM_OK) return CURLE_FAILED_INIT;
+  CURLcode code = await_result(multi, post, search);
+  curl_multi_remove_handle(multi, curl);
+  return code;
+}
+
+/** The transfers share one multi handle, which caches the lookup. The library's cancellation limits their total time.
+ */
+static CURLcode transfer_from_any_address(CURL *curl, const lic_post *post, struct search *search) {
+  CURLM *multi = curl_multi_init();
+  if (multi == NULL) return CURLE_OUT_OF_MEMORY;
+#if CURL_AT_LEAST_VERSION(8, 20, 0)
+  // In these versions, lookups belong to the multi handle, whose cleanup would wait for them.
+  curl_multi_setopt(multi, CURLMOPT_QUICK_EXIT, 1L);
+#endif
+  curl_easy_setopt(curl, CURLOPT_OPENSOCKETFUNCTION, open_socket);
+  curl_easy_setopt(curl, CURLOPT_OPENSOCKETDATA, search);
+  curl_easy_setopt(curl, CURLOPT_DEBUGFUNCTION, note_sent_bytes);
+  curl_easy_setopt(curl, CURLOPT_DEBUGDATA, search);
   // libcurl passes its trace to that function, and prints nothing.
   curl_easy_setopt(curl, CURLOPT_VERBOSE, 1L);
-  CURLcode code = transfer(curl, post);
-  curl_off_t spent_us = 0;
-  curl_easy_getinfo(curl, CURLINFO_TOTAL_TIME_T, &spent_us);
-  long rest_ms = post->timeout_ms - (long)(spent_us / 1000);
-  if (code != CURLE_OPERATION_TIMEDOUT || rest_ms < REST_MS_MIN) return code;
-  curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, rest_ms);
-  curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, rest_ms);
-  return transfer(curl, post);
+  CURLcode code = transfer(multi, curl, post, search);
+  while (code == CURLE_AGAIN && !search->is_over) code = transfer(multi, curl, post, search);
+  bool has_no_address_left = code == CURLE_COULDNT_CONNECT && search->polls_left == 0;
+  if (has_no_address_left) {
+    // The network may only be slow, so the last transfer gets the rest of the time.
+    search->is_over = true;
+    code = transfer(multi, curl, post, search);
+  }
+  curl_multi_cleanup(multi);
+  return code;
 }
 
 static lic_post_fault fault_of(CURL *curl, CURLcode code, const char *cause) {
@@ -155,11 +204,12 @@ int32_t post_with_curl(void *context, lic_post *post) {
   (void)context;
   char cause[CURL_ERROR_SIZE] = "";
   long status = 0;
+  struct search search = {0};
   CURL *curl = curl_easy_init();
   struct curl_slist *headers = curl_slist_append(NULL, "Content-Type: application/json");
   CURLcode code = curl == NULL || headers == NULL ? CURLE_OUT_OF_MEMORY : configure(curl, post, headers);
   if (code == CURLE_OK) code = curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, cause);
-  if (code == CURLE_OK) code = transfer_from_any_address(curl, post);
+  if (code == CURLE_OK) code = transfer_from_any_address(curl, post, &search);
   if (code == CURLE_OK) code = curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
   if (code == CURLE_OK) report_redirect(curl, post);
   if (code == CURLE_OK) report_retry_after(curl, post);

@@ -21,11 +21,12 @@ export type Resolver = keyof typeof resolvers;
 
 const names = ['primary', 'secondary', 'tertiary'] as const;
 
-/** Packets to 2001:db8::2 and its neighbours go to an Ethernet address that nobody has. */
+/** Packets to 2001:db8::2 and its neighbours go to an Ethernet address that nobody has. The answers of 127.0.0.4 are dropped. */
 const setUp = `ip link set lo up; ip addr add 127.0.0.2/8 dev lo
 ip link add near type veth peer name far; ip link set near up; ip link set far up
 ip addr add 2001:db8::1/64 dev near nodad
 for host in 2 3 4 5 6 7 8 9; do ip neigh add 2001:db8::$host lladdr 02:00:00:00:00:01 dev near; done
+ip rule add pref 10 lookup local; ip rule add pref 5 from 127.0.0.4 blackhole; ip rule del pref 0
 cd "$0"; exec "$@"`;
 
 /** Without `files`, even `localhost` needs a name server. */
@@ -55,9 +56,14 @@ export class ResolverLab implements AsyncDisposable {
     return lab;
   }
 
+  /** Waits for the name servers and the web server. */
+  async untilStarted(): Promise<void> {
+    await this.#services.line('started');
+  }
+
   /** Starts the triad behind the slow resolver, and waits until it grants seats. */
   async startTriad(): Promise<void> {
-    await this.#services.line('started');
+    await this.untilStarted();
     const servers = names.map((name, at) => ({ rank: at + 1, name, address: this.addresses[at] ?? '' }));
     const features = [{ name: 'cad', version: '1.0', count: 100 }];
     this.#vendorKey = await writeTriadLicense(this.#directory.path, servers, features);

@@ -6,8 +6,9 @@ const { createServer } = require('node:http');
 const [typeA, typeAaaa] = [1, 28];
 const issuer = 'http://localhost:8080';
 
-/** Names with `dual` also have eight IPv6 addresses that drop packets. */
+/** Names with `dual` also have eight IPv6 addresses that drop packets. Those with `dead-first` begin with such an IPv4 address. */
 function addressesOf(name, type) {
+  if (type === typeA && name.includes('dead-first')) return [4, 5].map((host) => [127, 0, 0, host]);
   if (type === typeA) return [[127, 0, 0, 1]];
   if (type !== typeAaaa || !name.includes('dual')) return [];
   return [2, 3, 4, 5, 6, 7, 8, 9].map((host) => [0x20, 0x01, 0x0d, 0xb8, ...Array(11).fill(0), host]);
@@ -39,4 +40,4 @@ const pages = {
 };
 createServer((request, response) =>
   response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(pages[request.url] ?? {})),
-).listen(8080, '127.0.0.1', () => process.stdout.write('started\n'));
+).listen(8080, '0.0.0.0', () => process.stdout.write('started\n'));
