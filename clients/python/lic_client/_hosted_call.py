@@ -114,14 +114,14 @@ class HostedCall:
         if servers is None:
             # The seats have moved to the customer's own servers.
             return error
+        if error.details.get("reason") == "BUSY":
+            return error
         has_fresh_record = key.error is None and not key.is_refreshing
         if not servers.is_refused:
             message = f"The hosted seats are out of reach. {error.message.removesuffix('.')}."
         elif has_fresh_record:
-            message = (
-                f"The hosted server has refused {key.name}, although the vendor's service has not refused it. "
-                "Try again in a minute, and tell the vendor if this lasts."
-            )
+            message = f"The hosted server has refused {key.name}, although the vendor's service has not refused it. "
+            message += servers.refusal_advice
         else:
             message = f"The hosted server has refused {key.name}, and the vendor's service could not say why. "
             message += _why_no_record(key)

@@ -81,6 +81,13 @@ class HostedServers:
     def is_refused(self) -> bool:
         return Outcome.REFUSED in self.outcomes.values()
 
+    @property
+    def refusal_advice(self) -> str:
+        """Only the hosted server knows which personal keys exist, so the service also accepts one that is lost."""
+        if ".user-" in self._access["id"]:
+            return "Ask your administrator for a new personal key: the server may have lost this one in a restore."
+        return "Try again in a minute, and tell the vendor if this lasts."
+
     def _first_with(self, outcome: Outcome) -> Address | None:
         return next((address for address, one in self.outcomes.items() if one is outcome), None)
 

@@ -58,6 +58,8 @@ class Session:
         self._last_id = self._last_repeat_id = self._last_heartbeat = 0
         self._pause_s, self._paused_until = PAUSE_S_MIN, -math.inf
         self._first_id_of_link = 1
+        # The message of the newest error and when it arrived, if that error is BUSY.
+        self._busy_message, self._busy_at = "", -math.inf
         # Set if late notices of a session that was given up could arrive on this connection. They name no session.
         self.needs_new_link = False
         self._begin()
@@ -112,6 +114,10 @@ class Session:
         holdings = self.calls.holdings.by_id.values()
         length_s = min((one.lease_s + one.lease.extension_s for one in holdings), default=self._default_lease_s)
         return LeaseSpan(length_s, min((one.lease_s - one.lease.age_s() for one in holdings), default=math.inf))
+
+    def busy_message_since(self, time: float) -> str | None:
+        """Why the server has postponed a request at that time or later, if it has."""
+        return self._busy_message if self._busy_at >= time else None
 
     def due_in_s(self) -> float:
         """When a bound session has something to do next, unless a message arrives first."""
@@ -275,6 +281,8 @@ class Session:
 
     def _refused(self, error: Message, sent: _Sent) -> None:
         code, request = error["code"], sent.request
+        self._busy_message = error["message"]
+        self._busy_at = self._clock().monotonic if code == "BUSY" else -math.inf
         is_about_session = code in ("ENDED", "SUPERSEDED", "UNKNOWN_SESSION")
         if request is not None:
             request.is_out = False

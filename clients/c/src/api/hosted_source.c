@@ -90,16 +90,21 @@ bool hosted_source_has_changed(lic_client *client, const struct attempt *attempt
   return is_changed && may_repeat;
 }
 
+/** Only the hosted server knows which personal keys exist, so the service also accepts one that is lost. */
+static const char *refusal_advice(const struct access *access) {
+  if (access_is_personal(access))
+    return "Ask your administrator for a new personal key: the server may have lost this one in a restore.";
+  return "Try again in a minute, and tell the vendor if this lasts.";
+}
+
 static void explain_refused_proof(const struct hosted_key *key, const struct triad *triad, lic_error *error) {
   if (key->last.is_unsuccessful) {
     fail(error, "NO_SERVER", "The hosted server has refused %s, and the vendor's service could not say why. %s",
          key->name, key->last.code[0] == '\0' ? "It has not answered yet." : key->last.message);
     return;
   }
-  fail(error, "NO_SERVER",
-       "The hosted server has refused %s, although the vendor's service has not refused it. Try again in a minute, and "
-       "tell the vendor if this lasts.",
-       key->name);
+  fail(error, "NO_SERVER", "The hosted server has refused %s, although the vendor's service has not refused it. %s",
+       key->name, refusal_advice(&triad->engine.access));
   ways_advise_on_inspection(&triad->addresses.addresses[0], error);
 }
 

@@ -2,6 +2,8 @@
 #ifndef LIC_LOGIC_ACCESS_H
 #define LIC_LOGIC_ACCESS_H
 
+#include <string.h>
+
 #include "base/text.h"
 #include "license/crypto.h"
 
@@ -15,6 +17,8 @@ struct access {
 };
 
 static inline bool access_is_set(const struct access *access) { return access->id[0] != '\0'; }
+
+static inline bool access_is_personal(const struct access *access) { return strstr(access->id, ".user-") != NULL; }
 
 /** Returns false if there is no memory. */
 bool access_prove(char proof[SECRET_SIZE], const struct access *access, const char *nonce,

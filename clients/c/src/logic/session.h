@@ -46,6 +46,8 @@ struct session {
   bool is_bound;
   /** The last refusal was BUSY. */
   bool is_busy;
+  /** The cause of the last refusal was a full disk. */
+  bool is_store_full;
   struct sent resume;
   struct sent heartbeat;
   double last_id;

@@ -61,6 +61,7 @@ static void back_off(struct session *session) {
 static void postpone(struct session *session, const struct json *refusal) {
   back_off(session);
   session->is_busy = json_is(refusal, "code", "BUSY");
+  session->is_store_full = json_is(json_member(refusal, "details"), "reason", "STORE_FULL");
   if (session->is_busy) {
     // The leader is alive, and more connections would only add to its load.
     update_waiting(session);

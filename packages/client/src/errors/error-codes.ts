@@ -35,7 +35,7 @@ export const clientErrorCodes = {
   ADDRESS_INVALID: { retryable: false },
   /** No license or readable list of servers was found, or a call needs servers and the setting names none. */
   SERVERS_NOT_CONFIGURED: { retryable: false },
-  /** The server in control was overloaded for as long as the call waited. */
+  /** The server in control was overloaded, or its disk was full, for as long as the call waited. */
   BUSY: { retryable: true },
   /**
    * The grant of `withLicense` ended before the operation began, so the operation has not run. `details.reason` is the

@@ -324,8 +324,9 @@ function end({ session }: HandlerContext, grant: string, reason: EndReason, note
 function handleError(context: HandlerContext, link: ServerLink, message: ErrorMessage): void {
   const { session, links, sessionless, clocks } = context;
   const { id } = message;
-  if (id === undefined || sessionless.refused(message)) return;
   const nowMs = clocks.monotonicMs;
+  links.lastBusy = message.code === 'BUSY' ? { message: message.message, atMs: nowMs } : undefined;
+  if (id === undefined || sessionless.refused(message)) return;
   const control = message.control ?? null;
   if (message.code === 'NOT_IN_CONTROL') links.refused(link.id, control, nowMs);
   if (session.isResume(id)) {

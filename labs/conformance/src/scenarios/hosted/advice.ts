@@ -8,5 +8,9 @@ export const inspectionAdvice = (domain: string): string =>
 /** The advice after a connection that has finished its TLS handshake, and has brought no message. */
 export const signInOrInspectionAdvice = (domain: string): string => `${signInAdvice} ${inspectionAdvice(domain)}`;
 
+/** The first advice after a server has refused a personal key that the vendor's service accepts. */
+export const newKeyAdvice =
+  'Ask your administrator for a new personal key: the server may have lost this one in a restore.';
+
 /** For a call that can only run out of time. It is shorter than a client's wait for a welcome. */
 export const impatient = { controlWaitMs: 2_500 };

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { dayMs } from '@lic/interfaces';
+import { dayMs, errorMessage } from '@lic/interfaces';
 import {
   expectEqual,
   expectError,
@@ -16,7 +16,7 @@ import type { FakeHosting } from '../../servers/fake-hosting.ts';
 import { listen, tlsTerminator } from '../../servers/listener.ts';
 import { strangersKey } from '../../servers/vendor-keys.ts';
 import { features } from '../terms.ts';
-import { impatient, signInOrInspectionAdvice } from './advice.ts';
+import { impatient, inspectionAdvice, newKeyAdvice, signInOrInspectionAdvice } from './advice.ts';
 import { customerScenario as scenario } from './customer.ts';
 
 const pathsOf = ({ requests }: FakeHosting): unknown[] => requests.map(({ path }) => path);
@@ -129,6 +129,34 @@ export const recordScenarios: readonly FakeScenario[] = [
     await player.trace.until('a refresh', () => pathsOf(hosting).includes('/v1/refresh'));
     const refresh = hosting.requests.find(({ path }) => path === '/v1/refresh');
     expectEqual("the refresh's fields", Object.keys(Object(refresh?.body) as object).sort(), ['token', 'vendorKeys']);
+  }),
+
+  scenario('the advice for a refused personal key begins with a new key', async ({ hosting, activated }) => {
+    hosting.access = { ...hosting.access!, id: `k3v9x0c2m7q1w5e8r4t6.user-${'A'.repeat(43)}` };
+    hosting.refusals = Infinity;
+    const product = await activated(impatient);
+    const advice = `has not refused it. ${newKeyAdvice} ${inspectionAdvice('127.0.0.1')}`;
+    await expectFailure(() => product.checkout('compare'), 'NO_SERVER', advice);
+  }),
+
+  scenario('the advice for a full disk names the storage, and not the network', async ({ server, activated }) => {
+    const message = "The vendor's storage for hosted seats is full, so no seat can be taken or returned now.";
+    const refusal = { t: 'error', code: 'BUSY', message, retryable: true, details: { reason: 'STORE_FULL' } };
+    server.answers = (request) => {
+      if (request.t !== 'checkout') return true;
+      for (const socket of server.sockets) server.write(socket, JSON.stringify({ ...refusal, id: request.id }));
+      return false;
+    };
+    const product = await activated(impatient);
+    let failure = '';
+    await repeatUntil(
+      'an error that names the storage',
+      () => failure.includes(message),
+      async () => {
+        failure = await product.checkout('compare').then(() => '', errorMessage);
+      },
+    );
+    expectThat(!/network|overloaded|out of reach/.test(failure), `The error names a wrong cause.\n${failure}`);
   }),
 
   scenario('held seats continue with a new access', async ({ hosting, server, activated }) => {

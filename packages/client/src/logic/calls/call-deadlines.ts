@@ -2,7 +2,7 @@ import { lookupLimits } from '@lic/interfaces';
 import type { BlockedTime } from '@lic/interfaces/internal';
 import type { ServersKind } from '../inputs.ts';
 import type { Failure } from '../outputs.ts';
-import { noLeaderFailure, noServerFailure, permanentFailure, secondsText } from '../servers/failures.ts';
+import { busyText, noLeaderFailure, noServerFailure, permanentFailure } from '../servers/failures.ts';
 import type { ServerLinks } from '../servers/server-links.ts';
 import type { Session } from '../session.ts';
 import { busyWaitFactor } from '../timing.ts';
@@ -78,7 +78,7 @@ export class CallDeadlines {
       waitMs,
       this.#unhealthySinceMs,
       session,
-      (request, waitedMs) => this.#busyFailure(request, session, waitedMs) ?? noLeader(waitedMs),
+      (request, waitedMs) => this.#busyFailure(request, session) ?? noLeader(waitedMs),
     );
     if (confirmations.size > 0) confirmations.expire(nowMs, waitMs, noLeader);
     if (sessionless.size > 0) sessionless.expire(nowMs, waitMs, noLeader);
@@ -121,15 +121,16 @@ export class CallDeadlines {
   #noLeader(waitedMs: number, nowMs: number): Failure {
     const { links, blocked } = this.#parts;
     const failure = noLeaderFailure(links, waitedMs, this.#parts.kind());
+    const busy = links.hasOpen ? links.lastBusy : undefined;
+    // The code stays, because it decides whether a call goes on to its other sources.
+    if (busy !== undefined && busy.atMs >= nowMs - waitedMs)
+      return { ...failure, message: busyText(busy.message), details: { ...failure.details, reason: 'BUSY' } };
     return { ...failure, message: blocked.advice(nowMs - waitedMs, nowMs) + failure.message };
   }
 
-  #busyFailure({ refusal }: Request, session: Session, waitedMs: number): Failure | undefined {
+  #busyFailure({ refusal }: Request, session: Session): Failure | undefined {
     if (session.bound === null || refusal?.code !== 'BUSY') return undefined;
-    return {
-      code: 'BUSY',
-      message: `The license server was overloaded for ${secondsText(waitedMs)}: ${refusal.message} Try again later.`,
-    };
+    return { code: 'BUSY', message: busyText(refusal.message) };
   }
 
   get #answeringUntilMs(): number {

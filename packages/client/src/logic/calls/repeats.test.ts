@@ -272,6 +272,17 @@ describe('exactly once', () => {
     expect(client.failure(call)).toMatchObject({ code: 'BUSY' });
   });
 
+  test('a client without a session quotes a busy server in each failure, and does not blame the network', () => {
+    const world = serving();
+    const client = world.client();
+    world.triad.refuseWith = 'BUSY';
+    for (let calls = 0; calls < 5; calls++) {
+      const call = client.checkout();
+      world.run(30_100);
+      expect(client.failure(call)).toMatchObject({ message: expect.stringContaining('server has answered:') });
+    }
+  });
+
   test('a grant that ended before its answer arrived is requested again', () => {
     const world = serving(seats(2));
     const client = world.client();

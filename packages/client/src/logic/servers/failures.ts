@@ -11,6 +11,9 @@ const permanentCodes = ['SERVER_NOT_TRUSTED', 'PROTOCOL_UNSUPPORTED', 'CRYPTO_UN
 export const secondsText = (ms: number): string =>
   `${ms < 10_000 ? Math.round(ms / 100) / 10 : Math.round(ms / 1000)} s`;
 
+/** Quotes a server's `BUSY`, whose cause may be an overload or a full disk. */
+export const busyText = (answer: string): string => `The license server has answered: ${answer} Try again later.`;
+
 /** The failure for calls if every address has the same permanent error; otherwise undefined. */
 export function permanentFailure(links: ServerLinks): ClientFailure | undefined {
   const code = permanentCodes.find((candidate) => links.haveAllFailedWith(candidate));

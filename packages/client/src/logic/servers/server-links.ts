@@ -60,6 +60,8 @@ export interface SearchTiming extends DialTiming {
  * a search, one connection is kept.
  */
 export class ServerLinks {
+  /** The newest error of any server, if it is `BUSY`. It outlasts its connection, which a waiting call may replace. */
+  lastBusy: { readonly message: string; readonly atMs: number } | undefined;
   readonly lookups = new Lookups();
   readonly #addresses: AddressBook;
   readonly #dials: Dials;

@@ -19,6 +19,14 @@ export function refusingAddressIn({ details }: LicError): string | undefined {
   return failures.find(({ code }) => code === 'ACCESS_REFUSED')?.address;
 }
 
+/** Only the hosted server knows which personal keys exist, so the service also accepts one that is lost. */
+function refusalAdvice({ record }: HostedKey): string {
+  const isPersonal = record?.access?.id.includes('.user-') === true;
+  return isPersonal
+    ? 'Ask your administrator for a new personal key: the server may have lost this one in a restore.'
+    : 'Try again in a minute, and tell the vendor if this lasts.';
+}
+
 /** Words the error of a call that has reached no server of a hosted key. */
 export function explainOutage(error: LicError, { key, verdict, advice }: Findings): LicError {
   const { message, details } = error;
@@ -29,7 +37,8 @@ export function explainOutage(error: LicError, { key, verdict, advice }: Finding
   const refusingAddress = refusingAddressIn(error);
   if (refusingAddress === undefined) {
     const hasMovedOut = key.record?.access === undefined;
-    if (hasMovedOut) return outage(message);
+    const hasAnswered = details['reason'] === 'BUSY';
+    if (hasMovedOut || hasAnswered) return outage(message);
     // The client's own message may have the advice to sign in too.
     const cause = advice?.includes(signInAdvice) ? message.replace(` ${signInAdvice}`, '') : message;
     return outage('The hosted seats are out of reach.', advice ? cause.replace(/\.?$/, '.') : cause, advice);
@@ -44,7 +53,8 @@ export function explainOutage(error: LicError, { key, verdict, advice }: Finding
       verdict?.error?.message ?? 'It has not answered yet.',
     );
   return outage(
-    `${refused} although the vendor's service has not refused it. Try again in a minute, and tell the vendor if this lasts.`,
+    `${refused} although the vendor's service has not refused it.`,
+    refusalAdvice(key),
     key.record?.access && inspectionAdvice(refusingAddress),
   );
 }

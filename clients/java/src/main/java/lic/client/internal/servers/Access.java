@@ -11,6 +11,11 @@ import lic.client.internal.license.Encodings;
 public record Access(String id, String secret) {
   private static final String ALGORITHM = "HmacSHA256";
 
+  /** Whether it belongs to a personal key, and not to the license key. */
+  public boolean isPersonal() {
+    return id.contains(".user-");
+  }
+
   /** Returns the field {@code access} of a hello. */
   public JsonObject prove(String nonce, String certificateSha256) {
     String lines = String.join("\n", "lic-access-v1", id, nonce, certificateSha256);

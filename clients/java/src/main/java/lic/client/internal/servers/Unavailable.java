@@ -18,8 +18,14 @@ public final class Unavailable {
 
   private Unavailable() {}
 
-  /** The error while the server answers that it is overloaded. */
-  public static LicenseException busy(boolean isHosted) {
+  /** The error while the server answers that it is overloaded, or that its disk is full. */
+  public static LicenseException busy(boolean isHosted, boolean isStoreFull) {
+    if (isStoreFull) {
+      return new LicenseException(
+          "BUSY",
+          "The vendor's storage for hosted seats is full, so no seat can be taken or returned now."
+              + " Try again later.");
+    }
     String server = isHosted ? "The hosted server" : "The server in control";
     return new LicenseException("BUSY", server + " is overloaded. Try again later.");
   }

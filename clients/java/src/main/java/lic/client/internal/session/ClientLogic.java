@@ -297,7 +297,7 @@ public final class ClientLogic {
   private LicenseException unavailable(double waitedMs) {
     LicenseException error =
         isConnected() && session.isBusy()
-            ? Unavailable.busy(dialer.isHosted())
+            ? Unavailable.busy(dialer.isHosted(), session.isStoreFull())
             : servers.failureAfter(waitedMs);
     double nowMs = clocks.now().monotonicMs();
     return CallErrors.withAdvice(blocked.advice(nowMs - waitedMs, nowMs), error);

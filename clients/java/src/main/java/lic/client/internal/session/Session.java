@@ -57,6 +57,7 @@ final class Session {
   private double pausedUntilMs = Double.NEGATIVE_INFINITY;
   private double roundTripMs;
   private boolean isBusy;
+  private boolean isStoreFull;
 
   Session(Identity identity, Random random) {
     this.identity = identity;
@@ -71,6 +72,11 @@ final class Session {
   /** Whether the server's last answer was that it is overloaded. */
   boolean isBusy() {
     return isBusy;
+  }
+
+  /** Whether the cause of the server's last refusal was a full disk. */
+  boolean isStoreFull() {
+    return isStoreFull;
   }
 
   boolean needsServer() {
@@ -324,6 +330,7 @@ final class Session {
 
   private void refused(Pending request, Body.Refusal refusal, Moment now) {
     String code = refusal.code();
+    isStoreFull = "STORE_FULL".equals(refusal.details().value("reason"));
     boolean isAboutSession = Set.of("ENDED", "SUPERSEDED", "UNKNOWN_SESSION").contains(code);
     if (refusal.isRetryable()) {
       repeatLater(request, code, now);

@@ -49,14 +49,18 @@ final class HostedErrors {
    * @param silence why the service has sent no record; empty if it has sent one
    */
   static LicenseException outage(
-      HostedKey key, LicenseException cause, HostedWays ways, Optional<String> silence) {
+      HostedKey key,
+      HostedRecord record,
+      LicenseException cause,
+      HostedWays ways,
+      Optional<String> silence) {
     if (ways == null) {
       return cause;
     }
     String message = "The hosted seats are out of reach. " + cause.getMessage();
     Optional<Address> refusing = ways.find(HostedWays.Outcome.REFUSED);
     if (refusing.isPresent()) {
-      message = "The hosted server has refused " + key.name() + ", " + onService(silence);
+      message = "The hosted server has refused " + key.name() + ", " + onService(record, silence);
     }
     Optional<Address> silent = ways.find(HostedWays.Outcome.SILENT);
     if (silent.isPresent()) {
@@ -69,12 +73,18 @@ final class HostedErrors {
     return new LicenseException(cause.code(), message, cause.details());
   }
 
-  private static String onService(Optional<String> silence) {
+  private static String onService(HostedRecord record, Optional<String> silence) {
     return silence
         .map(why -> "and the vendor's service could not say why. " + why)
-        .orElse(
-            "although the vendor's service has not refused it. Try again in a minute, and tell the"
-                + " vendor if this lasts.");
+        .orElse("although the vendor's service has not refused it. " + onRefusal(record));
+  }
+
+  /** Only the hosted server knows which personal keys exist, so the service accepts a lost one. */
+  private static String onRefusal(HostedRecord record) {
+    return record.access() != null && record.access().isPersonal()
+        ? "Ask your administrator for a new personal key: the server may have lost this one in a"
+            + " restore."
+        : "Try again in a minute, and tell the vendor if this lasts.";
   }
 
   private static String onInspection(Address address) {

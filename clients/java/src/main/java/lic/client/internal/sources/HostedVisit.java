@@ -103,7 +103,7 @@ final class HostedVisit extends ServerSource {
             .map(
                 problem -> problem.code().equals("NEEDS_CLERK") ? UNANSWERED : problem.getMessage())
             .or(() -> Optional.of(UNANSWERED).filter(text -> isAsking));
-    return HostedErrors.outage(key, miss.cause, miss.ways, silence);
+    return HostedErrors.outage(key, miss.record, miss.cause, miss.ways, silence);
   }
 
   private void awaitRecord() {
