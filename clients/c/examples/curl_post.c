@@ -112,8 +112,7 @@ static CURLcode transfer(CURLM *multi, CURL *curl, const lic_post *post, struct 
   return code;
 }
 
-/** The transfers share one multi handle, which caches the lookup. The library's cancellation limits their total time.
- */
+/** The transfers share one multi handle, which caches the lookup. A cancellation limits their total time. */
 static CURLcode transfer_from_any_address(CURL *curl, const lic_post *post, struct search *search) {
   CURLM *multi = curl_multi_init();
   if (multi == NULL) return CURLE_OUT_OF_MEMORY;

@@ -142,20 +142,25 @@ export const recordScenarios: readonly FakeScenario[] = [
   scenario('the advice for a full disk names the storage, and not the network', async ({ server, activated }) => {
     const message = "The vendor's storage for hosted seats is full, so no seat can be taken or returned now.";
     const refusal = { t: 'error', code: 'BUSY', message, retryable: true, details: { reason: 'STORE_FULL' } };
+    let refusals = 0;
     server.answers = (request) => {
       if (request.t !== 'checkout') return true;
+      refusals++;
       for (const socket of server.sockets) server.write(socket, JSON.stringify({ ...refusal, id: request.id }));
       return false;
     };
     const product = await activated(impatient);
     let failure = '';
+    // The first call whose repeat shows that it has read a refusal must have the right error.
     await repeatUntil(
-      'an error that names the storage',
-      () => failure.includes(message),
+      'a repeated checkout',
+      () => refusals > 1,
       async () => {
+        refusals = 0;
         failure = await product.checkout('compare').then(() => '', errorMessage);
       },
     );
+    expectThat(failure.includes(message), `The error does not name the storage.\n${failure}`);
     expectThat(!/network|overloaded|out of reach/.test(failure), `The error names a wrong cause.\n${failure}`);
   }),
 
