@@ -37,7 +37,7 @@ export function withRegions(plan: Plan, random: SeededRandom): Plan {
   const links = pairs.map((ranks) => ({ ranks, ms: generateRoundTripMs(random) }));
   const longestMs = Math.max(...links.map(({ ms }) => ms));
   const nearer = random.chance(unequalShare) ? links.filter(({ ms }) => ms < longestMs) : [];
-  const distant = {
+  return {
     ...plan,
     latency: latencyOfRoundTrip(longestMs),
     nearer: nearer.map(({ ranks, ms }) => ({ ranks, latency: latencyOfRoundTrip(ms) })),
@@ -45,7 +45,6 @@ export function withRegions(plan: Plan, random: SeededRandom): Plan {
       ? { timing: { roundMs: 100, electionTimeoutMinMs: 500, electionTimeoutMaxMs: 1_000 } }
       : {}),
   };
-  return { ...distant, features: withUsableLeases(distant, plan.features) };
 }
 
 /**

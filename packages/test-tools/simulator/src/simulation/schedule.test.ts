@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { commitsInTime } from './log-capacity.ts';
+import { usableLeaseSecondsMin } from './round-trips.ts';
 import { generateSchedule, parseSchedule } from './schedule.ts';
 
 describe('a schedule', () => {
@@ -60,6 +61,14 @@ describe('a schedule', () => {
           .flatMap(({ features }) => features.flatMap(({ leaseSeconds }) => leaseSeconds ?? [])),
       );
     expect([shortest((ms) => ms === 100), shortest((ms) => ms === 200)]).toEqual([1, 2]);
+  });
+
+  it('begins with no lease below the one for which its log was sized', () => {
+    for (let seed = 0; seed < 300; seed++) {
+      const { plan } = generateSchedule(seed, 1);
+      const leases = plan.features.flatMap(({ leaseSeconds }) => leaseSeconds ?? []);
+      expect(Math.min(...leases), `seed ${seed}`).toBeGreaterThanOrEqual(usableLeaseSecondsMin(plan));
+    }
   });
 
   it('explains what is wrong with an invalid file', () => {

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { accountActions, actionKinds, faultKinds } from '../faults/fault-kinds.ts';
 import { withSufficientLog } from './log-capacity.ts';
 import { generateHabits, generatePlan, type Plan, pickMs, planSchema, type RangeMs } from './plan.ts';
-import { withRegions } from './round-trips.ts';
+import { withRegions, withUsableLeases } from './round-trips.ts';
 
 const scheduledSchema = z.strictObject({
   /** An event's details are generated from the seed and this id, so they don't change if other events are removed. */
@@ -94,7 +94,7 @@ export function generateSchedule(seed: number, seconds: number): Schedule {
   return {
     seed,
     seconds,
-    plan: withSufficientLog({ ...plan, jobs }, profile.clients),
+    plan: withSufficientLog({ ...plan, jobs, features: withUsableLeases(plan, plan.features) }, profile.clients),
     clients: Array.from({ length: profile.clients }, (_, at) => at + 1),
     faults: [
       ...timesUntil(seconds, faults.length === 0 ? undefined : faultEvery, random.fork('fault times')).map(
