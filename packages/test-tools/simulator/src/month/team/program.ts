@@ -94,6 +94,10 @@ export class Program {
     return this.#computer.keys.slice(this.#firstKey);
   }
 
+  get #hasChangedName(): boolean {
+    return new Set(this.#keys.map((key) => key.name)).size > 1;
+  }
+
   get #isConnected(): boolean {
     return this.#connectedMs > Math.max(this.#disturbedMs, this.#scene.knowledge.unsteadyMs);
   }
@@ -192,7 +196,8 @@ export class Program {
     this.#computer.endRunningRequests();
     if (this.#holding === undefined) return;
     const { seat } = this.#holding;
-    if (this.#isConnected && seat.state === 'inUse') seat.crashSeenMs = knowledge.nowMs;
+    // Its session may have kept an earlier name, so that its successor is another user to the server.
+    if (this.#isConnected && seat.state === 'inUse' && !this.#hasChangedName) seat.crashSeenMs = knowledge.nowMs;
     // A program whose computer has just returned may have sent a last heartbeat.
     if (this.hasSeat && !this.#computer.away.isOn) seat.untilMs = Infinity;
     knowledge.abandon(seat, 'crashedProgram');
@@ -288,7 +293,7 @@ export class Program {
     const { uplink, kind } = this.#computer;
     const beganMs = knowledge.nowMs;
     const keys = this.#computer.keys.slice(this.#connectedKey);
-    const hasChangedName = new Set(this.#keys.map((key) => key.name)).size > 1;
+    const hasChangedName = this.#hasChangedName;
     findings.count(`calls: ${name}`);
     this.#note(`asks for a ${name}`);
     try {
