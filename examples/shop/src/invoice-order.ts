@@ -103,7 +103,8 @@ function billOf(invoice: Invoice): Bill | undefined {
   if (invoice.status !== 'paid' || !details) return undefined;
   if (invoice.lines.has_more) throw new Error(`The event lacks some lines of ${invoice.id}.`);
   const subscription = idOf(details.subscription);
-  const lines = invoice.lines.data.filter(isForTime);
+  const lines = joinPrepaid(invoice);
+  checkPrepaid(invoice, latestStart(lines));
   const credits = lines.filter(isCredit);
 
   // An invoice may collect several changes of an item, and the last one counts.
@@ -120,6 +121,37 @@ function billOf(invoice: Invoice): Bill | undefined {
   if (charges.some(({ period }) => period.end !== end))
     throw new Error(`${invoice.id} mixes billing intervals, but an order has one period. Use a subscription for each.`);
   return { subscription, charges, period: { start, end }, credits: credits.filter(({ period }) => period.end > start) };
+}
+
+/** The lines for time. An item's consecutive periods become one line, unless they were over when they were billed. */
+function joinPrepaid({ lines, created }: Invoice): Line[] {
+  const timed = lines.data.filter(isForTime);
+  // The map keeps the invoice's sequence, so that a repeated order lists its items as before.
+  const periods = new Map(timed.map((line) => [line, line.period]));
+  const running = timed.filter(({ period }) => period.end > created).sort((a, b) => a.period.start - b.period.start);
+  for (const [at, line] of running.entries()) {
+    const first = running
+      .slice(0, at)
+      .findLast((earlier) => periods.get(earlier)?.end === line.period.start && billsSame(earlier, line));
+    if (first === undefined) continue;
+    periods.set(first, { start: first.period.start, end: line.period.end });
+    periods.delete(line);
+  }
+  return Array.from(periods, ([line, period]) => ({ ...line, period }));
+}
+
+function billsSame(a: Line, b: Line): boolean {
+  const isSameItem = keyOf(a) === keyOf(b) && priceIdOf(a) === priceIdOf(b);
+  return isSameItem && a.quantity === b.quantity && isCredit(a) === isCredit(b);
+}
+
+/** Throws if an order from `start` on would leave out a period that the invoice pays in advance. */
+function checkPrepaid({ id, lines, created }: Invoice, start: number): void {
+  const charges = lines.data.filter((line) => isForTime(line) && !isCredit(line) && line.quantity !== 0);
+  if (charges.some(({ period }) => created < period.end && period.end <= start))
+    throw new Error(
+      `${id} prepays periods that differ in their items or have a gap, but an order has one period. Post each period yourself.`,
+    );
 }
 
 function latestStart(lines: readonly Line[]): number {

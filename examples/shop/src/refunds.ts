@@ -1,7 +1,8 @@
 import type Stripe from 'stripe';
 import { idOf } from './invoice-order.ts';
-import { type Links, note, noted } from './notes.ts';
-import { dateOf, instantOf, justAfter, type OfficeAccess, post } from './orders.ts';
+import { note, noted } from './notes.ts';
+import { dateOf, instantOf, justAfter, post } from './orders.ts';
+import { type Context, findOrReport, type Paid } from './paid-invoices.ts';
 
 // Money that goes back to a buyer. All of an invoice takes its period back. A part of it ends the paid days only if the
 // subscription is cancelled too.
@@ -12,27 +13,21 @@ export type CreditNote = Pick<Stripe.CreditNote, 'id' | 'created' | 'invoice' | 
 export type Dispute = Pick<Stripe.Dispute, 'id' | 'created' | 'charge' | 'payment_intent' | 'status'>;
 export type Subscription = Pick<Stripe.Subscription, 'id' | 'customer' | 'ended_at'>;
 
-interface Context {
-  readonly office: OfficeAccess;
-  readonly links: Links;
-}
-
-/** A paid invoice, and its subscription. */
-interface Paid {
-  readonly invoice: string;
-  readonly customer: string;
-}
-
 const daySeconds = 86_400;
-/** For how long Stripe repeats an event. */
-const retrySeconds = 3 * daySeconds;
 /** A partial refund that is older than this at a cancellation was goodwill, and did not pay for the unused time. */
 const refundLeadSecondsMax = 3 * daySeconds;
 
 /** Handles `charge.refunded`, which happened at `refundedAt`. */
 export async function onRefund(charge: Charge, refundedAt: number, context: Context): Promise<string> {
-  const paid = paidBy(context.links.get(idOf(charge.payment_intent ?? charge)), charge, context);
-  if (paid === undefined) return `${charge.id} has paid for no known subscription.`;
+  const invoice = context.links.get(idOf(charge.payment_intent ?? charge));
+  const report = charge.refunded
+    ? { suffix: 'refund', news: 'was refunded in full' }
+    : { suffix: `refund-${refundedAt}`, news: 'was refunded in part' };
+  const paid = await findOrReport(
+    { source: charge, invoice, paymentIntent: charge.payment_intent, ...report },
+    context,
+  );
+  if ('outcome' in paid) return paid.outcome;
   return await (charge.refunded ? refundAll(paid, context) : refundPart(paid, refundedAt, context));
 }
 
@@ -40,8 +35,9 @@ export async function onRefund(charge: Charge, refundedAt: number, context: Cont
 export async function onCreditNote(creditNote: CreditNote, context: Context): Promise<string> {
   if (creditNote.type === 'pre_payment') return 'The credit note only lowers an open invoice.';
   const { links } = context;
-  const paid = paidBy(idOf(creditNote.invoice), creditNote, context);
-  if (paid === undefined) return `${creditNote.id} credits no known subscription.`;
+  const report = { suffix: creditNote.id, news: `has got the credit note ${creditNote.id}` };
+  const paid = await findOrReport({ source: creditNote, invoice: idOf(creditNote.invoice), ...report }, context);
+  if ('outcome' in paid) return paid.outcome;
   const credits = { ...noted(links, 'credits', paid.invoice), [creditNote.id]: creditNote.total };
   note(links, 'credits', paid.invoice, credits);
   return (await refundIfCredited(paid, context)) ?? (await refundPart(paid, creditNote.created, context));
@@ -62,8 +58,13 @@ export async function onDispute(dispute: Dispute, context: Context): Promise<str
   const outcomes = [...new Set([...(noted(links, 'outcomes', dispute.id) ?? []), dispute.status])];
   note(links, 'outcomes', dispute.id, outcomes);
   if (!outcomes.includes('lost')) return 'The dispute takes nothing back.';
-  const paid = paidBy(links.get(idOf(dispute.payment_intent ?? dispute.charge)), dispute, context);
-  if (paid === undefined) return `${dispute.id} concerns no known subscription.`;
+  const { payment_intent: paymentIntent, charge } = dispute;
+  const payment = { paymentIntent, invoice: links.get(idOf(paymentIntent ?? charge)) };
+  const report = outcomes.includes('won')
+    ? { suffix: 'chargeback-won', news: 'was charged back, but you have won the dispute after all' }
+    : { suffix: 'chargeback', news: 'was charged back' };
+  const paid = await findOrReport({ source: dispute, ...payment, ...report }, context);
+  if ('outcome' in paid) return paid.outcome;
 
   const { invoice, customer } = paid;
   const reference = `${invoice}-chargeback`;
@@ -84,19 +85,6 @@ export async function onCancellation(
     await post({ type: 'deletion', ...deletion }, context.office);
   }
   return (await endIfRefunded(id, context)) ?? 'The subscription keeps its paid days.';
-}
-
-/** Finds an invoice's subscription. Throws while the invoice's own events may still arrive. */
-function paidBy(
-  invoice: string | undefined,
-  source: Pick<Charge, 'id' | 'created'>,
-  { links }: Context,
-): Paid | undefined {
-  const customer = invoice === undefined ? undefined : links.get(invoice);
-  if (invoice !== undefined && customer) return { invoice, customer };
-  if (customer === undefined && Date.now() / 1000 < source.created + retrySeconds)
-    throw new Error(`The invoice of ${source.id} has not arrived yet.`);
-  return undefined;
 }
 
 async function refundAll({ invoice, customer }: Paid, { office }: Context): Promise<string> {

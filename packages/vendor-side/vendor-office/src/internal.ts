@@ -27,6 +27,7 @@ export {
 } from './servers/move-messages.ts';
 export { ServerDesk } from './servers/server-desk.ts';
 export { whyNotUnattended } from './servers/unattended-change.ts';
+export { importReportWords } from './shop/import-reports.ts';
 export { doubtLines } from './shop/returns/doubt-lines.ts';
 export { type CallInput, type CallName, type CallResult, pathOfCall, runCall } from './staff/calls.ts';
 export type { CallContext } from './staff/declare-call.ts';

@@ -29,6 +29,15 @@ it('lic office orders lists and dismisses an unusable invoice, and accepts none'
   expect((await orders()).stdout).toBe('No order waits.\n');
 });
 
+it('lic office orders says what a clerk can do about the refund of an imported payment', async () => {
+  await using directory = await TemporaryDirectory.make();
+  const { store } = await Office.create(directory.path, { vendor: 'acme' });
+  const report = { at: store.now(), customer: 'web', reference: 'in_1', reason: 'Refunded.', kind: 'importRefunded' };
+  await store.write(`shop/invoices/web+${sha256Hex('web in_1').slice(0, 16)}.json`, JSON.stringify(report));
+  const { stdout } = await lic('office', 'orders', '--office', directory.path);
+  expect(stdout).toMatch(/before the import\. Refunded\.\n.*cancel the customer.*\n.*web --dismiss in_1/);
+});
+
 it.each([
   [['--continue', 'sub_1'], /^The order is recorded.\nsub_2 continues sub_1, which keeps its key/],
   [['--new'], /^The order is recorded. Its key is /],

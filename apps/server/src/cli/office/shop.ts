@@ -1,4 +1,4 @@
-import { type CallResult, causeInWords, doubtLines } from '@lic/vendor/internal';
+import { type CallResult, causeInWords, doubtLines, importReportWords } from '@lic/vendor/internal';
 import { signerOf } from '../../keys/vendor-signer.ts';
 import { plain, print, printError } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
@@ -56,7 +56,7 @@ export async function orders(customer: string | undefined, options: OrdersOption
   const isOrder = listed.waiting.some((one) => one.order.reference === reference);
   if (!isOrder && listed.invoices?.some((one) => one.reference === reference)) {
     if (accept !== undefined)
-      throw usageError(`The shop has posted no order for the invoice ${reference}, so there is nothing to accept.`);
+      throw usageError(`${reference} is a report about an invoice and not an order, so there is nothing to accept.`);
     await desk.call('dismissInvoice', { customer, reference });
     print(json ? JSON.stringify({ ok: true }) : 'The invoice is dismissed.');
     return 0;
@@ -94,11 +94,22 @@ export async function orders(customer: string | undefined, options: OrdersOption
 }
 
 function describeInvoices(invoices: CallResult<'orders'>['invoices'] = []): string {
-  const lines = invoices.flatMap(({ at, customer, reference, licensee = customer, reason }) => [
-    `${customer} ${reference}: a paid invoice of ${licensee} that the shop can't use, since ${at.slice(0, 10)}`,
-    `  The shop says: ${reason}`,
-    `  It stops waiting when its order arrives, or with: lic office orders ${customer} --dismiss ${reference}`,
-  ]);
+  const lines = invoices.flatMap(({ at, customer, reference, licensee = customer, reason, kind }) => {
+    const dismissal = `lic office orders ${customer} --dismiss ${reference}`;
+    if (kind === undefined)
+      return [
+        `${customer} ${reference}: a paid invoice of ${licensee} that the shop can't use, since ${at.slice(0, 10)}`,
+        `  The shop says: ${reason}`,
+        `  It stops waiting when its order arrives, or with: ${dismissal}`,
+      ];
+    const { title, advice } = importReportWords[kind];
+    return [
+      `${customer} ${reference}: an invoice of ${licensee}, since ${at.slice(0, 10)}`,
+      `  ${title}. ${reason}`,
+      `  ${advice}`,
+      `  It stops waiting with: ${dismissal}`,
+    ];
+  });
   return lines.map((line) => plain(line)).join('\n');
 }
 

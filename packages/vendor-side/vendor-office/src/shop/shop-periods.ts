@@ -216,7 +216,8 @@ function spansAhead(events: readonly Recorded[], customer: Subscriber): Span[] {
   return timelineOf(paidPeriods(events), featuresIn(customer)).filter(({ last }) => last >= dayOf(customer.at));
 }
 
-function featuresIn({ files, catalog, journal }: Subscriber): FeaturesOf {
+/** Looks up features in the editions that a customer subscribes to. */
+export function featuresIn({ files, catalog, journal }: Subscriber): FeaturesOf {
   const editions = new Editions(catalog, journal);
   const subscribed = new Map(Object.entries(files.at(-1)?.subscribed ?? {}));
   return (product) => {

@@ -4,10 +4,11 @@ import { type Cause, inWords, refusal } from '../causes/cause.ts';
 import { Emails } from '../customers/emails.ts';
 import { checkInput } from '../input/check-input.ts';
 import type { Office } from '../office/office.ts';
-import { readCustomerState } from '../office/order-change.ts';
+import { type PlannedOrder, readCustomerState } from '../office/order-change.ts';
 import type { OfficeChange } from '../store/office-store.ts';
 import { type Arrival, admitOrder } from './arrival.ts';
 import { type Decision, decideOrder, waitAfter } from './decide-order.ts';
+import { reductionOfImport } from './import-reports.ts';
 import type { ShopCustomer } from './proposal.ts';
 import { type Decider, type IssueOrder, type Lines, Recorder, type ShopSigners } from './recorder.ts';
 import { forwarded, Returns } from './returns/returns.ts';
@@ -263,6 +264,7 @@ export class Shop {
     const key = hasKey
       ? await this.#recorder.keyAfter(lines, { ...decider, name: order.customer, customer })
       : undefined;
+    if (decision.kind === 'record') await this.#reportReduction(decision.planned, customer);
     const outcome = outcomeOf(decision, order, customer);
     return {
       ...lines,
@@ -273,6 +275,14 @@ export class Shop {
         await this.#updateDocuments(task, outcome);
       },
     };
+  }
+
+  /** The report comes before the journal's lines, because the repeat of a recorded order would not make up for it. */
+  async #reportReduction({ order, entry }: PlannedOrder, customer: ShopCustomer): Promise<void> {
+    const reason = reductionOfImport(order, customer);
+    if (reason === undefined) return;
+    const report = { customer: entry.customer, licensee: entry.licensee, reason };
+    await new UnusableInvoices(this.#office.store).reportReduction(report);
   }
 
   /** Brings an order's file and its e-mail address up to date. */

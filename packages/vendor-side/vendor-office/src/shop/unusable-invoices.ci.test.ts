@@ -2,7 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { expect, it, vi } from 'vitest';
 import { lastChanges } from '../staff/change-log.ts';
 import { send, staffOffice } from '../testing/staff-office.ts';
-import { reasonCharsMax, unusableInvoicesMax } from './unusable-invoices.ts';
+import { reasonCharsMax, UnusableInvoices, unusableInvoicesMax } from './unusable-invoices.ts';
 
 const names = { customer: 'sub_1', reference: 'in_1' };
 const period = { type: 'subscription', ...names, products: { compare: 5 }, from: '2026-01-11', until: '2026-02-10' };
@@ -63,6 +63,19 @@ it('withdraws a report, and takes no lock if there is none', async () => {
   const exclusively = vi.spyOn(office.sample.office.store, 'exclusively');
   expect((await office.post('/v1/invoices/withdraw', names)).status).toBe(200);
   expect(exclusively).not.toHaveBeenCalled();
+});
+
+it('keeps the reductions of imports apart from the limit', async () => {
+  await using office = await served();
+  const { store } = office.sample.office;
+  const reduce = (customer: string) => new UnusableInvoices(store).reportReduction({ customer, reason: 'Less.' });
+  await reduce('sub_2');
+  const folder = office.sample.directory.at('shop/invoices');
+  for (let n = 1; n < unusableInvoicesMax; n++) await writeFile(`${folder}/other+${n}.json`, '');
+  expect((await office.report({ reference: 'import-reduced' })).body.error.code).toBe('REQUEST_INVALID');
+  expect((await office.report()).status).toBe(200);
+  await reduce('sub_3');
+  expect(await new UnusableInvoices(store).count()).toBe(unusableInvoicesMax + 2);
 });
 
 it("needs the shop's token, limits reports, and names damaged ones", async () => {

@@ -2,10 +2,11 @@ import { LicError } from '@lic/interfaces';
 import * as z from 'zod';
 import { refusal } from '../causes/cause.ts';
 import { licenseeSchema } from '../input/order.ts';
-import { customerIdSchema } from '../journal/entries.ts';
+import { billedAtSchema, customerIdSchema } from '../journal/entries.ts';
 import { folders, readJson, writeJson } from '../store/documents.ts';
 import type { OnDamaged } from '../store/faults.ts';
 import type { OfficeStore } from '../store/office-store.ts';
+import { isImportedSince } from './import-reports.ts';
 import { SubscriptionNotes } from './returns/subscription-notes.ts';
 import { ShopFiles } from './shop-files.ts';
 import { entryOf, reference as referenceSchema, type ShopAnswer } from './shop-order.ts';
@@ -16,13 +17,21 @@ export const unusableInvoicesMax = 1_000;
 /** The longest reason of a report. */
 export const reasonCharsMax = 1_000;
 
+/** The reference of the office's own report. A shop can't report under it, because the limit does not count it. */
+const reductionReference = 'import-reduced';
+
 /** The names that an invoice's order would have. */
 export const invoiceNamesSchema = z.strictObject({ customer: customerIdSchema, reference: referenceSchema });
 
 export const invoiceReportSchema = invoiceNamesSchema.extend({
+  reference: referenceSchema.refine((text) => text !== reductionReference, 'expected a reference that is not reserved'),
   // A malformed name may be the very reason why the invoice is unusable.
   licensee: licenseeSchema.catch(undefined).optional(),
   reason: z.string().min(1).max(reasonCharsMax),
+  refund: z
+    .strictObject({ paidAt: billedAtSchema })
+    .optional()
+    .describe('Says that money has gone back for an invoice. It is ignored unless that was paid before the import.'),
 });
 
 export const unusableInvoiceSchema = z.object({
@@ -30,10 +39,14 @@ export const unusableInvoiceSchema = z.object({
   customer: customerIdSchema,
   reference: z.string(),
   licensee: z.string().optional(),
-  reason: z.string().describe("The shop's own words, from its last report."),
+  reason: z.string().describe("The shop's own words, from its last report. For `importReduced`, the office's."),
+  kind: z
+    .enum(['importRefunded', 'importReduced'])
+    .optional()
+    .describe('Present if an imported subscriber has got money back, or is billed for less than was imported.'),
 });
 
-/** A paid invoice that a shop could not turn into an order. */
+/** A paid invoice that a shop could not turn into an order, or that does not fit an import. */
 export type UnusableInvoice = z.infer<typeof unusableInvoiceSchema>;
 type Names = z.infer<typeof invoiceNamesSchema>;
 
@@ -50,18 +63,34 @@ export class UnusableInvoices {
   }
 
   /** Stores a report, unless the office has the invoice's order or a clerk has dismissed it. Throws `BUSY`. */
-  report(report: z.infer<typeof invoiceReportSchema>): Promise<ShopAnswer['state']> {
+  report({ refund, ...report }: z.infer<typeof invoiceReportSchema>): Promise<ShopAnswer['state']> {
     const { customer, reference } = report;
     return this.#store.exclusively(async () => {
       const owner = (await new SubscriptionNotes(this.#store).get(customer))?.continues ?? customer;
       const journal = await this.#store.journal({ customers: [owner] });
-      if (entryOf(reference, journal.customers.get(owner)?.licenses ?? []) !== undefined) return 'recorded';
+      const files = journal.customers.get(owner)?.licenses ?? [];
+      if (refund !== undefined && !isImportedSince(refund.paidAt, files)) return 'ignored';
+      if (entryOf(reference, files) !== undefined) return 'recorded';
       const orders = await new ShopFiles(this.#store).waiting(owner, () => {});
       if (orders.some(({ order }) => order.reference === reference)) return 'waiting';
       if ((await this.#store.read(dismissedFile(report))) !== undefined) return 'ignored';
-      await this.#save({ ...report, reason: withoutAddresses(report.reason) });
+      await this.#save({
+        ...report,
+        reason: withoutAddresses(report.reason),
+        ...(refund && { kind: 'importRefunded' }),
+      });
       return 'waiting';
     }, report.customer);
+  }
+
+  /**
+   * Reports that an imported subscriber is billed for less. The caller holds the customer's lock. A customer has one
+   * such report at most, so it needs no limit, which would hold up paid renewals.
+   */
+  async reportReduction(report: Pick<UnusableInvoice, 'customer' | 'licensee' | 'reason'>): Promise<void> {
+    const invoice = { at: this.#store.now(), ...report, reference: reductionReference, kind: 'importReduced' };
+    if ((await this.#store.read(dismissedFile(invoice))) !== undefined) return;
+    await writeJson(this.#store, waitingFile(invoice), invoice);
   }
 
   /** Removes an invoice's report, if there is one. */
@@ -88,11 +117,18 @@ export class UnusableInvoices {
     return readWaiting(this.#store, waitingFolder, { schema: unusableInvoiceSchema, customer, onDamaged });
   }
 
+  /** Counts the shop's own reports, so that the reductions of a large import don't crowd them out. */
+  async #countLimited(): Promise<number> {
+    const isReduction = (name: string): boolean =>
+      name === nameOf({ customer: name.replace(/\+.*/, ''), reference: reductionReference });
+    return (await namesIn(this.#store, waitingFolder)).filter((name) => !isReduction(name)).length;
+  }
+
   /** Takes the office's lock too, since the limit is for all customers. */
   #save(invoice: Omit<UnusableInvoice, 'at'>): Promise<void> {
     return this.#store.exclusively(async () => {
       const stored = await readJson(this.#store, waitingFile(invoice), unusableInvoiceSchema);
-      if (stored === undefined && (await this.count()) >= unusableInvoicesMax)
+      if (stored === undefined && (await this.#countLimited()) >= unusableInvoicesMax)
         throw new LicError('BUSY', `${unusableInvoicesMax} invoices wait for a clerk already.`, { retryable: true });
       await writeJson(this.#store, waitingFile(invoice), { at: stored?.at ?? this.#store.now(), ...invoice });
     });

@@ -1,7 +1,10 @@
 import { expect, it } from 'vitest';
+import { carryOutImport } from '../import/carry-out-import.ts';
+import { planImport } from '../import/plan-import.ts';
 import { Shop } from '../shop/shop.ts';
 import type { ShopOrder } from '../shop/shop-order.ts';
 import { UnusableInvoices } from '../shop/unusable-invoices.ts';
+import { rowsOf } from '../testing/customer-rows.ts';
 import { PageBrowser } from '../testing/page-browser.ts';
 import { staffOffice } from '../testing/staff-office.ts';
 
@@ -80,6 +83,20 @@ it('counts what waits in the overview and the menu, and names the buyers', async
   const dismissed = await browser.open('/dismiss-invoice', { ...hidden, confirmed: 'yes' });
   expect(dismissed.text).not.toContain('New Ltd');
   expect(dismissed.menu).toContain('Waiting 1');
+});
+
+it('does not call the smaller renewal of an imported subscriber unusable', async () => {
+  await using office = await served();
+  const { browser, shop, sample } = office;
+  await carryOutImport(sample.office, await planImport(sample.office, rowsOf({ subscription: 'sub_1' })));
+  const july = { from: '2026-07-01', until: '2026-07-31', products: { compare: 1 }, machines: 1 };
+  await shop.post({ type: 'subscription', customer: 'sub_1', reference: 'in_1', ...july });
+
+  const { text } = await browser.open('/waiting');
+  expect(text).toMatch(/bills less than was imported.*compare on 2 desktops/);
+  expect(text).not.toContain('when its order arrives');
+  const asked = await browser.open('/dismiss-invoice', { customer: 'sub_1', reference: 'import-reduced' });
+  expect(asked.text).toContain('raise the quantity');
 });
 
 it('offers Renew and Reduce only where the office plans them', async () => {

@@ -1,6 +1,7 @@
 import { html } from 'hono/html';
 import { inWords } from '../causes/cause.ts';
 import type { ServerRequest } from '../servers/listed-request.ts';
+import { importReportWords } from '../shop/import-reports.ts';
 import type { ReviewedOrder } from '../shop/review-waiting.ts';
 import type { UnusableInvoice } from '../shop/unusable-invoices.ts';
 import { hasRole } from '../staff/roles.ts';
@@ -103,14 +104,21 @@ function buyerCell(
   ];
 }
 
-function invoiceCells(invoice: UnusableInvoice, may: Visit['may'], origin: Fields = {}): Content[] {
-  const { at, customer, reference, reason } = invoice;
-  return [
-    [badge('paid invoice', 'critical'), html`<small>since ${day(at)}</small>`],
-    [
+function invoiceText({ kind, reference, reason }: UnusableInvoice): Content {
+  if (kind === undefined)
+    return [
       html`<b>The buyer has paid, but the shop can't use the invoice</b><small>Reference: ${reference}</small>`,
       `The shop says: ${reason}\nThe invoice stops waiting when its order arrives.`,
-    ],
+    ];
+  const { title, advice } = importReportWords[kind];
+  return [html`<b>${title}</b><small>Reference: ${reference}</small>`, `${reason}\n${advice}`];
+}
+
+function invoiceCells(invoice: UnusableInvoice, may: Visit['may'], origin: Fields = {}): Content[] {
+  const { at, customer, reference } = invoice;
+  return [
+    [badge('paid invoice', 'critical'), html`<small>since ${day(at)}</small>`],
+    invoiceText(invoice),
     may('dismissInvoice') &&
       button('Dismiss', 'dismiss-invoice', { customer, reference, subject: reference, ...origin }),
   ];
@@ -194,9 +202,15 @@ export const waitingForms: Readonly<Record<string, Handler>> = {
 
   async '/dismiss-invoice'({ call, fields }) {
     const { customer = '', reference = '', origin, confirmed } = fields;
-    const text = `The buyer has got nothing for the invoice ${reference} of ${customer}, and the shop may stop trying. Dismiss it once you have refunded it, or licensed the buyer in another way.`;
-    if (confirmed === undefined)
+    if (confirmed === undefined) {
+      const { invoices = [] } = await call('orders', { customer });
+      const kind = invoices.find((one) => one.reference === reference)?.kind;
+      const text =
+        kind === undefined
+          ? `The buyer has got nothing for the invoice ${reference} of ${customer}, and the shop may stop trying. Dismiss it once you have refunded it, or licensed the buyer in another way.`
+          : `This only takes ${reference} of ${customer} off the list. ${importReportWords[kind].advice}`;
       return question('Dismiss the invoice', text, { fields: { customer, reference, origin }, back: originOf(fields) });
+    }
     await call('dismissInvoice', { customer, reference });
     return redirect(originOf(fields, 'dismissed'));
   },
