@@ -87,10 +87,11 @@ export class ConsoleTab implements AsyncDisposable {
   }
 
   /** Starts an action on a list of staff, and asks for its preview. */
-  async previewList(button: string, text: string): Promise<void> {
+  async previewList(button: string, text: string, only = ''): Promise<void> {
     await this.button(button).click();
     const file = { name: 'staff.csv', mimeType: 'text/csv', buffer: Buffer.from(text) };
     await this.dialog.getByLabel('List of staff').setInputFiles(file);
+    await this.dialog.getByLabel('Only rows with').fill(only);
     await this.submit();
   }
 

@@ -165,7 +165,8 @@ describe.skipIf(whySkipped !== '')(`the console of hosted seats${whySkipped}`, {
     const job = await site.client({ key: await tab.takeSecret() }, 'root');
     await job.checkout('viewer');
 
-    await tab.previewList('Issue from a list', 'Team;Login\r\nA;ann\r\nA;bob\r\nB;eve\r\nB;nightly\r\n');
+    await tab.previewList('Issue from a list', 'Enabled;Login\r\n1;ann\r\n1;bob\r\n1;eve\r\n1;nightly\r\n0;gil\r\n');
+    await tab.shows('gil (row 6)');
     await tab.shows('Issue 3 keys');
     await site.picture(tab, 'keys-preview');
     const [download] = await Promise.all([tab.page.waitForEvent('download'), tab.submit()]);
@@ -189,7 +190,8 @@ describe.skipIf(whySkipped !== '')(`the console of hosted seats${whySkipped}`, {
     await tab.submit();
     await using desk = await site.signIn({ ...east, adminSecret: await tab.takeSecret() });
     await desk.go('Personal keys');
-    await desk.previewList('Remove leavers', 'bob\n');
+    await desk.previewList('Remove leavers', 'login,Enabled\nbob,True\nann,False\n', 'Enabled=True');
+    await desk.shows('excludes 1 row');
     await desk.dialog.getByLabel('more than half').check();
     await site.picture(desk, 'leavers');
     await desk.submit();

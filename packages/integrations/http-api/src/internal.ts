@@ -1,13 +1,17 @@
 // Code that only the `lic` command uses. It may change in any version.
 
+export { chooseRows, type MarkedColumn, type RowChoice } from './spreadsheet/choose-rows.ts';
 export {
   hasSurplusCells,
   isData,
+  looksLikeTotal,
   lostValue,
+  nullValue,
   type Row,
   readRows,
   refusal,
   sampleRows,
+  shortLastRow,
   wordOf,
 } from './spreadsheet/read-rows.ts';
 export { spreadsheetOf, textCell } from './spreadsheet/text-cell.ts';

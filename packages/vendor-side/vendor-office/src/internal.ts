@@ -7,7 +7,7 @@ export { mistakeInDirectory } from './directory/local-path.ts';
 export { lacksSecret, shownSecretPath } from './directory/secret-file.ts';
 export { surplusWarnings } from './hosting/seat-figures.ts';
 export { carryOutImport } from './import/carry-out-import.ts';
-export type { CustomerRow, RowProblem } from './import/customer-row.ts';
+export type { CustomerRow, ExcludedRow, RowProblem } from './import/customer-row.ts';
 export { exportRows } from './import/export-rows.ts';
 export { groupsOf } from './import/listed-sales.ts';
 export { type ImportPlan, planImport } from './import/plan-import.ts';

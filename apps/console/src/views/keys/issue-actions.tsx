@@ -11,7 +11,7 @@ import { Secret, showReceipt } from '../../parts/receipt.tsx';
 import { Message, Moment } from '../../parts/texts.tsx';
 import { countText } from '../../text/numbers.ts';
 import { type KeyOwner, Progress, withRequests } from './key-requests.tsx';
-import { Names, StaffListFields, staffListIn, staffListText, Warnings } from './staff-list.tsx';
+import { ChosenRows, Names, StaffListFields, staffListIn, staffListText, Warnings } from './staff-list.tsx';
 
 const fileName = 'keys.csv';
 
@@ -53,8 +53,23 @@ export const issueFromList: Action = {
   async run(_input, form) {
     const list = await staffListIn(form);
     const terms = { ...termsIn(form), replace: form.has('replace') };
-    const keys = await prepare(list.names, terms);
-    if (keys.length === 0) return `${staffListText(list)} Each has a key already.`;
+    const keys = await prepare(list.unmarkedNames, terms);
+    const chosenRows = <ChosenRows list={list} title="Marked rows, which are skipped" />;
+    if (keys.length === 0) {
+      showReceipt({
+        title: 'No new keys',
+        content: (
+          <>
+            <p>
+              {staffListText(list)} Each has a key already{list.markedRows.length > 0 && ', or is marked'}.
+            </p>
+            <Warnings texts={list.warnings} />
+            {chosenRows}
+          </>
+        ),
+      });
+      return undefined;
+    }
     const replaced = keys.filter(({ isReplaced }) => isReplaced).length;
     const losses = replaced === 0 ? [] : [`${countText(replaced, 'present key')} will take no more seats.`];
     askToConfirm({
@@ -65,6 +80,7 @@ export const issueFromList: Action = {
       details: (
         <>
           <Warnings texts={[...losses, ...list.warnings]} />
+          {chosenRows}
           <Names title="Who gets a key" names={keys.map(({ name }) => name)} />
           <Progress />
         </>

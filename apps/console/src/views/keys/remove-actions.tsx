@@ -9,7 +9,7 @@ import { Message, Moment, Name } from '../../parts/texts.tsx';
 import { countText, numberText } from '../../text/numbers.ts';
 import { Progress, withRequests } from './key-requests.tsx';
 import { licenseKeyWarning } from './requirement.tsx';
-import { Names, StaffListFields, staffListIn, staffListText, Warnings } from './staff-list.tsx';
+import { ChosenRows, Names, StaffListFields, staffListIn, staffListText, Warnings } from './staff-list.tsx';
 
 type Removal = VerbResult<'userRemove'>;
 
@@ -75,7 +75,12 @@ export const removeLeavers: Action = {
       findLeavers(ask, list.names),
     );
     const spellings = respelled.map(({ name, listed }) => `${name} keeps the key, because the list has "${listed}".`);
-    const warnings = <Warnings texts={[...spellings, ...list.warnings]} />;
+    const warnings = (
+      <>
+        <Warnings texts={[...spellings, ...list.warnings]} />
+        <ChosenRows list={list} title="Marked rows, which lose no key" />
+      </>
+    );
     if (names.length === 0) {
       showReceipt({
         title: 'Nobody has left',

@@ -22,6 +22,14 @@ export function StaffListFields() {
         <span>Column with the user names: its heading or number</span>
         <input type="text" name="column" placeholder="Automatic" maxLength={256} autocomplete="off" />
       </label>
+      <label class="field">
+        <span>Only rows with these values: one column on each line</span>
+        <textarea name="only" rows={2} placeholder="Such as Status=Active,On leave" spellcheck={false} />
+      </label>
+      <label class="field">
+        <span>Columns to ignore: one heading on each line</span>
+        <textarea name="ignore" rows={2} spellcheck={false} />
+      </label>
     </>
   );
 }
@@ -31,12 +39,36 @@ export async function staffListIn(form: FormData): Promise<StaffList> {
   const file = form.get('staff');
   if (!(file instanceof File) || file.size > fileBytesMax)
     throw new LicError('INVALID_ARGUMENT', `Choose a list of staff of at most ${bytesText(fileBytesMax)}.`);
-  const entered = form.get('column');
-  const column = typeof entered === 'string' ? entered.trim() : '';
+  const [column] = linesIn(form, 'column');
   return readStaffList(new Uint8Array(await file.arrayBuffer()), {
     subject: `The list of staff ${file.name}`,
-    column: column === '' ? undefined : column,
+    column,
+    only: linesIn(form, 'only'),
+    ignore: linesIn(form, 'ignore'),
   });
+}
+
+function linesIn(form: FormData, field: string): string[] {
+  const entered = form.get(field);
+  const lines = typeof entered === 'string' ? entered.split('\n') : [];
+  return lines.map((line) => line.trim()).filter((line) => line !== '');
+}
+
+/** The rows that were excluded or are marked. `title` says what happens to the marked ones. */
+export function ChosenRows({ list, title }: { readonly list: StaffList; readonly title: string }) {
+  const marks = list.markedColumns.map(
+    ({ summary, only, heading }) =>
+      `${summary} To exclude the marked rows, start again and enter ${only} under "Only rows with these values". To use them, enter ${heading} under "Columns to ignore".`,
+  );
+  return (
+    <>
+      {list.exclusions.map((text) => (
+        <p key={text}>{plain(text)}</p>
+      ))}
+      <Warnings texts={marks} />
+      {list.markedRows.length > 0 && <Names title={title} names={list.markedRows} />}
+    </>
+  );
 }
 
 /** Says what was read, so that a wrong column is noticed. */

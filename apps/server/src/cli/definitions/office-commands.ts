@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type { CommandLine } from './command-line.ts';
-import { collect, date, optionSet, withAdminOptions } from './options.ts';
+import { collect, date, ignoreOption, onlyOption, optionSet, withAdminOptions } from './options.ts';
 
 /** Collects `NAME=QUANTITY`. */
 function quantity(text: string, before: Readonly<Record<string, number>> = {}): Readonly<Record<string, number>> {
@@ -254,6 +254,13 @@ function addImportCommands(commands: Command, runs: CommandLine['runs']): void {
       'the value of empty or missing cells, such as kind=hosted (repeatable)',
       collect,
     )
+    .option(
+      '--map <column:old=new>',
+      'read a value as another, such as "product:Studio Pro=studio" (repeatable)',
+      collect,
+    )
+    .addOption(onlyOption())
+    .addOption(ignoreOption())
     .addOption(dateOrder.choices(['dmy', 'mdy'] as const))
     .addOption(secretOption())
     .option('--yes', 'import the file, unless a row has a problem')

@@ -3,6 +3,7 @@ import {
   type Command,
   type CommandUnknownOpts,
   InvalidArgumentError,
+  Option,
   type OptionValues,
 } from '@commander-js/extra-typings';
 import { doubtAboutNumber, readDate, readNumber } from '@lic/interfaces';
@@ -135,3 +136,17 @@ export const withSeatOptions = optionSet((command) =>
       'a value chosen by the product, such as a project or document, for licenses that share seats by key',
     ),
 );
+
+/** The option that chooses the rows of a CSV file. */
+export const onlyOption = () =>
+  new Option(
+    '--only <heading=values>',
+    'use only the rows with one of these values, such as Status=active,trial (repeatable)',
+  ).argParser<string[]>(collect);
+
+/** The option that overrules the marks in a column of a CSV file. */
+export const ignoreOption = () =>
+  new Option(
+    '--ignore <heading>',
+    'use the rows that this column marks as revoked, disabled or the like (repeatable)',
+  ).argParser<string[]>(collect);

@@ -1,6 +1,6 @@
 import { Argument, Option } from '@commander-js/extra-typings';
 import type { CommandLine } from './command-line.ts';
-import { withAdminOptions } from './options.ts';
+import { ignoreOption, onlyOption, withAdminOptions } from './options.ts';
 
 const columnHelp = "the heading of the list's column with the names, or its number if there are no headings";
 
@@ -13,6 +13,8 @@ export function addUserCommands({ addCommand, runs, send }: CommandLine): void {
   userCommand('add [user]', 'issue a personal key, and print it once')
     .option('--from <file>', 'a list of staff in CSV: issue a key to each name that has none')
     .option('--column <heading>', columnHelp)
+    .addOption(onlyOption())
+    .addOption(ignoreOption())
     .option('--job', 'the key is for a job, which lic user remove --except leaves alone')
     .option('--expires <duration>', 'how long the key is valid, such as 90d (default: no expiry)')
     .addOption(new Option('--replace', "replace the user's key; running seats go on").conflicts('from'))
@@ -24,6 +26,8 @@ export function addUserCommands({ addCommand, runs, send }: CommandLine): void {
   userCommand('remove [user...]', 'remove personal keys, and end their grants')
     .option('--except <file>', 'a list of staff in CSV: remove all people whom it lacks, but no job')
     .option('--column <heading>', columnHelp)
+    .addOption(onlyOption())
+    .addOption(ignoreOption())
     .option('--dry-run', 'with --except: change nothing, and print who would be removed')
     .option('--yes', 'with --except: remove them even if they are more than half of all people')
     .action(runs(() => import('../admin/users/remove-keys.ts'), 'removeKeys'));

@@ -73,3 +73,59 @@ it('exports a private file, with keys only on request, and replaces no other fil
   await createOffice('other');
   expect((await lic('office', 'import', out, '--yes', ...other)).stdout).toContain('Imported 3 sales');
 });
+
+const year = new Date().getUTCFullYear();
+const saleOf = (cells: string, status = 'active'): string =>
+  `customer,key,product,kind,seats,until,License Status
+ann,7F3K-99QX-M2LP-ZT4A,studio,${cells},${status}
+bo,B8WD-41HC-Y6RN-K3VE,studio,desktops,1,permanent,active
+`;
+
+async function followAdvice(stderr: string): Promise<void> {
+  const commands = stderr.match(/(?<=lic )issue .*?(?= && | \[)/g) ?? [];
+  expect(commands).not.toEqual([]);
+  for (const command of commands) expect(await inOffice(...command.split(' '), '--yes')).toMatchObject({ code: 0 });
+}
+
+it('imports nothing until a marked column is settled, and lists an excluded key that works', async () => {
+  const text = saleOf('desktops,1,permanent', 'refunded');
+  const only = ['--only', 'License Status=active', '--yes'];
+  const stderr = expect.stringMatching(/1 "refunded", 1 "active".*--only 'License Status=active'/);
+  expect(await importing(text, '--yes')).toMatchObject({ code: 2, stderr });
+  expect(await importing(text, ...only)).toMatchObject({
+    stdout: expect.stringContaining('Imported 1 sale'),
+    stderr: expect.stringContaining('excludes 1 row: 1 "refunded"'),
+  });
+  expect((await importing(text, '--ignore', 'License Status', '--yes')).stdout).toContain('Imported 1 sale');
+
+  const shared = await importing(`${text}ann,7F3K-99QX-M2LP-ZT4A,studio,desktops,1,permanent,active`, ...only);
+  expect(shared.stderr).toContain('KEY_STILL_WORKS');
+  expect(shared.stderr).not.toContain('--cancel');
+  await followAdvice((await importing(text, ...only)).stderr);
+  expect((await importing(text, ...only)).stderr).not.toContain('KEY_STILL_WORKS');
+});
+
+it.each(['desktops', 'hosted', 'servers'].flatMap((kind) => [-2, 1].map((years) => ({ kind, years }))))(
+  'advises how a sale for $kind that ends in $years years catches up, until it has changed here',
+  async ({ kind, years }) => {
+    await importing(saleOf(`${kind},2,${year + years}-06-30`), '--yes');
+    const renewed = saleOf(`${kind},5,${year + 2}-06-30`);
+    await followAdvice((await importing(renewed, '--yes')).stderr);
+    expect((await importing(renewed)).stderr).not.toContain('SALE_DIFFERS');
+    const { stderr } = await importing(saleOf(`${kind},6,${year + 2}-06-30`));
+    expect(stderr).toMatch(/6 until .* in the file, and 5 until/);
+    expect(stderr).not.toContain('lic issue');
+  },
+);
+
+it("maps another system's values", async () => {
+  const text = saleOf('desktops,Unlimited,1970-01-01').replace('studio', 'Studio Pro');
+  const maps = ['product:Studio Pro=studio', 'seats:unlimited=1000', 'until:1970-01-01=permanent'];
+  const { stdout } = await importing(text, ...maps.flatMap((map) => ['--map', map]));
+  expect(stdout).toMatch(/studio +1000 +permanent/);
+  expect((await importing(text, '--map', 'a=b')).stderr).toContain('COLUMN:OLD=NEW');
+});
+
+it('says at once that it reads a large file', async () => {
+  expect((await importing(sample + ' '.repeat(100_000))).stderr).toMatch(/^Reading .*\nChecking 4 rows/);
+});

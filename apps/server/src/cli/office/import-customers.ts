@@ -1,8 +1,9 @@
+import type { RowChoice } from '@lic/http-api/internal';
 import { carryOutImport, type ImportPlan, planImport, type RowProblem } from '@lic/vendor/internal';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { readBytes, subjectOf } from '../../files/read-file.ts';
 import { print, printError } from '../../output/print.ts';
-import { byColumn } from './customer-file/columns.ts';
+import { byColumn, valueMapsOf } from './customer-file/columns.ts';
 import type { DateOrder } from './customer-file/last-day.ts';
 import { type CustomerFile, readCustomers } from './customer-file/read-customers.ts';
 import { assertNotService, openLocalOffice } from './desk.ts';
@@ -10,7 +11,8 @@ import type { SecretOptions } from './open-office.ts';
 import { counted, importInJson, showImport } from './show-import.ts';
 
 /** Options of `lic office import`. */
-export interface ImportOptions extends SecretOptions {
+export interface ImportOptions extends SecretOptions, RowChoice {
+  readonly map?: string[];
   readonly column?: string[];
   readonly default?: string[];
   readonly dateOrder?: DateOrder;
@@ -19,22 +21,40 @@ export interface ImportOptions extends SecretOptions {
 }
 
 const salesPerProgressLine = 1000;
+/** A file of this size has about a thousand rows, whose check takes seconds. */
+const largeFileBytes = 100_000;
 
 /** `lic office import FILE`. Exits with 2 if a row has a problem. */
 export async function importCustomers(path: string, options: ImportOptions): Promise<number> {
   const { yes = false, json = false } = options;
   assertNotService(options.office, 'import');
-  const file = await readFile(path, options);
+  const bytes = await readBytes(path, fileKinds.customers);
+  const isLarge = bytes.length >= largeFileBytes;
+  if (isLarge) printError(`Reading ${path}`);
   await using local = await openLocalOffice(options);
+  const file = readCustomers(bytes, subjectOf(path, fileKinds.customers), {
+    headings: byColumn('--column', options.column),
+    defaults: byColumn('--default', options.default),
+    maps: valueMapsOf(options.map),
+    dateOrder: options.dateOrder,
+    only: options.only,
+    ignore: options.ignore,
+    today: local.office.store.now().slice(0, 10),
+  });
+  if (isLarge) printError(`Checking ${counted(file.rows.length, 'row')}`);
   // The readable rows are checked in any case, so that one run shows all problems.
-  const plan = withFindingsOf(file, await planImport(local.office, file.rows));
+  const checked = await planImport(local.office, file.rows, {
+    excluded: file.excluded,
+    hasFileProblems: file.problems.length > 0,
+    onRead: (done) => showProgress(done, `Read ${done} of the office's customers`),
+    onChecked: (done, all) => showProgress(done, `Checked ${done} of ${all} new sales`),
+  });
+  const plan = withFindingsOf(file, checked);
   if (!json) showImport(plan, file);
 
   const isSound = plan.problems.length === 0;
   const total = plan.sales.length;
-  const onProgress = (done: number): void => {
-    if (done % salesPerProgressLine === 0) printError(`${done} of ${total}`);
-  };
+  const onProgress = (done: number): void => showProgress(done, `${done} of ${total}`);
   const isWanted = yes && isSound && total > 0;
   const { imported } = isWanted
     ? await carryOutImport(local.office, plan, { by: local.clerk.name, onProgress })
@@ -49,12 +69,8 @@ export async function importCustomers(path: string, options: ImportOptions): Pro
   return isSound ? 0 : 2;
 }
 
-async function readFile(path: string, options: ImportOptions): Promise<CustomerFile> {
-  return readCustomers(await readBytes(path, fileKinds.customers), subjectOf(path, fileKinds.customers), {
-    headings: byColumn('--column', options.column),
-    defaults: byColumn('--default', options.default),
-    dateOrder: options.dateOrder,
-  });
+function showProgress(done: number, line: string): void {
+  if (done % salesPerProgressLine === 0) printError(line);
 }
 
 function withFindingsOf(file: CustomerFile, plan: ImportPlan): ImportPlan {

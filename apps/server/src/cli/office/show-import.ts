@@ -5,14 +5,17 @@ import type { CustomerFile } from './customer-file/read-customers.ts';
 
 type Sale = ImportPlan['existing'][number];
 
-/** A file has thousands of rows, and one wrong column is a problem in each. So every list ends after this many items. */
+/** A file has thousands of rows, and one wrong column is a problem in each. So a list ends after this many items. */
 const shownMax = 10;
+/** Each of these findings needs a decision about one customer, so their lists are never shortened. */
+const shownInFull = new Set(['SALE_DIFFERS', 'KEY_STILL_WORKS']);
 
 export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 /** Prints what an import would do. The problems come last, where they stay on the screen. */
-export function showImport(plan: ImportPlan, { ignoredColumns }: CustomerFile): void {
+export function showImport(plan: ImportPlan, { ignoredColumns, exclusions }: CustomerFile): void {
   if (plan.problems.length === 0) showSales(plan);
+  for (const exclusion of exclusions) printError(`${plain(exclusion)}\n`);
   if (ignoredColumns.length > 0)
     printError(`Ignored columns: ${plain(quotedList(ignoredColumns))}. To read one, name it with --column.\n`);
   showFindings(style('yellow', 'Warnings:', process.stderr), plan.warnings);
@@ -20,13 +23,18 @@ export function showImport(plan: ImportPlan, { ignoredColumns }: CustomerFile): 
 }
 
 /** The whole plan without its keys. */
-export function importInJson({ sales, existing, problems, warnings }: ImportPlan, { ignoredColumns }: CustomerFile) {
+export function importInJson(
+  { sales, existing, problems, warnings }: ImportPlan,
+  { ignoredColumns, excluded, exclusions }: CustomerFile,
+) {
   return {
     sales: sales.map((sale) => ({ ...saleInJson(sale), isExpired: sale.isExpired })),
     existing: existing.map(saleInJson),
     problems,
     warnings,
     ignoredColumns,
+    excludedRows: excluded.map(({ line }) => line),
+    exclusions,
   };
 }
 
@@ -35,7 +43,7 @@ function saleInJson({ customer, name, licensee, kind, rows }: Sale) {
   return { customer, nameInFile: name, licensee, kind, rows: goods };
 }
 
-function showSales({ sales, existing }: ImportPlan): void {
+function showSales({ sales, existing, warnings }: ImportPlan): void {
   if (sales.length > 0) {
     const rows = sales.flatMap(tableRowsOf);
     printTable(
@@ -54,6 +62,8 @@ function showSales({ sales, existing }: ImportPlan): void {
   if (existing.length === 0) return;
   const names = shortList(existing.map(({ customer }) => customer));
   print(`The office already has ${counted(existing.length, 'sale')} of the file, which the import skips: ${names}.\n`);
+  const differing = warnings.filter(({ code }) => code === 'SALE_DIFFERS').length;
+  if (differing > 0) print(`The file differs from the office in ${differing} of them. See the warnings.\n`);
 }
 
 function tableRowsOf({ customer, licensee, kind, rows }: Sale): string[][] {
@@ -68,13 +78,14 @@ function showFindings(title: string, findings: readonly RowProblem[]): void {
   printError(title);
   for (const similar of groupsOf(findings, ({ code, column }) => `${code} ${column}`)) {
     const groups = groupsOf(similar, ({ message }) => message);
-    for (const group of groups.slice(0, shownMax)) {
+    const shown = shownInFull.has(similar[0].code) ? groups.length : shownMax;
+    for (const group of groups.slice(0, shown)) {
       const [{ column, message, code }] = group;
       const rows = `${group.length === 1 ? 'Row' : 'Rows'} ${shortList(group.map(({ line }) => line))}`;
       const place = column === undefined ? rows : `${rows} (${column})`;
       printError(plain(`  ${place}: ${message} [${code}]`));
     }
-    const hidden = groups.slice(shownMax).flat().length;
+    const hidden = groups.slice(shown).flat().length;
     if (hidden > 0) printError(`  … and ${hidden} more of this kind, which --json lists.`);
   }
   printError('');

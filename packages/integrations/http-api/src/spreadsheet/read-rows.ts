@@ -9,20 +9,33 @@ export interface Row {
   readonly cells: readonly string[];
 }
 
+/** The contents of a CSV file. */
+interface Sheet {
+  readonly rows: Row[];
+  readonly encoding: Encoding;
+  readonly endsWithLineBreak: boolean;
+}
+
 const delimiters = ['\t', ';', ',', '|'];
 /** The number of first rows that decide the delimiter, and among which the header must be. */
 export const sampleRows = 20;
 /** What a spreadsheet saves in the place of a long number or a failed formula. */
 export const lostValue = /^(?:\d(?:[.,]\d+)?E\+\d+|#(?:N\/A|[A-Z/\d]+[!?]|#+))$/;
+/** What a database exports in the place of an empty cell. */
+export const nullValue = /^(?:NULL|null|\\N)$/;
+/** A table that was copied from a chat or a wiki may stand between such lines. */
+const codeFence = /^```\w*$/;
+const totalLabel =
+  /^(?:(?:grand |sub-?)?totals?|sum|(?:gesamt|zwischen)?summe|(?:ins)?gesamt|(?:gesamt)?ergebnis)(?:[ :][ \d()]*)?$/i;
 
 /**
  * Reads a CSV file, whatever its encoding and delimiter. Throws `FILE_ENCODING`, and `INVALID_ARGUMENT` for a workbook
  * or broken quotes. `subject` begins the error's message.
  */
-export function readRows(bytes: Uint8Array, subject: string): { rows: Row[]; encoding: Encoding } {
+export function readRows(bytes: Uint8Array, subject: string): Sheet {
   if (isWorkbook(bytes)) throw refusal(subject, 'it is a workbook. Save it as "CSV UTF-8"');
   const { text, encoding } = decodeText(bytes, subject);
-  return { rows: rowsOf(withLineFeeds(text), subject), encoding };
+  return { rows: rowsOf(withLineFeeds(text), subject), encoding, endsWithLineBreak: /[\r\n]$/.test(text) };
 }
 
 /** A ZIP archive (.xlsx, .ods, .numbers) or a compound file (.xls). */
@@ -34,17 +47,31 @@ function rowsOf(text: string, subject: string): Row[] {
   // Excel reads the delimiter from such a line, and Windows PowerShell writes a type there.
   const [firstLine = '', declared] = /^(?:"?sep=(.)"?|#TYPE .*)\n/i.exec(text) ?? [];
   const table = text.slice(firstLine.length);
-  const { data, errors } = Papa.parse<string[]>(table, { delimiter: declared ?? delimiterOf(table), newline: '\n' });
+  const { data, errors } = parse(table, declared ?? delimiterOf(table));
   const [error] = errors;
   if (error !== undefined) throw refusal(subject, `row ${(error.row ?? 0) + 1} has an unmatched quotation mark`);
   const rows = data.map((cells, index) => ({ number: index + 1, cells: cells.map(cleaned) }));
-  return rows.filter(({ cells }) => cells.some((cell) => cell !== ''));
+  return rows.filter(({ cells }) => cells.some((cell) => cell !== '' && !codeFence.test(cell)));
+}
+
+/** Papa Parse takes a quotation mark after a space for a part of the cell, so spaces around quoted cells are removed. */
+function parse(table: string, delimiter: string, preview = 0): Papa.ParseResult<string[]> {
+  const border = `[\\n${delimiter.replace(/\W/, '\\$&')}]`;
+  const space = `(?:(?!${border})\\s)*`;
+  const quotedCell = new RegExp(`(^|${border})${space}("[^"]*(?:""[^"]*)*")${space}(?=${border}|$)`, 'g');
+  return Papa.parse<string[]>(table.replace(quotedCell, '$1$2'), { delimiter, newline: '\n', preview });
+}
+
+/** Splits a list with commas as a row of CSV. An empty text is one empty cell. */
+export function cellsIn(list: string): string[] {
+  const [cells = ['']] = parse(list, ',').data;
+  return cells.map(cleaned);
 }
 
 /** The delimiter that splits the most rows. Papa Parse's own guess fails for two columns below a title. */
 function delimiterOf(table: string): string {
   const splitRows = delimiters.map((delimiter) => {
-    const { data } = Papa.parse<string[]>(table, { delimiter, newline: '\n', preview: sampleRows });
+    const { data } = parse(table, delimiter, sampleRows);
     return data.filter((cells) => cells.length > 1).length;
   });
   return delimiters[splitRows.indexOf(Math.max(...splitRows))]!;
@@ -68,6 +95,18 @@ export function isData(row: Row, header: Row | undefined): boolean {
 /** A delimiter in a cell without quotes shifts the later cells to the right. */
 export function hasSurplusCells(row: Row, header: Row): boolean {
   return row.cells.slice(header.cells.length).some((cell) => cell !== '');
+}
+
+/** The last row, if all others have more cells. Some programs leave out the empty cells at the end of every row. */
+export function shortLastRow(body: readonly Row[], header: Row): Row | undefined {
+  const last = body.at(-1);
+  if (last === undefined) return undefined;
+  return [header, ...body.slice(0, -1)].every(({ cells }) => cells.length > last.cells.length) ? last : undefined;
+}
+
+/** Whether a row's name or first cell is a word such as "Total". */
+export function looksLikeTotal({ cells }: Row, name: string): boolean {
+  return [name, ...cells.slice(0, 1)].some((cell) => totalLabel.test(cell));
 }
 
 /** The error for a file that can't be used at all. */

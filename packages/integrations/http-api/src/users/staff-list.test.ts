@@ -15,6 +15,8 @@ it.each([
   ['a title above one column', 'All staff\n\nlogin\nann\njörg'],
   ['a declared delimiter', 'sep=;\nlogin;a,b\nann;1,2\njörg;3,4'],
   ['an export of PowerShell', '#TYPE ADUser\n"Name","SamAccountName"\n"A","ann"\n"J","jörg"'],
+  ['spaces around quotes', 'name, login\n "Lee, ""A"", B", "ann"\nBerg, "jörg" '],
+  ['the fences of Markdown', '```csv\nlogin\nann\njörg\n```'],
   ['a repeated header', 'login\nann\nlogin\njo\u0308rg'],
   ['UTF-16 with tabs', Buffer.from('\ufeffteam\tlogin\na\tann\nb\tjörg', 'utf16le')],
   ['Windows-1252', Buffer.from('ann\njörg', 'latin1')],
@@ -41,7 +43,7 @@ it('does not take a user for a heading', () => {
 });
 
 it('reads the chosen column, and warns of a row without a name', () => {
-  expect(read('name,Badge\nAnn,a1\nBo,', 'badge')).toEqual({
+  expect(read('name,Badge\nAnn,a1\nBo,', 'badge')).toMatchObject({
     names: ['a1'],
     heading: 'Badge',
     warnings: ['In row 3, the name is missing.'],
@@ -72,4 +74,77 @@ it('returns names or refuses with a code, for any text', () => {
     }
   };
   fc.assert(fc.property(text, isHandled), { seed: 1, numRuns: 100 });
+});
+
+it.each([
+  ['Enabled', 'True', 'False'],
+  ['accountEnabled', '1', '0'],
+  ['Konto aktiv', 'WAHR', 'FALSCH'],
+  ['License Status', 'not revoked', 'Revoked by support'],
+  ['post_status', 'wc-completed', 'wc-refunded'],
+  ['Zustand', 'aktiv', 'nicht aktiv'],
+  ['Bemerkung', '', 'Gekündigt'],
+  ['Fully Refunded?', '0', '1'],
+  ['Amount refunded', '$0.00', '$49.00'],
+  ['revoked_at', 'NULL', '2026-03-01 10:00'],
+  ['Austrittsdatum', '31.12.9999', '31.03.2026'],
+  ['userAccountControl', '512', '514'],
+])('finds that the column %s marks not %j, but %j', (heading, live, dead) => {
+  expect(read(`login,${heading}\nann,${live}\nbo,${dead}`)).toMatchObject({
+    names: ['ann', 'bo'],
+    unmarkedNames: ['ann'],
+    markedRows: ['bo (row 3)'],
+    markedColumns: [{ heading, only: `${heading}=${live}` }],
+  });
+});
+
+it.each([
+  ['Enabled', 'True'],
+  ['PasswordExpired', 'True'],
+  ['MFA status', 'Disabled'],
+  ['Active devices', '0'],
+  ['Department', 'Services for disabled people'],
+])('finds no mark in %s=%s', (heading, value) => {
+  expect(read(`login,${heading}\nann,${value}`).markedColumns).toEqual([]);
+});
+
+it('finds marks by their heading if the column of names was chosen by its number', () => {
+  expect(read('Enabled,login\nTrue,ann\nFalse,bo', '2').markedRows).toEqual(['bo (row 3)']);
+});
+
+const statuses = 'login,Status,Site\nann,Active,"Ulm, Ost"\nbo,Disabled,Rome\ncy,,Rome\ndi,On leave,Rome';
+const choose = (choice: { only?: string[]; ignore?: string[] }) =>
+  readStaffList(Buffer.from(statuses), { subject: 'The list', ...choice });
+
+it.each([
+  [{ only: ['status=ACTIVE,'] }, ['ann', 'cy']],
+  [{ only: ['Status=Active', 'Status=On leave', 'Site=Rome'] }, ['di']],
+  [{ only: ['Site="Ulm, Ost"'] }, ['ann']],
+  [{ ignore: ['status'] }, ['ann', 'bo', 'cy', 'di']],
+])('settles a marked column with %j', (choice, names) => {
+  expect(choose(choice)).toMatchObject({ names, unmarkedNames: names, markedColumns: [] });
+});
+
+it('counts each excluded value', () => {
+  expect(choose({ only: ['Status=Active'] }).exclusions).toEqual([
+    'The column "Status" excludes 3 rows: 1 "Disabled", 1 blank, 1 "On leave".',
+  ]);
+});
+
+it.each([
+  [{ only: ['Status'] }, 'HEADING=VALUE'],
+  [{ only: ['State=Active'] }, 'no column with the heading "State"'],
+  [{ only: ['Status=Activ'] }, 'no row has the chosen values'],
+  [{ ignore: ['login'] }, 'is in use'],
+])('refuses the choice %j', (choice, why) => {
+  expect(() => choose(choice)).toThrow(why);
+});
+
+it.each([
+  ['Name,Vorname\nBerg,Ann\nLee,Bo\nBerg,Cy', 'Rows 2, 4 have the name "Berg"'],
+  ['login,seats\nann,1\nTotal,1', 'Row 3 looks like a total'],
+  ['team,login\na,ann\nSumme:,1', 'Row 3 looks like a total'],
+  ['login,Enabled\nann,True\nb', 'Row 3 may be cut off'],
+])('warns of a row of %j', (content, warning) => {
+  expect(read(content).warnings).toEqual([expect.stringContaining(warning)]);
 });

@@ -1,17 +1,21 @@
 import { doubtAbout } from '@lic/core';
 import { protocolLimits } from '@lic/protocol';
+import { chooseRows, type MarkedColumn, type RowChoice } from '../spreadsheet/choose-rows.ts';
 import {
   hasSurplusCells,
   isData,
+  looksLikeTotal,
   lostValue,
+  nullValue,
   type Row,
   readRows,
   refusal,
   sampleRows,
+  shortLastRow,
   wordOf,
 } from '../spreadsheet/read-rows.ts';
 
-interface StaffListOptions {
+interface StaffListOptions extends RowChoice {
   /** Begins an error's message: `The list of staff staff.csv`. */
   readonly subject: string;
   /** The heading of the column with the names, or its number from 1 in a list without headings. */
@@ -21,6 +25,13 @@ interface StaffListOptions {
 interface StaffList {
   /** At least one name, and each only once. */
   readonly names: readonly string[];
+  /** The names that have a row without a mark. Only they get a key, but a mark alone takes nobody's key away. */
+  readonly unmarkedNames: readonly string[];
+  readonly markedColumns: readonly MarkedColumn[];
+  /** Each marked row, as in `ann (row 3)`. */
+  readonly markedRows: readonly string[];
+  /** Sentences that count the values which `only` has excluded. */
+  readonly exclusions: readonly string[];
   /** The heading of the column that was read. */
   readonly heading: string | undefined;
   /** Sentences about rows that may have been misread. */
@@ -45,21 +56,65 @@ export function readStaffList(bytes: Uint8Array, options: StaffListOptions): Sta
   const { subject } = options;
   const { rows, encoding } = readRows(bytes, subject);
   const { index, header } = columnOf(rows, options);
-  const names = new Set<string>();
-  const warnings: string[] = [];
-  for (const row of rows.filter((one) => isData(one, header))) {
-    const name = row.cells[index] ?? '';
-    const damage = damageOf(name, row, header);
+  const nameOf = (row: Row): string => row.cells[index] ?? '';
+  const body = rows.filter((row) => isData(row, header));
+  for (const row of body) {
+    const damage = damageOf(nameOf(row), row, header);
     if (damage !== undefined) throw refusal(subject, `row ${row.number} ${damage}`);
-    const doubt = name === '' ? 'the name is missing.' : doubtAbout(name, { of: 'user' });
-    if (doubt !== undefined) warnings.push(`In row ${row.number}, ${doubt}`);
-    if (name !== '') names.add(name);
   }
-  if (names.size === 0) throw refusal(subject, 'it has no names');
-  const accented = [...names].find((name) => /\P{ASCII}/u.test(name));
+  // A list may have headings although its column was chosen by number.
+  const headings = header ?? rows.slice(0, 1).find((row) => knownHeadings(row).includes(index));
+  const table = { subject, header: headings, body, used: new Set([index]) };
+  const { kept, exclusions, markedColumns } = chooseRows(table, options);
+  const named = kept.filter((row) => nameOf(row) !== '');
+  const names = [...new Set(named.map(nameOf))];
+  if (names.length === 0) throw refusal(subject, 'it has no names');
+
+  // Callers show only the first warnings, so those that a file has at most a few of come first.
+  const warnings: string[] = [];
+  const accented = names.find((name) => /\P{ASCII}/u.test(name));
   if (encoding === 'Windows-1252' && accented !== undefined)
-    warnings.unshift(`The list was read as Windows-1252. If "${accented}" is wrong, save the list as "CSV UTF-8".`);
-  return { names: [...names], heading: header?.cells[index], warnings };
+    warnings.push(`The list was read as Windows-1252. If "${accented}" is wrong, save the list as "CSV UTF-8".`);
+  const short = header && shortLastRow(body, header);
+  if (short !== undefined) warnings.push(`Row ${short.number} may be cut off: it has fewer cells than all others.`);
+  for (const row of named.filter((one) => looksLikeTotal(one, nameOf(one))))
+    warnings.push(
+      `Row ${row.number} looks like a total, but "${nameOf(row)}" counts as a name. If it is none, delete the row.`,
+    );
+  const doubts = kept.flatMap((row) => doubtOf(nameOf(row), row) ?? []);
+
+  const marked = new Set(markedColumns.flatMap((column) => column.rows));
+  return {
+    names,
+    unmarkedNames: [...new Set(named.filter((row) => !marked.has(row)).map(nameOf))],
+    markedColumns,
+    markedRows: named.filter((row) => marked.has(row)).map((row) => `${nameOf(row)} (row ${row.number})`),
+    exclusions,
+    heading: header?.cells[index],
+    warnings: [...warnings, ...namesakeWarnings(named, nameOf), ...doubts],
+  };
+}
+
+function doubtOf(name: string, { number }: Row): string | undefined {
+  if (nullValue.test(name)) return `In row ${number}, "${name}" counts as a name. If it is none, delete the row.`;
+  const doubt = name === '' ? 'the name is missing.' : doubtAbout(name, { of: 'user' });
+  return doubt && `In row ${number}, ${doubt}`;
+}
+
+/** Rows with one name may be several people, unless they have further cells and agree in all of them. */
+function namesakeWarnings(rows: readonly Row[], nameOf: (row: Row) => string): string[] {
+  const byName = new Map<string, [Row, ...Row[]]>();
+  for (const row of rows) {
+    const group = byName.get(nameOf(row));
+    if (group === undefined) byName.set(nameOf(row), [row]);
+    else group.push(row);
+  }
+  return [...byName].flatMap(([name, group]) => {
+    const [first, ...more] = group;
+    if (more.every(({ cells }) => cells.length > 1 && cells.join() === first.cells.join())) return [];
+    const numbers = group.map(({ number }) => number).join(', ');
+    return `Rows ${numbers} have the name "${name}", and so share one key. If they are different people, give each a name of their own.`;
+  });
 }
 
 function columnOf(rows: readonly Row[], { subject, column }: StaffListOptions): Column {

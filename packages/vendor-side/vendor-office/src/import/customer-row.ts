@@ -18,6 +18,9 @@ export interface CustomerRow {
   readonly hasServers?: boolean;
 }
 
+/** A row that the user has excluded from an import. Its other cells need not be readable. */
+export type ExcludedRow = Pick<CustomerRow, 'line' | 'customer' | 'key'>;
+
 /** A fault of a row, or a warning about it. */
 export interface RowProblem {
   readonly line: number;

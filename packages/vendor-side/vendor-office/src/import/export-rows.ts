@@ -55,7 +55,8 @@ export async function exportRows(
   return rows.map((row, at) => ({ line: at + 2, ...row }));
 }
 
-function rowsOf(sale: SaleState, today: Day): Omit<CustomerRow, 'line'>[] {
+/** What a customer has today, as rows without an address or a key. */
+export function rowsOf(sale: SaleState, today: Day): Omit<CustomerRow, 'line'>[] {
   // A single seat has no kind.
   const { customer, head, kind = 'desktops' } = sale;
   const { state } = customerIn(sale, today);

@@ -19,6 +19,8 @@ const warningColumns = {
   KEY_GUESSABLE: 'key',
   KEY_ABSENT: 'key',
   CUSTOMER_EXISTS: 'customer',
+  SALE_DIFFERS: undefined,
+  KEY_STILL_WORKS: 'key',
   ROWS_DIFFER: undefined,
   ROWS_ADD_UP: 'seats',
   ROW_ENDED: 'until',

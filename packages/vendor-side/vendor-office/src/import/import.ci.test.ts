@@ -183,6 +183,10 @@ describe('the checks of an import', () => {
     const { problems } = await planImport(sample.office, rowsOf({ product: key }));
     expect(codesOf(problems)).toEqual(['2 PRODUCT_UNKNOWN']);
     expect(JSON.stringify(problems)).not.toContain(key);
+    await importInto(sample, rowsOf({}));
+    const { warnings } = await planImport(sample.office, rowsOf({ product: key }));
+    expect(codesOf(warnings)).toEqual(['2 SALE_DIFFERS']);
+    expect(JSON.stringify(warnings)).not.toContain(key);
   });
 
   it('warns of a short key and of serial numbers', async () => {
@@ -204,9 +208,22 @@ describe('a repeated import', () => {
     const before = await store.journal();
     const again = await importInto(sample, rowsOf({ email: 'a@example.com', seats: 9 }, { customer: 'beta' }));
     expect(again).toMatchObject({ imported: 0, existing: [{ customer: 'acme' }, { customer: 'Beta' }] });
-    expect(codesOf(again.warnings)).toEqual(['3 CUSTOMER_EXISTS']);
+    expect(codesOf(again.warnings)).toEqual(['2 SALE_DIFFERS', '3 CUSTOMER_EXISTS', '3 SALE_DIFFERS']);
     expect(await store.journal()).toEqual(before);
     expect(await new Emails(store).get('acme')).toBeUndefined();
+  });
+
+  it('reports its progress, and finds no difference in the same rows, also after they have expired', async () => {
+    await using sample = await newOffice();
+    const ends = [null, '2026-03-31', '2026-06-30', '2026-06-30', '2025-01-01'];
+    const rows = [...manyRows(8), ...rowsOf(...ends.map((until) => ({ ...servers, until })))];
+    const steps: number[] = [];
+    await planImport(sample.office, rows, { onChecked: (done) => steps.push(done) });
+    expect(steps).toHaveLength(9);
+    await importInto(sample, rows);
+    expect((await planImport(sample.office, rows)).warnings).toEqual([]);
+    sample.today = '2026-08-01';
+    expect((await planImport(sample.office, rows)).warnings).toEqual([]);
   });
 
   it('plans exactly the missing sales, whichever were recorded', async () => {

@@ -1,17 +1,31 @@
+import { Emails } from '../customers/emails.ts';
+import { dayOf } from '../input/calendar.ts';
+import { tidyName } from '../input/order.ts';
 import { importPrefix, isImported } from '../journal/imports.ts';
 import { termsOf } from '../journal/lines.ts';
 import { Secret } from '../lifecycle/secret.ts';
 import type { Office } from '../office/office.ts';
-import { type SaleState, saleIn } from '../sales/sale.ts';
+import { type SaleState, saleIn, whyEnded } from '../sales/sale.ts';
 import { readTypedKey } from '../sales/typed-key.ts';
+import type { CustomerRow, ExcludedRow } from './customer-row.ts';
+import { rowsOf } from './export-rows.ts';
 import type { Findings } from './findings.ts';
 import type { ListedSale } from './listed-sales.ts';
 
 /** What an import has to know of a customer that the office has. */
-interface Known extends Pick<SaleState, 'customer' | 'kind'> {
+export interface Known extends Pick<SaleState, 'customer' | 'kind'> {
   /** The customer's name in the file that it was imported from. */
   readonly importedAs: string | undefined;
   readonly wasHosted: boolean;
+  readonly licensee: string;
+  readonly email: string | undefined;
+  /** What the customer has today. */
+  readonly rows: readonly Pick<CustomerRow, 'product' | 'seats' | 'until' | 'subscription'>[];
+  /** The customer has no order or revocation besides those of its import. */
+  readonly isAsImported: boolean;
+  readonly isRunning: boolean;
+  /** The hashes of the key in force, and of its old key. */
+  readonly keyTerms: readonly string[];
   /** The names under which a shop reaches the customer: its own, and those of the subscriptions that continue it. */
   readonly shopNames: readonly string[];
 }
@@ -26,11 +40,18 @@ export class KnownCustomers {
   #secret: Secret | undefined;
 
   /** Reads all journals, and writes nothing. Throws `JOURNAL_INVALID` or `OFFICE_SECRET_MISSING`. */
-  static async read(office: Office): Promise<KnownCustomers> {
+  static async read(office: Office, at: string, onRead?: (done: number) => void): Promise<KnownCustomers> {
     const known = new KnownCustomers();
+    const emails = new Map<string, string>();
+    for await (const part of new Emails(office.store).parts())
+      for (const [customer, email] of part) emails.set(customer, email);
+    let done = 0;
     for await (const journal of office.store.journalParts())
-      for (const { customer, licenses } of journal.customers.values())
-        if (licenses.length > 0) known.#add(saleIn(journal, customer));
+      for (const { customer, licenses } of journal.customers.values()) {
+        if (licenses.length === 0) continue;
+        known.#add(saleIn(journal, customer), emails.get(customer), at);
+        onRead?.(++done);
+      }
     // An office gets its secret with its first key.
     if (known.#byKey.size > 0) known.#secret = await Secret.read(office);
     return known;
@@ -42,23 +63,24 @@ export class KnownCustomers {
   }
 
   /** Finds the sales that the office has already, with their customers. Keys decide first, and then names. */
-  match(sales: readonly ListedSale[], findings: Findings): Map<ListedSale, string> {
-    const matches = new Map<ListedSale, string>();
+  match(sales: readonly ListedSale[], findings: Findings): Map<ListedSale, Known> {
+    const matches = new Map<ListedSale, Known>();
     for (const sale of sales) {
       const owner = this.#ownerOf(sale.oldKey);
       if (owner === undefined) continue;
-      matches.set(sale, owner.customer);
+      matches.set(sale, owner);
       checkOwner(sale, owner, findings);
     }
 
-    const claimed = new Set(matches.values());
+    const claimed = new Set(Array.from(matches.values(), ({ customer }) => customer));
     // A sale without a key has only its name, so it chooses before one whose key is new.
     const keyless = sales.filter(({ oldKey }) => oldKey === undefined);
     const withNewKeys = sales.filter((sale) => sale.oldKey !== undefined && !matches.has(sale));
     for (const sale of [...keyless, ...withNewKeys]) {
-      const customer = this.#namesakeOf(sale, claimed)?.customer;
-      if (customer === undefined) continue;
-      matches.set(sale, customer);
+      const namesake = this.#namesakeOf(sale, claimed);
+      if (namesake === undefined) continue;
+      const { customer } = namesake;
+      matches.set(sale, namesake);
       claimed.add(customer);
       if (sale.oldKey !== undefined) {
         const message = `The office has ${customer} with another key, and leaves it unchanged. This row's key will not work.`;
@@ -68,11 +90,38 @@ export class KnownCustomers {
     return matches;
   }
 
-  #add({ customer, kind, history: { licenses, activity = [] } }: SaleState): void {
+  /** The customer for whom a key is in force, even if the sale has ended. */
+  holderOf(key: string): Known | undefined {
+    const { terms } = readTypedKey(key, this.#secret);
+    return terms
+      .flatMap((term) => this.#byKey.get(term) ?? [])
+      .find(({ keyTerms }) => keyTerms.some((term) => terms.includes(term)));
+  }
+
+  /** The customers that were imported under a row's name. */
+  importedFrom({ customer }: ExcludedRow): readonly Known[] {
+    return this.#byImportedName.get(tidyName(customer) ?? customer) ?? [];
+  }
+
+  #add(sale: SaleState, email: string | undefined, at: string): void {
+    const { customer, kind, head, key } = sale;
+    const { licenses, revocations, activity = [] } = sale.history;
     const importedAs = licenses.find(isImported)?.reference?.slice(importPrefix.length);
     const continuations = licenses.flatMap(({ period }) => (period?.type === 'paid' && period.subscription) || []);
     const shopNames = [...new Set([customer, ...continuations])];
-    const known = { customer, kind, importedAs, shopNames, wasHosted: licenses.some(({ isHosted }) => isHosted) };
+    const known: Known = {
+      customer,
+      kind,
+      importedAs,
+      shopNames,
+      wasHosted: licenses.some(({ isHosted }) => isHosted),
+      licensee: head.licensee,
+      email,
+      rows: rowsOf(sale, dayOf(at)),
+      isAsImported: licenses.every(isImported) && revocations.length === 0,
+      isRunning: whyEnded(sale, at) === undefined,
+      keyTerms: key === undefined ? [] : termsOf(key),
+    };
     for (const name of shopNames) this.#byName.set(name.toLowerCase(), known);
     for (const term of activity.filter(({ type }) => type === 'key').flatMap(termsOf)) this.#byKey.set(term, known);
     if (importedAs !== undefined)

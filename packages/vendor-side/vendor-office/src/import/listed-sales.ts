@@ -75,7 +75,11 @@ function saleOf(rows: readonly [CustomerRow, ...CustomerRow[]], findings: Findin
   for (const row of rows) {
     const hasOtherLicensee = row.licensee !== licensee && row.licensee !== row.customer;
     if (hasOtherLicensee || (row.email ?? email) !== email)
-      findings.warn(row, 'ROWS_DIFFER', 'An earlier row of this sale has another licensee or address, which counts.');
+      findings.warn(
+        row,
+        'ROWS_DIFFER',
+        `The row joins the sale of row ${line} and shares its key, but has another licensee or address. The first counts.`,
+      );
     if ((row.subscription ?? subscription) !== subscription) {
       const message = `The sale of row ${line} has another subscription. Give each subscription its own key or customer.`;
       findings.refuse(row, 'SUBSCRIPTION_INVALID', message);

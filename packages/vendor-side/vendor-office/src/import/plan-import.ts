@@ -8,7 +8,8 @@ import type { Office } from '../office/office.ts';
 import { reachedNow } from '../store/clocks.ts';
 import type { OfficeStore } from '../store/office-store.ts';
 import { nameCustomers } from './customer-names.ts';
-import type { CustomerRow, RowProblem } from './customer-row.ts';
+import type { CustomerRow, ExcludedRow, RowProblem } from './customer-row.ts';
+import { warnOfDifferences, warnOfExcluded } from './differences.ts';
 import { Findings } from './findings.ts';
 import { KnownCustomers } from './known-customers.ts';
 import { type ListedSale, listSales, withGuessableKeys } from './listed-sales.ts';
@@ -36,6 +37,17 @@ export interface ImportPlan {
   readonly warnings: readonly RowProblem[];
 }
 
+/** Options of {@link planImport}. */
+interface PlanOptions {
+  readonly excluded?: readonly ExcludedRow[];
+  /** The reader of the file has found problems, so the rows may be incomplete. */
+  readonly hasFileProblems?: boolean;
+  /** Gets the number of the office's customers that were read, after each. */
+  readonly onRead?: (done: number) => void;
+  /** Gets the number of new sales that were checked, after each. */
+  readonly onChecked?: (done: number, total: number) => void;
+}
+
 interface Context {
   readonly catalog: Catalog;
   readonly at: string;
@@ -48,13 +60,19 @@ interface Context {
  *
  * @throws `CATALOG_INVALID`, `JOURNAL_INVALID`, `OFFICE_SECRET_MISSING`, or `ORDER_INVALID` if the office is not migrated.
  */
-export async function planImport(office: Office, rows: readonly CustomerRow[]): Promise<ImportPlan> {
+export async function planImport(
+  office: Office,
+  rows: readonly CustomerRow[],
+  options: PlanOptions = {},
+): Promise<ImportPlan> {
+  const { excluded = [], hasFileProblems = false, onRead, onChecked } = options;
   const { store } = office;
   const catalog = await office.catalog();
   store.assertMigrated();
-  const known = await KnownCustomers.read(office);
+  const at = await reachedNow(store);
+  const known = await KnownCustomers.read(office, at, onRead);
   const findings = new Findings();
-  const context = { catalog, findings, at: await reachedNow(store), isRestored: await wasRestored(store) };
+  const context = { catalog, findings, at, isRestored: await wasRestored(store) };
 
   const listed = listSales(
     rows.map((row) => withCatalogSpelling(row, catalog)),
@@ -71,9 +89,19 @@ export async function planImport(office: Office, rows: readonly CustomerRow[]): 
   // The plan of a faulty sale would only repeat its fault in other words.
   const faultyLines = new Set(findings.problems.map(({ line }) => line));
   const sound = fresh.filter((sale) => !sale.rows.some(({ line }) => faultyLines.has(line)));
-  const sales = named(nameCustomers(sound, known.names())).flatMap((sale) => planSale(sale, context) ?? []);
+  const sales = named(nameCustomers(sound, known.names())).flatMap((sale, index) => {
+    const planned = planSale(sale, context);
+    onChecked?.(index + 1, sound.length);
+    return planned ?? [];
+  });
+
   const { problems, warnings } = findings;
-  return { sales, existing: named(existing), problems: byLine(problems), warnings: byLine(warnings) };
+  const hasProblems = hasFileProblems || problems.length > 0;
+  const comparison = { catalog, known, listed, existing, today: dayOf(at), hasProblems, findings };
+  warnOfDifferences(comparison);
+  warnOfExcluded(excluded, comparison);
+  const existingNames = new Map(Array.from(existing, ([sale, { customer }]) => [sale, customer]));
+  return { sales, existing: named(existingNames), problems: byLine(problems), warnings: byLine(warnings) };
 }
 
 function byLine<Item extends { readonly line: number }>(items: readonly Item[]): Item[] {
@@ -99,7 +127,7 @@ function withCatalogSpelling(row: CustomerRow, { products }: Catalog): CustomerR
 function checkNewSale(sale: ListedSale, { catalog, isRestored, findings }: Context): void {
   for (const row of sale.rows) {
     if (!Object.hasOwn(catalog.products, row.product)) {
-      const message = `The catalog lacks this product. It has ${Object.keys(catalog.products).join(', ')}.`;
+      const message = `The catalog lacks this product. It has ${Object.keys(catalog.products).join(', ')}. If the file has another name for one, add --map "product:OLD NAME=NAME".`;
       findings.refuse(row, 'PRODUCT_UNKNOWN', message);
     }
     if (row.hasServers === true) {
@@ -108,8 +136,14 @@ function checkNewSale(sale: ListedSale, { catalog, isRestored, findings }: Conte
       findings.refuse(row, 'SERVERS_ISSUED', message);
     }
   }
-  if (sale.oldKey === undefined)
-    findings.warn(sale, 'KEY_ABSENT', 'The row has no key. Send the customer the new one.');
+  if (sale.oldKey === undefined) {
+    const lines = sale.rows.map(({ line }) => line);
+    const fact =
+      lines.length === 1
+        ? 'The row has no key.'
+        : `Rows ${lines.join(', ')} have one name and no key, so they count as one customer.`;
+    findings.warn(sale, 'KEY_ABSENT', `${fact} Send the customer the new key.`);
+  }
   if (sale.kind === 'hosted') {
     const message =
       "The key gives seats, but no console. Send the customer its administrator's secret, from: lic office admin-secret NAME";

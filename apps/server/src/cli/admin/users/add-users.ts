@@ -11,17 +11,17 @@ import { untilInterrupted } from '../../../system/interrupted.ts';
 import { usageError } from '../../../system/usage-error.ts';
 import { type AdminOptions, type Ask, administering, printAnswer } from '../admin.ts';
 import { validityOf } from '../administrators.ts';
-import { readStaffFile } from './staff-file.ts';
+import { assertNoStaffOptions, readStaffFile, type StaffOptions } from './staff-file.ts';
 import { askingUsers, keysText, withProgress } from './user-requests.ts';
 
-type AddUsersOptions = AdminOptions & {
-  readonly from?: string;
-  readonly column?: string;
-  readonly job?: boolean;
-  readonly expires?: string;
-  readonly replace?: boolean;
-  readonly out?: string;
-};
+type AddUsersOptions = AdminOptions &
+  StaffOptions & {
+    readonly from?: string;
+    readonly job?: boolean;
+    readonly expires?: string;
+    readonly replace?: boolean;
+    readonly out?: string;
+  };
 
 /** `lic user add`: generates secrets, and sends the server only their public keys. */
 export async function addUsers(user: string | undefined, options: AddUsersOptions): Promise<number> {
@@ -40,14 +40,14 @@ export async function addUsers(user: string | undefined, options: AddUsersOption
 }
 
 async function namesOf(user: string | undefined, options: AddUsersOptions): Promise<readonly string[]> {
-  const { from, column, out, json } = options;
+  const { from, out, json } = options;
   if (from !== undefined) {
     if (user !== undefined) throw usageError('Give either a name or --from, not both.');
     if (out === undefined) throw usageError('--from needs a file for the keys: -o FILE.');
-    return readStaffFile(from, column);
+    return readStaffFile(from, options, 'skip');
   }
   if (user === undefined) throw usageError('Who gets a key? Give a name, or a list of staff with --from FILE.');
-  if (column !== undefined) throw usageError('--column needs --from.');
+  assertNoStaffOptions(options, '--from');
   if (json === true && out === undefined) throw usageError('--json needs a file for the key: -o FILE.');
   return [user];
 }
@@ -95,6 +95,7 @@ function fileText(keys: readonly NewKey[], { from }: AddUsersOptions): string {
 }
 
 function summaryOfList(issued: readonly NewKey[], names: readonly string[]): string {
+  if (names.length === 0) return 'Every row was skipped, so no file was written.';
   if (issued.length === 0) return 'Every name has a key already, so no file was written.';
   const others = names.length - issued.length;
   return `Issued ${keysText(issued.length)}.${others === 0 ? '' : ` ${others} of the names had a key already.`}`;

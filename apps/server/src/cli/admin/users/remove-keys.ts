@@ -5,28 +5,29 @@ import { plain, print, printTable } from '../../../output/print.ts';
 import { momentText } from '../../../output/readable.ts';
 import { usageError } from '../../../system/usage-error.ts';
 import { type AdminOptions, administering, printAnswer } from '../admin.ts';
-import { readStaffFile } from './staff-file.ts';
+import { assertNoStaffOptions, readStaffFile, type StaffOptions } from './staff-file.ts';
 import { askingUsers, keysText, warn, warnOfLicenseKey, withProgress } from './user-requests.ts';
 
-type RemoveKeysOptions = AdminOptions & {
-  readonly except?: string;
-  readonly column?: string;
-  readonly dryRun?: boolean;
-  readonly yes?: boolean;
-};
+type RemoveKeysOptions = AdminOptions &
+  StaffOptions & {
+    readonly except?: string;
+    readonly dryRun?: boolean;
+    readonly yes?: boolean;
+  };
 
 type Removal = VerbResult<'userRemove'>;
 
 /** `lic user remove`. */
 export async function removeKeys(names: readonly string[], options: RemoveKeysOptions): Promise<number> {
-  const { except, column, dryRun } = options;
+  const { except, dryRun } = options;
   if (except !== undefined) {
     if (names.length > 0) throw usageError('Give either names or --except, not both.');
-    const staff = await readStaffFile(except, column);
+    const staff = await readStaffFile(except, options, 'keep');
     return administering(options, (ask) => removeLeavers(askingUsers(ask), staff, options));
   }
   if (names.length === 0) throw usageError('Whose keys? Give names, or the staff who stay with --except FILE.');
-  if (column !== undefined || dryRun === true) throw usageError('--column and --dry-run need --except.');
+  assertNoStaffOptions(options, '--except');
+  if (dryRun === true) throw usageError('--dry-run needs --except.');
   return administering(options, (ask) => removeNamed(askingUsers(ask), names, options));
 }
 

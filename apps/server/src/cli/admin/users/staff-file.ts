@@ -1,19 +1,45 @@
+import type { RowChoice } from '@lic/http-api/internal';
 import { readStaffList } from '@lic/http-api/users';
 import { fileKinds } from '../../../files/file-kinds.ts';
 import { readBytes, subjectOf } from '../../../files/read-file.ts';
 import { plain, printError } from '../../../output/print.ts';
+import { markedColumnText } from '../../../system/marked-columns.ts';
+import { usageError } from '../../../system/usage-error.ts';
 import { warn } from './user-requests.ts';
 
 /** One wrong column may cause a warning for each row. */
 const warningsShownMax = 10;
 
+/** The options that say how to read a list of staff. */
+export interface StaffOptions extends RowChoice {
+  readonly column?: string;
+}
+
+/** Refuses these options in a command that lacks `listOption`, and so has no list. */
+export function assertNoStaffOptions(options: StaffOptions, listOption: string): void {
+  const given = (['column', 'only', 'ignore'] as const).find((name) => options[name] !== undefined);
+  if (given !== undefined) throw usageError(`--${given} needs ${listOption}.`);
+}
+
 /** Reads the names in a list of staff, and says on standard error how it was understood. */
-export async function readStaffFile(path: string, column: string | undefined): Promise<readonly string[]> {
+export async function readStaffFile(
+  path: string,
+  { column, only, ignore }: StaffOptions,
+  marked: 'skip' | 'keep',
+): Promise<readonly string[]> {
   const bytes = await readBytes(path, fileKinds.staff);
-  const { names, heading, warnings } = readStaffList(bytes, { subject: subjectOf(path, fileKinds.staff), column });
+  const list = readStaffList(bytes, { subject: subjectOf(path, fileKinds.staff), column, only, ignore });
+  const { names, heading, warnings, markedRows } = list;
   const place = heading === undefined ? `, beginning with "${names[0]}"` : ` in the column "${heading}"`;
   printError(plain(`${path} has ${names.length} name${names.length === 1 ? '' : 's'}${place}.`));
+  for (const exclusion of list.exclusions) printError(plain(exclusion));
   for (const warning of warnings.slice(0, warningsShownMax)) warn(warning);
   if (warnings.length > warningsShownMax) warn(`Only ${warningsShownMax} of ${warnings.length} warnings are shown.`);
-  return names;
+  for (const one of list.markedColumns) warn(markedColumnText(one));
+  if (markedRows.length > 0)
+    printError(
+      marked === 'skip' ? 'These marked rows are skipped:' : 'These marked rows still count as staff, and lose no key:',
+    );
+  for (const row of markedRows) printError(`  ${plain(row)}`);
+  return marked === 'skip' ? list.unmarkedNames : names;
 }

@@ -135,3 +135,17 @@ it('keeps the issued keys of a long list after a refusal, and after a lost answe
   expect(await user('remove', '--except', await staff(['person7']), '--yes')).toMatchObject({ code: 0 });
   expect(await namesWithKeys()).toEqual(['person7']);
 });
+
+it('issues no key for a marked row, and removes its key only on request', async () => {
+  const list = at('directory.csv');
+  await writeFile(list, 'login,Enabled\nann,True\nbo,False\n');
+  const named = { code: 0, stderr: expect.stringMatching(/--only 'Enabled=True'.*bo \(row 3\)/s) };
+  expect(await user('add', '--from', list, '-o', at('first'))).toMatchObject(named);
+  expect(await namesWithKeys()).toEqual(['ann']);
+  await user('add', '--from', list, '--ignore', 'Enabled', '-o', at('second'));
+  expect(await user('remove', '--except', list)).toMatchObject(named);
+  expect(await namesWithKeys()).toEqual(['ann', 'bo']);
+  expect(await user('remove', 'bo', '--only', 'Enabled=True')).toMatchObject({ code: 2 });
+  expect((await user('remove', '--except', list, '--only', 'Enabled=True')).stderr).toContain('1 "False"');
+  expect(await namesWithKeys()).toEqual(['ann']);
+});

@@ -64,6 +64,25 @@ export function byColumn(option: string, pairs: readonly string[] = []): ByColum
   return texts;
 }
 
+/** For each column, the replacements of its values, by the value in lower case. */
+export type ValueMaps = ByColumn<Map<string, string>>;
+
+/** Reads the `COLUMN:OLD=NEW` values of `--map`. */
+export function valueMapsOf(entries: readonly string[] = []): ValueMaps {
+  const maps: ValueMaps = {};
+  for (const entry of entries) {
+    const [, name, old, replacement] = /^(\w+):(.+)=(.*)$/.exec(entry.normalize('NFC')) ?? [];
+    const column = columns.find((one) => one === name?.toLowerCase());
+    if (column === undefined || old === undefined || replacement === undefined)
+      throw usageError(`--map must have the form COLUMN:OLD=NEW. The columns are ${columns.join(', ')}.`);
+    const map = maps[column] ?? new Map<string, string>();
+    const value = old.trim().toLowerCase();
+    if (map.has(value)) throw usageError(`--map names a value of the column ${column} twice.`);
+    maps[column] = map.set(value, replacement.trim());
+  }
+  return maps;
+}
+
 /** Finds the header among the first rows. Throws `INVALID_ARGUMENT` if a column is missing or ambiguous. */
 export function layoutOf(rows: readonly Row[], subject: string, options: ColumnOptions): Layout {
   const { headings = {}, defaults = {} } = options;

@@ -27,11 +27,19 @@ const read = (content: string | Buffer, options?: Parameters<typeof readCustomer
 it.each([
   ['semicolons and local values', file.replaceAll(',', ';').replace('25;2027-12-31', '25,00;31.12.2027'), 2],
   ['a title and empty rows', `Customer,all\n\n${header}\n,,,\n${line}\n${header}`, 5],
+  ['a space before a quote', file.replace(key, ` "${key}"`), 2],
   ['other letter case', `${header.toUpperCase()}\r\n${line.replace('hosted', 'Hosted')}`, 2],
   ['common headings', `Customer ID,Licensee,E-mail,License key,Product,Quantity,Expires,Kind\n${line}`, 2],
   ['UTF-16 and tabs', Buffer.from(`\ufeff${file.replaceAll(',', '\t')}`, 'utf16le'), 2],
 ])('reads a file with %s', (_, content, number) => {
-  expect(read(content)).toEqual({ rows: [{ ...row, line: number }], problems: [], warnings: [], ignoredColumns: [] });
+  expect(read(content)).toEqual({
+    rows: [{ ...row, line: number }],
+    problems: [],
+    warnings: [],
+    ignoredColumns: [],
+    excluded: [],
+    exclusions: [],
+  });
 });
 
 it.each(['1 200', "1'200", '１２００'])('reads %s seats', (seats) => {
@@ -73,6 +81,10 @@ it.each([
 
 it.each([
   [key, '1.23457E+15', 'key'],
+  [key, `"${key}, OTHER-1234"`, 'key'],
+  [key, `${key} ${key}`, 'key'],
+  [key, 'A1B2C3D4;E5F6A7B8', 'key'],
+  ['007', 'NULL', 'customer'],
   ['25', '1.000', 'seats'],
   ['25', '0', 'seats'],
   ['25', key, 'seats'],
@@ -98,6 +110,8 @@ it.each([
   ['2 juil. 2027', undefined, '2027-07-02'],
   ['2027-12-31T23:59:59-08:00', undefined, '2027-12-31'],
   ['31.12.9999', undefined, null],
+  ['1830297599', undefined, '2027-12-31'],
+  ['1830297599000', undefined, '2027-12-31'],
   ['Perpetual', undefined, null],
 ] as const)('reads the date %s with the order %s', (cell, order, day) => {
   expect(readLastDay(cell, order)).toEqual({ day });
@@ -108,6 +122,9 @@ it.each([
   ['12/31/2027', 'dmy', 'contradict'],
   ['31.04.2027', 'dmy', 'no day'],
   ['31.12.27', 'dmy', 'two digits'],
+  ['1970-01-01', undefined, '"never"'],
+  ['12/31/1969 16:00', undefined, '"never"'],
+  ['0', undefined, '"never"'],
   ['46752', undefined, 'a number'],
   ['', undefined, '--default until=permanent'],
 ] as const)('refuses the date %j with the order %s', (cell, order, why) => {
@@ -137,4 +154,35 @@ it('reads any text or refuses it with a code, and never quotes a key', () => {
     }
   };
   fc.assert(fc.property(texts, isHandled), { seed: 1, numRuns: 50 });
+});
+
+it.each(['AB12CD34 EF56AB78 CD90EF12', 'q83vEjRWeJq8/3vASNFZ4mrze'])('reads %s as one key', (one) => {
+  expect(read(file.replace(key, one)).rows).toMatchObject([{ key: one }]);
+});
+
+it.each(['b,KE', 'b,KEY2,5\n', 'b,KEY2,5,', 'b,KEY2,5,2027-12-3'])('refuses the last row %j as cut off', (last) => {
+  const defaults = { product: 'studio', kind: 'hosted', seats: '1', until: 'permanent' };
+  const { problems } = read(`customer,key,seats,until\na,KEY1,5,2027-12-31\n${last}`, { defaults });
+  expect(problems).toMatchObject([{ line: 3, message: expect.stringContaining('cut off') }]);
+});
+
+it('reads NULL as an empty cell', () => {
+  const { rows } = read(file.replaceAll(/Müller AG|2027-12-31/g, 'NULL'), { defaults: { until: 'permanent' } });
+  expect(rows).toMatchObject([{ licensee: '007', until: null }]);
+});
+
+it('warns of a total', () => {
+  expect(read(file + line.replace('007', 'Total')).warnings).toMatchObject([{ line: 3, code: 'ROW_TOTAL' }]);
+});
+
+it('takes "expired" for a mark only if the key would work', () => {
+  const text = `${header},Status\n${line},expired`;
+  expect(read(text, { today: '2027-12-31' }).problems).toMatchObject([{ code: 'ROWS_MARKED' }]);
+  expect(read(text, { today: '2028-01-01' }).problems).toEqual([]);
+});
+
+it('quotes no key among the values of a column', () => {
+  const text = `${header},Note\n${line},revoked\n${line},replaces ${key}`;
+  expect(JSON.stringify([read(text).problems, read(text, { only: ['Note=revoked'] }).exclusions])).not.toContain(key);
+  expect(() => read(text, { only: ['key=a'] })).toThrow('keys are secret');
 });

@@ -1,11 +1,26 @@
-import { hasSurplusCells, isData, type Row, readRows, refusal } from '@lic/http-api/internal';
-import type { CustomerRow, RowProblem } from '@lic/vendor/internal';
+import {
+  chooseRows,
+  isData,
+  looksLikeTotal,
+  type MarkedColumn,
+  nullValue,
+  type Row,
+  type RowChoice,
+  readRows,
+  refusal,
+} from '@lic/http-api/internal';
+import type { CustomerRow, ExcludedRow, RowProblem } from '@lic/vendor/internal';
 import type * as z from 'zod';
-import { type ByColumn, type ColumnOptions, columns, type Layout, layoutOf } from './columns.ts';
-import type { DateOrder } from './last-day.ts';
-import { rowSchema } from './row-schema.ts';
+import { markedColumnText } from '../../../system/marked-columns.ts';
+import { type ByColumn, type ColumnOptions, columns, type Layout, layoutOf, type ValueMaps } from './columns.ts';
+import { type DateOrder, readLastDay } from './last-day.ts';
+import { damagedRows } from './row-damage.ts';
+import { placeholder, rowSchema } from './row-schema.ts';
 
-interface ReadOptions extends ColumnOptions {
+interface ReadOptions extends ColumnOptions, RowChoice {
+  readonly maps?: ValueMaps;
+  /** A date such as `2027-12-31`. The mark "expired" changes nothing for a row that ends before it. */
+  readonly today?: string;
   readonly dateOrder?: DateOrder | undefined;
 }
 
@@ -15,6 +30,10 @@ export interface CustomerFile {
   readonly rows: readonly CustomerRow[];
   readonly problems: readonly RowProblem[];
   readonly warnings: readonly RowProblem[];
+  /** The rows that `--only` has excluded. */
+  readonly excluded: readonly ExcludedRow[];
+  /** Sentences that count their values. */
+  readonly exclusions: readonly string[];
   /** The headings of the columns that were not read. */
   readonly ignoredColumns: readonly string[];
 }
@@ -27,42 +46,70 @@ export function readCustomers(bytes: Uint8Array, subject: string, options: ReadO
   const body = sheet.rows.filter((row) => isData(row, header));
   if (body.length === 0) throw refusal(subject, 'it has no rows below its header');
 
-  const schema = rowSchema(options.dateOrder);
-  const rows: CustomerRow[] = [];
-  const problems: RowProblem[] = [];
-  for (const row of body) {
-    const line = row.number;
-    const damage = damageOf(row, header);
-    const parsed = schema.safeParse(cellsOf(row, layout, options.defaults));
-    if (damage !== undefined) problems.push({ line, code: 'ROW_DAMAGED', message: damage });
-    else if (parsed.success) rows.push(customerRow(line, parsed.data));
-    else problems.push(...parsed.error.issues.map((issue) => cellProblem(line, issue)));
-  }
+  const { defaults = {}, dateOrder, today } = options;
+  const textsOf = (row: Row): ByColumn<string> => cellsOf(row, layout, options);
+  const isExpired = (row: Row): boolean => {
+    const reading = readLastDay(textsOf(row).until ?? '', dateOrder);
+    return today !== undefined && 'day' in reading && reading.day !== null && reading.day < today;
+  };
+  // The status of a damaged row may be missing or in another column, so no option excludes such a row.
+  const damaged = damagedRows(body, { ...layout, defaults, endsWithLineBreak: sheet.endsWithLineBreak });
+  const whole = body.filter((row) => !damaged.has(row));
   const used = new Set(layout.indexes.values());
+  const chosen = chooseRows(
+    { subject, header, body: whole, used, keyIndex: layout.indexes.get('key'), isExpired },
+    options,
+  );
+
+  const schema = rowSchema(dateOrder);
+  const rows: CustomerRow[] = [];
+  const warnings: RowProblem[] = [];
+  const problems = chosen.markedColumns.flatMap(markProblems);
+  for (const [{ number }, message] of damaged) problems.push({ line: number, code: 'ROW_DAMAGED', message });
+  for (const row of chosen.kept) {
+    const line = row.number;
+    const texts = textsOf(row);
+    const parsed = schema.safeParse(texts);
+    if (parsed.success) rows.push(customerRow(line, parsed.data));
+    else problems.push(...parsed.error.issues.map((issue) => cellProblem(line, issue)));
+    if (looksLikeTotal(row, texts.customer ?? ''))
+      warnings.push({
+        line,
+        code: 'ROW_TOTAL',
+        message: 'The row looks like a total. If it is no customer, delete it.',
+      });
+  }
+  if (sheet.encoding === 'Windows-1252') warnings.push(...encodingWarnings(rows));
   return {
     rows,
     problems,
-    warnings: sheet.encoding === 'Windows-1252' ? encodingWarnings(rows) : [],
-    ignoredColumns: header.cells.filter((heading, index) => heading !== '' && !used.has(index)),
+    warnings,
+    excluded: chosen.excluded.map((row) => excludedRow(row.number, textsOf(row))),
+    exclusions: chosen.exclusions,
+    ignoredColumns: header.cells.filter(
+      (heading, index) => heading !== '' && !used.has(index) && !chosen.settled.has(index),
+    ),
   };
 }
 
-function damageOf(row: Row, header: Row): string | undefined {
-  if (hasSurplusCells(row, header))
-    return 'The row has more cells than there are headings. Put quotation marks around a cell that contains the delimiter.';
-  if (row.cells.filter((cell) => cell !== '').length === 1)
-    return 'The row has only one cell. If it is a note or a total, delete it.';
-  return undefined;
+function markProblems(column: MarkedColumn): RowProblem[] {
+  const message = markedColumnText(column);
+  return column.rows.map(({ number }) => ({ line: number, code: 'ROWS_MARKED', message }));
 }
 
-function cellsOf({ cells }: Row, { indexes }: Layout, defaults: ByColumn<string> = {}): ByColumn<string> {
+function cellsOf({ cells }: Row, { indexes }: Layout, { defaults = {}, maps = {} }: ReadOptions): ByColumn<string> {
   const texts: ByColumn<string> = {};
   for (const column of columns) {
     const index = indexes.get(column);
-    const cell = index === undefined ? undefined : cells[index];
-    texts[column] = cell || defaults[column] || '';
+    const cell = index === undefined ? '' : (cells[index] ?? '');
+    const value = maps[column]?.get(cell.toLowerCase()) ?? cell.replace(nullValue, '');
+    texts[column] = value || defaults[column] || '';
   }
   return texts;
+}
+
+function excludedRow(line: number, { customer = '', key = '' }: ByColumn<string>): ExcludedRow {
+  return { line, customer, ...(!placeholder.test(key) && { key }) };
 }
 
 function customerRow(line: number, cells: z.output<ReturnType<typeof rowSchema>>): CustomerRow {

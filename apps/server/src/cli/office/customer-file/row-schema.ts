@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { type DateOrder, readLastDay } from './last-day.ts';
 
 /** What databases and people write in the place of nothing. */
-const placeholder = /^(?:|null|none|n\/?a|\\N|[-–—])$/i;
+export const placeholder = /^(?:|null|none|n\/?a|\\N|[-–—])$/i;
 
 const kept = z
   .string()
@@ -14,12 +14,33 @@ const kept = z
 const needed = kept.min(1, 'it is empty');
 const optional = kept.transform((cell) => (placeholder.test(cell) ? undefined : cell));
 
+/** One key may have spaces and punctuation too, so two parts of the cell must each look like a whole key. */
+function hasSeveralKeys(cell: string): boolean {
+  const dashed = cell.split(/[\s,;|/&+]+/).filter((part) => part.length >= 8 && /\w-\w/.test(part));
+  const hasTwins = (separator: RegExp, charsMin: number): boolean => {
+    const lengths = cell
+      .split(separator)
+      .map((part) => part.trim().length)
+      .filter((length) => length >= charsMin);
+    return new Set(lengths).size < lengths.length;
+  };
+  return dashed.length > 1 || hasTwins(/[,;|]| [/&+] /, 6) || hasTwins(/\s/, 12);
+}
+
+const key = optional.refine(
+  (cell) => cell === undefined || !hasSeveralKeys(cell),
+  'it seems to have several keys. Give each its own row. If it is one key, remove its spaces, line breaks and dashes',
+);
+
 /** `25.00` is a formatted 25, but `25.000` is 25 000 in many countries. */
 const seats = z
   .string()
   .normalize('NFKC')
   .overwrite((cell) => cell.replaceAll(/[ '’](?=\d{3})/g, ''))
-  .regex(/^0*[1-9]\d{0,8}(?:[.,]00?)?$/, 'expected a whole number above 0, without a thousands separator')
+  .regex(
+    /^0*[1-9]\d{0,8}(?:[.,]00?)?$/,
+    'expected a whole number above 0, without a thousands separator. For unlimited seats, choose a number, as in --map seats:unlimited=1000',
+  )
   .transform((cell) => Number.parseInt(cell, 10));
 
 const kind = z
@@ -42,7 +63,7 @@ export function rowSchema(dateOrder: DateOrder | undefined) {
     customer: needed,
     licensee: z.string().transform((cell) => cell.replaceAll(/\s+/g, ' ')),
     email: optional,
-    key: optional,
+    key,
     product: needed,
     seats,
     until,
