@@ -93,7 +93,7 @@ function seatsWithinReach(fixture: LedgerFixture, user: string): number {
 }
 
 // This property knows no rule of reservations. It only compares the status with what checkouts get.
-it('lets each free seat be taken by those for whom the status shows it, or else by anybody', () => {
+it('lets each free seat be taken by those for whom the status shows it, or else by anybody', { tags: 'slow' }, () => {
   fc.assert(
     fc.property(licenses, fc.array(changes, { minLength: 2 }), (license, history) => {
       const fixture = new LedgerFixture(license);

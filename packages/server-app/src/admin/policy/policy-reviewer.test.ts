@@ -15,7 +15,7 @@ it('limits pending dry runs, and lets an apply pass them', async () => {
   await expect(reviewer.readForCheck(request)).resolves.toMatchObject({ errors: [] });
 });
 
-it('refuses a policy that no log entry can hold, and takes the same users as a group', async () => {
+it('refuses a policy that no log entry can hold, and takes the same users as a group', { tags: 'slow' }, async () => {
   const name = 'f'.repeat(64);
   const users = Array.from({ length: 11_000 }, (_, at) => `u${at}`);
   const check = (rules: string, members = '') =>

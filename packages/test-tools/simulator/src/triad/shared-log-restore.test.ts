@@ -42,7 +42,7 @@ async function restored(): Promise<Cluster> {
 }
 
 describe('a shared log that was restored from a backup', () => {
-  it('serves again after the commands that the status advises', async () => {
+  it('serves again after the commands that the status advises', { tags: 'slow' }, async () => {
     const cluster = await restored();
     const run = async (verb: 'recover' | 'repair', server: ClusterServer) =>
       (await cluster.link(server)).admin(server.adminToken, {
