@@ -281,7 +281,7 @@ class Session:
 
     def _refused(self, error: Message, sent: _Sent) -> None:
         code, request = error["code"], sent.request
-        self._busy_message = error["message"]
+        self._busy_message = error.get("message", "")
         self._busy_at = self._clock().monotonic if code == "BUSY" else -math.inf
         is_about_session = code in ("ENDED", "SUPERSEDED", "UNKNOWN_SESSION")
         if request is not None:
