@@ -131,7 +131,10 @@ int file_check_removal(const char *path) {
   HANDLE file = open_file(wide, DELETE, OPEN_EXISTING);
   int error = file == INVALID_HANDLE_VALUE ? last_error() : 0;
   if (file != INVALID_HANDLE_VALUE) CloseHandle(file);
-  if (error == 0 && (GetFileAttributesW(wide) & FILE_ATTRIBUTE_READONLY) != 0) error = ERROR_ACCESS_DENIED;
+  // Another thread may have removed the file meanwhile, and INVALID_FILE_ATTRIBUTES has all bits set.
+  DWORD attributes = GetFileAttributesW(wide);
+  bool is_read_only = attributes != INVALID_FILE_ATTRIBUTES && (attributes & FILE_ATTRIBUTE_READONLY) != 0;
+  if (error == 0 && is_read_only) error = ERROR_ACCESS_DENIED;
   free(wide);
   return file_is_missing(error) ? 0 : error;
 }
