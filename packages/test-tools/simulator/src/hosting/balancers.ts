@@ -8,6 +8,14 @@ type Balancing = 'hash' | 'standBy' | 'spread';
 export const balancerNames = ['east', 'west'] as const;
 export type BalancerName = (typeof balancerNames)[number];
 
+/** What has happened to the connections of one client. */
+export interface ClientPath {
+  /** The name of the machine that has got its latest connection. */
+  machine?: string;
+  /** When a connection has last reached its silence limit, in true time. */
+  timedOutAtMs?: number;
+}
+
 /** As HAProxy's `check inter 1s fall 2 rise 1`. */
 const checkEveryMs = 1_000;
 const failuresUntilDown = 2;
@@ -34,8 +42,8 @@ export class Balancers {
     this.#checkHealth();
   }
 
-  /** The transport of a customer's client. Its addresses are `mem://BALANCER:1`. */
-  transport(label: string): TransportFactory {
+  /** The transport of a customer's client. Its addresses are `mem://BALANCER:1`. It keeps `path` up to date. */
+  transport(label: string, path: ClientPath = {}): TransportFactory {
     return (context) => ({
       schemes: ['mem'],
       listen: () => Promise.reject(new Error('A client does not listen.')),
@@ -45,6 +53,10 @@ export class Balancers {
         if (balancer === undefined || machine === undefined)
           throw new LicError('DIAL_REFUSED', `${address} has no process.`, { retryable: true });
         const connection = await this.#network.transport(balancer)(context).dial(`mem://${machine.name}:1`, options);
+        path.machine = machine.name;
+        connection.onClose(({ kind }) => {
+          if (kind === 'timeout') path.timedOutAtMs = this.#world.nowMs;
+        });
         return Object.assign(connection, { remote: { address, certificateSha256 } });
       },
     });

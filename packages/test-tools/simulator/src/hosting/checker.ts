@@ -4,6 +4,7 @@ import { type VirtualWorld, virtualEpochMs } from '@lic/testkit';
 import { sharedLimits } from '../../../../vendor-side/hosting/src/storage/shared/shared-limits.ts';
 import { type CustomerChange, runningMs } from '../../../../vendor-side/hosting/src/storage/shared/shared-store.ts';
 import type { MemoryDatabase } from '../../../../vendor-side/hosting/src/storage/testing/memory-database.ts';
+import { hadNoRoomToResume, type SetbackFacts, type SetbackKind } from './full-disk-exception.ts';
 import { standingsOf } from './key-model.ts';
 import type { Machine } from './machine.ts';
 import { type Customer, holdMs, vendorKey } from './office.ts';
@@ -53,6 +54,8 @@ interface Loss {
 /** Checks the promises of hosted seats while a cluster runs. It keeps the first violation of each rule. */
 export class Checker implements UserObserver {
   readonly violations: Violation[] = [];
+  /** The setbacks that the exception for a full disk has excused. */
+  readonly excused: string[] = [];
   /** What must survive the present faults. */
   promised: Promised = 'service';
   /** The highest ledger version that was sent to any log. */
@@ -65,14 +68,18 @@ export class Checker implements UserObserver {
   readonly #withLostKey = new Set<User>();
   readonly #grants: { readonly user: User; readonly atMs: number }[] = [];
   readonly #holders = new Map<Customer, User[]>();
+  /** For each customer's label, the latest attempt to reclaim a session after its whole hold. */
+  readonly #reclaims = new Map<string, { readonly machine: string; readonly atMs: number }>();
   /** When a process that lacks personal keys has last run. */
   #olderProcessMs = -Infinity;
+  #latestFullDisk: SetbackFacts['fullDisk'];
 
   constructor(world: VirtualWorld, database: MemoryDatabase, machines: readonly Machine[]) {
     this.#world = world;
     this.#database = database;
     this.#machines = machines;
     world.onEvent(() => {
+      this.#watchDisk();
       if (machines.some(({ ledgerVersionMax }) => ledgerVersionMax < personalKeysVersion))
         this.#olderProcessMs = world.nowMs;
       if (!this.#mayOlderGrantsOverlap) for (const customer of this.#holders.keys()) this.#checkCount(customer);
@@ -126,7 +133,8 @@ export class Checker implements UserObserver {
   }
 
   onRemoved(user: User): void {
-    if (user.key === 'licenseKey' || user.key.removals.length === 0) this.onSetback(user, 'has lost its seat: removed');
+    if (user.key === 'licenseKey' || user.key.removals.length === 0)
+      this.onSetback(user, 'other', 'has lost its seat: removed');
   }
 
   /** A server has refused a personal key's change because of its ledger version. */
@@ -135,18 +143,25 @@ export class Checker implements UserObserver {
       this.report('version', `${label} can't have personal keys, though all processes support them`);
   }
 
-  onSetback(user: User, what: string): void {
-    if (this.promised !== 'count' && !this.#withLostKey.has(user)) this.report('seatsKept', `${user.name} ${what}`);
+  onSetback(user: User, kind: SetbackKind, what: string): void {
+    if (this.promised === 'count' || this.#withLostKey.has(user)) return;
+    const { machine, timedOutAtMs } = user.path;
+    const fullDisk = this.#latestFullDisk;
+    const reclaim = this.#reclaims.get(user.customer.label);
+    const reclaimedElsewhereAtMs = reclaim?.machine === machine ? undefined : reclaim?.atMs;
+    if (hadNoRoomToResume({ kind, atMs: this.#world.nowMs, timedOutAtMs, fullDisk, reclaimedElsewhereAtMs }))
+      this.excused.push(`${user.name} ${what}`);
+    else this.report('seatsKept', `${user.name} ${what}`);
   }
 
   onGaveUp(user: User): void {
     if (this.promised === 'service') this.report('seatsKept', `${user.name} has found no server, and left the queue`);
   }
 
-  /** Returns a store whose changes are checked. */
-  watch(store: SharedStore): SharedStore {
+  /** Returns the store of a machine, whose changes are checked. */
+  watch(store: SharedStore, machine: string): SharedStore {
     const write: SharedStore['write'] = async (changes) => {
-      for (const change of changes) this.#checkEntries(change);
+      for (const change of changes) this.#checkEntries(change, machine);
       const { tables } = this.#database;
       const isDeposed = changes.map(({ label, token }) => tables.tokenOf(label) !== token);
       const results = await store.write(changes);
@@ -213,17 +228,28 @@ export class Checker implements UserObserver {
     return loss !== undefined && this.#world.nowMs < loss.restoredAtMs + holdMs;
   }
 
+  #watchDisk(): void {
+    const { nowMs } = this.#world;
+    const latest = this.#latestFullDisk;
+    const wasFull = latest?.untilMs === Infinity;
+    const isFull = this.#database.noRoomChance > 0;
+    if (isFull && !wasFull) this.#latestFullDisk = { fromMs: nowMs, untilMs: Infinity };
+    if (wasFull && !isFull) this.#latestFullDisk = { ...latest, untilMs: nowMs };
+  }
+
   #checkCount(customer: Customer): void {
     const holders = this.#holders.get(customer)?.filter((user) => user.holds) ?? [];
     if (holders.length > customer.seats)
       this.report('count', `${holders.map(({ name }) => name).join(', ')} hold ${customer.seats} seats`);
   }
 
-  #checkEntries({ label, operation }: CustomerChange): void {
+  #checkEntries({ label, operation }: CustomerChange, machine: string): void {
     if (operation.kind !== 'append') return;
     for (const { data } of operation.entries) {
       const command = decodeCommand(data);
       if (command.kind === 'open' || command.kind === 'raiseVersion') this.#checkVersion(label, command.ledgerVersion);
+      if (command.kind === 'reclaim' && command.silentMs >= holdMs)
+        this.#reclaims.set(label, { machine, atMs: this.#world.nowMs });
       const aheadMs = command.at - this.#database.now();
       // A server that wakes passes missed deadlines at their own times, so only a request shows a clock that is behind.
       const errorMs = command.kind === 'checkout' ? Math.abs(aheadMs) : aheadMs;

@@ -4,7 +4,7 @@ import { MemoryDatabase } from '../../../../vendor-side/hosting/src/storage/test
 import type { PlantedFault } from '../../../../vendor-side/hosting/src/storage/testing/memory-store.ts';
 import { tracingLogger } from '../cluster/tracing-logger.ts';
 import { Administrator } from './administrator.ts';
-import { type BalancerName, Balancers } from './balancers.ts';
+import { type BalancerName, Balancers, type ClientPath } from './balancers.ts';
 import { Checker } from './checker.ts';
 import type { EnteredKey } from './key-model.ts';
 import { Machine } from './machine.ts';
@@ -50,16 +50,18 @@ export class HostingCluster {
     this.checker = new Checker(world, this.database, this.machines);
     this.logger =
       trace === undefined ? silentLogger : tracingLogger((line) => trace(`${Math.round(world.nowMs)} ${line}`));
-    for (let number = 1; number <= machines; number++)
+    for (let number = 1; number <= machines; number++) {
+      const name = `seats${number}`;
       this.machines.push(
-        new Machine(`seats${number}`, {
+        new Machine(name, {
           world,
           network: this.network,
           logger: this.logger,
           sendPull: this.office.answer,
-          connect: (runtime) => this.checker.watch(this.database.connect(runtime)),
+          connect: (runtime) => this.checker.watch(this.database.connect(runtime), name),
         }),
       );
+    }
     this.balancers = new Balancers(world, this.network, this.machines);
   }
 
@@ -108,8 +110,10 @@ export class HostingCluster {
     const key = options.key ?? this.administrators.get(customer)?.lastingKey ?? 'licenseKey';
     const sinceMs = this.world.nowMs;
     const runtime = this.world.runtime(`user${this.users.length + 1}-of-${Number(customer.label)}`);
-    const transport = this.balancers.transport(customer.label);
-    const user = new User({ runtime, customer, key, sinceMs, transport, preferred, isPatient, observer: this.checker });
+    const path: ClientPath = {};
+    const transport = this.balancers.transport(customer.label, path);
+    const observer = this.checker;
+    const user = new User({ runtime, customer, key, sinceMs, transport, path, preferred, isPatient, observer });
     this.users.push(user);
     return user;
   }

@@ -155,11 +155,8 @@ async function slowDatabase(scene: Scene): Promise<void> {
 }
 
 async function fillDisk(scene: Scene): Promise<void> {
-  const { cluster, random, isAlone, isLong } = scene;
+  const { cluster, random, isAlone } = scene;
   const { database } = cluster;
-  // Only connected holders outlast their lease on a full disk (docs/reference/hosting.md). If an earlier fault has cut
-  // a connection silently, its holder reconnects only after its next heartbeat.
-  if (isLong) await cluster.pass(holdMs / 4);
   database.noRoomChance = random.pick([1, 1, 0.8, 0.3]);
   const passing = cluster.pass(durationOf(scene));
   if (isAlone && database.noRoomChance === 1) await checkFullDiskAlarm(scene);

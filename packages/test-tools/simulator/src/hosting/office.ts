@@ -7,7 +7,9 @@ import type { SwitchChange } from './key-model.ts';
 
 export const secret: HostingSecret = { generation: 1, value: 'a'.repeat(64) };
 export const feature = 'studio';
-/** The hold of a hosted server's default lease. */
+/** A hosted server's default lease. */
+export const leaseMs = 300_000;
+/** The hold of that lease. */
 export const holdMs = 361_000;
 
 const vendor = await ed25519Scheme.generate(new Uint8Array(32).fill(1));

@@ -1,12 +1,18 @@
 import { generatedInput } from '@lic/testkit';
-import { describe, expect, it } from 'vitest';
-import { playSeed } from './search.ts';
+import { afterAll, describe, expect, it } from 'vitest';
+import { exceptionSummaryOf } from './full-disk-exception.ts';
+import { type Outcome, playSeed } from './search.ts';
 
 const { seed: first, numRuns } = generatedInput({ ...process.env, LIC_LONG: undefined }, 5);
+const outcomes: Outcome[] = [];
+
+afterAll(() => void process.stdout.write(exceptionSummaryOf(outcomes)));
 
 describe('the search on hosting processes that share a database', () => {
   it.for(Array.from({ length: numRuns }, (_, at) => first + at))('finds no broken promise, seed %i', async (seed) => {
-    const { violations, episodes, grants, keys } = await playSeed(seed);
+    const outcome = await playSeed(seed);
+    outcomes.push(outcome);
+    const { violations, episodes, grants, keys } = outcome;
     expect(violations, episodes.join('; ')).toEqual([]);
     expect(grants).toBeGreaterThan(3);
     expect(keys).toBeGreaterThan(3);

@@ -15,8 +15,10 @@ interface SearchOptions {
   readonly trace?: ((line: string) => void) | undefined;
 }
 
-interface Outcome {
+export interface Outcome {
   readonly violations: readonly Violation[];
+  /** The setbacks that the exception for a full disk has excused. */
+  readonly excused: readonly string[];
   /** The faults of each episode. */
   readonly episodes: readonly (readonly FaultName[])[];
   readonly grants: number;
@@ -53,7 +55,8 @@ export async function playSeed(seed: number, options: SearchOptions = {}): Promi
     await checkEnd(cluster, workload);
   });
   const keys = [...cluster.administrators.values()].flatMap((administrator) => administrator.keys).length;
-  return { violations: cluster.checker.violations, episodes, keys, grants: cluster.checker.grants };
+  const { violations, excused, grants } = cluster.checker;
+  return { violations, excused, episodes, keys, grants };
 }
 
 /** Any five seeds in a row have all faults. One further fault and the order are random, so each may follow any other. */

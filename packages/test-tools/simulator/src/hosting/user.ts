@@ -1,9 +1,10 @@
 import { type CheckoutOptions, type Client, createClient, type Grant } from '@lic/client';
 import { dayMs, errorCode, type TransportFactory } from '@lic/interfaces';
 import type { VirtualRuntime } from '@lic/testkit';
-import { type BalancerName, balancerNames } from './balancers.ts';
+import { type BalancerName, balancerNames, type ClientPath } from './balancers.ts';
+import type { SetbackKind } from './full-disk-exception.ts';
 import type { EnteredKey } from './key-model.ts';
-import { type Customer, feature, vendorKey } from './office.ts';
+import { type Customer, feature, leaseMs, vendorKey } from './office.ts';
 
 /** Who is told what happens to users. */
 export interface UserObserver {
@@ -13,7 +14,7 @@ export interface UserObserver {
   /** An administrator has ended the user's grant. */
   onRemoved(user: User): void;
   /** The user has lost a seat or a place in the queue. */
-  onSetback(user: User, what: string): void;
+  onSetback(user: User, kind: SetbackKind, what: string): void;
   /** The client has left the queue, because it found no server within the default `controlWaitMs`. */
   onGaveUp(user: User): void;
 }
@@ -25,6 +26,7 @@ interface UserParts {
   /** The true time at which the user comes. */
   readonly sinceMs: number;
   readonly transport: TransportFactory;
+  readonly path: ClientPath;
   readonly preferred: BalancerName;
   /** Whether its calls look for a server for a whole lease, instead of the default 10 s. */
   readonly isPatient: boolean;
@@ -39,6 +41,7 @@ export class User {
   readonly key: EnteredKey;
   readonly sinceMs: number;
   readonly client: Client;
+  readonly path: ClientPath;
   grant: Grant | undefined;
   /** The last place in the queue that the client has reported. */
   position: number | undefined;
@@ -46,12 +49,13 @@ export class User {
   readonly #isPatient: boolean;
   #isLeaving = false;
 
-  constructor({ runtime, customer, key, sinceMs, transport, preferred, isPatient, observer }: UserParts) {
+  constructor({ runtime, customer, key, sinceMs, transport, path, preferred, isPatient, observer }: UserParts) {
     this.name = runtime.name;
     this.customer = customer;
     this.key = key;
     this.sinceMs = sinceMs;
     this.runtime = runtime;
+    this.path = path;
     this.#observer = observer;
     this.#isPatient = isPatient;
     const balancers = [preferred, ...balancerNames.filter((name) => name !== preferred)];
@@ -64,7 +68,7 @@ export class User {
       // A personal key replaces the user's name, so the host identifies this run in the usage record.
       identity: { user: this.name, host: this.name },
       booking: false,
-      ...(isPatient && { controlWaitMs: 300_000 }),
+      ...(isPatient && { controlWaitMs: leaseMs }),
     });
     this.client.on('serverRefused', ({ code }) => {
       if (code === 'ACCESS_REFUSED' && key !== 'licenseKey') observer.onKeyDenied(this, code);
@@ -91,10 +95,11 @@ export class User {
       else if (this.position !== undefined) this.#leaveQueue(code);
       return code;
     }
-    this.grant.on('lost', () => this.#setBack('reports lost'));
+    this.grant.on('lost', () => this.#setBack('lost', 'reports lost'));
     this.grant.on('ended', ({ code }) => {
       if (code === 'removed') this.#observer.onRemoved(this);
-      else if (code !== 'checkedIn') this.#setBack(`has lost its seat: ${code}`);
+      else if (code === 'reclaimed') this.#setBack('reclaimed', 'has lost its seat: reclaimed');
+      else if (code !== 'checkedIn') this.#setBack('other', `has lost its seat: ${code}`);
     });
     this.#observer.onGranted(this);
     return 'granted';
@@ -109,22 +114,23 @@ export class User {
 
   #moveTo(position: number): void {
     if (this.position !== undefined && position > this.position)
-      this.#setBack(`has fallen from place ${this.position} to ${position}`);
+      this.#setBack('reclaimed', `has fallen from place ${this.position} to ${position}`);
     this.position = position;
   }
 
   #losePlace(): void {
-    if (this.position !== undefined) this.#setBack('has lost its place in the queue, and waits for checkouts to open');
+    if (this.position !== undefined)
+      this.#setBack('other', 'has lost its place in the queue, and waits for checkouts to open');
     this.position = undefined;
   }
 
   #leaveQueue(code: string): void {
     const hasFoundNoServer = code === 'NO_SERVER' || code === 'NO_QUORUM';
     if (hasFoundNoServer && !this.#isPatient) this.#observer.onGaveUp(this);
-    else this.#setBack(`has lost its place in the queue: ${code}`);
+    else this.#setBack(hasFoundNoServer ? 'foundNoServer' : 'other', `has lost its place in the queue: ${code}`);
   }
 
-  #setBack(what: string): void {
-    if (!this.#isLeaving && this.runtime.isAlive) this.#observer.onSetback(this, what);
+  #setBack(kind: SetbackKind, what: string): void {
+    if (!this.#isLeaving && this.runtime.isAlive) this.#observer.onSetback(this, kind, what);
   }
 }
