@@ -296,7 +296,7 @@ describe('a client that borrows', () => {
   });
 });
 
-test('the README shows a product that borrows, and every code of an error', async () => {
+test('the manual shows a product that borrows, and every code of an error', async () => {
   const served = await serving();
   const { vendorKey } = served;
   const client = clientOf(served);
@@ -320,8 +320,8 @@ test('the README shows a product that borrows, and every code of an error', asyn
     })(),
   );
   expect(done).toEqual(['worked', 'saved']);
-  const readme = readFileSync(new URL('../../README.md', import.meta.url), 'utf8');
-  const page = readme.slice(readme.indexOf('## Borrowed seats'));
+  const manual = readFileSync(new URL('../../../../docs/reference/javascript-client.md', import.meta.url), 'utf8');
+  const page = manual.slice(manual.indexOf('## Borrowed seats'));
   const example = /```ts\n(.*?)```/s.exec(page)?.[1] ?? 'no example';
   const here = readFileSync(new URL(import.meta.url), 'utf8')
     .split('\n')

@@ -57,7 +57,7 @@ export interface Identity {
  * A logger for the client: `console`, or any object with `debug`, `info`, `warn` and `error`.
  *
  * Each method gets the message first, and then the fields. Pino expects the opposite order, and drops the fields
- * without the adapter in the client's README. Errors that the logger throws are ignored.
+ * without the adapter in docs/reference/javascript-client.md. Errors that the logger throws are ignored.
  */
 export type ClientLogger = Omit<Logger, 'child'> & Partial<Pick<Logger, 'child'>>;
 

@@ -13,8 +13,8 @@ const fromPino = (log: Logger) => ({
 });
 
 test("the manual's adapter for pino fits a client and a server, and keeps all fields", () => {
-  const readme = readFileSync(new URL('../../../../../packages/client/README.md', import.meta.url), 'utf8');
-  expect(readFileSync(new URL(import.meta.url), 'utf8')).toContain(/const fromPino[^`]+/.exec(readme)![0]);
+  const page = readFileSync(new URL('../../../../../docs/reference/javascript-client.md', import.meta.url), 'utf8');
+  expect(readFileSync(new URL(import.meta.url), 'utf8')).toContain(/const fromPino[^`]+/.exec(page)![0]);
 
   const lines: unknown[] = [];
   const log = pino({}, { write: (line: string) => void lines.push(JSON.parse(line)) });

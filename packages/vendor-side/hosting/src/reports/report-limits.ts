@@ -1,4 +1,4 @@
-/** The limits of the usage reports of a hosting process. docs/reference/hosting.md lists them. */
+/** The limits of the usage reports of a hosting process. docs/reference/hosting.md has those that vendors meet. */
 export const reportLimits = {
   /** Reader processes. Each works for one customer at a time, so this also bounds the reads from a database. */
   processesMax: 2,

@@ -1,4 +1,4 @@
-/** The times and limits of a process on a shared storage. docs/reference/hosting.md lists them. */
+/** The times and limits of a process on a shared storage. docs/reference/hosting.md has those that vendors meet. */
 export const sharedLimits = {
   /** The shortest and the longest pause between two confirming writes. */
   confirmGapMs: 100,

@@ -131,7 +131,7 @@ export class Customer {
     }
   }
 
-  /** Whether the customer can have reached a limit of "The licenses of a file" in docs/reference/vendor-office.md. */
+  /** Whether the customer can have reached one of the "Limits of a file" in docs/reference/vendor-office.md. */
   #isNearLimitsOfFile(): boolean {
     const { files, sold } = this.#account;
     // Named seats are signed anew for each end date, so add-ons that have ended still take up ids.
