@@ -283,6 +283,23 @@ describe('exactly once', () => {
     }
   });
 
+  test.each(['BUSY', 'NO_QUORUM', 'NOT_READY'] as const)(
+    'a client without a session does not pile up connections to a server that answers %s',
+    (code) => {
+      const world = serving();
+      const client = world.client();
+      world.triad.refuseWith = code;
+      const call = client.checkout();
+      world.run(9_500);
+      // One to each server, and the one that was replaced last.
+      expect(client.links.size).toBeLessThanOrEqual(4);
+      world.triad.refuseWith = null;
+      world.run(3_100);
+      expect(client.outcomes.get(call)?.kind).toBe('granted');
+      expect(world.triad.ledger.summary().grants).toBe(1);
+    },
+  );
+
   test('a grant that ended before its answer arrived is requested again', () => {
     const world = serving(seats(2));
     const client = world.client();

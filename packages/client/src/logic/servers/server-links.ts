@@ -366,6 +366,12 @@ export class ServerLinks {
     return nextMs;
   }
 
+  /** Resets the earlier connections to the server of `link`, except those whose binding is unanswered. */
+  dropReplacedBy(link: ServerLink): void {
+    for (const { id, server, isStale, hasBindingOut } of [...this.#open.values()])
+      if (isStale && !hasBindingOut && server.key === link.server.key) this.#hangUp(id, false);
+  }
+
   /** Drops a connection that may be dead, and dials its server again at once. */
   redial(id: LinkId, nowMs: number): void {
     const endpoint = this.#addresses.of(id);

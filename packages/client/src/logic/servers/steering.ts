@@ -184,6 +184,8 @@ function bindBest(view: SteeringView, nowMs: number): void {
   if (best === undefined || best.id === target.link) {
     const silentMs = nowMs - session.awaitedSinceMs();
     if (silentMs < staleAfterMs(silenceFacts(view)) || current?.isStale !== false) return;
+    // A server that keeps postponing the first request is redialled again and again. Its connections must not pile up.
+    if (session.binding?.isOpening === true && !view.hasSessionless) links.dropReplacedBy(current);
     links.goStale(target.link, nowMs);
     // A stand-by may be better now.
     bindBest(view, nowMs);
