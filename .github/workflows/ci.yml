@@ -18,29 +18,74 @@ concurrency:
 
 jobs:
   test:
+    if: github.event_name == 'push' || github.event_name == 'pull_request'
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 90
     # .ci/run installs Debian packages, and the fault lab makes network namespaces and mounts as root.
-    container:
+    container: &container
       image: node:20-bookworm
       options: --privileged --init
+    env: &env
+      LIC_CACHE: /var/cache/lic-build
     steps:
-      - uses: actions/checkout@v4
+      - &checkout
+        uses: actions/checkout@v4
         with:
           # Tests build earlier releases from the history.
           fetch-depth: 0
-      - name: Trust the checkout, which belongs to the runner's user
+      - &trust
+        name: Trust the checkout, which belongs to the runner's user
         run: git config --system --add safe.directory '*'
       # .ci/run takes some programs from conda-forge.
-      - uses: mamba-org/setup-micromamba@v2
+      - &micromamba
+        uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-version: 2.9.0-0
           init-shell: none
           micromamba-binary-path: /usr/local/bin/micromamba
+      # Each entry has its own key, so the job's newest cache is right for any commit.
+      - &restore
+        id: restored
+        uses: actions/cache/restore@v4
+        with:
+          path: ${{ env.LIC_CACHE }}
+          key: lic-${{ github.job }}-
+          restore-keys: lic-${{ github.job }}-
       - run: .ci/run
-        if: github.event_name == 'push' || github.event_name == 'pull_request'
-      - run: node tooling/ci/install.mjs && LIC_CI=1 npm run test:long
-        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+      # The week is in the key, so that the entries' times of last use are saved too.
+      - &key
+        name: Name the cache after its entries
+        id: entries
+        run: echo "key=lic-$GITHUB_JOB-$(date +%G-%V)-$(echo "$LIC_CACHE"/*/ready | sha256sum | cut -c-20)" >>"$GITHUB_OUTPUT"
+      - uses: actions/cache/save@v4
+        if: steps.entries.outputs.key != steps.restored.outputs.cache-matched-key
+        with: &saved
+          path: ${{ env.LIC_CACHE }}
+          key: ${{ steps.entries.outputs.key }}
+
+  # One after the other, the parts take about six hours on two cores.
+  long:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [installations, end-to-end, searches, floods, short, newest-node, node-22, node-24, node-26.10]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    container: *container
+    env: *env
+    steps:
+      - *checkout
+      - *trust
+      - *micromamba
+      - *restore
+      - run: node tooling/ci/install.mjs
+      - run: LIC_CI=1 npm run test:long -- ${{ matrix.part }}
+      - *key
+      # This part builds OpenSSL for all platforms.
+      - uses: actions/cache/save@v4
+        if: matrix.part == 'installations' && steps.entries.outputs.key != steps.restored.outputs.cache-matched-key
+        with: *saved
 
   # The C client with each system's own compiler, and its tests that need no server.
   c-macos:

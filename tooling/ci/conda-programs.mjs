@@ -1,35 +1,46 @@
 // Programs from conda-forge that some tests need. This module runs before anything is installed, so it imports only
 // Node's built-in modules.
-import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { copyFileSync, existsSync, readdirSync, readFileSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { pinnedTool, run } from './installer.mjs';
 
 /**
- * @param {{ title: string; spec: string; command: string; platform?: 'win-64'; directory?: string; name?: string }} program
- * `spec` names the packages for micromamba, with spaces between them, and `directory` is where the package puts the
- * command. `name` tells two versions of a command apart.
+ * @typedef {object} CondaProgram
+ * @property {string} title
+ * @property {string} spec The packages for micromamba, with spaces between them.
+ * @property {string} command
+ * @property {string} [name] The tool's name, if it is not that of the command.
+ * @property {string} [directory] Where the package puts the command.
+ * @property {'win-64'} [platform]
+ * @property {string} [licenseOf] The package whose license text is kept, as `LICENSE`.
  */
-const condaProgram = ({ title, spec, command, name, platform, directory = platform === undefined ? 'bin' : '.' }) => {
-  const prefix = fileURLToPath(new URL(`../../node_modules/.conda-${name ?? command}`, import.meta.url));
-  const args = ['create', '--yes', '--prefix', prefix, '--override-channels', '--channel', 'conda-forge'];
-  args.push(...spec.split(' '));
+
+/** @param {CondaProgram} program */
+const condaProgram = ({ title, spec, command, name = command, platform, licenseOf, directory = 'bin' }) => {
+  const args = ['create', '--yes', '--override-channels', '--channel', 'conda-forge', ...spec.split(' ')];
   if (platform !== undefined) args.push('--platform', platform);
-  const path = join(prefix, directory, command);
-  return {
-    prefix,
-    path,
-    isForLongRun: false,
-    /** The reason for skipping the program's tests. Empty if it is installed. */
-    missing: () => (existsSync(path) ? '' : `needs ${title}: micromamba ${args.join(' ')}`),
-    /** If the installation fails, the tests that need the program fail later. */
-    install: () => {
-      if (existsSync(path)) return;
-      console.log(`Installing ${title}`);
-      const { error } = spawnSync('micromamba', args, { stdio: 'inherit' });
-      if (error !== undefined) console.error(`Installing ${title} failed: it needs micromamba (${error.message}).`);
-    },
-  };
+  const inputs = licenseOf === undefined ? args : [...args, licenseOf];
+  const tool = pinnedTool({ title, name, inputs }, async (prefix) => {
+    // micromamba wants to make the directory itself.
+    rmdirSync(prefix);
+    await run('micromamba', [...args, '--prefix', prefix]);
+    if (licenseOf !== undefined) keepLicense(prefix, licenseOf);
+  });
+  const path = join(tool.prefix, directory, command);
+  /** The reason for skipping the program's tests. Empty if it is installed. */
+  const missing = () =>
+    existsSync(path) ? '' : `needs ${title}: node tooling/ci/tools.mjs ${name}, with micromamba on the PATH`;
+  return { ...tool, path, missing };
+};
+
+/** micromamba leaves the text in its own cache, which may be gone later. @param {string} prefix @param {string} name */
+const keepLicense = (prefix, name) => {
+  const records = join(prefix, 'conda-meta');
+  const record = readdirSync(records).find((file) => file.startsWith(`${name}-`));
+  if (record === undefined) throw new Error(`${records} has no record of ${name}.`);
+  /** @type {{ extracted_package_dir: string }} */
+  const { extracted_package_dir: extracted } = JSON.parse(readFileSync(join(records, record), 'utf8'));
+  copyFileSync(join(extracted, 'info/licenses/LICENSE'), join(prefix, 'LICENSE'));
 };
 
 /** A program that only `npm run test:long` needs. @type {typeof condaProgram} */
@@ -40,7 +51,12 @@ export const node22 = forLongRun({ title: 'Node 22', spec: 'nodejs=22.22.3', nam
 export const node24 = forLongRun({ title: 'Node 24', spec: 'nodejs=24.16.0', name: 'node24', command: 'node' });
 
 /** Its HTTP parser stops in another way than that of the Node in releases. */
-export const earlierNode26 = forLongRun({ title: 'Node 26.10', spec: 'nodejs=26.10.0', command: 'node' });
+export const earlierNode26 = forLongRun({
+  title: 'Node 26.10',
+  spec: 'nodejs=26.10.0',
+  name: 'node26.10',
+  command: 'node',
+});
 
 /** Node for Windows, with npm: for `lic.exe` and the tests under Wine. Node 26 crashes under Debian 12's Wine. */
 export const windowsNode = condaProgram({
@@ -48,6 +64,8 @@ export const windowsNode = condaProgram({
   spec: 'nodejs=22.22.2',
   command: 'node.exe',
   platform: 'win-64',
+  directory: '.',
+  licenseOf: 'nodejs',
 });
 
 /** OpenSSL for Windows, with its headers: for the C client. */
@@ -63,15 +81,21 @@ export const windowsOpenssl = condaProgram({
 export const staticOpenssl = forLongRun({
   title: 'a static OpenSSL 3.6',
   spec: 'libopenssl-static=3.6.4',
+  name: 'static-openssl',
   command: 'libssl.a',
   directory: 'lib',
 });
 
 /** From 8.20 on, libcurl ends its lookups in another way than Debian's. */
-export const newestCurl = forLongRun({ title: 'libcurl 8.23', spec: 'libcurl=8.23.0', command: 'curl-config' });
+export const newestCurl = forLongRun({
+  title: 'libcurl 8.23',
+  spec: 'libcurl=8.23.0',
+  name: 'libcurl',
+  command: 'curl-config',
+});
 
 /** For an MPI program that uses the C client. */
-export const mpich = forLongRun({ title: 'MPICH', spec: 'mpich=5.0.2', command: 'mpiexec' });
+export const mpich = forLongRun({ title: 'MPICH', spec: 'mpich=5.0.2', name: 'mpich', command: 'mpiexec' });
 
 /** They share a JDK, on which the client is also tested. Debian's Checkstyle can't parse Java 17. */
 export const javaLinters = condaProgram({
@@ -114,6 +138,7 @@ export const helm = condaProgram({ title: 'Helm', spec: 'kubernetes-helm=4.2.0',
 export const kubernetes = forLongRun({
   title: 'Kubernetes',
   spec: 'kubernetes-server=1.34.3 kubernetes-node=1.34.3 kubernetes-client=1.34.3 coredns=1.8.4',
+  name: 'kubernetes',
   command: 'kubelet',
 });
 
@@ -124,15 +149,22 @@ export const zig = condaProgram({ title: 'zig', spec: 'zig=0.15.2', command: 'zi
 export const oldestGlibcX64 = condaProgram({
   title: 'glibc 2.17 for x64',
   spec: 'sysroot_linux-64=2.17',
+  name: 'glibc-x64',
   command: 'ld-linux-x86-64.so.2',
   directory: 'x86_64-conda-linux-gnu/sysroot/lib64',
 });
 export const oldestGlibcArm64 = condaProgram({
   title: 'glibc 2.17 for ARM64',
   spec: 'sysroot_linux-aarch64=2.17',
+  name: 'glibc-arm64',
   command: 'ld-linux-aarch64.so.1',
   directory: 'aarch64-conda-linux-gnu/sysroot/lib64',
 });
 
 /** The newest PostgreSQL that lic refuses for a new office. */
-export const oldPostgres = condaProgram({ title: 'PostgreSQL 14', spec: 'postgresql=14.23', command: 'postgres' });
+export const oldPostgres = condaProgram({
+  title: 'PostgreSQL 14',
+  spec: 'postgresql=14.23',
+  name: 'postgres14',
+  command: 'postgres',
+});

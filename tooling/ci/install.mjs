@@ -4,13 +4,12 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { bootstrap } from '../bootstrap.mjs';
-import { downloadCSources, missingCSources } from '../release/c-dependencies.mjs';
+import { missingCSources, opensslArchive } from '../release/c-dependencies.mjs';
+import { cacheDirectory, pruneCache } from './cache.mjs';
 import * as condaPrograms from './conda-programs.mjs';
-import { installContainerRuntime } from './container-runtime.mjs';
-import { installNewerEtcd } from './newer-etcd.mjs';
+import * as debianPrograms from './debian-programs.mjs';
 import { pinnedNode } from './newest-node.mjs';
-import { installNewestSlurm } from './newest-slurm.mjs';
-import { installOtherRuntimes } from './other-runtimes.mjs';
+import { otherRuntimes } from './other-runtimes.mjs';
 
 /** @param {string} command @param {readonly string[]} args */
 const succeeds = (command, ...args) =>
@@ -36,23 +35,33 @@ if (missing.length > 0) {
 
 const withLong = !process.argv.includes('--no-long');
 
-// pnpm must make node_modules, into which the other programs go.
-bootstrap();
-// dpkg uses one CPU and mostly waits for the disk, so the other downloads run beside it.
+/**
+ * If an installation fails, the tests that need the tool fail later.
+ *
+ * @param {readonly { isForLongRun: boolean; install(): Promise<boolean> }[]} tools
+ */
+const installEach = async (tools) => {
+  for (const tool of tools) if (withLong || !tool.isForLongRun) await tool.install();
+};
+
+/** `npm run test:long` builds the other platforms. */
+const installOpenssl = async () => {
+  const isSupplied = Boolean(process.env.LIC_C_SOURCES) && missingCSources() === '';
+  if (!isSupplied) await opensslArchive.install();
+  // This module needs the installed dependencies.
+  const { prebuildOpenssl } = await import('../release/openssl.mjs');
+  await prebuildOpenssl(['linux-x64']);
+};
+
+console.log(`The tools are kept in ${cacheDirectory}`);
+// OpenSSL's build takes longest, and needs Debian's packages and zig. So these come first, and the rest runs beside them.
 const debian = spawn(process.execPath, [join(import.meta.dirname, 'debian-packages.mjs')], { stdio: 'inherit' });
 const debianInstalled = once(debian, 'exit');
-for (const program of Object.values(condaPrograms)) if (withLong || !program.isForLongRun) program.install();
-pinnedNode.install();
-installOtherRuntimes();
+bootstrap();
+const { zig, ...otherCondaPrograms } = condaPrograms;
+await zig.install();
+const pinnedInstalled = installEach([...Object.values(otherCondaPrograms), pinnedNode, otherRuntimes]);
 const [debianCode] = await debianInstalled;
 if (debianCode !== 0) process.exit(1);
-
-if (missingCSources() !== '') downloadCSources();
-installNewerEtcd();
-if (withLong) {
-  installNewestSlurm();
-  installContainerRuntime();
-}
-// This module needs the installed dependencies. `npm run test:long` builds the other platforms.
-const { prebuildOpenssl } = await import('../release/openssl.mjs');
-await prebuildOpenssl(['linux-x64']);
+await Promise.all([pinnedInstalled, installOpenssl(), installEach(Object.values(debianPrograms))]);
+pruneCache(Date.now());

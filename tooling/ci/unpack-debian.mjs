@@ -1,94 +1,100 @@
 // Runs before anything is installed, so it imports only Node's built-in modules.
-import { spawnSync } from 'node:child_process';
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { ensureEntry, entryPath, setAlias } from './cache.mjs';
+import { run, succeeds } from './installer.mjs';
 
 const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
 
-/** @typedef {{ title: string, release: string, directory: string }} Download */
-/** @typedef {(command: string, ...args: string[]) => string} Run Returns the output, and throws after a failure. */
+/**
+ * @typedef {object} PrivateApt Its commands run in a temporary directory, and resolve to their output.
+ * @property {(command: 'apt-get' | 'apt-cache', ...args: string[]) => Promise<string>} apt
+ * @property {(script: string, ...args: string[]) => Promise<string>} sh
+ */
 
-/** Prints a failure instead of throwing it. @param {string} title @param {() => unknown} step */
-const succeeds = (title, step) => {
+/**
+ * Gives `work` a private apt with the current lists of a Debian release.
+ *
+ * @param {string} release
+ * @param {'deb' | 'deb-src'} type Sources also come from the release's security updates.
+ * @param {(commands: PrivateApt) => Promise<void>} work
+ */
+const withPrivateApt = async (release, type, work) => {
+  const directory = mkdtempSync(join(tmpdir(), 'lic-apt-'));
+  /** Uses the package source of this machine. @param {string} label @param {string} suite */
+  const lineOf = async (label, suite) => {
+    const [mirror] = (await run('apt-get', ['indextargets', '--format', '$(REPO_URI)', `Label: ${label}`])).split('\n');
+    return mirror ? `${type} [signed-by=${keyring}] ${mirror} ${suite} main\n` : '';
+  };
+  const options = [
+    `Dir::Etc::SourceList=${directory}/sources.list`,
+    'Dir::Etc::SourceParts=/dev/null',
+    `Dir::State::Lists=${directory}/lists`,
+    `Dir::Cache=${directory}`,
+    'APT::Sandbox::User=root',
+    'Acquire::Languages=none',
+  ].flatMap((setting) => ['-o', setting]);
+  /** @type {PrivateApt} */
+  const commands = {
+    apt: (command, ...args) => run(command, [...options, ...args], directory),
+    sh: (script, ...args) => run('sh', ['-ec', script, 'sh', ...args], directory),
+  };
   try {
-    step();
-    return true;
-  } catch (error) {
-    console.error(`${title} failed: ${error}`);
-    return false;
+    mkdirSync(join(directory, 'lists/partial'), { recursive: true });
+    const updates = type === 'deb-src' ? await lineOf('Debian-Security', `${release}-security`) : '';
+    writeFileSync(join(directory, 'sources.list'), (await lineOf('Debian', release)) + updates);
+    // One of two lists may be enough. Apt uses no list whose signature it has refused.
+    await succeeds('Updating the lists', () => commands.apt('apt-get', '--error-on=any', 'update'));
+    await work(commands);
+  } finally {
+    rmSync(directory, { recursive: true });
   }
 };
 
 /**
- * Gives `work` a private apt for a newer Debian release. Its commands run in a temporary directory one level below
- * `directory`. Returns false after a failure: whatever needs the files fails later.
+ * Packages that are unpacked without being installed. Each `install` asks Debian for their current versions.
  *
- * @param {Download} download
- * @param {'deb' | 'deb-src'} type Sources also come from the release's security updates.
- * @param {(run: Run, aptOptions: readonly string[]) => void} work
+ * @param {{ name: string; release: string; packages: readonly string[]; isForLongRun?: boolean }} tool
  */
-const withPrivateApt = ({ title, release, directory }, type, work) => {
-  console.log(`Installing ${title}`);
-  const aptDirectory = join(directory, 'apt');
-  mkdirSync(join(aptDirectory, 'lists/partial'), { recursive: true });
-  /** @type {Run} */
-  const run = (command, ...args) => {
-    const { status, stdout, error } = spawnSync(command, args, {
-      cwd: aptDirectory,
-      stdio: ['ignore', 'pipe', 'inherit'],
+export const unpackedDebian = ({ name, release, packages, isForLongRun = false }) => {
+  const prefix = entryPath(`newest-${name}`, [release, ...packages]);
+  const title = `Installing ${name} of Debian ${release}`;
+  /** @param {PrivateApt} commands */
+  const unpack = async ({ apt, sh }) => {
+    // Each line has a file's address, name, size and checksum.
+    const files = await apt('apt-get', '-qq', 'download', '--print-uris', ...packages);
+    const unpacked = await ensureEntry(entryPath(name, [files.replaceAll(/^\S+ /gm, '')]), async (directory) => {
+      console.error(title);
+      await apt('apt-get', 'download', ...packages);
+      await sh('for file in *.deb; do dpkg-deb --extract "$file" "$1"; done', directory);
     });
-    if (status !== 0) throw new Error(error?.message ?? `${command} exited with ${status}`);
-    return stdout.toString();
+    setAlias(prefix, unpacked);
   };
-  /** Uses the package source of this machine. @param {string} label @param {string} suite */
-  const lineOf = (label, suite) => {
-    const [mirror] = run('apt-get', 'indextargets', '--format', '$(REPO_URI)', `Label: ${label}`).split('\n');
-    return mirror ? `${type} [signed-by=${keyring}] ${mirror} ${suite} main\n` : '';
-  };
-  const aptOptions = [
-    `Dir::Etc::SourceList=${aptDirectory}/sources.list`,
-    'Dir::Etc::SourceParts=/dev/null',
-    `Dir::State::Lists=${aptDirectory}/lists`,
-    `Dir::Cache=${aptDirectory}`,
-    'APT::Sandbox::User=root',
-    'Acquire::Languages=none',
-  ].flatMap((setting) => ['-o', setting]);
-  const isDone = succeeds(`Installing ${title}`, () => {
-    const updates = type === 'deb-src' ? lineOf('Debian-Security', `${release}-security`) : '';
-    writeFileSync(join(aptDirectory, 'sources.list'), lineOf('Debian', release) + updates);
-    // One of two lists may be enough. Apt uses no list whose signature it has refused.
-    succeeds('Updating the lists', () => run('apt-get', '-qq', ...aptOptions, 'update'));
-    work(run, aptOptions);
-  });
-  rmSync(aptDirectory, { recursive: true });
-  return isDone;
+  return { name, prefix, isForLongRun, install: () => succeeds(title, () => withPrivateApt(release, 'deb', unpack)) };
 };
-
-/** Unpacks packages without installing them. @param {Download & { packages: readonly string[] }} download */
-export const unpackDebian = (download) =>
-  withPrivateApt(download, 'deb', (run, aptOptions) => {
-    run('apt-get', '-qq', ...aptOptions, 'download', ...download.packages);
-    run('sh', '-ec', 'for file in *.deb; do dpkg-deb --extract "$file" ..; done');
-  });
 
 /**
  * Gets the authors' own archive from a source package. A mirror may list versions that it does not serve.
  *
- * @param {Download} download
- * @param {string} name
+ * @param {{ name: string; release: string }} source
  * @param {(listed: readonly string[]) => readonly string[]} choose The versions to try, in their order.
+ * @param {(version: string, download: (directory: string) => Promise<void>) => Promise<void>} keep Stores a version.
  */
-export const downloadDebianSource = (download, name, choose) =>
-  withPrivateApt(download, 'deb-src', (run, aptOptions) => {
-    const listed = run('apt-cache', ...aptOptions, 'showsrc', '--only-source', name).match(/(?<=^Version: ).+/gm) ?? [];
-    const served = choose(listed).find((version) =>
-      succeeds(`Downloading ${name} ${version}`, () => {
+export const downloadDebianSource = ({ name, release }, choose, keep) =>
+  withPrivateApt(release, 'deb-src', async ({ apt, sh }) => {
+    const listed = (await apt('apt-cache', 'showsrc', '--only-source', name)).match(/(?<=^Version: ).+/gm) ?? [];
+    for (const version of choose(listed)) {
+      const download = async (/** @type {string} */ directory) => {
         // A failed download may have left a part of its archive.
-        run('sh', '-ec', 'rm -f *.orig.tar.*');
-        run('apt-get', '-qq', ...aptOptions, 'source', '--download-only', `${name}=${version}`);
-      }),
-    );
-    if (served === undefined) throw new Error(`No suitable version is served. Debian lists: ${listed.join(', ')}`);
-    run('sh', '-ec', 'mv *.orig.tar.* ..');
-    console.log(`Downloaded ${name} ${served}`);
+        await sh('rm -f *.orig.tar.*');
+        await apt('apt-get', 'source', '--download-only', `${name}=${version}`);
+        await sh('mv *.orig.tar.* "$1"', directory);
+      };
+      if (await succeeds(`Downloading ${name} ${version}`, () => keep(version, download))) {
+        console.log(`The newest ${name} that is served is ${version}`);
+        return;
+      }
+    }
+    throw new Error(`No suitable version is served. Debian lists: ${listed.join(', ')}`);
   });

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { spawnSync } from '@lic/support/children';
 import { expect, test } from 'vitest';
 import { root } from '../process.mjs';
+import { longRun } from '../vitest/runs.mjs';
 import { actionlint } from './conda-programs.mjs';
 
 const workflow = join(root, '.github/workflows/ci.yml');
@@ -24,8 +25,16 @@ test(".ci/run has the short tests on the machine's Node, and then all tests on t
   ]);
 });
 
-test('the workflow runs the long tests on a schedule', () => {
-  expect(readFileSync(workflow, 'utf8')).toMatch(/- cron: .*npm run test:long\s+if: github.event_name == 'schedule'/s);
+test('the workflow runs each part of the long tests on a schedule', () => {
+  const text = readFileSync(workflow, 'utf8');
+  expect(text).toMatch(/- cron: .*if: github.event_name == 'schedule'.*npm run test:long -- \$\{\{ matrix.part /s);
+  expect(/ part: \[(.*)\]/.exec(text)?.[1]?.split(', ')).toEqual(Object.keys(longRun.parts));
+});
+
+test('the workflow restores and saves the cache of tools, and nothing else', () => {
+  const text = readFileSync(workflow, 'utf8');
+  expect(text).toMatch(/cache\/restore.*- run: \.ci\/run.*cache\/save.*\*restore.*test:long.*cache\/save/s);
+  for (const [line] of text.matchAll(/ path: .*/g)) expect(line).toContain('env.LIC_CACHE');
 });
 
 test('actionlint accepts the workflow', ({ skip }) => {

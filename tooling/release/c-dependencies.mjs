@@ -1,9 +1,11 @@
 // The third-party code in the released C libraries. Running this file downloads the newest OpenSSL 3.5 of Debian 13.
 // The module runs before anything is installed, so it imports only Node's built-in modules.
 import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { ensureEntry, entryPath, setAlias } from '../ci/cache.mjs';
+import { succeeds } from '../ci/installer.mjs';
 import { downloadDebianSource } from '../ci/unpack-debian.mjs';
 
 /** The oldest accepted OpenSSL 3.5.x. An exact version would break the build whenever Debian replaces it. */
@@ -12,11 +14,10 @@ const patchMin = 7;
 /** The start-up code and `printf` that zig links into the DLLs. */
 export const windowsRuntime = { name: 'mingw-w64', version: '13.0.0', license: 'ZPL-2.1', notices: ['gdtoa/gdtoa.c'] };
 
-const archiveDirectory = () =>
-  resolve(
-    process.env.INIT_CWD ?? '.',
-    process.env.LIC_C_SOURCES || fileURLToPath(new URL('../../node_modules/.debian-c-sources', import.meta.url)),
-  );
+const debianSource = { name: 'openssl', release: 'trixie' };
+const newestInCache = entryPath('newest-openssl-sources', [debianSource.release]);
+
+const archiveDirectory = () => resolve(process.env.INIT_CWD ?? '.', process.env.LIC_C_SOURCES || newestInCache);
 
 /** The x of 3.5.x in Debian's version or in an archive's name. NaN for another series. @param {string} name */
 const patchOf = (name) => Number(/^(?:openssl[-_])?3\.5\.(\d+)[-.]/.exec(name)?.[1]);
@@ -56,12 +57,25 @@ export const opensslSource = () => {
   };
 };
 
-/** Gets the newest accepted version that Debian serves. Returns whether it did. */
-export const downloadCSources = () =>
-  downloadDebianSource(
-    { title: 'the sources of OpenSSL 3.5', release: 'trixie', directory: archiveDirectory() },
-    'openssl',
-    accepted,
-  );
+/** @type {Parameters<typeof downloadDebianSource>[2]} */
+const keep = async (version, download) => {
+  if (process.env.LIC_C_SOURCES) await download(archiveDirectory());
+  else setAlias(newestInCache, await ensureEntry(entryPath('openssl-sources', [version]), download));
+};
 
-if (process.argv[1] === fileURLToPath(import.meta.url) && !downloadCSources()) process.exitCode = 1;
+/** Each `install` asks Debian for the newest accepted version, whatever the cache has. */
+export const opensslArchive = {
+  name: 'openssl-sources',
+  prefix: newestInCache,
+  install: () =>
+    succeeds('Getting the sources of OpenSSL 3.5', () => {
+      if (process.env.LIC_C_SOURCES) mkdirSync(archiveDirectory(), { recursive: true });
+      return downloadDebianSource(debianSource, accepted, keep);
+    }),
+};
+
+const main = async () => {
+  process.exitCode = (await opensslArchive.install()) ? 0 : 1;
+};
+
+if (process.argv[1] === fileURLToPath(import.meta.url)) void main();

@@ -20,7 +20,7 @@ import { runInWine } from './windows-target.mjs';
  * @property {(args: readonly string[]) => Promise<string>} run
  */
 
-/** @typedef {{ path: string; origin: string; license?: string }} Source */
+/** @typedef {{ path: string; origin: string }} Source */
 
 /** The marker in Node's binary that postject switches on when it injects an application. */
 export const fuse = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
@@ -34,7 +34,7 @@ export const localNode = async () =>
 /** For a release's executable of this system. */
 export const releaseNode = async () => {
   if (!pinnedNode.runsHere || supplied('LIC_NODE') !== undefined) return localNode();
-  pinnedNode.install();
+  await pinnedNode.install();
   assertAsPinned(pinnedNode);
   return inspect(pinnedNode, process.platform);
 };
@@ -49,7 +49,7 @@ export const missingForWindows = () => {
 };
 
 /** For `lic.exe`, on a system other than Windows. */
-export const nodeForWindows = async () => inspect(supplied('LIC_WINDOWS_NODE') ?? pinnedForWindows(), 'win32');
+export const nodeForWindows = async () => inspect(supplied('LIC_WINDOWS_NODE') ?? (await pinnedForWindows()), 'win32');
 
 /** @param {string} variable @returns {Source | undefined} */
 const supplied = (variable) => {
@@ -60,19 +60,13 @@ const supplied = (variable) => {
   return { path, origin: `supplied by the releaser, from ${basename(dirname(path).replace(/\/bin$/, ''))}` };
 };
 
-/** @returns {Source} */
-const pinnedForWindows = () => {
-  windowsNode.install();
+/** @returns {Promise<Source>} */
+const pinnedForWindows = async () => {
+  await windowsNode.install();
   assertAsPinned({ ...windowsNode, sha256: windowsNodeSha256 });
-  // micromamba leaves a package's license text in its cache.
   const records = join(windowsNode.prefix, 'conda-meta');
   const record = readdirSync(records).find((name) => name.startsWith('nodejs-')) ?? '';
-  /** @type {{ extracted_package_dir: string }} */
-  const { extracted_package_dir: cached } = JSON.parse(readFileSync(join(records, record), 'utf8'));
-  const license = join(cached, 'info/licenses/LICENSE');
-  if (!existsSync(license))
-    throw new StepError(`micromamba's cache has lost ${license}. To install it again, remove ${windowsNode.prefix}.`);
-  return { path: windowsNode.path, origin: `conda-forge package win-64/${basename(record, '.json')}`, license };
+  return { path: windowsNode.path, origin: `conda-forge package win-64/${basename(record, '.json')}` };
 };
 
 /** @param {Parameters<typeof whyNotAsPinned>[0]} pin */
@@ -82,7 +76,7 @@ const assertAsPinned = (pin) => {
 };
 
 /** @param {Source} source @param {NodeJS.Platform} platform @returns {Promise<NodeBuild>} */
-const inspect = async ({ path, origin, license }, platform) => {
+const inspect = async ({ path, origin }, platform) => {
   const program = readFileSync(path);
   if (!program.includes(fuse))
     throw new StepError(
@@ -90,7 +84,7 @@ const inspect = async ({ path, origin, license }, platform) => {
     );
   if ((program.toString('latin1', 0, 2) === 'MZ') !== (platform === 'win32'))
     throw new StepError(`${path} is not a Node for ${platform}.`);
-  const licenseText = readFileSync(license ?? licenseBeside(path), 'utf8');
+  const licenseText = readFileSync(licenseBeside(path), 'utf8');
   /** @type {NodeBuild['run']} */
   const run = (args) => (platform === process.platform ? succeed(path, args) : runInWine(path, args));
   const output = await run(['-p', "[process.version, process.arch].join(' ')"]);

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { outputOf, sh } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { entryPath } from '../ci/cache.mjs';
 import { missingCSources, opensslSource } from './c-dependencies.mjs';
 import { missingForCLibraries } from './c-toolchain.mjs';
 import { builtOpenssl, opensslKey } from './openssl.mjs';
@@ -20,23 +21,32 @@ afterEach(async () => {
   await directory[Symbol.asyncDispose]();
 });
 
-/** Downloads with an apt that leaves a part of the archive for a version that is not served. Resolves to the files. */
-async function download(served: readonly string[]): Promise<readonly string[]> {
+/** Downloads with an apt that leaves a part of the archive for a version that is not served. */
+async function download(served: readonly string[], into = directory.at('got')): Promise<void> {
   const apt = `#!/bin/bash
     case "$*" in
       *showsrc*) printf 'Version: %s-1~deb13u1\\n' 3.5.6 3.5.99 3.6.200 3.5.100 3.5.101 ;;
       *openssl=*) version=$(grep -oP '(?<=openssl=)[\\d.]+' <<<"$*"); touch openssl_$version.orig.tar.gz
         grep -qwF $version <<<'${served.join(' ')}' ;;
     esac`;
-  mkdirSync(directory.at('bin'));
+  mkdirSync(directory.at('bin'), { recursive: true });
   for (const name of ['apt-get', 'apt-cache']) writeFileSync(directory.at('bin', name), apt, { mode: 0o755 });
-  const variables = [`PATH=${directory.at('bin')}:${process.env.PATH}`, `LIC_C_SOURCES=${directory.at('got')}`];
+  const variables = [`PATH=${directory.at('bin')}:${process.env.PATH}`, `LIC_C_SOURCES=${into}`, `LIC_CACHE=${directory.at('cache')}`];
   await outputOf(['env', ...variables, process.execPath, join(import.meta.dirname, 'c-dependencies.mjs')]);
-  return readdirSync(directory.at('got'));
 }
 
 it('downloads the newest 3.5 that is served', async () => {
-  expect(await download(['3.5.99', '3.5.100', '3.6.200'])).toEqual(['openssl_3.5.100.orig.tar.gz']);
+  await download(['3.5.99', '3.5.100', '3.6.200']);
+  expect(readdirSync(directory.at('got'))).toEqual(['openssl_3.5.100.orig.tar.gz']);
+});
+
+it('downloads a newer version although the cache has one, and no version twice', async () => {
+  const newest = entryPath('newest-openssl-sources', ['trixie'], directory.at('cache'));
+  await download(['3.5.99'], '');
+  expect(readdirSync(newest)).toEqual(['openssl_3.5.99.orig.tar.gz']);
+  await download(['3.5.99', '3.5.100'], '');
+  await download([], '');
+  expect(readdirSync(newest)).toEqual(['openssl_3.5.100.orig.tar.gz']);
 });
 
 it('downloads nothing below the floor or of another series', async () => {

@@ -1,10 +1,11 @@
 // Builds the static OpenSSL of the released C libraries from its unmodified sources, in some minutes for each platform.
 // `node tooling/release/openssl.mjs [PLATFORM...]` fills the cache in advance. MAKEFLAGS=-j1 limits it to one CPU.
-import { existsSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname, join, relative } from 'node:path';
+import { ensureEntry, entryPath } from '../ci/cache.mjs';
 import { zig } from '../ci/conda-programs.mjs';
-import { root, StepError } from '../process.mjs';
+import { StepError } from '../process.mjs';
 import { opensslSource } from './c-dependencies.mjs';
 import { cBuilds, cPlatforms, exclusively, keyOf, missingForCLibraries, zigTargets } from './c-toolchain.mjs';
 
@@ -66,7 +67,7 @@ export const unpackedOpenssl = async () => {
 /** The cache key of a platform's OpenSSL. @param {string} platform */
 export const opensslKey = (platform) => {
   const { version, sha256 } = opensslSource();
-  return keyOf([version, sha256, ...configurationOf(platform)]);
+  return keyOf([version, sha256, buildScript, ...configurationOf(platform)]);
 };
 
 /** The result appears by a rename, so an interrupted build leaves nothing that a later one would use. */
@@ -79,12 +80,18 @@ const buildScript = `result=$1 build=$2; shift 2
   mv stage/nonexistent "$result.new"; mv "$result.new" "$result"
   rm -rf "$build"`;
 
-/** Resolves to a directory with OpenSSL's `include` and `lib`. @param {string} platform */
+/** Resolves to a directory in the cache with OpenSSL's `include` and `lib`. @param {string} platform */
 export const builtOpenssl = async (platform) => {
-  const name = `${platform}-${await opensslKey(platform)}`;
-  const prefix = join(root, 'node_modules/.c-openssl', name, 'prefix');
-  if (existsSync(prefix)) return prefix;
-  const build = join(cBuilds, `openssl-${name}`);
+  const key = await opensslKey(platform);
+  return ensureEntry(entryPath(`openssl-${platform}`, [key]), async (directory) =>
+    cpSync(await compile(platform, key), directory, { recursive: true }),
+  );
+};
+
+/** Builds under a lock, so that the tests of one checkout share a build. @param {string} platform @param {string} key */
+const compile = async (platform, key) => {
+  const build = join(cBuilds, `openssl-${platform}-${key}`);
+  const prefix = join(`${build}-result`, 'prefix');
   const configure = [relative(build, join(await unpackedOpenssl(), 'Configure')), ...configurationOf(platform)];
   // OpenSSL's build reads many variables, such as CPPFLAGS, which the cache key would miss.
   const environment = [

@@ -2,12 +2,15 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bundleCommand } from '../bundle-command.mjs';
+import { cacheDirectory } from '../ci/cache.mjs';
 
 let directory: string | undefined;
 
 /** Bundles the `lic` command from the sources, once for all tests that start it. */
 export async function setup(): Promise<void> {
   hideExtraCaCertificates();
+  // Tests and their programs must find the same cache under another home or working directory.
+  process.env.LIC_CACHE = cacheDirectory;
   directory = await mkdtemp(join(tmpdir(), 'lic-command-'));
   await bundleCommand(directory);
   process.env.LIC_COMMAND = join(directory, 'bin/lic.js');

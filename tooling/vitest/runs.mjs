@@ -1,8 +1,8 @@
 // Which tests `npm run test:ci` and `npm run test:long` run: see docs/internals/testing.md.
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { earlierNode26, node22, node24 } from '../ci/conda-programs.mjs';
-import { missingNewerEtcd, newerEtcdDirectory } from '../ci/newer-etcd.mjs';
+import { newerEtcd } from '../ci/debian-programs.mjs';
 import { newestNodeMajor, pinnedNode, whyNotAsPinned } from '../ci/newest-node.mjs';
 import { root } from '../process.mjs';
 import { prebuildOpenssl } from '../release/openssl.mjs';
@@ -82,6 +82,9 @@ const shippedNode = {
   missing: () => whyNotAsPinned(pinnedNode) && 'needs the Node of releases: node tooling/ci/newest-node.mjs',
 };
 
+const missingNewerEtcd = () =>
+  existsSync(newerEtcd.prefix) ? '' : 'needs etcd 3.5: node tooling/ci/tools.mjs etcd, on Debian';
+
 /** The long tests of one project of `vitest.config.ts`. @param {string} name @returns {Run['parts'][string]} */
 const longProject = (name) => (env) => runVitest([`--project=${name}`, ...longTests(), ...commandTests], { env });
 
@@ -93,7 +96,7 @@ export const ciRun = {
     'newer-etcd': (env) =>
       runAgain('etcd 3.5', missingNewerEtcd(), [
         testsOnNewerEtcd,
-        { env: { ...env, PATH: pathWith(newerEtcdDirectory) } },
+        { env: { ...env, PATH: pathWith(join(newerEtcd.prefix, 'usr/bin')) } },
       ]),
   },
 };

@@ -3,10 +3,11 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { builtOnce } from './built-once.ts';
 import { installedC, missingForC } from './c-build.ts';
+import { inTool } from './cache.ts';
 import { inRepository } from './repository.ts';
 import { outputOf } from './shell.ts';
 
-const dotnetRoot = inRepository('node_modules/.conda-dotnet/lib/dotnet');
+const dotnetRoot = inTool('dotnet', 'lib/dotnet');
 
 /** The reasons for skipping each language's tests. Empty if its tools are installed. */
 export const missingFor = {

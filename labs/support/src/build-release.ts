@@ -1,14 +1,17 @@
-import { createHash } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, readFile, rename, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { version as esbuildVersion } from 'esbuild';
 import { bundleRelease, libraryPath } from './bundle-release.ts';
+import { cached } from './cache.ts';
 import { execFileAsync, spawnSync } from './children.ts';
 import { inRepository } from './repository.ts';
 
 const root = inRepository('.');
+
+/** Where a release is in its entry of the cache. Vitest would transform a module outside `node_modules`. */
+const packagePath = 'node_modules/release';
 
 /** Why a commit can't be built here, as the reason of a skipped test. Undefined if it can be built. */
 export function whyNotBuilt(commit: string): string | undefined {
@@ -18,30 +21,27 @@ export function whyNotBuilt(commit: string): string | undefined {
 
 /**
  * The path of a commit's `lic`, and the URL of its `library.ts`. They are built once, which takes Node, npm and some
- * seconds, and kept in `node_modules/.cache`.
+ * seconds, and kept in the cache.
  */
 export async function builtRelease(commit: string): Promise<{ readonly lic: string; readonly library: string }> {
   const scripts = ['build', 'bundle'].map((step) => inRepository(`labs/support/src/${step}-release.ts`));
-  const recipe = await Promise.all([...scripts, libraryPath].map((path) => readFile(path)));
-  const hash = createHash('sha256').update(Buffer.concat(recipe)).digest('hex').slice(0, 8);
-  const directory = join(root, 'node_modules/.cache/lic-releases', `${commit.slice(0, 12)}-${hash}`);
-  if (!existsSync(directory)) await buildInto(directory, commit);
+  const recipe = await Promise.all([...scripts, libraryPath].map((path) => readFile(path, 'utf8')));
+  const entry = await cached(`release-${commit.slice(0, 7)}`, [commit, esbuildVersion, ...recipe], (empty) =>
+    buildInto(join(empty, packagePath), commit),
+  );
+  const directory = join(entry, packagePath);
   return { lic: join(directory, 'bin/lic.js'), library: pathToFileURL(join(directory, 'dist/library.js')).href };
 }
 
-/** The directory appears atomically. If two processes build it at once, the first one wins. */
 async function buildInto(directory: string, commit: string): Promise<void> {
-  await mkdir(dirname(directory), { recursive: true });
-  const [tree, draft] = await Promise.all([mkdtemp(join(tmpdir(), 'lic-release-')), mkdtemp(`${directory}.`)]);
+  await mkdir(directory, { recursive: true });
+  const tree = await mkdtemp(join(tmpdir(), 'lic-release-'));
   try {
     await extract(commit, tree);
     await install(tree);
-    await bundleRelease(tree, draft);
-    await rename(draft, directory).catch((error: unknown) => {
-      if (!existsSync(directory)) throw error;
-    });
+    await bundleRelease(tree, directory);
   } finally {
-    await Promise.all([tree, draft].map((path) => rm(path, { recursive: true, force: true })));
+    await rm(tree, { recursive: true, force: true });
   }
 }
 

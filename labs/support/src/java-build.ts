@@ -1,6 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, delimiter, join } from 'node:path';
 import { builtOnce, needs } from './built-once.ts';
+import { inTool } from './cache.ts';
 import { inRepository } from './repository.ts';
 import { outputOf } from './shell.ts';
 
@@ -13,7 +14,7 @@ const librarySources = ['Build.java', 'pom.xml', 'src/main'].map((path) => `clie
 export const missingForJava = (): string => needs('java', 'javac');
 
 /** The JVM of the newest release with long-term support, where tooling/ci/conda-programs.mjs installs it. */
-export const java25: string = inRepository('node_modules/.conda-checkstyle/lib/jvm/bin/java');
+export const java25: string = inTool('checkstyle', 'lib/jvm/bin/java');
 
 /** The reason for skipping a test on {@link java25}. Empty if it is installed. */
 export const missingForJava25 = (): string =>

@@ -3,13 +3,15 @@ import { execFile } from './children.ts';
 
 /**
  * The environment without the variables that npm, vitest and this repository have added. Settings of the package
- * registry stay.
+ * registry and the cache's directory stay.
  */
 const env = {
   ...Object.fromEntries(
     Object.entries(process.env).filter(
       ([name]) =>
-        !/^(LIC_|VITEST|INIT_CWD|NODE_(PATH|ENV)|npm_(?!config)|npm_config_(local_prefix|user_agent))/.test(name),
+        !/^(LIC_(?!CACHE$)|VITEST|INIT_CWD|NODE_(PATH|ENV)|npm_(?!config)|npm_config_(local_prefix|user_agent))/.test(
+          name,
+        ),
     ),
   ),
   PATH: process.env.PATH?.split(delimiter)

@@ -2,11 +2,11 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { builtOnce } from '@lic/support/built-once';
 import { builtC, missingForC } from '@lic/support/c-build';
-import { inRepository } from '@lic/support/repository';
+import { inTool } from '@lic/support/cache';
 import { outputOf } from '@lic/support/shell';
 
 /** OpenSSL for Windows, where tooling/ci/conda-programs.mjs installs it. */
-export const windowsOpenssl = inRepository('node_modules/.conda-openssl.exe/Library');
+export const windowsOpenssl = inTool('openssl.exe', 'Library');
 
 /** The reason for skipping the tests of the Windows build. Empty if they can run. */
 export const missingForWindows = (): string =>

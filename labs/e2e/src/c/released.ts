@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { cSources, missingForC } from '@lic/support/c-build';
+import { inTool } from '@lic/support/cache';
 import { inRepository } from '@lic/support/repository';
 import { outputOf, sh } from '@lic/support/shell';
 
@@ -12,16 +13,15 @@ async function call<Result>(module: string, name: string, ...args: readonly unkn
   return JSON.parse(await outputOf([process.execPath, '--input-type=module', '-e', script], inRepository('.')));
 }
 
-// tooling/ci/conda-programs.mjs installs these.
-export const zig = inRepository('node_modules/.conda-zig/bin/zig');
+export const zig = inTool('zig', 'bin/zig');
 export const oldestGlibc = {
-  x64: inRepository('node_modules/.conda-ld-linux-x86-64.so.2/x86_64-conda-linux-gnu/sysroot'),
-  arm64: inRepository('node_modules/.conda-ld-linux-aarch64.so.1/aarch64-conda-linux-gnu/sysroot'),
+  x64: inTool('glibc-x64', 'x86_64-conda-linux-gnu/sysroot'),
+  arm64: inTool('glibc-arm64', 'aarch64-conda-linux-gnu/sysroot'),
 };
 
 /** The reason for skipping a test of these libraries that runs these further commands. Empty if it can run. */
 export function missingForReleased(...commands: readonly string[]): string {
-  const paths = [zig, ...Object.values(oldestGlibc), inRepository('node_modules/.debian-c-sources')];
+  const paths = [zig, ...Object.values(oldestGlibc), inTool('openssl-sources')];
   return (
     missingForC('llvm-objcopy', 'x86_64-w64-mingw32-ld', ...commands) ||
     (paths.every(existsSync) ? '' : 'needs zig, glibc 2.17 and the sources of OpenSSL: node tooling/ci/install.mjs')

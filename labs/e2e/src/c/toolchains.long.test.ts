@@ -1,15 +1,14 @@
 // The C client with software that Debian 12 does not have.
 import { existsSync } from 'node:fs';
 import { cSources, installedC, missingForC } from '@lic/support/c-build';
+import { inTool } from '@lic/support/cache';
 import { slowProfileSetting } from '@lic/support/patient-profile';
-import { inRepository } from '@lic/support/repository';
 import { sh } from '@lic/support/shell';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
-// tooling/ci/conda-programs.mjs installs both.
-const openssl = inRepository('node_modules/.conda-libssl.a');
-const mpich = inRepository('node_modules/.conda-mpiexec');
+const openssl = inTool('static-openssl');
+const mpich = inTool('mpich');
 
 const timeout = 600_000;
 let triad: TriadUnderTest;

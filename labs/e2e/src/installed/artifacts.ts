@@ -1,5 +1,6 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
+import { cached } from '@lic/support/cache';
 import { lic } from '@lic/support/lic-process';
 import { sh } from '@lic/support/shell';
 import { until } from '@lic/support/waiting';
@@ -53,13 +54,13 @@ const compileCLibraries = `node --input-type=module -e "
   import { cPlatforms, missingForCLibraries } from './tooling/release/c-toolchain.mjs';
   if (missingForCLibraries() === '') for (const platform of cPlatforms) await installedCLibraries(platform);"`;
 
-/** A fresh clone in which `npm run release` has run. It shares the checkout's compilers and built C libraries. */
+/** A fresh clone in which `npm run release` has run. It shares the checkout's built C libraries. */
 export function builtClone(): Promise<string> {
   return madeOnce('clone', async (directory) => {
     await sh(compileCLibraries, repository);
     const script = `git clone -q '${await snapshot()}' . && mkdir node_modules
-      shopt -s nullglob
-      for tool in '${repository}'/node_modules/.{c,conda,debian,node}-*; do ln -s "$tool" node_modules; done
+      libraries='${repository}/node_modules/.c-libraries'
+      [ ! -e "$libraries" ] || ln -s "$libraries" node_modules
       ssh-keygen -q -t ed25519 -N '' -f ../releaser
       WINEPREFIX=$PWD.wine LIC_RELEASE_KEY=../releaser npm run release`;
     await sh(script, directory);
@@ -90,11 +91,14 @@ export async function builtDeb(): Promise<string> {
   return join(directory, ...readdirSync(directory));
 }
 
-/** The package that `npm run deb` makes at a commit of the history. It is kept in `node_modules/.cache`. */
+/** The package that `npm run deb` makes at a commit of the history. It is kept in the cache. */
 export async function debOfCommit(commit: string): Promise<string> {
-  const deb = join(repository, 'node_modules/.cache', `lic-${commit.slice(0, 12)}.deb`);
-  const script = `git -C '${repository}' archive ${commit} | tar -x && npm run deb -- out
-    mkdir -p '${dirname(deb)}' && mv out/*.deb '${deb}.draft' && mv '${deb}.draft' '${deb}'`;
-  if (!existsSync(deb)) await madeOnce(`deb-${commit}`, (directory) => sh(script, directory));
-  return deb;
+  const script = 'npm run deb -- out && mv out/*.deb lic.deb';
+  // The package contains the Node that builds it.
+  const entry = await cached(`deb-${commit.slice(0, 7)}`, [commit, script, process.version], async (empty) => {
+    const extract = `git -C '${repository}' archive ${commit} | tar -x`;
+    const tree = await madeOnce(`deb-${commit}`, (directory) => sh(`${extract} && ${script}`, directory));
+    cpSync(join(tree, 'lic.deb'), join(empty, 'lic.deb'));
+  });
+  return join(entry, 'lic.deb');
 }

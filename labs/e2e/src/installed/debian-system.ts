@@ -1,13 +1,13 @@
-import { createHash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
+import { cached } from '@lic/support/cache';
 import { spawnSync } from '@lic/support/children';
 import { RunningProcess } from '@lic/support/lic-process';
 import { outputOf, sh } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
-import { madeOnce, releasedDeb, repository } from './artifacts.ts';
+import { madeOnce, releasedDeb } from './artifacts.ts';
 
 /** Why there can be no {@link DebianSystem} here, as the reason of a skipped test. Undefined if there can be one. */
 export const whyNoDebian =
@@ -27,16 +27,16 @@ export interface Launch {
 }
 
 /**
- * The archive of a minimal Debian with these options of `mmdebstrap`. It is kept in `node_modules/.cache` until the
- * options change.
+ * The archive of a minimal Debian with these options of `mmdebstrap`. It is kept in the cache until the options
+ * change, or this machine gets another point release of Debian.
  */
 export async function debianArchive(name: string, options: string): Promise<string> {
-  const cache = join(repository, 'node_modules/.cache');
-  const archive = join(cache, `debian-${name}-${createHash('sha256').update(options).digest('hex').slice(0, 12)}.tar`);
-  const script = `mmdebstrap --variant=apt ${options} bookworm base.tar
-    mkdir -p '${cache}' && mv base.tar '${archive}.draft' && mv '${archive}.draft' '${archive}'`;
-  if (!existsSync(archive)) await madeOnce(`debian-${name}`, (directory) => sh(script, directory));
-  return archive;
+  const script = `mmdebstrap --variant=apt ${options} bookworm base.tar`;
+  const entry = await cached(`debian-${name}`, [script, readFileSync('/etc/debian_version', 'utf8')], async (empty) => {
+    const made = await madeOnce(`debian-${name}`, (directory) => sh(script, directory));
+    await copyFile(join(made, 'base.tar'), join(empty, 'base.tar'));
+  });
+  return join(entry, 'base.tar');
 }
 
 /** The archive of a minimal Debian without Node. apt can install the library that Node 26 needs without a network. */

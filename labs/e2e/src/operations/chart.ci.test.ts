@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { readServerConfig } from '@lic/server/src/config/server-config.ts';
 import { productVersion } from '@lic/server/src/system/product-version.ts';
+import { inTool } from '@lic/support/cache';
 import { execFileSync } from '@lic/support/children';
 import { inRepository } from '@lic/support/repository';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
@@ -10,8 +11,7 @@ import { parse, parseAllDocuments } from 'yaml';
 import { instructions } from '../installed/dockerfile.ts';
 import { block, spans } from './page.ts';
 
-// tooling/ci/conda-programs.mjs installs it.
-const helmPath = inRepository('node_modules/.conda-helm/bin/helm');
+const helmPath = inTool('helm', 'bin/helm');
 const chart = inRepository('packaging/helm/lic');
 
 beforeEach(({ skip }) => skip(!existsSync(helmPath), "needs conda-forge's kubernetes-helm"));

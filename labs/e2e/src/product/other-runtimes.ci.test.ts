@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { makeCertificate } from '@lic/server/src/keys/certificate.ts';
+import { inTool } from '@lic/support/cache';
 import { RunningProcess } from '@lic/support/lic-process';
-import { inRepository } from '@lic/support/repository';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { tcp } from '@lic/transport-tcp';
@@ -14,8 +14,7 @@ import { ws } from '@lic/transport-ws';
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { installPackages } from '../tutorials/install-packages.ts';
 
-// tooling/ci/other-runtimes.mjs installs both.
-const installed = inRepository('node_modules/.other-runtimes/node_modules');
+const installed = inTool('other-runtimes', 'node_modules');
 const commands = {
   Bun: [join(installed, '@oven/bun-linux-x64/bin/bun'), '--no-install'],
   Deno: [join(installed, '@deno/linux-x64-glibc/deno'), 'run', '--allow-all'],

@@ -2,15 +2,14 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { cSources, missingForC } from '@lic/support/c-build';
+import { inTool } from '@lic/support/cache';
 import { missingForNetworkLab } from '@lic/support/network-lab';
-import { inRepository } from '@lic/support/repository';
 import { outputOf } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type Resolver, ResolverLab } from './resolver-lab.ts';
 
-// tooling/ci/conda-programs.mjs installs it.
-const newest = inRepository('node_modules/.conda-curl-config');
+const newest = inTool('libcurl');
 
 const libraries = [
   { name: "the system's libcurl", flags: [], missingLibrary: '' },

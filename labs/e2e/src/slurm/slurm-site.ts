@@ -4,6 +4,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { quoted } from '@lic/server/src/system/shell-words.ts';
+import { inTool } from '@lic/support/cache';
 import { licCommand } from '@lic/support/lic-process';
 import type { TemporaryDirectory } from '@lic/support/temporary-directory';
 
@@ -31,8 +32,8 @@ export interface SlurmSite {
 /** Debian has the daemons in /usr/sbin. */
 export const path = `${process.env.PATH}:/usr/sbin`;
 export const lic = licCommand.map(quoted).join(' ');
-/** What tooling/ci/newest-slurm.mjs unpacks. */
-export const newestSlurm = fileURLToPath(new URL('../../../../node_modules/.debian-slurm/usr', import.meta.url));
+/** What tooling/ci/debian-programs.mjs unpacks. */
+export const newestSlurm = inTool('slurm', 'usr');
 /** A shell command for a private mount namespace. */
 export const mountNewest = `mount -t overlay -o lowerdir=${quoted(newestSlurm)}:/usr overlay /usr`;
 export const slurmUser = ({ hasAccounting }: SlurmSite): string => (hasAccounting ? 'slurm' : 'root');

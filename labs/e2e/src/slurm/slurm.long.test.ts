@@ -12,7 +12,7 @@ import { newestSlurm } from './slurm-site.ts';
 
 const hasAccounting = ['slurmdbd', 'mariadbd'].every((name) => existsSync(`/usr/sbin/${name}`));
 const needsAccounting = needsSlurm || (hasAccounting ? '' : ' (needs slurmdbd and MariaDB)');
-const needsNewest = needsAccounting || (existsSync(newestSlurm) ? '' : ' (needs node tooling/ci/newest-slurm.mjs)');
+const needsNewest = needsAccounting || (existsSync(newestSlurm) ? '' : ' (needs node tooling/ci/tools.mjs slurm)');
 
 const lab = new SlurmLab();
 

@@ -2,12 +2,12 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { inTool } from '@lic/support/cache';
 import { execFileAsync, exitCodeOf, programMsMax, spawnSync } from '@lic/support/children';
-import { inRepository } from '@lic/support/repository';
 import { until } from '@lic/support/waiting';
 
 /** Node for Windows, where tooling/ci/conda-programs.mjs installs it. npm is beside it. */
-export const nodeExe = inRepository('node_modules/.conda-node.exe/node.exe');
+export const nodeExe = inTool('node.exe', 'node.exe');
 
 /** The reason for skipping the tests. Empty if they can run. */
 export const missingForWine = (): string =>

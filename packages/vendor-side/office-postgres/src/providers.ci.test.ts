@@ -1,8 +1,8 @@
 import { cpSync, existsSync } from 'node:fs';
 import { chmod } from 'node:fs/promises';
+import { inTool } from '@lic/support/cache';
 import { PgBouncer, whyNoPgBouncer } from '@lic/support/pgbouncer';
 import { PostgresCluster, whyNoPostgres } from '@lic/support/postgres';
-import { inRepository } from '@lic/support/repository';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { until } from '@lic/support/waiting';
@@ -12,7 +12,7 @@ import { create, databaseOf, gate, keysOf, open, record } from './testing/sample
 import { servedOffice } from './testing/served-office.ts';
 
 /** PostgreSQL 14, where tooling/ci/conda-programs.mjs installs it. */
-const oldPostgres = inRepository('node_modules/.conda-postgres');
+const oldPostgres = inTool('postgres14');
 
 describePostgres('a rented database', (cluster) => {
   it('works behind PgBouncer in transaction mode', async ({ skip }) => {

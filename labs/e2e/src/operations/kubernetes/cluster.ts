@@ -1,19 +1,18 @@
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { inTool } from '@lic/support/cache';
 import { spawnSync } from '@lic/support/children';
 import { lic, RunningProcess } from '@lic/support/lic-process';
-import { inRepository } from '@lic/support/repository';
 import { outputOf } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
 import { expect } from 'vitest';
 import { block } from '../page.ts';
 
-// tooling/ci/install.mjs installs these.
-const runtime = inRepository('node_modules/.debian-containerd');
+const runtime = inTool('containerd');
 const programDirectories = [
-  inRepository('node_modules/.conda-helm/bin'),
-  inRepository('node_modules/.conda-kubelet/bin'),
+  inTool('helm', 'bin'),
+  inTool('kubernetes', 'bin'),
   join(runtime, 'usr/bin'),
   join(runtime, 'usr/sbin'),
 ];
