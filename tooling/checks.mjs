@@ -3,39 +3,41 @@ import { capture } from './process.mjs';
 /** The native compiler is five times faster. Other tools import the JavaScript compiler. */
 export const compiler = 'node_modules/typescript-native/bin/tsc';
 
-/** Checks the types of everything and writes the declarations. */
-export const types = /** @type {const} */ (['node', compiler, '-b']);
+/**
+ * Checks the types of everything and writes the declarations. Projects are checked in parallel, and several checkers in
+ * one project would repeat each other's work.
+ */
+export const types = /** @type {const} */ (['node', compiler, '-b', '--checkers', '1']);
 
 /**
- * The static checks, by name.
+ * The static checks, by name and in their order. The last two use all CPUs, so that none idles at the end.
  *
  * @type {Record<string, readonly [command: string, ...args: string[]]>}
  */
 const checks = {
   types,
-  format: ['biome', 'check', '--error-on-warnings', '--colors=off', '.'],
-  lint: ['oxlint'],
+  // Reads the bundles and the output of `types`.
+  packaging: ['node', 'tooling/release/packaging.mjs'],
   boundaries: ['depcruise', 'packages', 'apps', 'labs', 'examples'],
   'dead-code': ['knip', '--no-config-hints'],
-  // Reads the output of the build and of `types`.
-  packaging: ['node', 'tooling/release/packaging.mjs'],
+  lint: ['oxlint'],
+  format: ['biome', 'check', '--error-on-warnings', '--colors=off', '.'],
 };
-
-const parallel = 2;
 
 /**
  * Runs checks, two at a time. Prints one line for a check that passes, and the whole output of a check that fails.
  *
  * @param {readonly string[]} names The checks to run. An empty list means all checks.
- * @returns {Promise<import('./vitest/outcome-reporter.ts').Failure[]>} The checks that failed.
+ * @param {() => Promise<number>} bundle Bundles the packages, and resolves to an exit code.
+ * @returns {Promise<boolean>} Whether all have passed.
  */
-export const runChecks = async (names) => {
+export const runChecks = async (names, bundle) => {
   const unknown = names.filter((name) => !(name in checks));
   if (unknown.length > 0)
     throw new Error(`No check ${unknown.join(', ')}: there are ${Object.keys(checks).join(', ')}`);
-  const queue = names.length > 0 ? [...names] : Object.keys(checks);
-  /** @type {import('./vitest/outcome-reporter.ts').Failure[]} */
-  const failed = [];
+  const selected = Object.keys(checks).filter((name) => names.length === 0 || names.includes(name));
+  const queue = selected.filter((name) => name !== 'types' && name !== 'packaging');
+  let havePassed = true;
   /** @param {string} name */
   const run = async (name) => {
     const [command, ...args] = checks[name] ?? [''];
@@ -43,15 +45,25 @@ export const runChecks = async (names) => {
     console.log(`${ok ? 'ok    ' : 'FAILED'} ${name} (${seconds.toFixed(1)} s)`);
     if (!ok) {
       console.log(output.trimEnd());
-      failed.push({ name: `check ${name}`, message: output });
+      havePassed = false;
     }
   };
-  const last = queue.includes('packaging') ? ['packaging'] : [];
-  const first = queue.filter((name) => name !== 'packaging');
-  const worker = async () => {
-    for (let name = first.shift(); name !== undefined; name = first.shift()) await run(name);
+  const runQueue = async () => {
+    for (let name = queue.shift(); name !== undefined; name = queue.shift()) await run(name);
   };
-  await Promise.all(Array.from({ length: parallel }, worker));
-  for (const name of last) await run(name);
-  return failed;
+
+  // Only `types` runs beside the bundler, whose temporary files the other checks would see.
+  const typesChecked = selected.includes('types') ? run('types') : undefined;
+  const needsBundles = selected.includes('packaging');
+  if (needsBundles && (await bundle()) !== 0) {
+    await typesChecked;
+    return false;
+  }
+  const runAfterTypes = async () => {
+    await typesChecked;
+    if (needsBundles) await run('packaging');
+    await runQueue();
+  };
+  await Promise.all([runAfterTypes(), runQueue()]);
+  return havePassed;
 };

@@ -89,8 +89,7 @@ const testing =
 /** Runs the named checks, or all of them. @param {readonly string[]} names */
 const check = async (...names) => {
   const { runChecks } = await import('./checks.mjs');
-  const needsBundles = names.length === 0 || names.includes('packaging');
-  return (needsBundles && (await bundle()) !== 0) || (await runChecks(names)).length > 0 ? 1 : 0;
+  return (await runChecks(names, bundle)) ? 0 : 1;
 };
 
 /**

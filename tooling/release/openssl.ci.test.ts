@@ -31,7 +31,11 @@ async function download(served: readonly string[], into = directory.at('got')): 
     esac`;
   mkdirSync(directory.at('bin'), { recursive: true });
   for (const name of ['apt-get', 'apt-cache']) writeFileSync(directory.at('bin', name), apt, { mode: 0o755 });
-  const variables = [`PATH=${directory.at('bin')}:${process.env.PATH}`, `LIC_C_SOURCES=${into}`, `LIC_CACHE=${directory.at('cache')}`];
+  const variables = [
+    `PATH=${directory.at('bin')}:${process.env.PATH}`,
+    `LIC_C_SOURCES=${into}`,
+    `LIC_CACHE=${directory.at('cache')}`,
+  ];
   await outputOf(['env', ...variables, process.execPath, join(import.meta.dirname, 'c-dependencies.mjs')]);
 }
 
