@@ -4,7 +4,6 @@ import { pathToFileURL } from 'node:url';
 import { connectTo, createClient } from '@lic/client';
 import { fileLogStore } from '@lic/consensus';
 import { createLedger, encodeCommand } from '@lic/core';
-import { builtRelease } from '@lic/support/build-release';
 import { lic } from '@lic/support/lic-process';
 import { inRepository, labProgram } from '@lic/support/repository';
 import { type Scheme, TriadUnderTest } from '@lic/support/triad-under-test';
@@ -59,13 +58,6 @@ export async function loadBuild(directory: string): Promise<Build> {
     encodeCommand,
     fileLogStore: (await load('consensus')).fileLogStore,
   };
-}
-
-/** This build with the `lic` command and the client of a released commit, which is built from the git history. */
-export async function releasedBuild(commit: string): Promise<Build> {
-  const { lic: command, library } = await builtRelease(commit);
-  const { createClient, tcp, ws }: Build = await import(library);
-  return { ...ownBuild, command, createClient, tcp, ws };
 }
 
 /** Options of {@link startTriad}. */

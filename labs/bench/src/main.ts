@@ -11,7 +11,7 @@ import { plans } from './plans.ts';
 import { renderDocs, renderedFiles, saveRun, storedRun } from './report/docs.ts';
 import { assertQuiet, assertShippedNode, commitMeasured, machineFacts } from './report/machine.ts';
 import { Report } from './report/report.ts';
-import { withFailoversOf, withPartsOf } from './report/run.ts';
+import { runOf, withPartsOf } from './report/run.ts';
 import { negotiatedTlsGroup } from './report/tls-group.ts';
 
 async function main(): Promise<void> {
@@ -38,19 +38,18 @@ async function main(): Promise<void> {
   const hosting = { ...plans[plan].hosting, ...options.hosting };
   const fleet = { ...plans[plan].fleet, ...options.fleet };
   const sizes = { ...plans[plan], hosting, fleet, ...(loads && { peakLoads: loads, coldStarts: loads }) };
-  const report = new Report(console.log);
-  for (const measure of choose(parts, only)) {
+  const reports = new Map<string, Report>();
+  for (const [part, measure] of choose(parts, only)) {
+    const report = new Report(console.log);
     await measure(sizes, report, clientModules(clientBuild));
+    reports.set(part, report);
     // After each part, so that a failure late in a long run does not lose the rest.
-    writeJson({ results: report.results, ratios: report.ratios });
+    const all = [...reports.values()];
+    writeJson({ results: all.flatMap(({ results }) => results), ratios: all.flatMap(({ ratios }) => ratios) });
   }
   if (!writesDocs) return;
-  const run = { machine, tlsGroup, commit, plan, rows: report.rows };
-  const whole = options.isOnlyFailovers
-    ? withFailoversOf(storedRun(), run)
-    : options.isOnlySeparate
-      ? withPartsOf(storedRun(), run, only?.split(',') ?? [])
-      : run;
+  const run = runOf(plan, { commit, machine, tlsGroup }, reports);
+  const whole = options.isPartial ? withPartsOf(storedRun(), run) : run;
   // This throws if a part was skipped, before the stored run is replaced.
   renderedFiles(whole);
   saveRun(whole);

@@ -19,33 +19,38 @@ export const benchOptions = {
   render: { type: 'boolean' },
 } as const;
 
-/** The parts of the table of failovers, which compares only its own figures and so may have its own run. */
-const failoverParts = 'kills,regions';
-
-/** The parts of the tables of frozen leaders, peak load, the ledger, the service and hosted seats: the same holds. */
-const separateParts = ['freezes', 'peak-load', 'ledger', 'activations', 'hosting', 'hosting-failover'];
-
 /** The parts that docs/internals/benchmarks.md and docs/operations/sizing.md show. */
-const docsParts = `throughput,${failoverParts},handovers,idle,sizing,grants,clients,workers,office,${separateParts.join()}`;
+const docsParts = [
+  'throughput',
+  'kills',
+  'regions',
+  'handovers',
+  'idle',
+  'sizing',
+  'grants',
+  'clients',
+  'workers',
+  'office',
+  'freezes',
+  'peak-load',
+  'ledger',
+  'activations',
+  'hosting',
+  'hosting-failover',
+];
 
 /** Parses the command line. Throws if an option is unknown, or if options exclude each other. */
 export function parseOptions(args: readonly string[]) {
   const { values } = parseArgs({ args: [...args], options: benchOptions });
   const { 'write-docs': writesDocs = false, tiny, quick } = values;
-  const isOnlySeparate = values.only?.split(',').every((part) => separateParts.includes(part)) ?? false;
-  // A trial's figures must not enter a full run.
-  const allowed = ['write-docs', 'json', values.only === failoverParts || isOnlySeparate ? 'only' : 'tiny'];
-  const other = Object.keys(values).find((name) => !allowed.includes(name));
-  if (writesDocs && other !== undefined)
-    throw new Error(`--write-docs writes the whole page from one run, so it can't be combined with --${other}`);
+  if (writesDocs) assertFitForDocs(values);
   const plan: PlanName = tiny ? 'tiny' : writesDocs ? 'docs' : quick ? 'quick' : 'full';
   return {
     plan,
     writesDocs,
     rendersOnly: values.render ?? false,
-    only: values.only ?? (writesDocs ? docsParts : undefined),
-    isOnlyFailovers: values.only === failoverParts,
-    isOnlySeparate,
+    only: values.only ?? (writesDocs ? docsParts.join() : undefined),
+    isPartial: values.only !== undefined,
     json: values.json,
     against: values.against,
     clients: values.clients,
@@ -59,6 +64,16 @@ export function parseOptions(args: readonly string[]) {
   };
 }
 
+function assertFitForDocs(values: { readonly only?: string | undefined }): void {
+  // A trial's figures must not join those of a real run.
+  const allowed = ['write-docs', 'json', values.only === undefined ? 'tiny' : 'only'];
+  const other = Object.keys(values).find((name) => !allowed.includes(name));
+  if (other !== undefined)
+    throw new Error(`--write-docs measures what the docs describe, so it can't be combined with --${other}`);
+  const unshown = values.only?.split(',').find((part) => !docsParts.includes(part));
+  if (unshown !== undefined) throw new Error(`the docs show no part ${unshown}: they show ${docsParts.join()}`);
+}
+
 function languageOf(text: string): FleetLanguage {
   const language = fleetLanguages.find((one) => one === text);
   if (language === undefined) throw new Error(`--language needs ${fleetLanguages.join(' or ')}, not ${text}`);
@@ -70,11 +85,12 @@ function countOf(option: string, text: string): number {
   return Number(text);
 }
 
-/** The parts that `--only` names, or all. Throws if a name is unknown. */
-export function choose<Part>(parts: Readonly<Record<string, Part>>, only?: string): readonly Part[] {
-  return (only?.split(',') ?? Object.keys(parts)).map((name) => {
+/** The parts that `--only` names, or all, by their names. Throws if a name is unknown. */
+export function choose<Part>(parts: Readonly<Record<string, Part>>, only?: string): ReadonlyMap<string, Part> {
+  const entries = (only?.split(',') ?? Object.keys(parts)).map((name) => {
     const part = parts[name];
     if (part === undefined) throw new Error(`no part ${name}: there are ${Object.keys(parts).join()}`);
-    return part;
+    return [name, part] as const;
   });
+  return new Map(entries);
 }

@@ -22,7 +22,7 @@ export async function compareWith(
   const length = quick ? 1 : 4;
   const pairs: Pair[] = [];
   print(row('', '', 'this', 'other', '', 'this ÷ other (95 %), rounds'));
-  for (const measure of chosen)
+  for (const measure of chosen.values())
     for (const pair of await alternate(measure(ownBuild, length), measure(other, length))) {
       pairs.push(pair);
       const { verdict, unit, ratio, low, high, turns } = pair;

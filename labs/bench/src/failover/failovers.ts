@@ -1,9 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startLocalCluster } from '@lic/consensus-etcd/local-cluster';
 import { runtime } from '@lic/runtime';
-import { whyNotBuilt } from '@lic/support/build-release';
-import { releases } from '@lic/support/releases';
-import { type Build, ownBuild, releasedBuild, startTriad } from '../build.ts';
+import { startTriad } from '../build.ts';
 import { healthyEtcd, loseEtcdLeader } from './etcd-failover.ts';
 import { cutSilently } from './handovers.ts';
 import { killLeader, warmUpMs } from './kills.ts';
@@ -17,8 +15,7 @@ export interface FailoverPlan {
 
 /** The time from each loss of one contender's leader to its next command, ms. */
 export interface Failovers {
-  /** `triad` for this build, `etcd`, or a release such as `lic 0.5.0`. */
-  readonly of: string;
+  readonly of: 'triad' | 'etcd';
   readonly transport?: 'tls' | 'tcp';
   readonly kills: number[];
   readonly freezes: number[];
@@ -34,19 +31,16 @@ interface FailoverContender extends AsyncDisposable {
 const settleMs = 500;
 
 /**
- * Kills and then freezes the leaders of this build, of the newest release and of etcd, in turns. The process must
+ * Kills and then freezes the leaders of this build and of etcd, in turns. The process must
  * already be in `network`. This build comes last, so that its warm-ups fall into the pause between two rounds.
  */
 export async function measureFailovers(network: Network, plan: FailoverPlan): Promise<readonly Failovers[]> {
   const contenders: FailoverContender[] = [];
   try {
     contenders.push(await etcdOn(network));
-    const release = releases.at(-1);
-    if (release !== undefined && whyNotBuilt(release.commit) === undefined)
-      contenders.push(await triadOf(`lic ${release.version}`, await releasedBuild(release.commit), 'tls', network));
     // Between regions, nobody uses plain TCP.
-    if (network.roundTripMs === 0) contenders.push(await triadOf('triad', ownBuild, 'tcp', network));
-    contenders.push(await triadOf('triad', ownBuild, 'tls', network));
+    if (network.roundTripMs === 0) contenders.push(await triadOf('tcp', network));
+    contenders.push(await triadOf('tls', network));
     return await loseLeaders(contenders, plan);
   } finally {
     await Promise.all(contenders.map(async (contender) => contender[Symbol.asyncDispose]()));
@@ -56,7 +50,7 @@ export async function measureFailovers(network: Network, plan: FailoverPlan): Pr
 /** Freezes the leaders of this build and of etcd in turns, with the given timeouts. */
 export async function measureFreezes(tuning: Tuning, freezes: number): Promise<readonly Failovers[]> {
   await using etcd = await etcdOn(tuning);
-  await using triad = await triadOf('triad', ownBuild, 'tls', tuning);
+  await using triad = await triadOf('tls', tuning);
   return await loseLeaders([etcd, triad], { kills: 0, freezes });
 }
 
@@ -74,19 +68,14 @@ async function loseLeaders(contenders: readonly FailoverContender[], plan: Failo
   return contenders.map(({ failovers }) => failovers);
 }
 
-async function triadOf(
-  of: string,
-  build: Build,
-  transport: 'tls' | 'tcp',
-  { profile }: Tuning,
-): Promise<FailoverContender> {
-  const triad = await startTriad(build, {
+async function triadOf(transport: 'tls' | 'tcp', { profile }: Tuning): Promise<FailoverContender> {
+  const triad = await startTriad(undefined, {
     ...(transport === 'tls' && { scheme: 'tls' }),
     settings: [`profile=${profile}`],
   });
   return {
-    failovers: { of, transport, kills: [], freezes: [] },
-    lose: { kills: () => killLeader(triad, build), freezes: () => cutSilently(triad, build) },
+    failovers: { of: 'triad', transport, kills: [], freezes: [] },
+    lose: { kills: () => killLeader(triad), freezes: () => cutSilently(triad) },
     healthy: () => triad.healthyLeader(),
     [Symbol.asyncDispose]: () => triad[Symbol.asyncDispose](),
   };

@@ -1,13 +1,11 @@
-import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { keyIdOf } from '@lic/core';
-import { builtRelease, whyNotBuilt } from '@lic/support/build-release';
 import { execFileAsync } from '@lic/support/children';
 import { lic } from '@lic/support/lic-process';
 import { PostgresCluster, whyNoPostgres } from '@lic/support/postgres';
 import { peakResidentBytes } from '@lic/support/process-usage';
 import { spread } from '@lic/support/quantiles';
-import { releases } from '@lic/support/releases';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { type Report, shownNumber } from '../report/report.ts';
 import { copyCustomer } from './generated-office.ts';
@@ -16,15 +14,13 @@ import type { OfficePlan } from './office-costs.ts';
 
 /** A product gives up after this time. */
 const answerMsMax = 30_000;
-/** The last release whose service had only a directory. */
-const baseline = releases.find(({ version }) => version === '0.5.0');
 
 /** The names of the services in the report. */
-export const services = { released: 'service 0.5.0', directory: 'service', database: 'service on PostgreSQL' } as const;
+export const services = { directory: 'service', database: 'service on PostgreSQL' } as const;
 
 /**
- * Measures simultaneous sales, activations and refreshes at `lic office serve` on a large office. This build on a
- * directory, this build on PostgreSQL and 0.5.0 take turns.
+ * Measures simultaneous sales, activations and refreshes at `lic office serve` on a large office. A service on a
+ * directory and one on PostgreSQL take turns.
  */
 export async function measureActivations({ customers, rounds }: OfficePlan, report: Report): Promise<void> {
   await using directory = await TemporaryDirectory.make();
@@ -35,9 +31,6 @@ export async function measureActivations({ customers, rounds }: OfficePlan, repo
   };
   await run('keygen -o .');
   await run('office init --vendor acme');
-  // 0.5.0 reads the same catalog, and knows no share of the machines.
-  const catalog = join(office, 'catalog.yaml');
-  writeFileSync(catalog, readFileSync(catalog, 'utf8').replace(/earlyMoves: \d+%/, 'earlyMoves: 2'));
   await run('sell original --product studio=1 --for 1y --machines 2');
   copyCustomer(office, 'original', customers - 1);
   const site: Site = {
@@ -50,16 +43,11 @@ export async function measureActivations({ customers, rounds }: OfficePlan, repo
   const database = await cluster?.createDatabase();
   if (database === undefined) report.note(`PostgreSQL is skipped: it ${whyNoPostgres}`);
   else await run(`office copy ${office} ${database}`);
-  const release = baseline && whyNotBuilt(baseline.commit) === undefined && (await builtRelease(baseline.commit));
-  if (release) cpSync(office, directory.at('released'), { recursive: true });
 
-  await using own = await MeasuredService.start(lic, site, ['--office', office]);
+  await using own = await MeasuredService.start(site, ['--office', office]);
   const secret = ['--secret', join(office, 'office.secret')];
-  await using pooled = database ? await MeasuredService.start(lic, site, ['--office', database, ...secret]) : undefined;
-  await using old = release
-    ? await MeasuredService.start(release.lic, site, ['--office', directory.at('released')])
-    : undefined;
-  const all = Object.entries({ [services.released]: old, [services.directory]: own, [services.database]: pooled });
+  await using pooled = database ? await MeasuredService.start(site, ['--office', database, ...secret]) : undefined;
+  const all = Object.entries({ [services.directory]: own, [services.database]: pooled });
 
   let changedFiles = 0;
   for (let round = warmUpRound; round <= rounds; round++)
@@ -79,9 +67,6 @@ export async function measureActivations({ customers, rounds }: OfficePlan, repo
   if (pooled === undefined) return;
   const memory = spread([peakResidentBytes(pooled.pid) / 1e6]);
   report.compare({ what: `a service on PostgreSQL, ${size}: memory`, unit: 'MB' }, memory, { atMost: 250 });
-  const ratios = old?.bursts.activations.map(({ ms }, round) => (pooled.bursts.activations[round]?.ms ?? NaN) / ms);
-  if (ratios !== undefined)
-    report.compare({ what: `${atOnce} activations on PostgreSQL ÷ 0.5.0, ${size}` }, spread(ratios), { atMost: 1 / 3 });
 }
 
 function reportOn(

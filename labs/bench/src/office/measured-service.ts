@@ -1,5 +1,5 @@
 import { askHttp } from '@lic/support/http-client';
-import { RunningProcess } from '@lic/support/lic-process';
+import { lic, RunningProcess } from '@lic/support/lic-process';
 import { cpuMs } from '@lic/support/process-usage';
 import { until } from '@lic/support/waiting';
 
@@ -36,14 +36,13 @@ export class MeasuredService extends RunningProcess {
   #sales: readonly Answer[] = [];
   #records: readonly Answer[] = [];
 
-  private constructor(lic: string, site: Site, options: readonly string[]) {
+  private constructor(site: Site, options: readonly string[]) {
     super(process.execPath, lic, 'office', 'serve', '--listen', '127.0.0.1:0', '-k', site.key, ...options);
     this.#site = site;
   }
 
-  /** Starts the `lic` at this path. */
-  static async start(lic: string, site: Site, options: readonly string[]): Promise<MeasuredService> {
-    const [beganMs, service] = [performance.now(), new MeasuredService(lic, site, options)];
+  static async start(site: Site, options: readonly string[]): Promise<MeasuredService> {
+    const [beganMs, service] = [performance.now(), new MeasuredService(site, options)];
     const hasStarted = (): boolean => !service.isRunning || service.lines.some((line) => line.includes('Serving'));
     await until('the service listens', hasStarted, { boundMs: 900_000 });
     service.#url = (await service.line('Serving')).replace(/.* /, '');

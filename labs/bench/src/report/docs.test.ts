@@ -9,7 +9,8 @@ import { slowestCheckout } from '../peak-load/failover.ts';
 import { renderedFiles, storedRun } from './docs.ts';
 import { withHeadlines } from './headlines.ts';
 import { withTables } from './page.ts';
-import { rowsOf, withFailoversOf, withPartsOf } from './run.ts';
+import type { Result } from './report.ts';
+import { type Run, runOf, withPartsOf } from './run.ts';
 
 const read = (path: string): string => readFileSync(inRepository(path), 'utf8');
 const [run, page, readme] = [storedRun(), read('docs/internals/benchmarks.md'), read('README.md')];
@@ -17,8 +18,17 @@ const slowest = { of: 'triad', what: slowestCheckout, clients: 2_000, transport:
 /** The stored run with other figures. */
 const other = {
   ...run,
-  rows: [slowest, ...run.rows].map((row) => ({ ...row, median: row.transport === 'tls' ? 777 : 999 })),
+  rows: run.rows.map((row) => ({ ...row, median: row.transport === 'tls' ? 777 : 999 })),
 };
+
+const storedRows = (name: string): readonly Result[] => run.rows.filter(({ part }) => part === name);
+
+/** The stored run, after one part has been measured again on another machine. */
+function remeasured(part: string, rows: readonly Result[]): Run {
+  const system = { memoryGiB: 1, kernel: '9.9', fileSystem: 'xfs', etcd: '3.9', loadBefore: 0 };
+  const machine = { processors: 8, model: 'Other', node: 'v99', ...system };
+  return withPartsOf(run, runOf('docs', { commit: 'later', machine, tlsGroup: 'X25519' }, new Map([[part, { rows }]])));
+}
 
 it.each(Object.entries(renderedFiles(run)))('%s is as `npm run bench -- --render` writes it', (path, text) => {
   expect(read(path)).toBe(text);
@@ -30,17 +40,19 @@ it('replaces the tables repeatably, and leaves the rest of the page unchanged', 
   expect(withTables(written, run)).toBe(page);
 });
 
-it('puts the figures of TLS into README.md, and leaves the rest unchanged', () => {
+it('puts the figures of TLS into README.md with two significant digits, and leaves the rest unchanged', () => {
   const changed = withHeadlines(readme, other)
     .split('\n')
     .filter((line) => !readme.includes(line));
-  expect(changed).toEqual(Array(9).fill(expect.stringMatching(/ \| 777 \S+ \|$/)));
+  expect(changed).toEqual(Array(9).fill(expect.stringMatching(/ \| 780 \S+ \|$/)));
 });
 
 it('shows the rate and the failures of many workers', () => {
   const rate = { what: 'seats of many workers', of: 'C', unit: '/s', median: 900, min: 800, max: 950 };
   const failures = { ...rate, what: 'failed checkouts of many workers in C', of: 'triad', unit: '', median: 2 };
-  expect(withTables(page, { ...run, rows: [rate, failures, ...run.rows] })).toContain('| C | 900 /s (800–950)ᵃ | 2 |');
+  const written = withTables(page, remeasured('workers', [rate, failures, ...storedRows('workers')]));
+  // The letters depend on the stored figures of the other languages.
+  expect(written).toMatch(/\| C \| 900 \/s \(800–950\)\S* \| 2 \|/);
 });
 
 it('refuses a page without markers, a README without a headline, and an incomplete run', () => {
@@ -49,29 +61,25 @@ it('refuses a page without markers, a README without a headline, and an incomple
   expect(() => withTables(page, { ...run, rows: [] })).toThrow('has not measured');
 });
 
-it('replaces only the kills and freezes with those of a later run', () => {
-  const kill = { what: 'kill -9 → next command', of: 'triad', unit: 'ms', median: 1, min: 1, max: 1 };
-  const merged = withFailoversOf(run, { ...run, commit: 'later', rows: [kill] });
-  expect(merged).toMatchObject({ commit: run.commit, failoverCommit: 'later' });
-  expect(rowsOf(merged, kill)).toEqual([kill]);
-  expect(rowsOf(merged, { what: 'silent cut → next command' })).toEqual([]);
-  expect(rowsOf(merged, { what: 'peak load: kill -9 → all seats resumed' })).toHaveLength(1);
+const storedParts = run.origins.map(({ part }) => part);
+/** The figures of `sizing` are on another page. */
+const partsOfPage = storedParts.filter((part) => part !== 'sizing');
+
+it.each(partsOfPage)('a later run of %s changes one table, and names its origin there', (part) => {
+  const doubled = storedRows(part).map((row) => ({ ...row, median: 2 * row.median }));
+  const merged = remeasured(part, doubled);
+  expect(merged.rows).toHaveLength(run.rows.length);
+  const changed = withTables(page, merged)
+    .split('<!--')
+    .filter((block) => !page.includes(block));
+  expect(changed).toEqual([
+    expect.stringContaining(' or 9.9 and etcd '),
+    expect.stringContaining(`\n\`${part}\` ran at commit later, on 8 CPUs (Other) and Node v99.`),
+  ]);
 });
 
-it("replaces only the ledger's figures with those of a later run", () => {
-  const rate = {
-    what: 'commands with the policy',
-    of: 'ledger',
-    grants: 100_000,
-    unit: '/s',
-    median: 2,
-    min: 1,
-    max: 3,
-  };
-  const merged = withPartsOf(run, { ...run, commit: 'later', rows: [rate] }, ['ledger']);
-  expect(merged).toMatchObject({ commit: run.commit, ledgerCommit: 'later', serviceCommit: run.serviceCommit });
-  expect(rowsOf(merged, rate)).toEqual([rate]);
-  expect(merged.rows).toHaveLength(run.rows.length);
+it.each(storedParts)('refuses a later run that has skipped %s, instead of showing the old figures as new', (part) => {
+  expect(() => renderedFiles(remeasured(part, []))).toThrow('has not measured');
 });
 
 it('shows frozen leaders under each tuning, in place of the comparison of unequal timeouts', () => {
@@ -79,16 +87,15 @@ it('shows frozen leaders under each tuning, in place of the comparison of unequa
     { what: freezeName(tuning), of: 'triad', unit: 'ms', median: 700, min: 600, max: 800 },
     { what: freezeName(tuning), of: 'etcd', unit: 'ms', median: 1_400, min: 1_100, max: 1_900 },
   ]);
-  const written = withTables(page, withPartsOf(run, { ...run, commit: 'later', rows }, ['freezes']));
+  const written = withTables(page, remeasured('freezes', rows));
   expect(written).toContain('| each with its defaults | 700 ms (600–800) | 1,400 ms (1,100–1,900) | 0.50 |');
   expect(written).toMatch(/^\| frozen leader, loopback .* see below \| {2}\|$/m);
-  expect(written).toContain('This table is from commit later,');
 });
 
 it('shows the slowest new checkout at peak load from a later run, unless it has failed', () => {
   const withRow = (row: typeof slowest): string =>
-    withTables(page, withPartsOf(run, { ...run, commit: 'later', rows: [row] }, ['peak-load']));
-  expect(withRow(slowest)).toMatch(/\| 2,000 \| ≈0.4 s \|.*\n\nThis table is from commit later,/);
+    withTables(page, remeasured('peak-load', [row, ...storedRows('peak-load')]));
+  expect(withRow(slowest)).toMatch(/\| 2,000 \| ≈0.4 s \|.*\n\n`peak-load` ran at commit later,/);
   expect(() => withRow({ ...slowest, median: Number.POSITIVE_INFINITY })).toThrow('no finite figure');
 });
 
@@ -108,7 +115,7 @@ it('shows the loss of a hosting process, and refuses a run in which a checkout h
       row('hosting', allBack, 75, 's'),
       row('triad', lost, 0),
     ];
-    return withTables(page, withPartsOf(run, { ...run, rows }, ['hosting-failover']));
+    return withTables(page, remeasured('hosting-failover', rows));
   };
   expect(withTimes(2)).toContain('| the slowest new checkout | ≈2 s | at most 5 s |');
   expect(() => withTimes(Number.POSITIVE_INFINITY)).toThrow('no finite figure');

@@ -14,12 +14,13 @@ const results = `${directory}/results.json`;
 const read = (path: string): string => readFileSync(inRepository(path), 'utf8');
 
 /** Stores a run beside the page: one row on each line, with four significant digits. */
-export function saveRun({ rows, ...facts }: Run): void {
+export function saveRun({ plan, origins, rows }: Run): void {
   const round = (_: string, value: unknown): unknown =>
     typeof value === 'number' && !Number.isInteger(value) ? Number(value.toPrecision(4)) : value;
-  const lines = rows.map((row) => JSON.stringify(row, round)).join(',\n');
+  const list = (items: readonly object[]): string =>
+    `[\n${items.map((item) => JSON.stringify(item, round)).join(',\n')}\n]`;
   mkdirSync(inRepository(directory), { recursive: true });
-  writeFileSync(inRepository(results), `${JSON.stringify(facts).slice(0, -1)},"rows":[\n${lines}\n]}\n`);
+  writeFileSync(inRepository(results), `{"plan":"${plan}","origins":${list(origins)},"rows":${list(rows)}}\n`);
 }
 
 export function storedRun(): Run {

@@ -1,7 +1,7 @@
 import { loopback, regions } from '../failover/networks.ts';
 import { failoverName } from '../failover/report.ts';
 import { slowestCheckout } from '../peak-load/failover.ts';
-import { figure, notMeasured, type RowQuery, type Run, rowsOf } from './run.ts';
+import { type RowQuery, type Run, rowOf } from './run.ts';
 
 /** The headline figures, by the label of their row in README.md. All are measured with TLS, which is the default. */
 const headlines: Readonly<Record<string, RowQuery>> = {
@@ -24,8 +24,13 @@ export function withHeadlines(readme: string, run: Run): string {
   for (const [label, query] of Object.entries(headlines)) {
     const index = lines.findIndex((line) => line.startsWith(`| ${label} |`));
     if (index < 0) throw new Error(`README.md has no row "${label}"`);
-    const isMissing = query.what === slowestCheckout && rowsOf(run, query).length === 0;
-    lines[index] = `| ${label} | ${isMissing ? notMeasured : figure(run, { ...query, transport: 'tls' })} |`;
+    lines[index] = `| ${label} | ${roundedFigure(run, query)} |`;
   }
   return lines.join('\n');
+}
+
+/** A median with two significant digits, since no two runs agree on more. */
+function roundedFigure(run: Run, query: RowQuery): string {
+  const { median, unit } = rowOf(run, { ...query, transport: 'tls' });
+  return `${median.toLocaleString('en', { minimumSignificantDigits: 2, maximumSignificantDigits: 2 })} ${unit}`;
 }

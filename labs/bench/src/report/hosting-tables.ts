@@ -3,37 +3,31 @@ import { hostingFigures } from '../hosting/hosted-seats.ts';
 import { plans } from '../plans.ts';
 import { table } from './markdown.ts';
 import { cell } from './noise.ts';
-import { originText } from './origin.ts';
 import { shownNumber } from './report.ts';
-import { figure, finiteRowOf, type Run, rowsOf } from './run.ts';
+import { figure, finiteRowOf, type Run } from './run.ts';
 
 /** The table of one hosting process. */
 export function hosting(run: Run): string {
   const { memory, peakMemory, core, checkout, firstSeat } = hostingFigures;
-  const figures = table(head(run), [
+  return table(head(run), [
     withGoal(run, 'memory at rest', memory),
     withoutGoal(run, 'peak memory', peakMemory),
     withGoal(run, 'share of a CPU at rest', core),
     ...comparison(run, checkout),
     ...comparison(run, firstSeat),
   ]);
-  const { processors, model, node } = run.hostingMachine ?? run.machine;
-  return `${figures}\n\nThis table is from ${processors} CPUs (${model}) and Node ${node}.`;
 }
 
 /** The table of two hosting processes, of which one is killed. */
 export function hostingFailover(run: Run): string {
   const { checkout, firstCheckout, slowestCheckout, allBack, lost } = hostingFailoverFigures;
-  if (rowsOf(run, { what: lost }).length === 0)
-    return 'The stored run lacks this part. `npm run bench -- --only hosting-failover` measures it.';
-  const figures = table(head(run), [
+  return table(head(run), [
     ...comparison(run, checkout),
     withGoal(run, 'from the kill to the first new checkout', firstCheckout),
     withGoal(run, 'the slowest new checkout', slowestCheckout),
     withoutGoal(run, 'from the kill until all holders are back', allBack),
     ['holders that have lost their seats', figure(run, { what: lost }), '0'],
   ]);
-  return `${figures}\n\n${originText(run.hostingFailoverOrigin ?? run)}`;
 }
 
 function head(run: Run): string[] {

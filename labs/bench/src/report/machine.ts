@@ -43,10 +43,13 @@ export function machineFacts(): Machine {
   };
 }
 
-/** The commit that was measured; with a `+` if files differ from it. */
+/** The commit that was measured; with a `+` if files differ from it, other than the pages that a run writes. */
 export function commitMeasured(): string {
   const commit = firstLine('git', 'rev-parse', '--short=12', 'HEAD');
-  return firstLine('git', 'status', '--porcelain', '--untracked-files=no') === '' ? commit : `${commit}+`;
+  const paths = [':/', ':/!docs', ':/!README.md'];
+  return firstLine('git', 'status', '--porcelain', '--untracked-files=no', '--', ...paths) === ''
+    ? commit
+    : `${commit}+`;
 }
 
 /** The major version of the Node in the executable and the Debian package. */

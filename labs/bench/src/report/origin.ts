@@ -1,6 +1,29 @@
-import type { Origin } from './run.ts';
+import type { Origin, Run } from './run.ts';
 
-/** The sentence below a table that has its own run. */
-export function originText({ commit, machine: { processors, model, node } }: Origin): string {
-  return `This table is from commit ${commit}, on ${processors} CPUs (${model}) and Node ${node}.`;
+/** The sentences below a table, which say where its parts were measured. Parts of one origin share a sentence. */
+export function originText(run: Run, parts: readonly string[]): string {
+  const partsByPlace = new Map<string, readonly string[]>();
+  for (const part of parts) {
+    const { commit, machine } = originOf(run, part);
+    const place = `at commit ${commit}, on ${machine.processors} CPUs (${machine.model}) and Node ${machine.node}`;
+    partsByPlace.set(place, [...(partsByPlace.get(place) ?? []), part]);
+  }
+  return [...partsByPlace].map(([place, names]) => `\`${names.join()}\` ran ${place}.`).join('\n');
+}
+
+function originOf({ origins }: Run, name: string): Origin {
+  const origin = origins.find(({ part }) => part === name);
+  if (origin === undefined) throw new Error(`the run has not measured the part ${name}`);
+  return origin;
+}
+
+/** The facts that seldom differ between parts, for the top of the page. */
+export function systemText({ plan, origins }: Run): string {
+  const all = (fact: (origin: Origin) => string | number): string => [...new Set(origins.map(fact))].join(' or ');
+  const memoryGiB = all(({ machine }) => machine.memoryGiB);
+  const kernel = all(({ machine }) => machine.kernel);
+  const etcd = all(({ machine }) => machine.etcd);
+  const group = all(({ tlsGroup }) => tlsGroup);
+  const text = `Each part ran on one machine with ${memoryGiB} GiB, Linux ${kernel} and etcd ${etcd}.\nTLS negotiated the key exchange group ${group}.`;
+  return plan === 'tiny' ? `**This is a trial run with \`--tiny\`: its figures mean nothing.** ${text}` : text;
 }

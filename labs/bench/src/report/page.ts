@@ -5,35 +5,39 @@ import { services } from '../office/activations.ts';
 import { slowestCheckout } from '../peak-load/failover.ts';
 import { plans } from '../plans.ts';
 import { contenders } from './charts.ts';
-import { freezes, hasFreezes } from './freezes-table.ts';
+import { freezes } from './freezes-table.ts';
 import { hosting, hostingFailover } from './hosting-tables.ts';
 import { table, withPart } from './markdown.ts';
 import { cell, comparedCells, ratioCell } from './noise.ts';
-import { originText } from './origin.ts';
+import { originText, systemText } from './origin.ts';
 import { shownNumber } from './report.ts';
-import { figure, finiteRowOf, notMeasured, type RowQuery, type Run, rowOf, rowsOf } from './run.ts';
+import { figure, finiteRowOf, type RowQuery, type Run, rowOf } from './run.ts';
 
 const languages = Object.keys(barePrograms);
 
+/** Each table by the name of its markers, with the parts of the benchmark that it shows. */
+const tables = {
+  throughput: { render: throughput, parts: ['throughput'] },
+  failover: { render: failover, parts: ['kills', 'regions', 'handovers'] },
+  freezes: { render: freezes, parts: ['freezes'] },
+  'peak-load': { render: peakLoad, parts: ['peak-load'] },
+  memory: { render: memory, parts: ['idle'] },
+  grants: { render: grants, parts: ['grants'] },
+  clients: { render: clients, parts: ['clients'] },
+  workers: { render: workers, parts: ['workers'] },
+  ledger: { render: ledger, parts: ['ledger'] },
+  office: { render: office, parts: ['office'] },
+  service: { render: service, parts: ['activations'] },
+  hosting: { render: hosting, parts: ['hosting'] },
+  'hosting-failover': { render: hostingFailover, parts: ['hosting-failover'] },
+};
+
 /** Replaces the generated parts of docs/internals/benchmarks.md. Throws if the page lacks their markers. */
 export function withTables(page: string, run: Run): string {
-  const parts = {
-    origin,
-    throughput,
-    failover,
-    freezes,
-    'peak-load': peakLoad,
-    memory,
-    grants,
-    clients,
-    workers,
-    ledger,
-    office,
-    service,
-    hosting,
-    'hosting-failover': hostingFailover,
-  };
-  return Object.entries(parts).reduce((text, [name, render]) => withPart(text, name, render(run)), page);
+  return Object.entries(tables).reduce(
+    (text, [name, { render, parts }]) => withPart(text, name, `${render(run)}\n\n${originText(run, parts)}`),
+    withPart(page, 'origin', systemText(run)),
+  );
 }
 
 /** The cells of figures that a reader will compare with each other. */
@@ -43,21 +47,6 @@ const compared = (run: Run, queries: readonly RowQuery[]): string[] =>
 /** The rows of a table, from its columns. */
 const rowsFrom = (names: readonly string[], ...columns: readonly (readonly string[])[]): string[][] =>
   names.map((name, at) => [name, ...columns.map((column) => column[at] ?? '')]);
-
-function origin(run: Run): string {
-  const { commit, failoverCommit, ledgerCommit, serviceCommit, hostingCommit, plan, machine, tlsGroup } = run;
-  const { processors, model, memoryGiB, kernel, node, etcd } = machine;
-  const parts = Object.entries({
-    'kills and freezes': failoverCommit,
-    'the ledger': ledgerCommit,
-    'the service': serviceCommit,
-    'hosted seats': hostingCommit,
-  });
-  const commits = parts.flatMap(([part, one]) => (one === undefined ? [] : `${part}: ${one}`));
-  const later = commits.length === 0 ? '' : ` (${commits.join('; ')})`;
-  const text = `Commit ${commit}${later}, on ${processors} CPUs (${model}) with ${memoryGiB} GiB, Linux ${kernel}, Node ${node} and etcd ${etcd}.\nTLS negotiated the key exchange group ${tlsGroup}.`;
-  return plan === 'tiny' ? `**This is a trial run with \`--tiny\`: its figures mean nothing.** ${text}` : text;
-}
 
 function throughput(run: Run): string {
   const columns = {
@@ -75,7 +64,6 @@ function throughput(run: Run): string {
 }
 
 function failover(run: Run): string {
-  const release = run.rows.find(({ of }) => of.startsWith('lic '))?.of ?? 'the newest release';
   const faults = [
     ['kills', '`kill -9`'],
     ['freezes', 'frozen leader'],
@@ -87,16 +75,15 @@ function failover(run: Run): string {
       const [own, etcd] = [row({ transport: 'tls' }), row({ of: 'etcd' })];
       const name = `${label}, ${network.name}`;
       // This row would only compare unequal timeouts, and the table of frozen leaders has the fair comparison.
-      if (fault === 'freezes' && network === loopback && hasFreezes(run))
-        return [name, ...comparedCells([own, row({ of: release })]), 'see below', ''];
-      const times = comparedCells([own, row({ of: release }), etcd]);
+      if (fault === 'freezes' && network === loopback) return [name, cell(own), 'see below', ''];
+      const times = comparedCells([own, etcd]);
       return [name, ...times, (own.median / etcd.median).toFixed(2)];
     }),
   );
   const handover = rowOf(run, { what: 'planned handover, longest wait', transport: 'tls' });
   return table(
-    ['Wait', 'lic', release, 'etcd', 'lic ÷ etcd'],
-    [...rows, ['planned handover, loopback', cell(handover), '', '', '']],
+    ['Wait', 'lic', 'etcd', 'lic ÷ etcd'],
+    [...rows, ['planned handover, loopback', cell(handover), '', '']],
   );
 }
 
@@ -104,8 +91,7 @@ function peakLoad(run: Run): string {
   const query = (what: string): RowQuery => ({ what: `peak load: ${what}`, transport: 'tls' });
   const time = (what: string): string => cell(finiteRowOf(run, query(what)));
   const { clients = 0 } = rowOf(run, { what: 'peak load: lost seats' });
-  const slowest = { what: slowestCheckout };
-  const figures = table(
+  return table(
     [
       'Clients over TLS',
       'the slowest new checkout',
@@ -116,14 +102,13 @@ function peakLoad(run: Run): string {
     [
       [
         shownNumber(clients),
-        rowsOf(run, slowest).length === 0 ? notMeasured : cell(finiteRowOf(run, slowest)),
+        cell(finiteRowOf(run, { what: slowestCheckout })),
         time('kill -9 → all seats resumed'),
         figure(run, query('lost seats')),
         time('CPU time of two servers'),
       ],
     ],
   );
-  return `${figures}\n\n${originText(run.peakLoadOrigin ?? run)}`;
 }
 
 function memory(run: Run): string {
@@ -232,7 +217,7 @@ function service(run: Run): string {
     ),
   ];
   return table(
-    ['', '0.5.0, directory', 'directory', 'PostgreSQL'],
+    ['', 'directory', 'PostgreSQL'],
     [
       ...['sales', 'activations', 'refreshes'].map((name) =>
         row(`100 ${name}`, `100 ${name} at once: the last answer`),

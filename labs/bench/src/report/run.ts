@@ -1,52 +1,44 @@
 import type { PlanName } from '../plans.ts';
 import type { Machine } from './machine.ts';
-import { type Result, shownNumber, subject } from './report.ts';
+import { type Report, type Result, shownNumber, subject } from './report.ts';
 
-/** The run that the docs show, as docs/internals/benchmarks/results.json stores it. */
-export interface Run {
+/** Where a part of the benchmark was measured. */
+export interface Origin {
+  readonly part: string;
+  readonly commit: string;
   readonly machine: Machine;
   /** The key exchange group that clients and servers negotiated. */
   readonly tlsGroup: string;
-  readonly commit: string;
-  /** The commit of the failovers, if they were measured in a later run. */
-  readonly failoverCommit?: string;
-  /** The commit of the ledger's figures, if they were measured in a later run. */
-  readonly ledgerCommit?: string;
-  /** The commit of the vendor's service, if it was measured in a later run. */
-  readonly serviceCommit?: string;
-  /** The commit and the machine of hosted seats, if they were measured in a later run. */
-  readonly hostingCommit?: string;
-  readonly hostingMachine?: Machine;
-  /** Where the parts `freezes`, `peak-load` and `hosting-failover` were measured, if that was in a later run. */
-  readonly freezesOrigin?: Origin;
-  readonly peakLoadOrigin?: Origin;
-  readonly hostingFailoverOrigin?: Origin;
+}
+
+/** The figures that the docs show, as docs/internals/benchmarks/results.json stores them. */
+export interface Run {
   readonly plan: PlanName;
-  readonly rows: readonly Result[];
+  readonly origins: readonly Origin[];
+  readonly rows: readonly (Result & { readonly part: string })[];
 }
 
-export type Origin = Pick<Run, 'commit' | 'machine'>;
-
-/** Replaces the kills and freezes of a run with those of a later one. */
-export function withFailoversOf(run: Run, later: Run): Run {
-  const others = run.rows.filter(({ what }) => !/^(kill -9|silent cut) → /.test(what));
-  return { ...run, failoverCommit: later.commit, rows: [...others, ...later.rows] };
-}
-
-/** Replaces the figures of the parts that may be measured alone with those that a later run has. */
-export function withPartsOf(run: Run, later: Run, parts: readonly string[]): Run {
-  const keyOf = (row: Result): string => `${row.of} ${subject(row)}`;
-  const replaced = new Set(later.rows.map(keyOf));
-  const origin = { commit: later.commit, machine: later.machine };
+/** Makes a run from the report of each measured part. */
+export function runOf(
+  plan: PlanName,
+  origin: Omit<Origin, 'part'>,
+  reports: ReadonlyMap<string, Pick<Report, 'rows'>>,
+): Run {
   return {
-    ...run,
-    ...(parts.includes('freezes') && { freezesOrigin: origin }),
-    ...(parts.includes('peak-load') && { peakLoadOrigin: origin }),
-    ...(parts.includes('hosting-failover') && { hostingFailoverOrigin: origin }),
-    ...(parts.includes('ledger') && { ledgerCommit: later.commit }),
-    ...(parts.includes('activations') && { serviceCommit: later.commit }),
-    ...(parts.includes('hosting') && { hostingCommit: later.commit, hostingMachine: later.machine }),
-    rows: [...run.rows.filter((row) => !replaced.has(keyOf(row))), ...later.rows],
+    plan,
+    origins: [...reports.keys()].map((part) => ({ part, ...origin })),
+    rows: [...reports].flatMap(([part, { rows }]) => rows.map((row) => ({ part, ...row }))),
+  };
+}
+
+/** Replaces the origin and all rows of each part that a later run has measured. */
+export function withPartsOf(run: Run, later: Run): Run {
+  const replaced = new Set(later.origins.map(({ part }) => part));
+  const isKept = ({ part }: { readonly part: string }): boolean => !replaced.has(part);
+  return {
+    plan: run.plan,
+    origins: [...run.origins.filter(isKept), ...later.origins],
+    rows: [...run.rows.filter(isKept), ...later.rows],
   };
 }
 
@@ -78,9 +70,6 @@ export function finiteRowOf(run: Run, query: RowQuery): Result {
   if (!Number.isFinite(row.median)) throw new Error(`the run has no finite figure for "${query.what}"`);
   return row;
 }
-
-/** Stands for the slowest new checkout at peak load, if the stored run lacks it. */
-export const notMeasured = 'not measured';
 
 /** A row's median with its unit. */
 export function figure(run: Run, query: RowQuery): string {

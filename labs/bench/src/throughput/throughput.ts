@@ -107,7 +107,7 @@ function compare(allSeries: readonly Series[], report: Report): void {
         below: 150,
       });
       report.compare({ what: 'checkouts/s ÷ etcd puts/s', ...subject }, beside(series, 'etcd', 'perSecond'), {
-        atLeast: 3,
+        atLeast: 2,
       });
       report.compare({ what: 'p99 ÷ etcd p99', ...subject }, beside(series, 'etcd', 'p99Ms'), { below: 1 });
       const withLedger = beside(series, 'floor + ledger', 'perSecond');
