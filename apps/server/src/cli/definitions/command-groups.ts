@@ -19,7 +19,7 @@ export const commandGroups = {
     setup: 'set up and start a server with a license key',
     identity: "generate or show this server's key and host id",
     init: 'check and write the configuration of a server',
-    serve: 'run one server',
+    serve: 'run one license server from its configuration file',
     form: 'form a triad with two of three servers',
     site: 'serve several vendors on the same machines',
     drain: 'keep a server from being in control, for maintenance',
@@ -77,19 +77,9 @@ type CommandName = { [Heading in keyof Groups]: keyof Groups[Heading] }[keyof Gr
 /** The name of a command that has a group, and its arguments. */
 export type CommandUsage = CommandName | `${CommandName} ${string}`;
 
-/** The commands that most people need. With their headings they fit a terminal of 24 lines. */
-export const commonCommands: ReadonlySet<string> = new Set<CommandName>([
-  'triad',
-  'status',
-  'run',
-  'setup',
-  'license',
-  'policy',
-  'console',
-  'report',
-  'explain',
-  'keygen',
-  'office',
-  'sell',
-  'issue',
-]);
+/** The commands that most people need. They have fewer headings, so that the help fits a terminal of 24 lines. */
+export const commonCommands: Readonly<Record<string, readonly CommandName[]>> = {
+  'To start with': ['triad', 'checkout', 'run', 'status'],
+  'For administrators': ['setup', 'serve', 'license', 'policy', 'console', 'report', 'explain'],
+  'For vendors': ['keygen', 'office', 'sell', 'issue'],
+};

@@ -8,13 +8,19 @@ const listed = (help: string): string[] => help.match(/(?<=^ {2})\S+/gm) ?? [];
 
 it('shows the common commands on a screen of 80 by 24, with a line left for the prompt', async () => {
   const { stdout } = await lic('--help');
-  expect(new Set(listed(stdout))).toEqual(commonCommands);
+  expect(listed(stdout)).toEqual(Object.values(commonCommands).flat());
   expect(stdout).toMatch(/For vendors:\n +keygen .*\n +office .*\n +sell .*\n +issue /);
   expect(stdout).toContain('lic help --all');
   expect(stdout).not.toMatch(/.{81}/);
   expect(stdout.trimEnd().split('\n').length).toBeLessThan(24);
   expect(await lic('help')).toMatchObject({ code: 0, stdout });
   expect(await lic()).toMatchObject({ code: 2, stderr: stdout });
+});
+
+it('says first what lic is, and shows how to run a server and take a seat', async () => {
+  const { stdout } = await lic('--help');
+  expect(stdout).toMatch(/^lic is a license server /);
+  expect(listed(stdout)).toEqual(expect.arrayContaining(['serve', 'checkout']));
 });
 
 it('lists every command in exactly one group with --all', async () => {

@@ -12,35 +12,34 @@ export function addHelp(program: Command): void {
     .option('-a, --all', 'list all commands')
     .allowUnknownOption()
     .action(async ([name, ...words], { all }) => {
-      if (name === undefined) return writeOut(all ? allCommands(program) : firstScreen());
+      if (name === undefined) return writeOut(all ? allCommands(program) : firstScreen(program));
       const command = subcommand(program, name);
       // Commander reports the unknown command, and suggests a similar one.
       if (command === undefined) await program.parseAsync(['--', name], { from: 'user' });
       else words.reduce((parent, word) => subcommand(parent, word) ?? parent, command).outputHelp();
     });
-  program.configureHelp({ formatHelp: firstScreen });
+  program.configureHelp({ formatHelp: () => firstScreen(program) });
 }
 
 function subcommand(parent: CommandUnknownOpts, name: string): CommandUnknownOpts | undefined {
   return parent.commands.find((command) => command.name() === name);
 }
 
-function firstScreen(): string {
-  const common = groupTexts((name) => commonCommands.has(name)).join('\n');
-  return `${usage}\n${common}\n\nAll commands: lic help --all. Options: lic help COMMAND.\n`;
+function firstScreen(program: Command): string {
+  const common = groupTexts(Object.entries(commonCommands)).join('\n');
+  return `${program.description()}\n${usage}\n\n${common}\n\nAll commands: lic help --all. Options: lic help COMMAND.\n`;
 }
 
 function allCommands(program: Command): string {
-  return [usage, program.description(), ...groupTexts(() => true), 'Options: lic help COMMAND.\n'].join('\n\n');
+  const groups = Object.entries(commandGroups).map(([heading, group]): Group => [heading, Object.keys(group)]);
+  return [`${program.description()}\n${usage}`, ...groupTexts(groups), 'Options: lic help COMMAND.\n'].join('\n\n');
 }
 
-function groupTexts(isShown: (name: string) => boolean): readonly string[] {
-  const names = Object.values(commandGroups).flatMap(Object.keys).filter(isShown);
-  const width = Math.max(...names.map(({ length }) => length));
-  return Object.entries(commandGroups).flatMap(([heading, summaries]) => {
-    const lines = Object.entries(summaries)
-      .filter(([name]) => isShown(name))
-      .map(([name, summary]) => `  ${name.padEnd(width)}  ${summary}`);
-    return lines.length === 0 ? [] : [[`${heading}:`, ...lines].join('\n')];
-  });
+type Group = readonly [heading: string, names: readonly string[]];
+
+function groupTexts(groups: readonly Group[]): readonly string[] {
+  const summaries = new Map(Object.values(commandGroups).flatMap((group) => Object.entries<string>(group)));
+  const width = Math.max(...groups.flatMap(([, names]) => names).map(({ length }) => length));
+  const lineOf = (name: string): string => `  ${name.padEnd(width)}  ${summaries.get(name)}`;
+  return groups.map(([heading, names]) => [`${heading}:`, ...names.map(lineOf)].join('\n'));
 }
