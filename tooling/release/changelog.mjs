@@ -49,7 +49,7 @@ export const pendingChanges = () =>
     .map((file) => parseChangeset(file, readFileSync(join(root, '.changeset', file), 'utf8')));
 
 /**
- * An entry begins with the products that it concerns, and ends with the other packages, which few readers look for.
+ * An entry begins with the products that it concerns. It names other packages only if it concerns no product.
  *
  * @param {Change} change
  * @param {readonly string[]} parts
@@ -58,9 +58,8 @@ const entryOf = ({ packages, text }, parts) => {
   const body = text.replaceAll(/\n(?=.)/g, '\n  ');
   if (parts.every((name) => packages.includes(name))) return `- **${everyPart}:** ${body}`;
   const products = [...productTitles.keys()].filter((name) => packages.includes(name));
-  const others = packages.filter((name) => !productTitles.has(name)).toSorted();
-  const [first, last] = [products, others].map((names) => names.map(titleOf).join(', ')).filter(Boolean);
-  return `- **${first}:** ${body}${last === undefined ? '' : ` (Also in ${last}.)`}`;
+  const named = products.length > 0 ? products : packages.toSorted();
+  return `- **${named.map(titleOf).join(', ')}:** ${body}`;
 };
 
 /** Numbered changesets are the main news, and come first. The others are grouped by product. @param {Change} change */
@@ -91,8 +90,15 @@ export const withVersion = (changelog, { version, changes, parts }) => {
   return `${blocks.map((block) => block.trimEnd()).join('\n\n')}\n`;
 };
 
-/** Whether these sections of the changelog have an entry for a package. @param {string} sections @param {string} name */
-export const hasEntryFor = (sections, name) =>
-  (sections.match(/(?<=^- \*\*).+?(?=:\*\*)|(?<=\(Also in ).+(?=\.\)$)/gm) ?? [])
+/**
+ * Whether these sections of the changelog have an entry that may describe a package. A product must be named. Any
+ * other package may also be behind the entry of a product.
+ *
+ * @param {string} sections @param {string} name
+ */
+export const hasEntryFor = (sections, name) => {
+  const accepted = [everyPart, titleOf(name), ...(productTitles.has(name) ? [] : productTitles.values())];
+  return (sections.match(/(?<=^- \*\*).+?(?=:\*\*)/gm) ?? [])
     .flatMap((titles) => titles.split(', '))
-    .some((title) => title === everyPart || title === titleOf(name));
+    .some((title) => accepted.includes(title));
+};

@@ -36,7 +36,7 @@ This version has backups.
 ### New
 
 - **Server, C:** Backups,
-  in one file. (Also in \`core\`.)
+  in one file.
 
 ### Fixed
 
@@ -56,7 +56,7 @@ test('numbered changesets come first, the others follow by product, and empty gr
   expect(changelog.match(/(?<=\*\* |### ).+/g)).toEqual(['New', 'first', 'second', 'third', 'fourth', 'fifth']);
 });
 
-test.for(['core', 'client-cpp', 'server client-c core', 'server client-c client-cpp core'])(
+test.for(['core', 'client-cpp core', 'server client-c core', 'server client-c client-cpp core'])(
   'an entry for %s counts for exactly these parts',
   (names) => {
     const changelog = bumped(['a', names, 'patch', 'Unlike C, `core` and\nthe Server.']);

@@ -41,10 +41,13 @@ test.for([
   expect(check('clients/c/src/client.c', { changeset })).toThrow('@lic/client-c,');
 });
 
-test('after a bump, the new version of the changelog has to have an entry for the part', () => {
-  const path = 'packages/core/src/index.ts';
-  expect(check(path, { newer: '## 0.4.0\n\n### Fixed\n\n- **Server:** A crash.\n\n' })).toThrow('@lic/core');
-  expect(check(path, { newer: '## 0.4.0\n\n### Fixed\n\n- **`core`:** A crash.\n\n' })).not.toThrow();
+test('after a bump, a product needs its own entry, and another package may be behind that of a product', () => {
+  const entryFor = (title: string) => ({ newer: `## 0.4.0\n\n### Fixed\n\n- **${title}:** A crash.\n\n` });
+  expect(check('clients/c/src/client.c', entryFor('Server'))).toThrow('@lic/client-c');
+  expect(check('clients/c/src/client.c', entryFor('Server, C'))).not.toThrow();
+  expect(check('packages/core/src/index.ts', entryFor('`usage`'))).toThrow('@lic/core');
+  expect(check('packages/core/src/index.ts', entryFor('`core`'))).not.toThrow();
+  expect(check('packages/core/src/index.ts', entryFor('Server'))).not.toThrow();
 });
 
 test.for([
