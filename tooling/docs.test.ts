@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, posix, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { anchorOf, linkPattern, sectionsOf } from './markdown.mjs';
+import { versions } from './release/versions.mjs';
 import { sourceFiles } from './source-files.mjs';
 
 const root = resolve(import.meta.dirname, '..');
@@ -29,6 +30,26 @@ it('docs/README.md lists each page of the manual and each client once', () => {
   const listed = sections.flatMap(({ entries }) => entries.map(({ path }) => posix.join('docs', path)));
   const pattern = /^(docs\/(?!README).+|clients\/\w+\/README)\.md$/;
   expect(listed.filter((path) => pattern.test(path)).sort()).toEqual(sourceFiles(pattern));
+});
+
+/** The pages whose subject is the releases. All others describe today's product. */
+const aboutReleases = [
+  '.changeset/',
+  'CHANGELOG.md',
+  'docs/guides/upgrading.md',
+  'docs/reference/versions.md',
+  'labs/e2e/src/released/samples/README.md',
+];
+
+it('only the pages about releases name a version of lic', () => {
+  const names = new Set(versions.map(({ version }) => version));
+  const found = documents
+    .filter((document) => !aboutReleases.some((path) => document.startsWith(path)))
+    .flatMap((document) => {
+      const numbers = readFileSync(join(root, document), 'utf8').match(/\d+(\.\d+)+/g) ?? [];
+      return numbers.filter((number) => names.has(number)).map((version) => `${document}: ${version}`);
+    });
+  expect(found, 'move these to docs/guides/upgrading.md or docs/reference/versions.md').toEqual([]);
 });
 
 const sources = sourceFiles(/\.(ts|mjs|pml|py)$/);

@@ -3,7 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../process.mjs';
 
-const [header = [], , ...rows] = readFileSync(join(root, 'docs/reference/versions.md'), 'utf8')
+const [firstSection = ''] = readFileSync(join(root, 'docs/reference/versions.md'), 'utf8').split('\n## ');
+const [header = [], , ...rows] = firstSection
   .split('\n')
   .filter((line) => line.startsWith('|'))
   .map((line) => line.split(/ ?\| ?/).slice(1, -1));

@@ -427,7 +427,7 @@ export const noticeCodes = {
   },
   OTHER: {
     severity: 'warning',
-    meaning: 'A notice from a server of 0.0.0, whose notices have no codes.',
+    meaning: 'A notice from an older server, whose notices have no codes.',
     advice: 'The log of the server has details.',
   },
 } as const satisfies Record<string, NoticeCodeEntry>;

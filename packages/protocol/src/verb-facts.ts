@@ -82,7 +82,7 @@ export const licenseChange = () =>
   });
 
 export const revision = () =>
-  z.string().optional().describe('identifies the policy that is in force after the request, or is `none`; since 0.2.0');
+  z.string().optional().describe('identifies the policy that is in force after the request, or is `none`');
 
 export const policyPreview = () =>
   z.object({
@@ -100,7 +100,7 @@ export const policyPreview = () =>
         }),
       )
       .optional()
-      .describe('who joins and leaves each group; since 0.2.0'),
+      .describe('who joins and leaves each group'),
     prices: z.object({ added: texts(), removed: texts() }).optional(),
     directoryGroups: z
       .object({ added: texts(), removed: texts() })

@@ -34,7 +34,7 @@ export const licensesSchema = z.object({
       vendor: z.string(),
       licensee: z.string(),
       issuedAt: z.string(),
-      features: z.int().optional().describe('how many it has; absent before 0.2.0, like the following fields'),
+      features: z.int().optional().describe('how many it has'),
       startsAt: z.string().optional().describe('when its first feature starts; absent if one has no start'),
       endsAt: z.string().optional().describe('when its last feature expires; absent if one is permanent'),
       supersededBy: z.string().optional().describe('the license in the list because of which it does not count'),
@@ -132,7 +132,7 @@ export const actPageSchema = pageOf(
       .optional()
       .describe('the request as data, from ledger version 12 on'),
     done: z.string().optional().describe('when it was done, if it was recorded later'),
-    text: z.string().optional().describe("a sentence, such as `revoked ann's seat of cad`; absent before 0.2.0"),
+    text: z.string().optional().describe("a sentence, such as `revoked ann's seat of cad`"),
     refused: z.string().optional().describe('the code with which it was refused'),
   }),
 );

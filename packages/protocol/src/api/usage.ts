@@ -152,11 +152,8 @@ export const usageSchema = z.object({
   from: z.string().nullable().describe('the start of the part of the period that has records; null if there are none'),
   to: z.string().nullable(),
   zone: z.string(),
-  target: z.number().optional().describe('the target of the advice, in percent; absent up to 0.3.0'),
-  features: z
-    .array(featureUseSchema)
-    .optional()
-    .describe('all that was licensed in the period, used or not; absent before 0.2.0, like `groups`'),
+  target: z.number().optional().describe('the target of the advice, in percent'),
+  features: z.array(featureUseSchema).optional().describe('all that was licensed in the period, used or not'),
   pools: z.array(poolSchema),
   users: z.array(
     z.object({
@@ -211,7 +208,7 @@ export const usageSchema = z.object({
   longHolds: z
     .array(longHoldsSchema)
     .optional()
-    .describe('who had held seats for 10 hours or more while others were short; absent up to 0.3.0'),
+    .describe('who had held seats for 10 hours or more while others were short'),
   incidents: z
     .array(
       z.object({
