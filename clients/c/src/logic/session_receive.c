@@ -34,12 +34,20 @@ static void update_waiting(struct session *session) {
   session->waiting_since_ms = lesser(sent_ms(oldest_sent(session)), sent_ms(&session->heartbeat));
 }
 
+static bool has_request_in_flight(const struct session *session) {
+  for (const struct call *call = session->calls->first; call != NULL; call = call->next) {
+    if (call->stage == STAGE_IN_FLIGHT) return true;
+  }
+  return false;
+}
+
 /** The server has answered a message that was sent then. */
 static void note_answer(struct session *session, const struct json *answer, struct instant sent) {
   const char *receipt = json_text_or(answer, "receipt", NULL);
   if (receipt != NULL && strlen(receipt) < RECEIPT_SIZE) text_copy(session->receipt, RECEIPT_SIZE, receipt);
   session->pause_ms = 0;
-  session->is_busy = false;
+  // A server whose disk is full answers heartbeats, and still refuses the requests in flight.
+  if (!message_is(answer, "heartbeatAnswer") || !has_request_in_flight(session)) session->is_busy = false;
   session->answer_ms = now_ms(session) - sent.monotonic_ms;
   update_waiting(session);
 }

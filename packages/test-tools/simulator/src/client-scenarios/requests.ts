@@ -1,4 +1,16 @@
-import { error, failoverMs, firstRequest, grant, granted, holding, kill, reply, resumes, start } from './servers.ts';
+import {
+  error,
+  failoverMs,
+  firstRequest,
+  grant,
+  granted,
+  heartbeatAnswer,
+  holding,
+  kill,
+  reply,
+  resumes,
+  start,
+} from './servers.ts';
 import {
   answer,
   call,
@@ -14,6 +26,11 @@ import {
 } from './steps.ts';
 import { setup } from './values.ts';
 
+const storeFull = {
+  message: "The vendor's storage for hosted seats is full, so no seat can be taken or returned now.",
+  retryable: true,
+  details: { reason: 'STORE_FULL' },
+};
 const solve = { feature: 'solve' };
 const denial = { code: 'NO_SEATS', feature: 'compare', message: 'No seat is free.', requested: 1 };
 const place = { id: 'q1', feature: 'compare', count: 1, checkoutSeq: 1, position: 3, untilMs: setup.wallMs + 300_000 };
@@ -208,6 +225,27 @@ export const requestScenarios: readonly Scenario[] = [
       ]),
     ],
   },
+  // The lease and a client's jitter decide whether a heartbeat's answer is the last message before the call gives up.
+  ...[3_600, 5_000].map((leaseMs) => ({
+    name: `a call names the server's full disk, although heartbeats renew a lease of ${leaseMs} ms`,
+    guarantees: ['I5'],
+    steps: [
+      firstRequest(),
+      answer(1, 'heartbeat', null),
+      resumes(1, [grant(1, { leaseMs })]),
+      granted('first', grant(1, { leaseMs })),
+      result('a', 'OK'),
+      answer(1, 'checkout', error('it', 'BUSY', storeFull)),
+      checkout('b'),
+      // A heartbeat has to be confirmed, so its answer follows the refusal of a request that was sent with it.
+      Array.from({ length: 12 }, () => [
+        expect({ t: 'heartbeat' }, { withinMs: leaseMs, as: 'beat' }),
+        send(heartbeatAnswer('beat', { leaseMs }), 'beat'),
+      ]),
+      answer(1, 'heartbeat', heartbeatAnswer('it', { leaseMs })),
+      expect({ t: 'result', call: 'b', says: [storeFull.message] }, { withinMs: 31_000 }),
+    ],
+  })),
   {
     name: 'a consumption is repeated under its id',
     guarantees: ['I5'],

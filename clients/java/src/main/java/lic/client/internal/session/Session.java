@@ -69,7 +69,7 @@ final class Session {
     return isBound;
   }
 
-  /** Whether the server's last answer was that it is overloaded. */
+  /** Whether the server has refused the pending requests as busy. */
   boolean isBusy() {
     return isBusy;
   }
@@ -322,7 +322,10 @@ final class Session {
   private void confirm(ServerMessage answer, Moment asked) {
     pauseMs = PAUSE_MS_MIN;
     refusedSinceMs = Double.POSITIVE_INFINITY;
-    isBusy = false;
+    // A server whose disk is full answers heartbeats, and still refuses the pending requests.
+    if (!(answer.body() instanceof Body.HeartbeatAnswer) || requests.oldest() == null) {
+      isBusy = false;
+    }
     if (!UNCONFIRMING.contains(answer.type())) {
       calls.holdings.lease.confirm(asked, answer.leaseExtensionMs(), !isBound);
     }
