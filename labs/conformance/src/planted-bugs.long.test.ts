@@ -100,7 +100,7 @@ const plantedBugs: readonly PlantedBug[] = [
     name: 'explains a refusal with an old outage',
     edit: ['hosted-source.ts', 'refusingAddressIn(error) !== undefined', 'false'],
     scenario: 'hosted seats: ordinary day: a call that is refused during the pause',
-    reason: 'have not caused a refresh',
+    reason: 'to have "are paused."',
   },
   {
     name: 'words the checkin of a hosted seat as for a triad',
@@ -112,7 +112,7 @@ const plantedBugs: readonly PlantedBug[] = [
     name: 'lets a quiet connection hide a login page',
     edit: ['address-book.ts', 'link === null || !isOpen(link)', 'true'],
     scenario: 'ordinary day: a quiet connection',
-    reason: 'have not caused the advice',
+    reason: 'The advice is wrong',
   },
   {
     name: 'has a driver that ignores unknown fields',

@@ -5,7 +5,7 @@ import { releasedClients } from './clients/released.ts';
 import { expectFailure } from './runner/expectations.ts';
 import { type Result, runSuite } from './runner/run-suite.ts';
 import type { Scenario, TriadScenario } from './runner/scenario.ts';
-import { crashWithSeat, earlierProgram, longLease } from './scenarios/crashes.ts';
+import { crashWithSeat, earlierProgram, longLease, untilHolderIsMissed } from './scenarios/crashes.ts';
 import { personalKeysScenario } from './scenarios/hosted/personal-keys.ts';
 import { chosenClients, testResults } from './testing/suite-tests.ts';
 
@@ -21,7 +21,8 @@ const crashScenarios: readonly TriadScenario[] = [
       await crashWithSeat(player, triad, feature('solve'));
       const product = await player.open(triad);
       const seat = await product.checkout(feature('mesh'));
-      await expectFailure(() => product.checkout(feature('solve')), 'NO_SEATS', earlierProgram);
+      await untilHolderIsMissed(player, triad, feature('solve'));
+      await expectFailure(product.checkout(feature('solve')), 'NO_SEATS', earlierProgram);
       await seat.expectKept();
     },
   },

@@ -21,7 +21,15 @@ export function explanation({ reason, evidence }: Result): string {
   return [...reason.trimEnd().split('\n'), ...evidence.map((line) => `  ${line}`)].map(printable).join('\n');
 }
 
-/** The failures, then a line for each client. */
+/** A block for each time that a scenario has started again. */
+export function replayNotes({ client, scenario, replays = [] }: Result): string[] {
+  return replays.map((reason) => {
+    const lines = reason.split('\n').map((line) => `  ${printable(line)}\n`);
+    return `${client.name} played "${scenario.name}" again, because the machine stalled\n${lines.join('')}`;
+  });
+}
+
+/** The replays and the failures, then a line for each client. */
 export function summary(clients: readonly ClientUnderTest[], results: readonly Result[]): string {
   const failures = new Map<string, { readonly first: Result; readonly count: number }>();
   for (const result of results.filter(({ outcome }) => outcome === 'failed')) {
@@ -35,7 +43,7 @@ export function summary(clients: readonly ClientUnderTest[], results: readonly R
     return `${title}\n${explanation(first).replaceAll(/^/gm, '  ')}\n`;
   });
   const totals = clients.map((client) => `${client.name}: ${totalOf(results.filter((one) => one.client === client))}`);
-  return [...blocks, ...totals].join('\n');
+  return [...results.flatMap(replayNotes), ...blocks, ...totals].join('\n');
 }
 
 function totalOf(results: readonly Result[]): string {

@@ -1,4 +1,4 @@
-import { expectEqual, expectError, expectFailure, expectThat } from '../runner/expectations.ts';
+import { expectEqual, expectFailure } from '../runner/expectations.ts';
 import type { Player, ProductOptions } from '../runner/player.ts';
 import type { FakeScenario } from '../runner/scenario.ts';
 import { Workstation } from '../runner/workstation.ts';
@@ -36,8 +36,7 @@ async function work(company: Company, laptop: Workstation, options?: ProductOpti
 
 async function expectActivationError(company: Company, laptop: Workstation, options: ProductOptions, text: string) {
   const product = await laptop.open(company, options);
-  const { message } = await expectError(product.activate(company.key), unavailable);
-  expectThat(message.includes(text), `Expected the message to have "${text}".\n${message.replaceAll('. ', '.\n')}`);
+  await expectFailure(product.activate(company.key), unavailable, text);
 }
 
 function passwordScenario(company: Company, { user, password }: (typeof accounts)[number]): FakeScenario {
@@ -51,14 +50,14 @@ function passwordScenario(company: Company, { user, password }: (typeof accounts
         activation: 'https://forbidden.acme.test',
         vendorKeys: company.vendorKeys,
       });
-      await expectFailure(() => forbidden.refresh(), unavailable, '403');
+      await expectFailure(forbidden.refresh(), unavailable, '403');
       expectEqual('the number of .attempt files', (await laptop.files(/\.attempt$/)).length, 1);
 
       const mistyped = `${password}x`;
       const activationProxy = proxyFor(user, mistyped);
       await expectActivationError(company, laptop, { activationProxy }, '407');
-      const product = await laptop.open(company, { activationProxy, controlWaitMs: 1_000 });
-      await expectFailure(() => product.checkout('solve'), 'NO_SERVER', '407');
+      const product = await laptop.open(company, { activationProxy, ...impatient });
+      await product.timed(() => expectFailure(product.checkout('solve'), 'NO_SERVER', '407'));
       await laptop.expectKeptSecret([company.key, ...spellingsOf(user, password), ...spellingsOf(user, mistyped)]);
     },
   };
@@ -83,7 +82,7 @@ export function companyScenarios(company: Company): readonly FakeScenario[] {
         const laptop = await Workstation.start(player, { HTTPS_PROXY: proxyAt(squidPorts.inspecting) });
         const product = await laptop.open(company, impatient);
         await product.activate(company.key);
-        await expectFailure(() => product.checkout('solve'), 'NO_SERVER', inspectionAdvice(seatsDomain));
+        await product.timed(() => expectFailure(product.checkout('solve'), 'NO_SERVER', inspectionAdvice(seatsDomain)));
         await work(company, laptop, { activationProxy: proxyAt(squidPorts.exempting) });
       },
     },
@@ -95,7 +94,9 @@ export function companyScenarios(company: Company): readonly FakeScenario[] {
         const activationProxy = proxyAt(deadPort);
         await expectActivationError(company, laptop, { activationProxy }, company.activation);
         const product = await laptop.open(company, { activationProxy, ...impatient });
-        await expectFailure(() => product.checkout('solve'), 'NO_SERVER', 'The hosted seats are out of reach.');
+        await product.timed(() =>
+          expectFailure(product.checkout('solve'), 'NO_SERVER', 'The hosted seats are out of reach.'),
+        );
       },
     },
     {
@@ -124,8 +125,8 @@ export function companyScenarios(company: Company): readonly FakeScenario[] {
         const advice = 'If this network needs a proxy, name it in HTTPS_PROXY.';
         await expectActivationError(company, laptop, {}, advice);
         await work(company, laptop, { activationProxy: proxyAt(squidPorts.userAgent) });
-        const product = await laptop.open(company, { controlWaitMs: 1_000 });
-        await expectFailure(() => product.checkout('solve'), 'NO_SERVER', advice);
+        const product = await laptop.open(company, impatient);
+        await product.timed(() => expectFailure(product.checkout('solve'), 'NO_SERVER', advice));
       },
     },
     {
@@ -137,7 +138,7 @@ export function companyScenarios(company: Company): readonly FakeScenario[] {
         const advice = 'https_proxy is ignored: only http:// proxies are supported.';
         await expectActivationError(company, laptop, {}, advice);
         const job = await laptop.open(company);
-        await expectFailure(() => job.checkout('solve'), unavailable, advice);
+        await expectFailure(job.checkout('solve'), unavailable, advice);
         await laptop.expectKeptSecret([company.key, proxyHost, ...spellingsOf(user, password)]);
       },
     },

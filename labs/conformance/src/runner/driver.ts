@@ -61,6 +61,10 @@ export class Driver {
     );
   }
 
+  get pid(): number | undefined {
+    return this.#child.pid;
+  }
+
   /** Whether it has exited, or broken the protocol. */
   get hasFailed(): boolean {
     return this.#failure !== undefined;

@@ -45,25 +45,10 @@ export async function expectError(
   throw new Error(`${wanted}. ${error instanceof Error ? error.message : show(error)}`);
 }
 
-/** How often a call with a short wait is made. A new JVM on a busy machine needs several seconds for its first hello. */
-const callsMax = 12;
-
-/**
- * Throws unless the call fails with this code, and with a message that has this text. A busy machine may let a call with a
- * short wait end before it has learnt the cause, so the call is repeated.
- */
-export async function expectFailure(call: () => Promise<unknown>, code: string, text: string): Promise<void> {
-  for (let calls = 1; ; calls++) {
-    const { message } = await expectError(call(), code);
-    if (message.includes(text)) return;
-    expectThat(calls < callsMax, `Expected the message to have "${text}".\n${message.replaceAll('. ', '.\n')}`);
-  }
-}
-
-/** Repeats a call with a short wait until it has had an effect, which a busy machine may delay. Errors of `call` pass. */
-export async function repeatUntil(effect: string, isSo: () => boolean, call: () => Promise<unknown>): Promise<void> {
-  for (let calls = 0; !isSo(); calls++) {
-    expectThat(calls < callsMax, `${callsMax} calls have not caused ${effect}.`);
-    await call();
-  }
+/** Throws unless the call fails with this code, and with a message that has this text. */
+export async function expectFailure(call: Promise<unknown>, code: string, text: string): Promise<Refusal> {
+  const refusal = await expectError(call, code);
+  const { message } = refusal;
+  expectThat(message.includes(text), `Expected the message to have "${text}".\n${message.replaceAll('. ', '.\n')}`);
+  return refusal;
 }

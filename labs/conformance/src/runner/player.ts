@@ -1,6 +1,7 @@
 import type { FakeServerOptions } from '@lic/support/fake-server';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import type { Fields } from '../driver-protocol.ts';
+import { features } from '../scenarios/terms.ts';
 import { Gate } from '../servers/gate.ts';
 import type { Target } from '../servers/servers.ts';
 import { TlsFake } from '../servers/tls-fake.ts';
@@ -11,9 +12,13 @@ import type { Trace } from './trace.ts';
 /** What a product differs in. */
 export type ProductOptions = Partial<Omit<Fields<'open'>, 'client'>> & { readonly driver?: Driver };
 
+const warmDrivers = new WeakSet<Driver>();
+
 /** One client library in one scenario. Whatever it starts ends with the scenario. */
 export class Player {
   readonly trace: Trace;
+  /** The reason for each time that the scenario has started again. */
+  readonly replays: string[] = [];
   readonly #channel: Channel;
   readonly #start: (variables: NodeJS.ProcessEnv) => Driver;
   readonly #drivers: Driver[] = [];
@@ -46,6 +51,15 @@ export class Player {
   /** Creates a client, and takes one seat with it. */
   async checkout(target: Target, feature: string, options: ProductOptions = {}): Promise<Seat> {
     return (await this.open(target, options)).checkout(feature);
+  }
+
+  /** Lets a driver load its code for TLS and signatures, for which a new JVM needs longer than a short wait lasts. */
+  async warmUp(driver = this.#channel.driver): Promise<void> {
+    if (warmDrivers.has(driver)) return;
+    const product = await this.open(await this.fake({ features }), { driver });
+    await product.checkout('compare');
+    await product.close();
+    warmDrivers.add(driver);
   }
 
   /** Opens a borrow on `desk`. */

@@ -1,7 +1,9 @@
 import { sleep } from '@lic/support/waiting';
 import type { ActivationFacts, Answer, Command, DriverEvent, Fields, SeatFacts } from '../driver-protocol.ts';
 import type { Call, Driver } from './driver.ts';
-import { expectEqual, expectThat, Refusal, repeatUntil } from './expectations.ts';
+import { expectEqual, expectThat, Refusal } from './expectations.ts';
+import { failureAfter } from './replays.ts';
+import { type Stall, watchStall } from './stall-watch.ts';
 import type { Trace } from './trace.ts';
 
 /** The seats of one feature that a product asks for. */
@@ -121,15 +123,17 @@ export class Product {
   readonly #channel: Channel;
   readonly #client: number;
   readonly #calls: Call[] = [];
+  readonly #waitMs: number;
   #isClosed = false;
 
-  private constructor(channel: Channel) {
+  private constructor(channel: Channel, waitMs: number) {
+    this.#waitMs = waitMs;
     this.#channel = channel;
     this.#client = channel.driver.newHandle();
   }
 
   static async open(channel: Channel, options: Omit<Fields<'open'>, 'client'>): Promise<Product> {
-    const product = new Product(channel);
+    const product = new Product(channel, options.controlWaitMs ?? channel.trace.timeoutMs);
     await answerTo(product.#send({ do: 'open', client: product.#client, ...options }));
     return product;
   }
@@ -139,18 +143,24 @@ export class Product {
     return Seat.of(this.#channel, this.#checkout([{ feature, ...request }], { waitMs, orBorrowed }));
   }
 
-  /** A checkout of a product with a short wait, which is repeated if a busy machine has let it run out of time. */
-  async checkoutPatiently(feature: string): Promise<Seat> {
-    const seats: Seat[] = [];
-    const checkout = async (): Promise<void> => {
-      try {
-        seats.push(await this.checkout(feature));
-      } catch (error) {
-        if (!(error instanceof Refusal && ['NO_SERVER', 'NO_QUORUM', 'TIMEOUT'].includes(error.code))) throw error;
-      }
-    };
-    await repeatUntil('a grant', () => seats.length > 0, checkout);
-    return seats[0]!;
+  /**
+   * Runs a step once, whose calls have to get far enough within the product's short wait. If it fails while the machine
+   * stalls, the scenario starts again, so that scenario must not use `together`, or need seats that it has taken.
+   */
+  async timed<Result>(step: () => Promise<Result>): Promise<Result> {
+    const endWatch = this.watchStall();
+    try {
+      const result = await step();
+      endWatch();
+      return result;
+    } catch (error) {
+      throw failureAfter(endWatch(), this.#waitMs, error);
+    }
+  }
+
+  /** Measures how long the machine holds up this product, until the returned function is called. */
+  watchStall(): () => Stall {
+    return watchStall(this.#channel.driver.pid);
   }
 
   checkoutAll(requests: readonly SeatRequest[]): Promise<readonly Seat[]> {

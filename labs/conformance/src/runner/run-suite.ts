@@ -7,6 +7,7 @@ import { Triad, type TriadKind } from '../servers/triad.ts';
 import { Entrant } from './entrant.ts';
 import type { Player } from './player.ts';
 import { Rendezvous } from './rendezvous.ts';
+import { playDespiteStalls } from './replays.ts';
 import type { HostedScenario, Scenario, Site, Subject, TriadScenario } from './scenario.ts';
 import { Trace } from './trace.ts';
 
@@ -19,6 +20,8 @@ export interface Result {
   readonly reason: string;
   /** Of a failure: the last lines that were exchanged, and the driver's standard error. */
   readonly evidence: readonly string[];
+  /** The failures after which the scenario started again, each with the stall that was measured. */
+  readonly replays?: readonly string[];
 }
 
 /** Options of {@link runSuite}. */
@@ -187,8 +190,11 @@ class Run {
       entrants.map(async (entrant, at): Promise<Result> => {
         const { client } = entrant;
         const player = entrant.newPlayer(new Trace(timeoutMs, (line) => onLine?.(line, client)));
-        const playing = play(player, at, rendezvous).finally(() => rendezvous.leave());
-        return { client, scenario, ...(await judge(player, playing)) };
+        const { replays } = player;
+        const playing = playDespiteStalls(() => play(player, at, rendezvous), replays).finally(() =>
+          rendezvous.leave(),
+        );
+        return { client, scenario, replays, ...(await judge(player, playing)) };
       }),
     );
     this.results.push(...results);

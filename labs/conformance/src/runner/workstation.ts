@@ -30,6 +30,11 @@ export class Workstation {
     return this.#player.open(target, { ...options, driver: this.#driver });
   }
 
+  /** See {@link Player.warmUp}. */
+  warmUp(): Promise<void> {
+    return this.#player.warmUp(this.#driver);
+  }
+
   /** The paths of the files in its home whose name matches. */
   async files(name: RegExp): Promise<string[]> {
     const paths = await readdir(this.#home, { recursive: true });

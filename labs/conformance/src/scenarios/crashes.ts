@@ -3,8 +3,9 @@ import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { protocolLimits } from '@lic/protocol';
 import { selectedReleases } from '@lic/support/releases';
+import { sleep } from '@lic/support/waiting';
 import { unreapedProcess } from '@lic/support/zombie';
-import { expectEqual, expectError, expectFailure } from '../runner/expectations.ts';
+import { expectEqual, expectError, expectFailure, expectThat } from '../runner/expectations.ts';
 import type { Player } from '../runner/player.ts';
 import type { FakeScenario, Scenario, TriadScenario } from '../runner/scenario.ts';
 import { Workstation } from '../runner/workstation.ts';
@@ -16,8 +17,24 @@ const { processesMax, processIdMax } = protocolLimits;
 /** What a denial says if a seat of the same user and host has lost its connection. */
 export const earlierProgram = 'An earlier program of this user';
 
+const probeEveryMs = 250;
+
 /** The longest lease that a restart frees. It outlasts a scenario on a busy machine. */
 export const longLease = { count: 1, leaseSeconds: 300 };
+
+/**
+ * Waits until the leader has noticed that the feature's holder has lost its connection. Only a denial shows that at once,
+ * so this asks with a client of its own, and leaves the scenario's product its first try.
+ */
+export async function untilHolderIsMissed(player: Player, target: Target, feature: string): Promise<void> {
+  const probe = await player.open(target);
+  const endMs = performance.now() + player.trace.timeoutMs;
+  while (!(await expectError(probe.checkout(feature), 'NO_SEATS')).message.includes(earlierProgram)) {
+    expectThat(performance.now() < endMs, `Expected the message to have "${earlierProgram}".`);
+    await sleep(probeEveryMs);
+  }
+  await probe.close();
+}
 
 /** Takes a seat in a process of its own, and kills that process. */
 export async function crashWithSeat(player: Player, target: Target, feature: string): Promise<void> {
@@ -53,9 +70,10 @@ const survivor: TriadScenario = {
     const earlier = await player.open(triad.behind(gates), { driver });
     const seat = await earlier.checkout(feature('solve'));
     const later = await player.open(triad);
-    const expectDenied = () => expectFailure(() => later.checkout(feature('solve')), 'NO_SEATS', earlierProgram);
+    const expectDenied = () => expectFailure(later.checkout(feature('solve')), 'NO_SEATS', earlierProgram);
 
     setBlocked(true);
+    await untilHolderIsMissed(player, triad, feature('solve'));
     await expectDenied();
     await driver.pause();
     await expectDenied().finally(() => driver.resume());
@@ -66,6 +84,7 @@ const survivor: TriadScenario = {
 
     // Only the life of the process has protected the seat.
     setBlocked(true);
+    await untilHolderIsMissed(player, triad, feature('solve'));
     await expectDenied();
     await player.kill(driver);
     await later.checkout(feature('solve'));

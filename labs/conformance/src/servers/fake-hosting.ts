@@ -1,7 +1,7 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { dayMs, errorMessage } from '@lic/interfaces';
 import { vendor } from '@lic/support/fake-server';
@@ -48,6 +48,7 @@ export class FakeHosting implements Target, AsyncDisposable {
   answer: ServiceAnswer = 'record';
   /** How many more hellos are refused although their proof is right. */
   refusals = 0;
+  readonly #refusedSockets: Socket[] = [];
   readonly #trace: Trace;
   readonly #server = createServer((request, response) => {
     this.#serve(request, response).catch((error: unknown) => {
@@ -83,9 +84,13 @@ export class FakeHosting implements Target, AsyncDisposable {
     this.answer = 'NEEDS_CLERK';
   }
 
-  callOffMove(): void {
+  /** Also waits until clients have read all refusals, since one that is still on its way rightly fails the next call. */
+  async callOffMove(): Promise<void> {
     this.refusals = 0;
     this.answer = 'record';
+    await this.#trace.until('the end of the refused connections', () =>
+      this.#refusedSockets.every((one) => one.destroyed),
+    );
   }
 
   /** From now on, records name the customer's own server, and have no access. */
@@ -112,6 +117,7 @@ export class FakeHosting implements Target, AsyncDisposable {
       const welcome = welcomeSchema.safeParse(JSON.parse(text)).data;
       if (welcome === undefined || this.#admits(server, welcome.nonce)) return write(socket, text);
       this.#trace.note('the next welcome is replaced by ACCESS_REFUSED');
+      this.#refusedSockets.push(socket);
       write(socket, JSON.stringify(refusal));
       socket.end(frame(frameKinds.end));
     };

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { ClientUnderTest } from '../clients/client-under-test.ts';
 import { javascriptClient } from '../clients/javascript.ts';
 import { registeredClients } from '../clients/registration.ts';
-import { explanation } from '../report.ts';
+import { explanation, replayNotes } from '../report.ts';
 import { exit, type Result } from '../runner/run-suite.ts';
 import type { Subject } from '../runner/scenario.ts';
 
@@ -28,6 +28,8 @@ export function testResults(
     for (const scenario of scenarios)
       it(scenario.name, ({ skip }) => {
         const [result] = resultsOf(scenario);
+        // Some reporters hide the console's output of a test that passes.
+        for (const note of resultsOf(scenario).flatMap(replayNotes)) process.stderr.write(note);
         if (result?.outcome === 'skipped') skip(result.reason);
         expect(result?.outcome, result && explanation(result)).toBe('passed');
       });

@@ -31,6 +31,7 @@ export function customerScenario(
       hosting.serveAt(server);
       const laptop = await Workstation.start(player, hasVariable ? { ACME_LICENSE_KEY: hosting.key } : {});
       const activated = async (options?: ProductOptions): Promise<Product> => {
+        if (options?.controlWaitMs !== undefined) await laptop.warmUp();
         const product = await laptop.open(hosting, options);
         await product.activate(hosting.key);
         return product;

@@ -1,20 +1,14 @@
 import { existsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { dayMs, errorMessage } from '@lic/interfaces';
-import {
-  expectEqual,
-  expectError,
-  expectFailure,
-  expectFields,
-  expectThat,
-  repeatUntil,
-} from '../../runner/expectations.ts';
+import { dayMs } from '@lic/interfaces';
+import { expectEqual, expectError, expectFailure, expectFields, expectThat } from '../../runner/expectations.ts';
 import type { FakeScenario } from '../../runner/scenario.ts';
 import { Workstation } from '../../runner/workstation.ts';
 import type { FakeHosting } from '../../servers/fake-hosting.ts';
 import { listen, tlsTerminator } from '../../servers/listener.ts';
 import { strangersKey } from '../../servers/vendor-keys.ts';
+import { shortWait } from '../ordinary-day/defaults.ts';
 import { features } from '../terms.ts';
 import { impatient, inspectionAdvice, newKeyAdvice, signInOrInspectionAdvice } from './advice.ts';
 import { customerScenario as scenario } from './customer.ts';
@@ -61,8 +55,10 @@ export const recordScenarios: readonly FakeScenario[] = [
       expectFields('the request', Object(hosting.requests[0]?.body), { key: hosting.key, hosted: true });
       expectEqual('the activations', await product.activations(), []);
       await expectError(product.refresh(), 'NOT_ACTIVATED');
-      const nextJob = await laptop.open(hosting, { controlWaitMs: 500 });
-      await expectFailure(() => nextJob.checkout('compare'), 'ACTIVATION_UNAVAILABLE', 'ACME_LICENSE_KEY');
+      const nextJob = await laptop.open(hosting, shortWait);
+      await nextJob.timed(() =>
+        expectFailure(nextJob.checkout('compare'), 'ACTIVATION_UNAVAILABLE', 'ACME_LICENSE_KEY'),
+      );
       expectEqual('the saved files', await laptop.files(/\.(json|attempt)$/), []);
     },
     true,
@@ -88,8 +84,11 @@ export const recordScenarios: readonly FakeScenario[] = [
     hosting.served = [address.replace('tls:', 'tcp:'), 'later://127.0.0.1:1', standBy.address];
     const product = await customer.activated(impatient);
     const fail = () => expectError(product.checkout('compare'), 'NO_SERVER');
-    await repeatUntil('a hello', () => standBy.all('hello').length > 0, fail);
-    // The last call may have ended before the welcome, which names the other address.
+    await product.timed(async () => {
+      await fail();
+      expectThat(standBy.all('hello').length > 0, 'The stand-by has got no hello.');
+    });
+    // This call begins after the welcome, which names the other address.
     await fail();
     expectEqual('the number of connections to other addresses', connections, 0);
   }),
@@ -136,32 +135,23 @@ export const recordScenarios: readonly FakeScenario[] = [
     hosting.refusals = Infinity;
     const product = await activated(impatient);
     const advice = `has not refused it. ${newKeyAdvice} ${inspectionAdvice('127.0.0.1')}`;
-    await expectFailure(() => product.checkout('compare'), 'NO_SERVER', advice);
+    await product.timed(() => expectFailure(product.checkout('compare'), 'NO_SERVER', advice));
   }),
 
   scenario('the advice for a full disk names the storage, and not the network', async ({ server, activated }) => {
     const message = "The vendor's storage for hosted seats is full, so no seat can be taken or returned now.";
     const refusal = { t: 'error', code: 'BUSY', message, retryable: true, details: { reason: 'STORE_FULL' } };
-    let refusals = 0;
     server.answers = (request) => {
       if (request.t !== 'checkout') return true;
-      refusals++;
       for (const socket of server.sockets) server.write(socket, JSON.stringify({ ...refusal, id: request.id }));
       return false;
     };
     const product = await activated(impatient);
-    let failure = '';
-    // The first call whose repeat shows that it has read a refusal must have the right error.
-    await repeatUntil(
-      'a repeated checkout',
-      () => refusals > 1,
-      async () => {
-        refusals = 0;
-        failure = await product.checkout('compare').then(() => '', errorMessage);
-      },
-    );
-    expectThat(failure.includes(message), `The error does not name the storage.\n${failure}`);
-    expectThat(!/network|overloaded|out of reach/.test(failure), `The error names a wrong cause.\n${failure}`);
+    await product.timed(async () => {
+      const failure = (await expectError(product.checkout('compare'), ['BUSY', 'NO_SERVER', 'NO_QUORUM'])).message;
+      expectThat(failure.includes(message), `The error does not name the storage.\n${failure}`);
+      expectThat(!/network|overloaded|out of reach/.test(failure), `The error names a wrong cause.\n${failure}`);
+    });
   }),
 
   scenario('held seats continue with a new access', async ({ hosting, server, activated }) => {
@@ -197,11 +187,13 @@ export const recordScenarios: readonly FakeScenario[] = [
     ] as const;
     for (const [answer, code, text] of cases) {
       hosting.answer = 'record';
-      const product = await customer.activated({ controlWaitMs: 500 });
+      const product = await customer.activated(shortWait);
       hosting.answer = answer;
       const before = hosting.requests.length;
-      await expectFailure(() => product.checkout('compare'), code, text);
-      expectThat(hosting.requests.length > before, 'The client has given up without a refresh.');
+      await product.timed(async () => {
+        await expectFailure(product.checkout('compare'), code, text);
+        expectThat(hosting.requests.length > before, 'The client has given up without a refresh.');
+      });
       expectEqual('the number of records', (await laptop.files(/\.json$/)).length, 1);
       await product.deactivate(hosting.licenseId);
       await product.close();
@@ -213,7 +205,7 @@ export const recordScenarios: readonly FakeScenario[] = [
     hosting.refusals = Infinity;
     hosting.answer = 'outage';
     const beganMs = performance.now();
-    await expectFailure(() => product.checkout('compare'), 'NO_SERVER', hosting.activation);
+    await product.timed(() => expectFailure(product.checkout('compare'), 'NO_SERVER', hosting.activation));
     const refreshes = pathsOf(hosting).filter((path) => path === '/v1/refresh').length;
     const shortestPauseMs = 8_000;
     const refreshesMax = 1 + (performance.now() - beganMs) / shortestPauseMs;
@@ -224,6 +216,8 @@ export const recordScenarios: readonly FakeScenario[] = [
     const terminator = await tlsTerminator();
     hosting.served = [player.own(await listen((socket) => terminator.accept(socket).resume())).address];
     const product = await activated(impatient);
-    await expectFailure(() => product.checkout('compare'), 'NO_SERVER', signInOrInspectionAdvice('127.0.0.1'));
+    await product.timed(() =>
+      expectFailure(product.checkout('compare'), 'NO_SERVER', signInOrInspectionAdvice('127.0.0.1')),
+    );
   }),
 ];

@@ -44,7 +44,7 @@ export const saleScenarios: readonly HostedScenario[] = [
         const product = await laptop.open(triad);
         const { licenseId } = await product.activate(key);
         await together(end);
-        await expectFailure(() => product.checkout(feature('solve')), code, text);
+        await expectFailure(product.checkout(feature('solve')), code, text);
         const problems = (await product.activations()).map(({ problem }) => problem);
         expectEqual("the activations' problems", problems, [code]);
         await product.deactivate(licenseId);
@@ -61,8 +61,11 @@ export const saleScenarios: readonly HostedScenario[] = [
       const gate = await player.gate(triad.addresses[0]!);
       gate.terminator = await tlsTerminator();
       const target = triad.behind([gate]);
+      await player.warmUp();
       const inspected = await player.open(target, impatient);
-      await expectFailure(() => inspected.checkout(feature('solve')), 'NO_SERVER', inspectionAdvice('127.0.0.1'));
+      await inspected.timed(() =>
+        expectFailure(inspected.checkout(feature('solve')), 'NO_SERVER', inspectionAdvice('127.0.0.1')),
+      );
       gate.terminator = undefined;
       await player.checkout(target, feature('solve'));
     },

@@ -1,5 +1,4 @@
-import { expectEqual, expectError, expectFields, expectThat, Refusal, repeatUntil } from '../../runner/expectations.ts';
-import type { Product } from '../../runner/product.ts';
+import { expectEqual, expectError, expectFields, expectThat, Refusal } from '../../runner/expectations.ts';
 import type { FakeScenario } from '../../runner/scenario.ts';
 import { Workstation } from '../../runner/workstation.ts';
 import { serviceMessage } from '../../servers/fake-hosting.ts';
@@ -36,19 +35,6 @@ async function expectResumedAt(own: TlsFake, hosted: TlsFake): Promise<void> {
   expectEqual('the checkouts at the new server', own.all('checkout'), []);
   const proofs = own.all('hello').flatMap(({ access }) => access ?? []);
   expectEqual('the proofs at the new server', proofs, []);
-}
-
-/**
- * The refusal of a connection from before the call-off may still be on its way, and rightly fails one call. A client that
- * relies on the service's old answer fails the next one too.
- */
-async function checkoutAfterCallOff(product: Product): Promise<void> {
-  try {
-    await product.checkout('merge');
-  } catch (error) {
-    if (!(error instanceof Refusal && pausedSeats.test(error.message))) throw error;
-    await product.checkout('merge');
-  }
 }
 
 /** A customer moves from hosted seats to its own servers. labs/e2e has such a move with real servers. */
@@ -132,7 +118,7 @@ export const moveScenarios: readonly FakeScenario[] = [
     const seat = await product.checkout('compare');
     await beginMove(customer);
     await expectError(product.checkout('merge'), 'NO_SERVER');
-    hosting.callOffMove();
+    await hosting.callOffMove();
     await server.untilHeard('resume');
     await product.checkout('merge');
     await seat.expectKept();
@@ -151,14 +137,14 @@ export const moveScenarios: readonly FakeScenario[] = [
       const isPaused = pausedSeats.test(message) && message.includes(serviceMessage);
       expectThat(isPaused && !/proxy|quorum/i.test(message), `The message does not explain the move: ${message}`);
     }
-    hosting.callOffMove();
-    for (const product of [onLaptop, job]) await checkoutAfterCallOff(product);
+    await hosting.callOffMove();
+    for (const product of [onLaptop, job]) await product.checkout('merge');
   }),
 
   scenario('a checkin during a move blames no address or quorum, and goes on in the background', async (customer) => {
     const { hosting, server } = customer;
     const product = await customer.activated(shortWait);
-    const seat = await product.checkoutPatiently('compare');
+    const seat = await product.timed(() => product.checkout('compare'));
     await beginMove(customer);
     const checkins = server.all('checkin').length;
     // A client need not report that a checkin is still pending.
@@ -167,8 +153,8 @@ export const moveScenarios: readonly FakeScenario[] = [
       const isTrue = /The hosted (seats|server) /.test(error.message) && !/quorum/i.test(error.message);
       expectThat(isTrue, `The message is meant for a triad: ${error.message}`);
     });
-    hosting.callOffMove();
-    await product.checkoutPatiently('merge');
+    await hosting.callOffMove();
+    await product.timed(() => product.checkout('merge'));
     await server.untilHeard('checkin', checkins + 1);
   }),
 
@@ -181,8 +167,11 @@ export const moveScenarios: readonly FakeScenario[] = [
       expectThat(message.includes('The hosted seats are out of reach.'), `The message has another cause: ${message}`);
       expectThat(!/quorum|two of three|in control/i.test(message), `The message is meant for a triad: ${message}`);
     };
-    await repeatUntil('a hello', () => server.all('hello').length > 0, fail);
-    // The last call may have ended before the welcome.
+    await product.timed(async () => {
+      await fail();
+      expectThat(server.all('hello').length > 0, 'The server has got no hello.');
+    });
+    // This call begins after the welcome.
     await fail();
   }),
 ];

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { vendor } from '@lic/support/fake-server';
 import { until } from '@lic/support/waiting';
-import { expectError, expectFailure, repeatUntil } from '../../runner/expectations.ts';
+import { expectError, expectFailure, expectThat } from '../../runner/expectations.ts';
 import type { Player } from '../../runner/player.ts';
 import type { FakeScenario } from '../../runner/scenario.ts';
 import { answersWithLineFeeds, listenAsProxy } from '../../servers/http-proxy.ts';
@@ -9,7 +9,7 @@ import { listen, tlsTerminator } from '../../servers/listener.ts';
 import { signInAdvice } from '../hosted/advice.ts';
 import { features } from '../terms.ts';
 import { shortWait, usualWait } from './defaults.ts';
-import { expectQuitHeard, freedWithinMs, type Quitter } from './quitting.ts';
+import { expectQuitHeard, freedWithinMs } from './quitting.ts';
 
 /** Answers the first bytes as a hotel's gateway does. */
 function showLoginPage(socket: Socket): void {
@@ -17,23 +17,34 @@ function showLoginPage(socket: Socket): void {
 }
 
 /**
- * The error of a call that gets a hotel's page in place of the leader. The stand-by's connection stays open and quiet,
+ * A call gets a hotel's page in place of the servers. The stand-by's connection stays open and quiet,
  * as does one that a change of networks has ended.
  */
-async function messageAtHotel(player: Player): Promise<string> {
+async function moveToHotel(player: Player): Promise<void> {
   const leader = await player.fake({ features, welcome: { settings: { repeatAfterMs: 250, leaseMs: 60_000 } } });
   const standBy = await player.fake({ features, welcome: { state: 'standby' } });
-  const gate = await player.gate(leader.address);
-  const target = { addresses: [gate.address, standBy.address], vendorKeys: leader.vendorKeys };
-  const product = await player.open(target, shortWait);
-  await product.checkoutPatiently('compare');
-  gate.interceptor = showLoginPage;
-  gate.roam();
-  return (await expectError(product.checkout('merge'), ['NO_SERVER', 'NO_QUORUM'])).message;
+  const gates = await Promise.all([leader, standBy].map(({ address }) => player.gate(address)));
+  const target = { addresses: gates.map(({ address }) => address), vendorKeys: leader.vendorKeys };
+  // The stand-by answers first. If its welcome came during the second call, the client would rightly count it as reached.
+  const releaseLeader = leader.holdBack();
+  const { write } = standBy;
+  standBy.write = (socket, text) => {
+    write(socket, text);
+    releaseLeader();
+  };
+  await player.warmUp();
+  // Two handshakes in a row don't fit into a short wait on a machine that keeps stalling.
+  const product = await player.open(target, { controlWaitMs: shortWait.controlWaitMs * (1 + player.replays.length) });
+  await product.timed(async () => {
+    await product.checkout('compare');
+    for (const gate of gates) Object.assign(gate, { interceptor: showLoginPage }).roam();
+    const { message } = await expectError(product.checkout('merge'), ['NO_SERVER', 'NO_QUORUM']);
+    expectThat(message.includes(signInAdvice) && !/quorum/i.test(message), `The advice is wrong: ${message}`);
+  });
 }
 
 /** Changes networks before a checkout, and again before the quit. */
-async function roamWithLateRepeats(player: Player): Promise<Quitter> {
+async function roamWithLateRepeats(player: Player): Promise<void> {
   // Hosted servers of 0.7.0 announce this time.
   const server = await player.fake({ features, welcome: { settings: { repeatAfterMs: 2_500, leaseMs: 60_000 } } });
   const gate = await player.gate(server.address);
@@ -42,10 +53,11 @@ async function roamWithLateRepeats(player: Player): Promise<Quitter> {
   gate.roam();
   await product.checkout('merge');
   gate.roam();
-  return {
+  await expectQuitHeard({
+    product,
     quit: () => product.close(),
     expectHeard: () => until("the client's goodbye", () => server.all('goodbye')[0], { boundMs: freedWithinMs }),
-  };
+  });
 }
 
 /** What stands between a client and license servers in other people's networks. */
@@ -53,7 +65,7 @@ export const networkScenarios: readonly FakeScenario[] = [
   {
     name: 'ordinary day: calls outlast a change of networks, even if the server asks for late repeats',
     isSlow: true,
-    play: (player) => expectQuitHeard(() => roamWithLateRepeats(player)),
+    play: roamWithLateRepeats,
   },
   {
     name: "ordinary day: a hotel's page in place of the servers gets the advice to sign in",
@@ -61,26 +73,19 @@ export const networkScenarios: readonly FakeScenario[] = [
     async play(player) {
       const terminator = await tlsTerminator();
       const withTls = (socket: Socket): void => showLoginPage(terminator.accept(socket));
+      await player.warmUp();
       for (const gateway of [showLoginPage, withTls]) {
         const { address } = player.own(await listen(gateway));
         const target = { addresses: [address], vendorKeys: [vendor.publicKey] };
-        const product = await player.open(target, { controlWaitMs: 1_000 });
-        await expectFailure(() => product.checkout('compare'), 'NO_SERVER', signInAdvice);
+        const product = await player.open(target, shortWait);
+        await product.timed(() => expectFailure(product.checkout('compare'), 'NO_SERVER', signInAdvice));
       }
     },
   },
   {
     name: "ordinary day: a quiet connection to a stand-by does not hide a hotel's page",
     isSlow: true,
-    async play(player) {
-      // On a busy machine, the stand-by may answer so late that a client rightly counts it as reached.
-      let message = '';
-      const call = async (): Promise<void> => {
-        message = await messageAtHotel(player);
-      };
-      const isTrue = (): boolean => message.includes(signInAdvice) && !/quorum/i.test(message);
-      await repeatUntil('the advice to sign in, without a quorum', isTrue, call);
-    },
+    play: moveToHotel,
   },
   {
     name: 'ordinary day: servers are reached through a proxy whose answer has bare line feeds',

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { hourMs, minuteMs } from '@lic/interfaces';
 import { freeBasePort } from '@lic/support/free-ports';
-import { expectEqual, expectError, expectThat, type Refusal, repeatUntil } from '../../runner/expectations.ts';
+import { expectEqual, expectError, expectFailure, expectThat, type Refusal } from '../../runner/expectations.ts';
 import type { FakeScenario } from '../../runner/scenario.ts';
 import { listen, tlsTerminator } from '../../servers/listener.ts';
 import { type Customer, customerScenario } from '../hosted/customer.ts';
@@ -14,40 +14,38 @@ const restMs = 10_000;
 const scenario = (name: string, play: (customer: Customer) => Promise<void>): FakeScenario =>
   customerScenario(`ordinary day: ${name}`, play);
 
-/** The error of a call to a server that has just restarted, and is slow. Undefined if the calls have not got that far. */
-async function errorAfterRestart({ player, hosting, activated }: Customer): Promise<Refusal | undefined> {
+/** The error of a call to a server that has just restarted, and is slow. */
+async function errorAfterRestart({ player, hosting, activated }: Customer): Promise<Refusal> {
+  // The wait below leaves a new JVM no time to load its code for hosted seats.
+  const patient = await activated();
+  await patient.checkout('compare');
+  await patient.close();
+
   const terminator = await tlsTerminator();
   const port = await freeBasePort();
   hosting.served = [`tls://127.0.0.1:${port}`];
   // Even with its extension for a pending welcome, this wait ends before a client dials a second time.
   const product = await activated({ controlWaitMs: 700 });
-  const outage = await expectError(product.checkout('compare'), 'NO_SERVER');
+  await product.timed(async () => {
+    const { message } = await expectError(product.checkout('compare'), 'NO_SERVER');
+    expectThat(/refused|nobody listens/i.test(message), `The message names no refused connection: ${message}`);
+  });
   const greeted: Socket[] = [];
   const readHello = (socket: Socket): void => void terminator.accept(socket).once('data', () => greeted.push(socket));
   player.own(await listen(readHello, port));
-  const error = await expectError(product.checkout('compare'), 'NO_SERVER');
-  await product.close();
-  return /refused|nobody listens/i.test(outage.message) && greeted.length === 1 ? error : undefined;
-}
-
-/** The first error after the hosted server has begun to refuse, for which the client has asked the service. */
-async function errorAfterAsking(call: () => Promise<Refusal>, { hosting }: Customer): Promise<Refusal> {
-  const before = hosting.requests.length;
-  const errors: Refusal[] = [];
-  const fail = async () => errors.push(await call());
-  await repeatUntil('a refresh', () => hosting.requests.length > before, fail);
-  return errors.at(-1)!;
+  return product.timed(async () => {
+    const error = await expectError(product.checkout('compare'), 'NO_SERVER');
+    await product.close();
+    expectEqual('the number of hellos', greeted.length, 1);
+    return error;
+  });
 }
 
 /** What an outage of hosted seats leaves behind must not make later errors untrue. */
 export const outageScenarios: readonly FakeScenario[] = [
   scenario('a hosted server that has just restarted is not taken for a proxy', async (customer) => {
-    let error: Refusal | undefined;
-    const call = async (): Promise<void> => {
-      error = await errorAfterRestart(customer);
-    };
-    await repeatUntil('a hello after a refused connection', () => error !== undefined, call);
-    expectThat(!/proxy|sign-in/.test(error!.message), `The message blames the network: ${error!.message}`);
+    const { message } = await errorAfterRestart(customer);
+    expectThat(!/proxy|sign-in/.test(message), `The message blames the network: ${message}`);
   }),
 
   scenario('a refresh does not revive the pause of an old outage, which would hide a move', async (customer) => {
@@ -74,7 +72,7 @@ export const outageScenarios: readonly FakeScenario[] = [
 
     server.comeUp();
     const beganMs = performance.now();
-    expectEqual('the error', (await errorAfterAsking(fail, customer)).code, 'SALE_ENDED');
+    await product.timed(() => expectError(product.checkout('compare'), 'SALE_ENDED'));
     expectEqual('the pause', await pauseMsOf(customer), longestPauseMs);
     await fail();
     const refreshes = hosting.requests.length - 1;
@@ -86,7 +84,6 @@ export const outageScenarios: readonly FakeScenario[] = [
     const product = await customer.activated(shortWait);
     await rememberOutage(customer, minuteMs);
     customer.hosting.beginMove();
-    const { message } = await errorAfterAsking(() => expectError(product.checkout('compare'), 'NO_SERVER'), customer);
-    expectThat(message.includes('are paused.'), `The message does not explain the move: ${message}`);
+    await product.timed(() => expectFailure(product.checkout('compare'), 'NO_SERVER', 'are paused.'));
   }),
 ];

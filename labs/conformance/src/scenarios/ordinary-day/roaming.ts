@@ -1,13 +1,13 @@
 import { dayMs } from '@lic/interfaces';
-import { until } from '@lic/support/waiting';
 import { expectError, expectThat } from '../../runner/expectations.ts';
 import type { Player } from '../../runner/player.ts';
 import type { Product, Seat } from '../../runner/product.ts';
+import { playsMax } from '../../runner/replays.ts';
 import type { TriadScenario } from '../../runner/scenario.ts';
 import type { Servers } from '../../servers/servers.ts';
 import { impatient } from '../hosted/advice.ts';
 import { usualWait } from './defaults.ts';
-import { expectQuitHeard, freedWithinMs, quitsMax } from './quitting.ts';
+import { expectQuitHeard, freedWithinMs } from './quitting.ts';
 
 /** A product on a laptop that can change networks, and a pool of two seats. */
 interface Traveller {
@@ -45,21 +45,19 @@ function scenario(name: string, play: (traveller: Traveller) => Promise<void>): 
   };
 }
 
-/** The holder of both seats changes networks, and quits. A lost quit leaves its pool full, so each attempt has its own. */
+/** The holder of both seats changes networks, and quits. A lost quit leaves its pool full, so each replay has its own. */
 function quitScenario(name: string, quit: (product: Product, seat: Seat) => Promise<void>): TriadScenario {
   return {
     name: `ordinary day: ${name}`,
     triad: 'shared',
-    features: Object.fromEntries(Array.from({ length: quitsMax }, (_, at) => [`solve${at + 1}`, solve])),
+    features: Object.fromEntries(Array.from({ length: playsMax }, (_, at) => [`solve${at}`, solve])),
     async play(player, site) {
-      await expectQuitHeard(async (attempt) => {
-        const feature = site.feature(`solve${attempt}`);
-        const { product, roam, expectFree } = await newTraveller(player, site.triad, feature);
-        const seat = await product.checkout(feature);
-        await product.checkout(feature);
-        roam();
-        return { quit: () => quit(product, seat), expectHeard: expectFree };
-      });
+      const feature = site.feature(`solve${player.replays.length}`);
+      const { product, roam, expectFree } = await newTraveller(player, site.triad, feature);
+      const seat = await product.checkout(feature);
+      await product.checkout(feature);
+      roam();
+      await expectQuitHeard({ product, quit: () => quit(product, seat), expectHeard: expectFree });
     },
   };
 }
@@ -102,12 +100,13 @@ export const roamingScenarios: readonly TriadScenario[] = [
   {
     name: 'ordinary day: a network that has gone silent is not called a lack of quorum',
     triad: 'shared',
-    features: { solve },
+    features: { solve: { count: playsMax + 1 } },
     async play(player, { triad, feature }) {
       const gates = await Promise.all(triad.addresses.map((address) => player.gate(address)));
+      // A hosted server may have to wake, and a triad to elect a leader.
+      await (await player.checkout(triad, feature('solve'))).checkin();
       const product = await player.open(triad.behind(gates), impatient);
-      // On a busy machine, an impatient product may need several calls.
-      await until('a seat', () => product.checkout(feature('solve')));
+      await product.timed(() => product.checkout(feature('solve')));
       for (const gate of gates) Object.assign(gate, { isBlocked: true }).roam();
       const { message } = await expectError(product.checkout(feature('solve')), 'NO_SERVER');
       expectThat(!/quorum|two of three/i.test(message), `The message blames the servers: ${message}`);
