@@ -5,7 +5,6 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
 import { signerOf } from '../issuing/sign-file.ts';
 import { Secret } from '../lifecycle/secret.ts';
-import { Office } from '../office/office.ts';
 import { Sales } from '../sales/sales.ts';
 import { Shop } from '../shop/shop.ts';
 import type { ShopOrder } from '../shop/shop-order.ts';
@@ -13,7 +12,7 @@ import { runCall } from '../staff/calls.ts';
 import { httpOffice, workingSigner } from '../testing/http-office.ts';
 import { serverKeyPair } from '../testing/key-pairs.ts';
 import { vendorKeys } from '../testing/sales-office.ts';
-import { products } from '../testing/sample-office.ts';
+import { checkedOffice, products } from '../testing/sample-office.ts';
 
 const bought = { customer: 'acme', reference: 'in-1', products: { compare: 5 }, hosted: true };
 const sale = { type: 'sale', ...bought, for: '1y' } as const;
@@ -43,7 +42,7 @@ async function restorableOffice() {
     refreshCode: async (token: string) => (await served.refresh(token)).body.error?.code,
     async restore(today = '2026-01-20'): Promise<void> {
       sample.today = today;
-      served.office = new Office(backup.path, { runtime: served.office.store.runtime });
+      served.office = checkedOffice(backup.path, { runtime: served.office.store.runtime });
       sample.office = served.office;
       await served.start();
     },

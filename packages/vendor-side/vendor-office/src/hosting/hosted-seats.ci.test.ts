@@ -21,7 +21,6 @@ import { hasLicenseKey } from '../input/license-key.ts';
 import type { Order } from '../input/order.ts';
 import { Startup } from '../lifecycle/startup.ts';
 import { search } from '../lookup/search.ts';
-import { Office } from '../office/office.ts';
 import { saleIn } from '../sales/sale.ts';
 import { Sales } from '../sales/sales.ts';
 import { ServiceContext } from '../sales/service-context.ts';
@@ -30,7 +29,7 @@ import { Shop } from '../shop/shop.ts';
 import { runCall } from '../staff/calls.ts';
 import { httpOffice } from '../testing/http-office.ts';
 import { requestOf, vendorKeys } from '../testing/sales-office.ts';
-import { machines, products, refusal } from '../testing/sample-office.ts';
+import { checkedOffice, machines, products, refusal } from '../testing/sample-office.ts';
 import { FileReplacement } from './file-replacement.ts';
 
 const addresses = ['tls://*.seats.example.com:443', 'tls://seats.example.com:443'];
@@ -375,7 +374,7 @@ describe("a hosting process's pull", () => {
     const { body: lost } = await office.pull({ startId });
     expect(lost.isFirstStart).toBe(true);
 
-    const restored = new Office(backup.path, { runtime: office.office.store.runtime });
+    const restored = checkedOffice(backup.path, { runtime: office.office.store.runtime });
     office.served.office = restored;
     await office.start();
     expect((await office.pull({ startId: 'b'.repeat(22) })).body.isFirstStart).toBe(false);

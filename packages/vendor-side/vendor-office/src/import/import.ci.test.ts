@@ -203,7 +203,7 @@ describe('a repeated import', () => {
     const { store } = sample.office;
     await importInto(sample, rowsOf({ email: 'a@example.com' }));
     await new Sales(sample.office).key('acme', { replace: true });
-    await new Emails(store).set('acme', null);
+    await store.exclusively(() => new Emails(store).set('acme', null), 'acme');
     await sample.first({ compare: 1 }, { customer: 'Beta' });
     const before = await store.journal();
     const again = await importInto(sample, rowsOf({ email: 'a@example.com', seats: 9 }, { customer: 'beta' }));

@@ -3,11 +3,11 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
 import type { Order } from '../input/order.ts';
-import { Office } from '../office/office.ts';
+import type { Office } from '../office/office.ts';
 import { Activations } from '../sales/activations.ts';
 import { Sales } from '../sales/sales.ts';
 import { salesOffice } from '../testing/sales-office.ts';
-import { machines, refusal } from '../testing/sample-office.ts';
+import { checkedOffice, machines, refusal } from '../testing/sample-office.ts';
 
 const order = { products: { compare: 1 }, for: '1y' };
 const held = refusal('NEEDS_CLERK', 'restored from a backup');
@@ -25,7 +25,7 @@ async function officeInGit(sale?: Partial<Order>) {
     await shop[Symbol.asyncDispose]();
     await outside[Symbol.asyncDispose]();
   };
-  return { shop, sh, other: new Office(env.OTHER, { runtime }), [Symbol.asyncDispose]: dispose };
+  return { shop, sh, other: checkedOffice(env.OTHER, { runtime }), [Symbol.asyncDispose]: dispose };
 }
 
 it.each([

@@ -1,6 +1,5 @@
 import { describe, onTestFinished } from 'vitest';
-import { Office } from '../office/office.ts';
-import { products, SampleOffice, vendorKey } from '../testing/sample-office.ts';
+import { checkedOffice, products, SampleOffice, vendorKey } from '../testing/sample-office.ts';
 import { testSkewedClocks } from '../testing/skewed-clocks.ts';
 import { Activations } from './activations.ts';
 
@@ -13,7 +12,7 @@ describe('processes with different clocks, in a store that has a clock', () => {
       setRules: (activation) => sample.sell(products, { activation }),
       serve(skewMs) {
         const runtime = { ...sample.office.store.runtime, now: () => sample.nowMs + skewMs };
-        const office = new Office(sample.directory.path, { runtime });
+        const office = checkedOffice(sample.directory.path, { runtime });
         // The directory stands in for a database, which has a clock and allows several services.
         office.store.sharedTimeMs = async () => sample.nowMs;
         office.store.serve = async () => async () => undefined;

@@ -5,7 +5,6 @@ import { licenseKeyOf } from '../input/license-key.ts';
 import { normalOldKey } from '../input/old-key.ts';
 import type { Order } from '../input/order.ts';
 import { search } from '../lookup/search.ts';
-import { Office } from '../office/office.ts';
 import { serverCalls, withProof } from '../servers/messages.ts';
 import { callOffBody, moveBody, moveCalls } from '../servers/move-messages.ts';
 import { serviceLimits } from '../service/admission.ts';
@@ -13,7 +12,7 @@ import { httpOffice } from '../testing/http-office.ts';
 import { administratorOf, serverKeyPair } from '../testing/key-pairs.ts';
 import { sellWithOldKey } from '../testing/old-keys.ts';
 import { requestOf } from '../testing/sales-office.ts';
-import { products, refusal } from '../testing/sample-office.ts';
+import { checkedOffice, products, refusal } from '../testing/sample-office.ts';
 import { Sales } from './sales.ts';
 
 const plainKey = 'K7QX-92MD-PL4W-ZT8B';
@@ -146,7 +145,7 @@ it('hides no other match behind an old key, and searches without the secret', as
   await office.sell('4711');
   expect(await office.found('4711')).toEqual(['acme: key of the former system', '4711: name']);
   const { directory } = office.sample;
-  const clone = new Office(directory.path, { runtime: office.clerk.store.runtime, secret: directory.at('missing') });
+  const clone = checkedOffice(directory.path, { runtime: office.clerk.store.runtime, secret: directory.at('missing') });
   expect(await office.found('4711', clone)).toEqual(['4711: name']);
   expect(await office.found(office.ownKey, clone)).toEqual(['acme: license key']);
 });

@@ -205,7 +205,8 @@ it('accepts warnings by their values, also an hour later and after their words h
   const { store } = office.office;
   const document = `shop/waiting/${(await store.list('shop/waiting')).join()}`;
   const stored: object = JSON.parse(await readFile(store.locate(document), 'utf8'));
-  await store.write(document, JSON.stringify({ ...stored, reasons: ['The words of another release.'] }));
+  const reworded = JSON.stringify({ ...stored, reasons: ['The words of another release.'] });
+  await store.exclusively(() => store.write(document, reworded), customer);
   office.time = '10:00:00';
   expect(await office.shop.accept(customer, 's-')).toEqual({ state: 'recorded' });
 });

@@ -68,7 +68,8 @@ it('withdraws a report, and takes no lock if there is none', async () => {
 it('keeps the reductions of imports apart from the limit', async () => {
   await using office = await served();
   const { store } = office.sample.office;
-  const reduce = (customer: string) => new UnusableInvoices(store).reportReduction({ customer, reason: 'Less.' });
+  const reduce = (customer: string) =>
+    store.exclusively(() => new UnusableInvoices(store).reportReduction({ customer, reason: 'Less.' }), customer);
   await reduce('sub_2');
   const folder = office.sample.directory.at('shop/invoices');
   for (let n = 1; n < unusableInvoicesMax; n++) await writeFile(`${folder}/other+${n}.json`, '');

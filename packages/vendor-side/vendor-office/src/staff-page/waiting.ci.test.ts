@@ -60,7 +60,7 @@ it("describes waiting orders in a clerk's words, also those that 0.6.0 has store
 
   for (const name of await store.list('shop/waiting')) {
     const { causes: _causes, ...stored } = JSON.parse(await store.readFile(`shop/waiting/${name}`));
-    await store.write(`shop/waiting/${name}`, JSON.stringify(stored));
+    await store.exclusively(() => store.write(`shop/waiting/${name}`, JSON.stringify(stored)), stored.order.customer);
   }
   expect((await office.browser.open('/waiting')).text).toBe(shown);
 });

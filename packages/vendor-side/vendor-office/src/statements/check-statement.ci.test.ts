@@ -16,6 +16,7 @@ import fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
 import { customerJournal } from '../directory/layout.ts';
 import { Office } from '../office/office.ts';
+import { withLockCheck } from '../testing/lock-check.ts';
 import { keyPairOf } from '../testing/sample-office.ts';
 
 const [vendor, server, stranger] = await Promise.all([keyPairOf('vendor'), keyPairOf('server'), keyPairOf('stranger')]);
@@ -31,6 +32,7 @@ async function customer() {
   onTestFinished(() => directory[Symbol.asyncDispose]());
   let nowMs = Date.parse('2027-01-01');
   const office = await Office.create(directory.path, { vendor: 'acme', runtime: { ...runtime, now: () => nowMs } });
+  withLockCheck(office.store);
   const requests = [{ licRequest: 1 as const, servers: [{ address: 'tls://lic:7411', key: server.publicKey }] }];
   const order = { customer: 'example', requests, products: { studio: 25, render: 1 }, for: '1y', bindHosts: false };
   const license = parseLicense((await office.issue(order, { signer: vendor.privateKeyPem })).text);

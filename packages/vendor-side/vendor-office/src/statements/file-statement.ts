@@ -34,11 +34,12 @@ export interface CheckedStatement {
 /**
  * Checks and files a statement whose signature is valid. Throws `UNKNOWN_CUSTOMER`, and the errors of the store.
  */
-export function fileStatement(
+export async function fileStatement(
   statement: Statement,
   store: OfficeStore,
   { licensesOf, by }: Author & { readonly licensesOf: (entry: LicenseEntry) => Promise<readonly License[]> },
 ): Promise<CheckedStatement> {
+  const scope = await scopeOf(statement, store);
   return store.change(async (journal) => {
     const { customer, licenses, statements } = signerOf(statement, journal);
     const file = `statements/${customer}/${statement.month}-${sha256Hex(statement.signature).slice(0, 16)}.json`;
@@ -67,13 +68,16 @@ export function fileStatement(
     const recoveries = statement.recoveryLog.filter(({ at }) => !known.has(at)).length;
     const entry: StatementEntry = { type: 'statement', at: store.now(), customer, file, recoveries };
     return { entries: [withAuthor(entry, { by })], files: { [file]: formatStatement(statement) }, result };
-  }, scopeOf(statement));
+  }, scope);
 }
 
 /** The customers of the server that signed, and of the licenses that it has used. */
-function scopeOf({ key, licenses }: Statement): JournalScope {
+async function scopeOf({ key, licenses }: Statement, store: OfficeStore): Promise<JournalScope> {
   const ids = licenses.flatMap((set) => set.ids);
-  return { customers: ids.map((id) => id.replace(/-[\d.]+$/, '')), mentioning: [key, ...ids] };
+  const named = ids.map((id) => id.replace(/-[\d.]+$/, ''));
+  // The id of an adopted license does not name its customer, and a change locks only the customers that it names.
+  const owners = customersWithServerKey(await store.journal({ customers: [], mentioning: [key] }), key);
+  return { customers: [...named, ...owners.map(({ customer }) => customer)], mentioning: [key, ...ids] };
 }
 
 function recoveryText({ at, lastUseAt }: Statement['recoveryLog'][number]): string {

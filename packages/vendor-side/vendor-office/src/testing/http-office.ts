@@ -3,12 +3,11 @@ import { type HttpExchange, type LogFields, type Logger, silentLogger } from '@l
 import { createVirtualWorld } from '@lic/testkit';
 import type { Order } from '../input/order.ts';
 import { signerOf } from '../issuing/sign-file.ts';
-import { Office } from '../office/office.ts';
 import { Sales } from '../sales/sales.ts';
 import { OfficeService, type OfficeServiceOptions } from '../service/office-service.ts';
 import { Shop } from '../shop/shop.ts';
 import { requestOf, vendorKeys } from './sales-office.ts';
-import { SampleOffice, vendorKey } from './sample-office.ts';
+import { checkedOffice, SampleOffice, vendorKey } from './sample-office.ts';
 
 export const workingSigner: LicenseSigner = await signerOf(vendorKey.privateKeyPem);
 
@@ -30,8 +29,8 @@ export async function httpOffice() {
     sample,
     world,
     log,
-    clerk: new Office(path, { runtime }),
-    office: new Office(path, { runtime: { ...runtime, monotonic: () => virtual.monotonic(), setTimer } }),
+    clerk: checkedOffice(path, { runtime }),
+    office: checkedOffice(path, { runtime: { ...runtime, monotonic: () => virtual.monotonic(), setTimer } }),
     async start(options: Partial<OfficeServiceOptions> = {}): Promise<OfficeService> {
       await service?.close();
       service = await OfficeService.open(served.office, { signers: [workingSigner], version: '1', logger, ...options });

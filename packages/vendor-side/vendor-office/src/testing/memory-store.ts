@@ -4,6 +4,7 @@ import type { JournalEntry } from '../journal/entries.ts';
 import { type Journal, journalOf } from '../journal/journal.ts';
 import { lineOf, parseLine } from '../journal/lines.ts';
 import { type OfficeChange, OfficeStore, type RestoreState, type RestoreWatch } from '../store/office-store.ts';
+import { withLockCheck } from './lock-check.ts';
 
 /** A store for one caller at a time, without the cost of a disk. It can't be copied. */
 export class MemoryStore extends OfficeStore {
@@ -31,6 +32,7 @@ export class MemoryStore extends OfficeStore {
   constructor(runtime: Runtime, delay?: AnswerDelay) {
     super();
     this.runtime = runtime;
+    withLockCheck(this);
     delay?.reads(this, 'journal', 'read', 'list');
     delay?.writes(this, 'change', 'write');
     delay?.reads(this.restoreWatch, 'read', 'incarnation');

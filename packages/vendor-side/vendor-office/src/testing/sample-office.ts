@@ -20,6 +20,7 @@ import type { Order } from '../input/order.ts';
 import type { LicenseRequest } from '../input/request.ts';
 import { type IssuedFile, type IssueOptions, Office } from '../office/office.ts';
 import type { OfficeStore } from '../store/office-store.ts';
+import { withLockCheck } from './lock-check.ts';
 
 /** The same key pair in every run. */
 export const keyPairOf = (name: string) => ed25519Scheme.generate(seededRandom(name).bytes(32));
@@ -63,6 +64,13 @@ export const refusal = (code: string, text: string) => ({ code, message: expect.
 export const licensesIn = ({ text }: Pick<IssuedFile, 'text'>): License[] =>
   splitLicenses(text).map((one) => parseLicense(one));
 
+/** Opens an office whose store checks the customers' locks. */
+export function checkedOffice(...args: ConstructorParameters<typeof Office>): Office {
+  const office = new Office(...args);
+  withLockCheck(office.store);
+  return office;
+}
+
 export interface SampleOptions {
   readonly isMigrated?: boolean;
   readonly seed?: number | undefined;
@@ -82,14 +90,14 @@ export class SampleOffice implements AsyncDisposable {
 
   private constructor(directory: TemporaryDirectory) {
     this.directory = directory;
-    this.office = new Office(directory.path, { runtime: { ...runtime, now: () => this.nowMs } });
+    this.office = checkedOffice(directory.path, { runtime: { ...runtime, now: () => this.nowMs } });
   }
 
   /** A seed determines the office's secret, nonces and ids. Without one, each office has its own. */
   static async make({ isMigrated = true, seed, openStore }: SampleOptions = {}): Promise<SampleOffice> {
     const sample = new SampleOffice(await TemporaryDirectory.make());
     if (openStore !== undefined) {
-      const store = await openStore(sample.office.store.runtime);
+      const store = withLockCheck(await openStore(sample.office.store.runtime));
       sample.office = await Office.create(store, { vendor: 'vendor', secret: sample.office.secretPath });
     }
     if (seed !== undefined) {

@@ -1,9 +1,8 @@
 import { type HttpExchange, type HttpHandler, type LogFields, silentLogger } from '@lic/interfaces';
-import { Office } from '../office/office.ts';
 import { OfficeService, type OfficeServiceOptions } from '../service/office-service.ts';
 import { type CallInput, type CallName, pathOfCall, runCall } from '../staff/calls.ts';
 import type { Role } from '../staff/roles.ts';
-import { SampleOffice, vendorKey } from './sample-office.ts';
+import { checkedOffice, SampleOffice, vendorKey } from './sample-office.ts';
 
 /** Sends a request without a socket. `isRead` says whether the service has asked for the body. */
 export function send(handle: HttpHandler | undefined, request: Partial<HttpExchange>, body: object = {}) {
@@ -33,7 +32,7 @@ export function send(handle: HttpHandler | undefined, request: Partial<HttpExcha
 /** A sample office with the staff's port. Its local admin uses another instance of the store, as a command does. */
 export async function staffOffice() {
   const sample = await SampleOffice.make();
-  const office = new Office(sample.directory.path, { runtime: sample.office.store.runtime });
+  const office = checkedOffice(sample.directory.path, { runtime: sample.office.store.runtime });
   const log: LogFields[] = [];
   const write = (message: string, fields?: LogFields): void => void log.push({ ...fields, message });
   const tokens = new Map<string, string>();
