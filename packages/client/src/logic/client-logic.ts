@@ -298,6 +298,11 @@ export class ClientLogic {
     const view = this.#view();
     steer(view, nowMs);
     if (this.#closing !== null && this.#links.all().some(({ isStale }) => isStale)) this.#closing.extend();
+    // This follows the extension, because a process that has stalled notices the silence only at the close's usual end.
+    if (this.#closing !== null && nowMs >= this.#closing.untilMs) {
+      this.#finishClose();
+      return;
+    }
     this.#deadlines.noteHealth(isSessionWanted(this.#context) && !isHealthy(view, nowMs), nowMs);
     this.#sessionEnds.noteLeftover();
     this.#session.flush(nowMs);
@@ -326,7 +331,6 @@ export class ClientLogic {
         if (hasBindingOut || id === this.#session.binding?.link) this.#linkInputs.drop(id, 'no answer within a lease');
       this.#context.sessionOver('reclaimed');
     }
-    if (this.#closing !== null && nowMs >= this.#closing.untilMs) this.#finishClose();
   }
 
   #view(): SteeringView {
