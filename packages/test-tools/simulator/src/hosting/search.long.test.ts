@@ -5,7 +5,7 @@ import { exceptionSummaryOf } from './full-disk-exception.ts';
 import { type Outcome, playSeed } from './search.ts';
 
 const { seed: first, numRuns } = generatedInput(
-  { LIC_SEED: String(randomInt(2 ** 30)), LIC_RUNS: '150', ...process.env },
+  { LIC_SEED: String(randomInt(2 ** 30)), LIC_RUNS: '300', ...process.env },
   1,
 );
 // A single seed is run to be understood, so it shows its faults and the processes' log.
