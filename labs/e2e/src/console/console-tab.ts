@@ -1,5 +1,5 @@
-import { AxeBuilder } from '@axe-core/playwright';
 import type { Locator, Page } from 'playwright-core';
+import { accessibilityViolations } from '../browser/accessibility.ts';
 
 /** The text as it is laid out, with white space between cells. */
 // biome-ignore lint/performance/useDomNodeTextContent: `textContent` would join the numbers of neighbouring cells.
@@ -131,9 +131,8 @@ export class ConsoleTab implements AsyncDisposable {
 
   /** The accessibility violations that axe finds, and whether the page is wider than its window. */
   async flaws(): Promise<string[]> {
-    const { violations } = await new AxeBuilder({ page: this.page }).setLegacyMode().analyze();
+    const found = await accessibilityViolations(this.page);
     const isTooWide = await this.page.evaluate('document.documentElement.scrollWidth > innerWidth');
-    const found = violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`));
     return isTooWide ? [...found, 'The page scrolls sideways.'] : found;
   }
 

@@ -2,11 +2,11 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { AxeBuilder } from '@axe-core/playwright';
 import { ed25519Scheme, parseLicense } from '@lic/core';
 import { withProof } from '@lic/vendor/internal';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { accessibilityViolations } from '../browser/accessibility.ts';
 import { brokenWords } from '../browser/broken-words.ts';
 import { launchChromium, needsChromium } from '../browser/chromium.ts';
 import { activation, ServedOffice, vendorKey } from './served-office.ts';
@@ -78,14 +78,14 @@ describe.skipIf(needsChromium !== '')(`the customers' page${needsChromium}`, { t
       'mailto:help@example.com',
     ]);
     expect(await press('Release pc1')).toMatch(/Release pc1\?.*one move.*allows 2.*0 are in use.*at once/s);
-    expect((await new AxeBuilder({ page }).analyze()).violations).toEqual([]);
+    expect(await accessibilityViolations(page)).toEqual([]);
     expect(await press('No, keep it')).toContain('2 of 2');
     await press('Release pc1');
     expect(await press('Yes, release it')).toMatch(/is released.*1 of 2/s);
     expect((await served.refresh(token)).body.error.code).toBe('MACHINE_RELEASED');
     expect((await served.activate(key, 3)).status).toBe(200);
     expect([...targets]).toEqual(['/licensing']);
-    expect((await new AxeBuilder({ page }).analyze()).violations).toEqual([]);
+    expect(await accessibilityViolations(page)).toEqual([]);
     // The policy would block a style whose hash is wrong.
     expect((await page.locator('main').boundingBox())?.width).toBeLessThan(800);
   });
