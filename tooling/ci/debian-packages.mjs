@@ -56,6 +56,7 @@ const debianPackages = {
   strace: 'strace',
   faketime: 'faketime',
   chromium: 'chromium',
+  'chromium-headless-shell': 'chromium-headless-shell',
   glewlwyd: 'glewlwyd',
   sqlite3: 'sqlite3',
   mmdebstrap: 'mmdebstrap',

@@ -34,7 +34,7 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
     ];
     triad = await TriadUnderTest.start(features, ['allowShortLeases=true', `margin=${marginMs}ms`]);
     served = await serveExamplePage(triad);
-    browser = await launchChromium();
+    browser = await launchChromium({ hasTabs: true });
   }, 180_000);
   afterAll(async () => {
     await browser?.close();
@@ -182,7 +182,7 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
   });
 
   it.concurrent('keeps its seat in a background tab whose timers pause for longer than the lease', async () => {
-    const throttling = await launchChromium({ throttlesBackground: true });
+    const throttling = await launchChromium({ hasTabs: true, throttlesBackground: true });
     const page = await openInBackground(throttling, served.url);
     await until('the page is hidden and ready', async () =>
       (await page.evaluate<boolean>("document.hidden && 'client' in globalThis")) ? true : undefined,
