@@ -11,6 +11,8 @@ export async function setup(): Promise<void> {
   hideExtraCaCertificates();
   // Tests and their programs must find the same cache under another home or working directory.
   process.env.LIC_CACHE = cacheDirectory;
+  // Many container images set it. Each of hundreds of Python processes would then compile the client again.
+  delete process.env.PYTHONDONTWRITEBYTECODE;
   directory = await mkdtemp(join(tmpdir(), 'lic-command-'));
   await bundleCommand(directory);
   process.env.LIC_COMMAND = join(directory, 'bin/lic.js');

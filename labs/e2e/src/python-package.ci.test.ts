@@ -1,10 +1,11 @@
 import { existsSync } from 'node:fs';
-import { cp, readdir, readFile } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execFileAsync, spawnSync } from '@lic/support/children';
 import { HostingVendor } from '@lic/support/hosting-vendor';
 import { slowProfileSetting } from '@lic/support/patient-profile';
+import { copyPythonSources } from '@lic/support/python-build';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -49,7 +50,7 @@ describe.skipIf(!hasVenv)(
       const [archive = ''] = (await readdir(directory.path)).filter((name) => name.endsWith('.tar.gz'));
       await python(['-m', 'pip', 'install', archive]);
       // Only the tests are copied, so that they import the installed package.
-      await cp(join(sources, 'tests'), directory.at('tests'), { recursive: true });
+      await copyPythonSources(join(sources, 'tests'), directory.at('tests'));
       // With long timeouts, a busy machine causes no election.
       triad = await TriadUnderTest.start(features, [slowProfileSetting], 'tls');
     });
