@@ -1,7 +1,6 @@
 import type { FakeServerOptions } from '@lic/support/fake-server';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import type { Fields } from '../driver-protocol.ts';
-import { features } from '../scenarios/terms.ts';
 import { Gate } from '../servers/gate.ts';
 import type { Target } from '../servers/servers.ts';
 import { TlsFake } from '../servers/tls-fake.ts';
@@ -56,7 +55,8 @@ export class Player {
   /** Lets a driver load its code for TLS and signatures, for which a new JVM needs longer than a short wait lasts. */
   async warmUp(driver = this.#channel.driver): Promise<void> {
     if (warmDrivers.has(driver)) return;
-    const product = await this.open(await this.fake({ features }), { driver });
+    const server = await this.fake({ features: [{ name: 'compare', version: '12.0', count: 1 }] });
+    const product = await this.open(server, { driver });
     await product.checkout('compare');
     await product.close();
     warmDrivers.add(driver);
