@@ -18,6 +18,8 @@ final class Container {
     Logger.getLogger("").setLevel(Level.WARNING);
     var tomcat = new Tomcat();
     var host = (StandardHost) tomcat.getHost();
+    // Tomcat would take its own background thread for a leak, if that ran during an undeployment.
+    tomcat.getEngine().setBackgroundProcessorDelay(-1);
     tomcat.start();
     for (int count = 0; count < 3; count++) {
       host.removeChild(deploy(host));
