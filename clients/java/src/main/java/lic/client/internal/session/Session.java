@@ -22,8 +22,6 @@ import lic.client.internal.wire.ServerMessage;
  * session, it restarts under a new id.
  */
 final class Session {
-  private static final double PAUSE_MS_MIN = 20;
-  private static final double PAUSE_MS_MAX = 1000;
   private static final int EARLY_NOTICES_MAX = 1024;
 
   /** The answers that extend no lease. */
@@ -39,6 +37,7 @@ final class Session {
   private final Identity identity;
   private final Random random;
   private final Requests requests = new Requests();
+  private final RepeatPause pause = new RepeatPause();
   private final List<EarlyNotice> earlyNotices = new ArrayList<>();
 
   private Body.Welcome server;
@@ -53,8 +52,6 @@ final class Session {
   private double progressMs = Double.NEGATIVE_INFINITY;
 
   private double refusedSinceMs = Double.POSITIVE_INFINITY;
-  private double pauseMs = PAUSE_MS_MIN;
-  private double pausedUntilMs = Double.NEGATIVE_INFINITY;
   private double roundTripMs;
   private boolean isBusy;
   private boolean isStoreFull;
@@ -123,7 +120,7 @@ final class Session {
     server = welcome;
     roundTripMs = handshakeMs;
     refusedSinceMs = Double.POSITIVE_INFINITY;
-    pausedUntilMs = Double.NEGATIVE_INFINITY;
+    pause.end();
   }
 
   /** Ignores outstanding answers. Their requests are repeated after a resume. */
@@ -162,7 +159,7 @@ final class Session {
       refusedSinceMs = Double.POSITIVE_INFINITY;
       return messages;
     }
-    if (step.reached(pausedUntilMs)) {
+    if (pause.isOver(step)) {
       for (Pending request : needsResume() ? dueResume(step.now()) : dueRequests(step.now())) {
         messages.add(nextCopy(request, step.now()));
       }
@@ -320,7 +317,7 @@ final class Session {
   }
 
   private void confirm(ServerMessage answer, Moment asked) {
-    pauseMs = PAUSE_MS_MIN;
+    pause.resetLength();
     refusedSinceMs = Double.POSITIVE_INFINITY;
     // A server whose disk is full answers heartbeats, and still refuses the pending requests.
     if (!(answer.body() instanceof Body.HeartbeatAnswer) || requests.oldest() == null) {
@@ -382,8 +379,7 @@ final class Session {
   }
 
   private void postpone(String code, Moment now) {
-    pausedUntilMs = now.monotonicMs() + pauseMs * (1 - random.nextDouble() / 4);
-    pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX);
+    pause.begin(now, random);
     if (code.equals("BUSY")) {
       isBusy = true;
     } else {
