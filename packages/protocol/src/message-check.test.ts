@@ -60,3 +60,10 @@ test('the first message of a prepared type waits for no compilation', () => {
   unprepared(hello);
   expect(compile).toHaveBeenCalled();
 });
+
+test("a server's first admin request generates no code for the other verbs", () => {
+  const check = messageCheck(clientMessageSchema);
+  using compile = vi.spyOn(globalThis, 'Function');
+  expect(check({ t: 'admin', id: 1, request: { verb: 'admins' } }).success).toBe(true);
+  expect(compile.mock.calls.join().includes('adminAdd')).toBe(false);
+});

@@ -26,7 +26,8 @@ export function messageCheck<Messages extends z.ZodDiscriminatedUnion<readonly K
     if (known !== undefined) return known;
     const kind = messages.def.options.find(({ shape }) => shape.t.value === t);
     if (kind === undefined) return messages;
-    const schema = compile(kind);
+    // Admin requests are rare, and compiling all their verbs would block a leader for a whole heartbeat round.
+    const schema = t === 'admin' ? kind : compile(kind);
     compiled.set(t, schema);
     return schema;
   };
