@@ -17,15 +17,16 @@ function showLoginPage(socket: Socket): void {
 }
 
 /**
- * A call gets a hotel's page in place of the servers. The stand-by's connection stays open and quiet,
+ * A call gets a hotel's page in place of the leader. The stand-by's connection stays open and quiet,
  * as does one that a change of networks has ended.
  */
 async function moveToHotel(player: Player): Promise<void> {
   const leader = await player.fake({ features, welcome: { settings: { repeatAfterMs: 250, leaseMs: 60_000 } } });
   const standBy = await player.fake({ features, welcome: { state: 'standby' } });
-  const gates = await Promise.all([leader, standBy].map(({ address }) => player.gate(address)));
-  const target = { addresses: gates.map(({ address }) => address), vendorKeys: leader.vendorKeys };
-  // The stand-by answers first. If its welcome came during the second call, the client would rightly count it as reached.
+  const gate = await player.gate(leader.address);
+  // The stand-by has no gate: a client that keeps only one connection must get this one during the second call.
+  const target = { addresses: [gate.address, standBy.address], vendorKeys: leader.vendorKeys };
+  // The stand-by answers first. The C client would count it as reached if its welcome came during the second call.
   const releaseLeader = leader.holdBack();
   const { write } = standBy;
   standBy.write = (socket, text) => {
@@ -37,7 +38,8 @@ async function moveToHotel(player: Player): Promise<void> {
   const product = await player.open(target, { controlWaitMs: shortWait.controlWaitMs * (1 + player.replays.length) });
   await product.timed(async () => {
     await product.checkout('compare');
-    for (const gate of gates) Object.assign(gate, { interceptor: showLoginPage }).roam();
+    gate.interceptor = showLoginPage;
+    gate.roam();
     const { message } = await expectError(product.checkout('merge'), ['NO_SERVER', 'NO_QUORUM']);
     expectThat(message.includes(signInAdvice) && !/quorum/i.test(message), `The advice is wrong: ${message}`);
   });
