@@ -355,6 +355,19 @@ describe('an answer from before the newest binding', () => {
 });
 
 describe('bounds', () => {
+  test.each(['NOT_READY', 'DIAL_REFUSED'])('no pause after %s uses up the rest of a call', (code) => {
+    const world = serving(seats(10));
+    const clients = Array.from({ length: 10 }, (_, at) => world.client(`user${at}`));
+    for (const client of clients) {
+      for (const rank of [1, 2, 3]) client.refuses.set(rank, code);
+      client.checkout();
+    }
+    world.run(7_000);
+    for (const client of clients) client.refuses.clear();
+    world.run(3_000);
+    expect(clients.map((client) => client.heldSeats())).toEqual(Array(10).fill(1));
+  });
+
   test('a busy server is asked again at intervals, not at once', () => {
     const world = serving();
     const client = world.client();
@@ -382,7 +395,7 @@ describe('bounds', () => {
       book.learn([{ rank: 1, name: `s${at}`, key: `key-${at}`, addresses: [`tcp://s${at}:1`, `mem://s${at}:1`] }]);
     }
     const known: string[] = [];
-    const others = { fromMs: 0, redialMs: 0, redialMsMax: Infinity };
+    const others = { fromMs: 0, redialMs: 0, redialMsMax: Infinity, backoffMsMax: Infinity };
     for (let next = book.due(0, others); next !== undefined; next = book.due(0, others)) {
       known.push(next.address);
       next.link = known.length;

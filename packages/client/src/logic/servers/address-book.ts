@@ -57,6 +57,8 @@ export interface DialSchedule {
   readonly redialMs: number;
   /** The longest time between two dials of an address, ms. */
   readonly redialMsMax: number;
+  /** The limit of the growing backoff of an address, ms. Other pauses still apply. */
+  readonly backoffMsMax: number;
 }
 
 export interface AddressBookParts extends Servers {
@@ -258,9 +260,10 @@ const newEndpoint = (address: string, isConfigured: boolean): Endpoint => ({
 
 function dialMs({ isUrgent, nextDialMs, failures, dialledMs }: Endpoint, schedule: DialSchedule): number {
   const latestMs = schedule.redialMsMax === Infinity ? Infinity : dialledMs + schedule.redialMsMax;
-  if (isUrgent) return Math.min(nextDialMs, latestMs);
+  const dueMs = failures > 1 ? Math.min(nextDialMs, dialledMs + schedule.backoffMsMax) : nextDialMs;
+  if (isUrgent) return Math.min(dueMs, latestMs);
   const restedMs = failures > 0 ? dialledMs + schedule.redialMs : -Infinity;
-  return Math.min(Math.max(nextDialMs, schedule.fromMs, restedMs), latestMs);
+  return Math.min(Math.max(dueMs, schedule.fromMs, restedMs), latestMs);
 }
 
 /** Whether `one` is dialled before `than`. If both wait for other dials, the address that was due first wins. */

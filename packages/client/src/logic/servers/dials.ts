@@ -16,6 +16,8 @@ export interface DialTiming {
   readonly redialMs: number;
   /** The longest time between two dials of an address, ms. It overrides all other pauses. */
   readonly redialMsMax: number;
+  /** The limit of the growing backoff of an address, ms. Other pauses still apply. */
+  readonly backoffMsMax: number;
   /** Until when the open connections get time to name the leader or to bind the session, monotonic ms. */
   readonly notBeforeMs: number;
 }
@@ -177,13 +179,20 @@ export class Dials {
    * When the next address that is not urgent may be dialled. Servers that have accepted a dial get time first. A
    * reconnect storm makes them slow, and more dials would make them slower.
    */
-  #schedule({ staggerMs, handshakeWaitMs, redialMs, redialMsMax, notBeforeMs }: DialTiming): DialSchedule {
+  #schedule({
+    staggerMs,
+    handshakeWaitMs,
+    redialMs,
+    redialMsMax,
+    backoffMsMax,
+    notBeforeMs,
+  }: DialTiming): DialSchedule {
     let fromMs = notBeforeMs;
     let waited = 0;
     for (const { acceptedMs, dialledMs } of this.#pending.values()) {
       const nextMs = acceptedMs === null ? dialledMs + staggerMs : acceptedMs + handshakeWaitMs * 2 ** waited++;
       fromMs = Math.max(fromMs, nextMs);
     }
-    return { fromMs, redialMs: this.#pending.size > 0 ? redialMs : 0, redialMsMax };
+    return { fromMs, redialMs: this.#pending.size > 0 ? redialMs : 0, redialMsMax, backoffMsMax };
   }
 }

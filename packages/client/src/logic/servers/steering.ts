@@ -1,6 +1,7 @@
 import type { Lease } from '../grants/holdings.ts';
 import type { BoundLink, Session } from '../session.ts';
 import {
+  callBackoffMsMax,
   handshakeWaitMsMin,
   idleHandshakeWaitFraction,
   idleRedialFraction,
@@ -60,6 +61,7 @@ export function searchTiming(view: SteeringView): SearchTiming {
       handshakeWaitMs: Math.max(handshakeWaitMsMin, reconnectDelay.overMs * stormHandshakeWaitFraction),
       redialMs: 0,
       redialMsMax,
+      backoffMsMax: callBackoffMsMax,
       slow,
       notBeforeMs,
     };
@@ -76,6 +78,7 @@ export function searchTiming(view: SteeringView): SearchTiming {
     handshakeWaitMs: Math.min(handshakeWaitMs, waitMsMax),
     redialMs: lease.lengthMs * idleRedialFraction,
     redialMsMax,
+    backoffMsMax: Infinity,
     slow,
     notBeforeMs,
   };
