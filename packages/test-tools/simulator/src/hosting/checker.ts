@@ -26,6 +26,8 @@ type Rule =
 
 /** The time after the last older process has stopped, by which all servers must have the new ledger version. */
 export const versionRisesMs = runningMs + 60_000;
+/** Raising the version is a write. After a full disk, a server must have repeated it within this time. */
+const raiseRepeatedMs = 15_000;
 
 /**
  * What survives a fault. Each level includes those before it.
@@ -139,7 +141,8 @@ export class Checker implements UserObserver {
 
   /** A server has refused a personal key's change because of its ledger version. */
   onVersionTooLow({ label }: Customer): void {
-    if (this.#world.nowMs > this.#olderProcessMs + versionRisesMs)
+    const hasRoomSinceMs = this.#latestFullDisk?.untilMs ?? -Infinity;
+    if (this.#world.nowMs > Math.max(this.#olderProcessMs + versionRisesMs, hasRoomSinceMs + raiseRepeatedMs))
       this.report('version', `${label} can't have personal keys, though all processes support them`);
   }
 
