@@ -40,8 +40,8 @@ export const closeSilenceMs = 1_000;
 export const sleptSilenceMsMax = 2_000;
 /** The age from which a dial that no machine has accepted is replaced for a new call, ms. */
 export const swallowedDialMsMin = 1_000;
-/** The longest backoff of an address while a call waits, ms. A longer one could use up most of the call's wait. */
-export const callBackoffMsMax = 2_500;
+/** The longest backoff of an address while a call waits, before its jitter, ms. A longer one could outlast the call. */
+export const callBackoffMsMax = 1_600;
 /** The longest time between two dials of an address while a seat is lost, ms. */
 export const lostRedialMsMax = 10_000;
 /** That limit applies for this long before a lease ends too, so that a network that is back saves the seat. */

@@ -366,6 +366,7 @@ describe('bounds', () => {
     for (const client of clients) client.refuses.clear();
     world.run(3_000);
     expect(clients.map((client) => client.heldSeats())).toEqual(Array(10).fill(1));
+    expect(new Set(clients.map(({ dialledMs }) => dialledMs.at(-1))).size).toBe(clients.length);
   });
 
   test('a busy server is asked again at intervals, not at once', () => {
@@ -395,7 +396,7 @@ describe('bounds', () => {
       book.learn([{ rank: 1, name: `s${at}`, key: `key-${at}`, addresses: [`tcp://s${at}:1`, `mem://s${at}:1`] }]);
     }
     const known: string[] = [];
-    const others = { fromMs: 0, redialMs: 0, redialMsMax: Infinity, backoffMsMax: Infinity };
+    const others = { fromMs: 0, redialMs: 0, redialMsMax: Infinity, isCallWaiting: false };
     for (let next = book.due(0, others); next !== undefined; next = book.due(0, others)) {
       known.push(next.address);
       next.link = known.length;

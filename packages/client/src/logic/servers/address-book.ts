@@ -1,7 +1,7 @@
 import type { ControlHint } from '@lic/protocol';
 import type { Entropy } from '../entropy.ts';
 import type { LinkFailure, LinkId, Servers } from '../inputs.ts';
-import type { LogicTiming } from '../timing.ts';
+import { callBackoffMsMax, type LogicTiming } from '../timing.ts';
 
 /** Limit for addresses that are learned from servers. Configured addresses don't count. */
 export const learnedAddressesMax = 16;
@@ -30,6 +30,8 @@ export interface Endpoint {
   /** Consecutive dials that timed out, up to {@link timeoutsMax}. Each doubles the next timeout. */
   timeouts: number;
   nextDialMs: number;
+  /** When its last backoff ends if a call waits, monotonic ms. */
+  callDialMs: number;
   failure: LinkFailure | null;
   /** Whether something other than a license server has answered the last dial. */
   isStranger: boolean;
@@ -57,8 +59,8 @@ export interface DialSchedule {
   readonly redialMs: number;
   /** The longest time between two dials of an address, ms. */
   readonly redialMsMax: number;
-  /** The limit of the growing backoff of an address, ms. Other pauses still apply. */
-  readonly backoffMsMax: number;
+  /** Whether a call waits, which shortens the backoff of each address. Other pauses still apply. */
+  readonly isCallWaiting: boolean;
 }
 
 export interface AddressBookParts extends Servers {
@@ -216,7 +218,9 @@ export class AddressBook {
     endpoint.failure = failure;
     endpoint.timeouts = timeoutCodes.has(failure.code) ? Math.min(endpoint.timeouts + 1, timeoutsMax) : 0;
     endpoint.failures += 1;
-    endpoint.nextDialMs = nowMs + pauseMs * (0.5 + this.#entropy.fraction());
+    const jitter = 0.5 + this.#entropy.fraction();
+    endpoint.nextDialMs = nowMs + pauseMs * jitter;
+    endpoint.callDialMs = nowMs + Math.min(pauseMs, callBackoffMsMax) * jitter;
     this.#moveUp(nowMs);
   }
 
@@ -256,11 +260,12 @@ const newEndpoint = (address: string, isConfigured: boolean): Endpoint => ({
   isUrgent: false,
   roundTripMs: Infinity,
   isAvoided: false,
+  callDialMs: Infinity,
 });
 
-function dialMs({ isUrgent, nextDialMs, failures, dialledMs }: Endpoint, schedule: DialSchedule): number {
+function dialMs({ isUrgent, nextDialMs, callDialMs, failures, dialledMs }: Endpoint, schedule: DialSchedule): number {
   const latestMs = schedule.redialMsMax === Infinity ? Infinity : dialledMs + schedule.redialMsMax;
-  const dueMs = failures > 1 ? Math.min(nextDialMs, dialledMs + schedule.backoffMsMax) : nextDialMs;
+  const dueMs = schedule.isCallWaiting && failures > 1 ? Math.min(nextDialMs, callDialMs) : nextDialMs;
   if (isUrgent) return Math.min(dueMs, latestMs);
   const restedMs = failures > 0 ? dialledMs + schedule.redialMs : -Infinity;
   return Math.min(Math.max(dueMs, schedule.fromMs, restedMs), latestMs);

@@ -16,8 +16,8 @@ export interface DialTiming {
   readonly redialMs: number;
   /** The longest time between two dials of an address, ms. It overrides all other pauses. */
   readonly redialMsMax: number;
-  /** The limit of the growing backoff of an address, ms. Other pauses still apply. */
-  readonly backoffMsMax: number;
+  /** Whether a call waits, which shortens the backoff of each address. Other pauses still apply. */
+  readonly isCallWaiting: boolean;
   /** Until when the open connections get time to name the leader or to bind the session, monotonic ms. */
   readonly notBeforeMs: number;
 }
@@ -184,7 +184,7 @@ export class Dials {
     handshakeWaitMs,
     redialMs,
     redialMsMax,
-    backoffMsMax,
+    isCallWaiting,
     notBeforeMs,
   }: DialTiming): DialSchedule {
     let fromMs = notBeforeMs;
@@ -193,6 +193,6 @@ export class Dials {
       const nextMs = acceptedMs === null ? dialledMs + staggerMs : acceptedMs + handshakeWaitMs * 2 ** waited++;
       fromMs = Math.max(fromMs, nextMs);
     }
-    return { fromMs, redialMs: this.#pending.size > 0 ? redialMs : 0, redialMsMax, backoffMsMax };
+    return { fromMs, redialMs: this.#pending.size > 0 ? redialMs : 0, redialMsMax, isCallWaiting };
   }
 }

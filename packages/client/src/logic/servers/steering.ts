@@ -1,7 +1,6 @@
 import type { Lease } from '../grants/holdings.ts';
 import type { BoundLink, Session } from '../session.ts';
 import {
-  callBackoffMsMax,
   handshakeWaitMsMin,
   idleHandshakeWaitFraction,
   idleRedialFraction,
@@ -61,7 +60,7 @@ export function searchTiming(view: SteeringView): SearchTiming {
       handshakeWaitMs: Math.max(handshakeWaitMsMin, reconnectDelay.overMs * stormHandshakeWaitFraction),
       redialMs: 0,
       redialMsMax,
-      backoffMsMax: callBackoffMsMax,
+      isCallWaiting: true,
       slow,
       notBeforeMs,
     };
@@ -78,7 +77,7 @@ export function searchTiming(view: SteeringView): SearchTiming {
     handshakeWaitMs: Math.min(handshakeWaitMs, waitMsMax),
     redialMs: lease.lengthMs * idleRedialFraction,
     redialMsMax,
-    backoffMsMax: Infinity,
+    isCallWaiting: false,
     slow,
     notBeforeMs,
   };
