@@ -26,8 +26,8 @@ type Rule =
 
 /** The time after the last older process has stopped, by which all servers must have the new ledger version. */
 export const versionRisesMs = runningMs + 60_000;
-/** Raising the version is a write. After a full disk, a server must have repeated it within this time. */
-const raiseRepeatedMs = 15_000;
+/** Raising the version is a write, which a hosted server repeats every 20 s. This is its time after a full disk. */
+const raiseRepeatedMs = 25_000;
 
 /**
  * What survives a fault. Each level includes those before it.
