@@ -300,6 +300,15 @@ describe('exactly once', () => {
     },
   );
 
+  test('a replaced connection stays open while a slow server owes it the answer to the first request', () => {
+    const world = serving();
+    const client = world.client();
+    world.commitMs = 3_500;
+    const call = client.checkout();
+    world.run(4_000);
+    expect(client.outcomes.get(call)?.kind).toBe('granted');
+  });
+
   test('a grant that ended before its answer arrived is requested again', () => {
     const world = serving(seats(2));
     const client = world.client();
