@@ -65,7 +65,7 @@ describe.skipIf(!isInstalled)(`Prometheus${isInstalled ? '' : ' (needs prometheu
       },
       { name: 'render', version: '1', count: 9, metered: 'once' },
     ];
-    triad = await TriadUnderTest.start(features, [], 'wss');
+    triad = await TriadUnderTest.start(features, ['failback=sticky'], 'wss');
     await lic('checkout', 'unlicensed', '--dir', triad.triadPath);
     const policy = { policy: 1, features: { compare: { reserve: [{ user: 'ann', count: 1 }] } } };
     await lic('policy', 'apply', write('policy.yaml', JSON.stringify(policy)), '--dir', triad.triadPath);

@@ -52,7 +52,7 @@ describe.skipIf(!hasVenv)(
       // Only the tests are copied, so that they import the installed package.
       await copyPythonSources(join(sources, 'tests'), directory.at('tests'));
       // With long timeouts, a busy machine causes no election.
-      triad = await TriadUnderTest.start(features, [slowProfileSetting], 'tls');
+      triad = await TriadUnderTest.start(features, ['failback=sticky', slowProfileSetting], 'tls');
     });
     afterAll(async () => {
       await triad[Symbol.asyncDispose]();

@@ -325,7 +325,10 @@ export class TriadUnderTest implements AsyncDisposable {
     return until(what, () => this.status().then((status) => (holds(status) ? status : undefined)), { boundMs });
   }
 
-  /** Waits until all servers take part. Returns the leader's rank. */
+  /**
+   * Waits until all servers take part. Returns the leader's rank. Any server may win the first election, so a test that
+   * relies on this rank sets `failback: sticky`.
+   */
   healthyLeader(): Promise<number> {
     return until('all servers take part and one is the leader', async () => {
       const { degraded, inControl } = await this.status();

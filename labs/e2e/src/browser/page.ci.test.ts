@@ -32,7 +32,7 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
       { name: 'nap', version: '12.0', count: 2, leaseSeconds: napLeaseMs / 1_000 },
       { name: 'watch', version: '12.0', count: 2, leaseSeconds: watchLeaseMs / 1_000 },
     ];
-    triad = await TriadUnderTest.start(features, ['allowShortLeases=true', `margin=${marginMs}ms`]);
+    triad = await TriadUnderTest.start(features, ['failback=sticky', 'allowShortLeases=true', `margin=${marginMs}ms`]);
     served = await serveExamplePage(triad);
     browser = await launchChromium({ hasTabs: true });
   }, 180_000);

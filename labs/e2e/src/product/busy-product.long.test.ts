@@ -11,7 +11,8 @@ const block = (ms: number): void => void Atomics.wait(new Int32Array(new SharedA
 
 it('refuses none of 20 callers whose operations block for 1 s, also through a kill', { timeout: 300_000 }, async () => {
   const features = [{ name: 'compare', version: '1.0', count: 2 * callers }];
-  await using triad = await TriadUnderTest.startServers({ features, scheme: 'tls', settings: { profile: 'lan' } });
+  const settings = { profile: 'lan', failback: 'sticky' };
+  await using triad = await TriadUnderTest.startServers({ features, scheme: 'tls', settings });
   const leader = await triad.healthyLeader();
   await using client = createClient({
     servers: triad.addresses('tls'),

@@ -10,7 +10,8 @@ import { expect, it } from 'vitest';
 const callers = 20;
 
 it('compare-service answers 20 simultaneous requests through a failover, and finishes them on SIGTERM', async () => {
-  await using triad = await TriadUnderTest.startWithTls([{ name: 'compare', version: '12.0', count: callers }], []);
+  const features = [{ name: 'compare', version: '12.0', count: callers }];
+  await using triad = await TriadUnderTest.startWithTls(features, ['failback=sticky']);
   const leader = await triad.healthyLeader();
   const { vendorKey } = triad;
   const servers = triad.addresses('tls');
