@@ -131,7 +131,10 @@ export class AddressBook {
     const waiting = this.#endpoints.filter(({ link, nextDialMs }) => link === null && nextDialMs <= nowMs);
     const isFailed = ({ failures }: Endpoint): number => (failures > 0 ? 1 : 0);
     waiting.sort((one, other) => isFailed(one) - isFailed(other) || byPreference(one, other));
-    for (const [order, endpoint] of waiting.entries()) endpoint.nextDialMs = nowMs + order * this.#timing.staggerMs;
+    for (const [order, endpoint] of waiting.entries()) {
+      endpoint.nextDialMs = nowMs + order * this.#timing.staggerMs;
+      endpoint.callDialMs = endpoint.nextDialMs;
+    }
   }
 
   /**

@@ -161,3 +161,36 @@ test('a call waits longer for a server that has accepted the dial if thousands o
   world.run(200);
   expect(dialled()).toHaveLength(1);
 });
+
+test('a slow call tries a server whose dials once failed after the others', () => {
+  const { world, client } = reached(2, [1, 1, 1]);
+  world.triad.kill(1);
+  client.refuses.set(2, 'DIAL_REFUSED');
+  client.latencyMs = (rank) => (rank === 3 ? neverMs : 1);
+  client.checkout();
+  world.run(1_000);
+  client.refuses.clear();
+  world.run(10_000);
+  const before = client.dialled.length;
+  world.commitMs = 5_000;
+  client.checkout();
+  world.runUntil(() => client.dialled.length > before);
+  expect(client.dialled[before]).toBe('mem://tertiary:1');
+});
+
+test.each([
+  { code: 'ACCESS_REFUSED', counts: true },
+  { code: 'HANDSHAKE_FAILED', counts: false },
+])('$code on the second dial of a silent address ends the first dial: $counts', ({ code, counts }) => {
+  const world = new LogicWorld({ addresses: ['mem://primary:1'] });
+  const client = world.client();
+  client.latencyMs = () => neverMs;
+  client.checkout();
+  client.input({ kind: 'linkAccepted', link: 1 });
+  client.latencyMs = () => 1;
+  client.refuses.set(1, code);
+  world.runUntil(() => client.dialled.length === 2);
+  world.run(10);
+  expect(client.hungUp.some(({ link }) => link === 1)).toBe(counts);
+  expect(client.clientEvents).toMatchObject(counts ? [{ type: 'serverRefused', code }] : []);
+});

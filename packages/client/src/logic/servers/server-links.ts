@@ -288,7 +288,7 @@ export class ServerLinks {
   }
 
   failed({ link: id, failure, isStranger = false }: Extract<Input, { kind: 'linkFailed' }>, nowMs: number): void {
-    const endpoint = this.#dials.failed(id);
+    const endpoint = this.#dials.failed(id, failure);
     if (endpoint === undefined) return;
     this.#addresses.backOff(endpoint, failure, nowMs);
     endpoint.isStranger = isStranger;
