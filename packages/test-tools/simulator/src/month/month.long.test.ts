@@ -22,3 +22,10 @@ it.for(Array.from({ length: numRuns }, (_, at) => first + at))(
     expect(month.violations).toEqual([]);
   },
 );
+
+it.for([
+  { seed: 626809057, story: 'a laptop that falls asleep while it takes its seat again' },
+  { seed: 626809207, story: "a hotel's gateway that swallows a dial during a move" },
+])('no promise is broken by $story', async ({ seed }) => {
+  expect((await playMonth(seed)).violations).toEqual([]);
+});

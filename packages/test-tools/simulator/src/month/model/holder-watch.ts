@@ -33,6 +33,8 @@ export class HolderWatch {
   #isReportedLost = false;
   #isReported = false;
   #hasUnnoticedSleep = false;
+  /** Whether a checkout of `retake` may be on its way. */
+  #mayBeRetaking = false;
 
   constructor(holder: Holder, knowledge: Knowledge, findings: Findings) {
     this.#holder = holder;
@@ -51,14 +53,18 @@ export class HolderWatch {
 
   /** Looks at the grant. It must be called each second until the program gives the seat up. */
   update(): void {
-    const { grant, seat, away, readsHolds } = this.#holder;
+    const { grant, seat, away, retakes, readsHolds } = this.#holder;
     const knowledge = this.#knowledge;
     if (grant.ended !== undefined) return;
     if (away.isOn) {
+      // A server may grant that checkout after the computer has left, which begins a new hold.
+      if (this.#mayBeRetaking) seat.untilMs = Infinity;
+      this.#mayBeRetaking = false;
       knowledge.abandon(seat, 'vanishedMachine');
       return;
     }
     const isLost = readsHolds ? !grant.holds : this.#isReportedLost;
+    this.#mayBeRetaking = retakes && isLost;
     this.#noteExcuses({ isLost });
     if (!isLost) {
       this.#noteHolding();
