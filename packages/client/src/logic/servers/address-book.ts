@@ -35,6 +35,8 @@ export interface Endpoint {
   failure: LinkFailure | null;
   /** Whether something other than a license server has answered the last dial. */
   isStranger: boolean;
+  /** Whether it has refused the access of a second dial, while the first one was silent. */
+  hasRefusedSecond: boolean;
   /** When a dial last failed in the network, monotonic ms; -Infinity if the server was reached since. */
   unreachableMs: number;
   /** When the address was last dialled, monotonic ms. */
@@ -99,8 +101,8 @@ export class AddressBook {
 
   /** The addresses that have accepted their last dial, whose handshake is pending or has timed out. */
   stalled(isOpen: (link: LinkId) => boolean): readonly string[] {
-    const isUnanswered = ({ link, failure }: Endpoint): boolean =>
-      link === null ? failure !== null && timeoutCodes.has(failure.code) : !isOpen(link);
+    const isUnanswered = ({ link, failure, hasRefusedSecond }: Endpoint): boolean =>
+      link === null ? failure !== null && timeoutCodes.has(failure.code) : !isOpen(link) && !hasRefusedSecond;
     return this.#endpoints
       .filter((endpoint) => endpoint.acceptedMs !== null && !endpoint.isStranger && isUnanswered(endpoint))
       .map(({ address }) => address);
@@ -256,6 +258,7 @@ const newEndpoint = (address: string, isConfigured: boolean): Endpoint => ({
   nextDialMs: -Infinity,
   failure: null,
   isStranger: false,
+  hasRefusedSecond: false,
   unreachableMs: -Infinity,
   dialledMs: -Infinity,
   secondDialledMs: -Infinity,

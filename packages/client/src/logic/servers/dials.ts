@@ -1,6 +1,6 @@
 import { SmallMap } from '@lic/interfaces';
 import type { Entropy } from '../entropy.ts';
-import type { LinkFailure, LinkId } from '../inputs.ts';
+import type { LinkId } from '../inputs.ts';
 import type { Emit } from '../outputs.ts';
 import type { AddressBook, DialSchedule, Endpoint } from './address-book.ts';
 import type { Lookups } from './lookups.ts';
@@ -61,6 +61,7 @@ export class Dials {
       endpoint.link = link;
       endpoint.dialledMs = nowMs;
       endpoint.acceptedMs = null;
+      endpoint.hasRefusedSecond = false;
       endpoint.isUrgent = false;
       this.#pending.set(link, endpoint);
     }
@@ -91,10 +92,13 @@ export class Dials {
     return endpoint;
   }
 
-  /** Ends a dial that has failed. Returns its address, unless the dial was cancelled or the first dial goes on. */
-  failed(link: LinkId, { code }: LinkFailure): Endpoint | undefined {
-    // The server would refuse the first dial too, and the refusal may mean that the seats have moved.
-    if (code === 'ACCESS_REFUSED') this.#promoteSecond(link);
+  /** The address of `link`, if that is the second dial. */
+  secondOf(link: LinkId): Endpoint | undefined {
+    return this.#second.pending?.link === link ? this.#second.pending.endpoint : undefined;
+  }
+
+  /** Ends a dial that has failed. Returns its address, unless the dial was cancelled or was a second dial. */
+  failed(link: LinkId): Endpoint | undefined {
     if (this.#second.pending?.link === link) this.#second.pending = undefined;
     const endpoint = this.#pending.get(link);
     if (endpoint === undefined) return undefined;

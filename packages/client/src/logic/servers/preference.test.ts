@@ -178,19 +178,18 @@ test('a slow call tries a server whose dials once failed after the others', () =
   expect(client.dialled[before]).toBe('mem://tertiary:1');
 });
 
-test.each([
-  { code: 'ACCESS_REFUSED', counts: true },
-  { code: 'HANDSHAKE_FAILED', counts: false },
-])('$code on the second dial of a silent address ends the first dial: $counts', ({ code, counts }) => {
+test('a refused access of a second dial is reported, and the first dial goes on', () => {
+  const code = 'ACCESS_REFUSED';
   const world = new LogicWorld({ addresses: ['mem://primary:1'] });
   const client = world.client();
   client.latencyMs = () => neverMs;
-  client.checkout();
+  const call = client.checkout();
   client.input({ kind: 'linkAccepted', link: 1 });
   client.latencyMs = () => 1;
   client.refuses.set(1, code);
-  world.runUntil(() => client.dialled.length === 2);
-  world.run(10);
-  expect(client.hungUp.some(({ link }) => link === 1)).toBe(counts);
-  expect(client.clientEvents).toMatchObject(counts ? [{ type: 'serverRefused', code }] : []);
+  world.run(4_000);
+  expect(client.clientEvents).toMatchObject([{ type: 'serverRefused', code }]);
+  expect(client.hungUp).toEqual([]);
+  world.run(30_000);
+  expect(client.outcomes.get(call)).toMatchObject({ failure: { details: { servers: [{ code }] } } });
 });

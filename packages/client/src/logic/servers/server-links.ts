@@ -288,9 +288,14 @@ export class ServerLinks {
   }
 
   failed({ link: id, failure, isStranger = false }: Extract<Input, { kind: 'linkFailed' }>, nowMs: number): void {
-    const endpoint = this.#dials.failed(id, failure);
+    // The refusal may mean that the seats have moved. A proxy can cause it too, so the first dial goes on.
+    const refusedSecond = failure.code === 'ACCESS_REFUSED' ? this.#dials.secondOf(id) : undefined;
+    const endpoint = this.#dials.failed(id) ?? refusedSecond;
     if (endpoint === undefined) return;
-    this.#addresses.backOff(endpoint, failure, nowMs);
+    if (endpoint === refusedSecond) {
+      endpoint.failure = failure;
+      endpoint.hasRefusedSecond = true;
+    } else this.#addresses.backOff(endpoint, failure, nowMs);
     endpoint.isStranger = isStranger;
     endpoint.unreachableMs = isNetworkFailure(failure) ? nowMs : -Infinity;
     if (!isNetworkFailure(failure))
