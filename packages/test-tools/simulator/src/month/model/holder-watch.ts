@@ -53,7 +53,7 @@ export class HolderWatch {
 
   /** Looks at the grant. It must be called each second until the program gives the seat up. */
   update(): void {
-    const { grant, seat, away, retakes, readsHolds } = this.#holder;
+    const { grant, seat, away, readsHolds } = this.#holder;
     const knowledge = this.#knowledge;
     if (grant.ended !== undefined) return;
     if (away.isOn) {
@@ -64,7 +64,7 @@ export class HolderWatch {
       return;
     }
     const isLost = readsHolds ? !grant.holds : this.#isReportedLost;
-    this.#mayBeRetaking = retakes && isLost;
+    this.#mayBeRetaking = isLost && this.#canRetake;
     this.#noteExcuses({ isLost });
     if (!isLost) {
       this.#noteHolding();
@@ -78,6 +78,13 @@ export class HolderWatch {
     if (lostForMs <= promised.recoveryMs || this.#isReported) return;
     this.#isReported = true;
     this.#findings.report('lostOnlyInOutage', `${seat.owner} is lost, although a server could confirm it`);
+  }
+
+  /** Whether the program takes a lost seat again, and a server may grant that now. */
+  get #canRetake(): boolean {
+    const { retakes, away, keys } = this.#holder;
+    const knowledge = this.#knowledge;
+    return retakes && !away.isOn && !knowledge.hasLapsed && !isLockedOut(keys(), knowledge.nowMs, knowledge);
   }
 
   get #removal(): KeyEnd | undefined {
@@ -132,6 +139,7 @@ export class HolderWatch {
   #onLost(): void {
     this.#findings.count('lost programs');
     this.#isReportedLost = true;
+    this.#mayBeRetaking ||= this.#canRetake;
     if (this.#hasUnnoticedSleep) this.#excusedMs = this.#knowledge.nowMs;
     this.#hasUnnoticedSleep = false;
   }
