@@ -335,6 +335,18 @@ test.each([
   await expect(served.run(grant.checkin())).rejects.toMatchObject(failure);
 });
 
+test.each([
+  [hostedTiming.pauseMsMin / 2, 'are paused.'],
+  [2 * hostedTiming.pauseMsMin, 'It has not answered yet.'],
+])('if the service falls silent in a move, a checkin after %i ms says "%s"', async (afterMs, text) => {
+  const { served, grant, vendor } = await movingOut('refuses');
+  await served.world.run({ forMs: 2_000 });
+  vendor.answer = () => new Promise(() => {});
+  await served.world.run({ forMs: afterMs - 2_000 });
+  await expect(served.run(grant.checkin())).rejects.toThrow(text);
+  expect(vendor.requests).toBe(2);
+});
+
 test.each(['refuses', 'is dead'] as const)('a held seat resumes at new servers if the old one %s', async (state) => {
   const { served, grant, vendor, finishMove } = await movingOut(state);
   served.triad.reclaim = () => {};

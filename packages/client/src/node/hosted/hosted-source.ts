@@ -4,6 +4,7 @@ import { ClientError, closedError } from '../../errors/errors.ts';
 import {
   type HostedKey,
   hostedTiming,
+  isMoving,
   missingRecord,
   pauseOf,
   type RefreshCause,
@@ -50,6 +51,8 @@ export class HostedSource implements Source<ServerSeats> {
   /** Until when calls wait for a refresh that is due, monotonic ms. */
   #waitUntilMs = -Infinity;
   #verdict: Verdict = { isNew: false, error: undefined };
+  /** When the last refresh ended, monotonic ms. */
+  #verdictMs = -Infinity;
   #isClosed = false;
 
   constructor(key: HostedKey, parts: HostedSourceParts) {
@@ -138,6 +141,7 @@ export class HostedSource implements Source<ServerSeats> {
     const done = this.#key.refresh(cause).then((verdict) => {
       this.#flight = undefined;
       this.#verdict = verdict;
+      this.#verdictMs = this.#parts.runtime.monotonic();
       this.update();
     });
     this.#flight = { cause, done };
@@ -190,8 +194,7 @@ export class HostedSource implements Source<ServerSeats> {
     });
     client.on('disconnected', ({ server }) => void this.#connected.delete(server));
     route.lead(seats);
-    // A checkin goes on in the background, so even the service's refusal is only an outage for it.
-    seats.route.explainCheckins((error) => new ClientError('NO_SERVER', this.#explained(error).message, error.details));
+    seats.route.explainCheckins((error) => this.#explainedCheckin(error));
     this.#opened = { seats, route };
     return seats;
   }
@@ -201,7 +204,17 @@ export class HostedSource implements Source<ServerSeats> {
     return this.#flight === undefined ? this.#verdict : undefined;
   }
 
-  #explained(error: LicError): LicError {
-    return explainOutage(error, { key: this.#key, verdict: this.#settledVerdict(), advice: this.#ways.advice() });
+  #explained(error: LicError, verdict = this.#settledVerdict()): LicError {
+    return explainOutage(error, { key: this.#key, verdict, advice: this.#ways.advice() });
+  }
+
+  /**
+   * A checkin does not wait for a running request, so a recent notice of a move still counts. It goes on in the
+   * background, so even the service's refusal is only an outage for it.
+   */
+  #explainedCheckin(error: LicError): LicError {
+    const isRecent = this.#parts.runtime.monotonic() <= this.#verdictMs + hostedTiming.pauseMsMin;
+    const verdict = isRecent && isMoving(this.#verdict.error) ? this.#verdict : this.#settledVerdict();
+    return new ClientError('NO_SERVER', this.#explained(error, verdict).message, error.details);
   }
 }
