@@ -26,6 +26,8 @@ it.for(Array.from({ length: numRuns }, (_, at) => first + at))(
 it.for([
   { seed: 626809057, story: 'a laptop that falls asleep while it takes its seat again' },
   { seed: 626809207, story: "a hotel's gateway that swallows a dial during a move" },
+  { seed: 327244891, story: 'a checkin in a move that times out while the service is asked again' },
+  { seed: 327244935, story: "the crash of a program that has kept its personal key's name through a move" },
 ])('no promise is broken by $story', async ({ seed }) => {
   expect((await playMonth(seed)).violations).toEqual([]);
 });

@@ -44,6 +44,7 @@ export class Program {
   readonly #firstKey: number;
   /** The index of the oldest key that its connection may have. A denial closes the connection of an ended key. */
   #connectedKey: number;
+  readonly #firstPlace: Scene['knowledge']['place'];
   #holding: Holding | undefined;
   /** When it has last slept, or its connection has gone silent. */
   #disturbedMs = -Infinity;
@@ -60,6 +61,7 @@ export class Program {
     this.#readsHolds = timeline.world.random.chance(0.5);
     this.#firstKey = computer.keys.length - 1;
     this.#connectedKey = this.#firstKey;
+    this.#firstPlace = scene.knowledge.place;
     const stoppedBeforeMs = computer.stoppedMs;
     const processes = computer.machine.add(this.process);
     const runtime = withStops({ ...this.process, processes }, () => computer.stoppedMs - stoppedBeforeMs);
@@ -96,6 +98,12 @@ export class Program {
 
   get #hasChangedName(): boolean {
     return new Set(this.#keys.map((key) => key.name)).size > 1;
+  }
+
+  /** A session keeps its first name. Later ones get that of a new key, or after a move that of the user's account. */
+  get #mayHaveEarlierName(): boolean {
+    const hasMoved = this.#firstPlace !== this.#scene.knowledge.place;
+    return this.#hasChangedName || (hasMoved && this.#keys.some((key) => key.name !== undefined));
   }
 
   get #isConnected(): boolean {
@@ -196,8 +204,8 @@ export class Program {
     this.#computer.endRunningRequests();
     if (this.#holding === undefined) return;
     const { seat } = this.#holding;
-    // Its session may have kept an earlier name, so that its successor is another user to the server.
-    if (this.#isConnected && seat.state === 'inUse' && !this.#hasChangedName) seat.crashSeenMs = knowledge.nowMs;
+    // A successor with another name is another user to the server.
+    if (this.#isConnected && seat.state === 'inUse' && !this.#mayHaveEarlierName) seat.crashSeenMs = knowledge.nowMs;
     // A program whose computer has just returned may have sent a last heartbeat.
     if (this.hasSeat && !this.#computer.away.isOn) seat.untilMs = Infinity;
     knowledge.abandon(seat, 'crashedProgram');
