@@ -193,3 +193,19 @@ test('a refused access of a second dial is reported, and the first dial goes on'
   world.run(30_000);
   expect(client.outcomes.get(call)).toMatchObject({ failure: { details: { servers: [{ code }] } } });
 });
+
+test('the refusal of a second dial is forgotten when the next one finds no network', () => {
+  const world = new LogicWorld({ addresses: ['mem://primary:1'] });
+  const client = world.client();
+  client.latencyMs = () => neverMs;
+  client.checkout();
+  client.input({ kind: 'linkAccepted', link: 1 });
+  client.latencyMs = () => 1;
+  client.refuses.set(1, 'ACCESS_REFUSED');
+  world.run(12_000);
+  client.refuses.set(1, 'DIAL_REFUSED');
+  const call = client.checkout();
+  world.runUntil(() => client.outcomes.has(call));
+  expect(client.outcomes.get(call)).toMatchObject({ failure: { code: 'NO_SERVER' } });
+  expect(JSON.stringify(client.outcomes.get(call))).not.toContain('ACCESS_REFUSED');
+});

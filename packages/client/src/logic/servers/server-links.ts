@@ -288,8 +288,14 @@ export class ServerLinks {
   }
 
   failed({ link: id, failure, isStranger = false }: Extract<Input, { kind: 'linkFailed' }>, nowMs: number): void {
+    const second = this.#dials.secondOf(id);
+    if (second?.hasRefusedSecond) {
+      // Only the latest second dial counts, because the network may have changed.
+      second.failure = null;
+      second.hasRefusedSecond = false;
+    }
     // The refusal may mean that the seats have moved. A proxy can cause it too, so the first dial goes on.
-    const refusedSecond = failure.code === 'ACCESS_REFUSED' ? this.#dials.secondOf(id) : undefined;
+    const refusedSecond = failure.code === 'ACCESS_REFUSED' ? second : undefined;
     const endpoint = this.#dials.failed(id) ?? refusedSecond;
     if (endpoint === undefined) return;
     if (endpoint === refusedSecond) {
