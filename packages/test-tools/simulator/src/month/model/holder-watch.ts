@@ -58,7 +58,7 @@ export class HolderWatch {
     if (grant.ended !== undefined) return;
     if (away.isOn) {
       // A server may grant that checkout after the computer has left, which begins a new hold.
-      if (this.#mayBeRetaking) seat.untilMs = Infinity;
+      if (this.#mayBeRetaking && this.#mayFindSeat) seat.untilMs = Infinity;
       this.#mayBeRetaking = false;
       knowledge.abandon(seat, 'vanishedMachine');
       return;
@@ -80,11 +80,20 @@ export class HolderWatch {
     this.#findings.report('lostOnlyInOutage', `${seat.owner} is lost, although a server could confirm it`);
   }
 
-  /** Whether the program takes a lost seat again, and a server may grant that now. */
+  /** Whether the program takes a lost seat again, and has the right to one. */
   get #canRetake(): boolean {
     const { retakes, away, keys } = this.#holder;
     const knowledge = this.#knowledge;
     return retakes && !away.isOn && !knowledge.hasLapsed && !isLockedOut(keys(), knowledge.nowMs, knowledge);
+  }
+
+  /** Whether the servers run, and may have a seat that nobody else uses. */
+  get #mayFindSeat(): boolean {
+    const { serverDown, heldSeats, seatsBought } = this.#knowledge;
+    const inUse = heldSeats.filter(
+      (seat) => seat !== this.#holder.seat && seat.state === 'inUse' && seat.id !== undefined,
+    );
+    return !serverDown.isOn && inUse.length < seatsBought;
   }
 
   get #removal(): KeyEnd | undefined {
