@@ -4,7 +4,7 @@ import { type VirtualWorld, virtualEpochMs } from '@lic/testkit';
 import { sharedLimits } from '../../../../vendor-side/hosting/src/storage/shared/shared-limits.ts';
 import { type CustomerChange, runningMs } from '../../../../vendor-side/hosting/src/storage/shared/shared-store.ts';
 import type { MemoryDatabase } from '../../../../vendor-side/hosting/src/storage/testing/memory-database.ts';
-import { hadNoRoomToResume, type SetbackFacts, type SetbackKind } from './full-disk-exception.ts';
+import { hadNoRoomToResume, resumeMsMax, type SetbackFacts, type SetbackKind } from './full-disk-exception.ts';
 import { standingsOf } from './key-model.ts';
 import type { Machine } from './machine.ts';
 import { type Customer, holdMs, vendorKey } from './office.ts';
@@ -159,6 +159,14 @@ export class Checker implements UserObserver {
 
   onGaveUp(user: User): void {
     if (this.promised === 'service') this.report('seatsKept', `${user.name} has found no server, and left the queue`);
+  }
+
+  /** The end of a key denies its queuer. A client that has missed the denial asks again, which a full disk refuses. */
+  onBusyQueuer(user: User): void {
+    const standings = standingsOf(user.key, user.customer.switches, user.sinceMs);
+    const mayHaveEnded = standings.some((standing) => standing.startsWith('KEY_'));
+    const wasDiskFull = this.#world.nowMs <= (this.#latestFullDisk?.untilMs ?? -Infinity) + resumeMsMax;
+    if (!mayHaveEnded || !wasDiskFull) this.onSetback(user, 'other', 'has lost its place in the queue: BUSY');
   }
 
   /** Returns the store of a machine, whose changes are checked. */

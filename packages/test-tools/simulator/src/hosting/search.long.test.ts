@@ -27,6 +27,7 @@ it.for([
   { seed: 364214710, story: 'a silent cut before a full disk', needsException: true },
   { seed: 191151364, story: 'a queuer whose key was in lost commits', needsException: false },
   { seed: 71742510, story: 'a full disk that delays the new ledger version', needsException: false },
+  { seed: 590009105, story: "a full disk that hides the end of a queuer's key", needsException: false },
 ])('the checker accepts $story', async ({ seed, needsException }) => {
   const { violations, excused } = await playSeed(seed);
   expect(violations).toEqual([]);

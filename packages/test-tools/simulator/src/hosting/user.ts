@@ -17,6 +17,8 @@ export interface UserObserver {
   onSetback(user: User, kind: SetbackKind, what: string): void;
   /** The client has left the queue, because it found no server within the default `controlWaitMs`. */
   onGaveUp(user: User): void;
+  /** A checkout that was in the queue has failed with `BUSY`. */
+  onBusyQueuer(user: User): void;
 }
 
 interface UserParts {
@@ -127,6 +129,7 @@ export class User {
   #leaveQueue(code: string): void {
     const hasFoundNoServer = code === 'NO_SERVER' || code === 'NO_QUORUM';
     if (hasFoundNoServer && !this.#isPatient) this.#observer.onGaveUp(this);
+    else if (code === 'BUSY') this.#observer.onBusyQueuer(this);
     else this.#setBack(hasFoundNoServer ? 'foundNoServer' : 'other', `has lost its place in the queue: ${code}`);
   }
 
