@@ -55,6 +55,7 @@ it.each([
   ['an undo has left room for named seats', 421340490],
   ["a merge supersedes the other copy's license for the same seats", 645617420],
   ['an undo needs no warning about terms that the seats had in their grace period', 1834372404],
+  ['an add-on need not repeat the warning that use ends with its pool', 366849380],
 ])('after a hundred orders, %s', { ...slow, tags: 'long' }, async (_, seed) => {
   await using directory = await TemporaryDirectory.make();
   await expect(playTenYears(directory.path, seed)).resolves.toHaveLength(2);

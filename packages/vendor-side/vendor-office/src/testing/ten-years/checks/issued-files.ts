@@ -10,7 +10,7 @@ import type { Tally } from '../tally.ts';
 import { checkCombination, checkEarlyStarts, checkSeats } from './seats.ts';
 import { isConfirmed, isCorrection, type SentFile, type Signed, signedOf } from './sent-file.ts';
 import { checkExcesses, checkTerms, type Excess } from './terms.ts';
-import { type Harm, harmedAtLoad, includesHarm, laterHarms } from './use.ts';
+import { type Harm, harmedAtLoad, includesHarm, laterHarms, wasAnnounced } from './use.ts';
 import { checkCauses, leavesSecondTriad } from './warnings.ts';
 
 /** A file with what it does beyond the sale. The clerk has confirmed all of that, for this file or an earlier one. */
@@ -95,7 +95,9 @@ export class IssuedFiles {
     const before = this.sent.at(-1);
     checkExcesses(file, file.excesses, before?.excesses ?? []);
     const atLoad = before === undefined ? [] : harmedAtLoad(before, file);
-    const later = file.harms.filter((harm) => !includesHarm(before?.harms ?? [], harm));
+    const later = file.harms.filter(
+      (harm) => !includesHarm(before?.harms ?? [], harm) && !wasAnnounced(harm, this.sent),
+    );
     for (const { feature, day } of [...atLoad.map((one) => ({ feature: one, day: file.issuedOn })), ...later])
       assert(
         isConfirmed(file, 'inUse', feature),

@@ -18,6 +18,19 @@ export function includesHarm(harms: readonly Harm[], { feature, day }: Harm): bo
   return harms.some((one) => one.feature === feature && one.day === day);
 }
 
+/**
+ * Whether the clerk has confirmed that use ends on the harm's day, and each file since has kept that end. The office
+ * already warns while the other pool has only an unpaid grace period, and does not repeat a warning.
+ */
+export function wasAnnounced({ feature, day }: Harm, sent: readonly SentFile[]): boolean {
+  const lastWithout = sent.findLastIndex((file) => !mayMove(feature, [file, day - 1], [file, day]));
+  return sent
+    .slice(lastWithout + 1)
+    .flatMap(({ confirmed }) => confirmed)
+    .filter(({ features }) => features?.includes(feature))
+    .some(({ cause }) => cause?.code === 'useEndsWithPool' && cause.until === dateOf(day - 1));
+}
+
 /** A file in force on a day. */
 type Moment = readonly [file: SentFile, day: number];
 
