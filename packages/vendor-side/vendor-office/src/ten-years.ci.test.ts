@@ -56,6 +56,7 @@ it.each([
   ["a merge supersedes the other copy's license for the same seats", 645617420],
   ['an undo needs no warning about terms that the seats had in their grace period', 1834372404],
   ['an add-on need not repeat the warning that use ends with its pool', 366849380],
+  ['an update joins permanent seats with rented ones of a newer version', 366849610],
 ])('after a hundred orders, %s', { ...slow, tags: 'long' }, async (_, seed) => {
   await using directory = await TemporaryDirectory.make();
   await expect(playTenYears(directory.path, seed)).resolves.toHaveLength(2);

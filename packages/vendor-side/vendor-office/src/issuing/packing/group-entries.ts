@@ -55,17 +55,29 @@ export function groupEntries(
   return [...fresh, ...continued];
 }
 
+/** The order in which old entries choose their successors. Those with fewer seats to choose from should come first. */
+type Precedence = (a: LicenseFeature, b: LicenseFeature) => number;
+
+export const newestFirst: Precedence = (a, b) => compareVersions(b.version, a.version);
+
+/** Once an update has joined the versions, it is the long entries that have few seats to choose from. */
+export const longestFirst: Precedence = (a, b) =>
+  graceEndOf(a) === graceEndOf(b) ? newestFirst(a, b) : graceEndOf(b) - graceEndOf(a);
+
 /**
  * Divides entries into groups that each continue one old license. After an update that joins or splits versions,
  * {@link groupEntries} would put all leftover seats into one license, which would have to supersede all old ids.
  */
-export function groupByLicense(entries: readonly LicenseFeature[], licenses: readonly License[], today: Day): Group[] {
+export function groupByLicense(
+  entries: readonly LicenseFeature[],
+  licenses: readonly License[],
+  { today, precedence }: { readonly today: Day; readonly precedence: Precedence },
+): Group[] {
   const rest = new Set(entries);
   const groups: Group[] = [];
-  // Newer versions choose first, since they have fewer seats to choose from.
   const olds = licenses
     .flatMap((continues) => continues.features.map((old) => ({ continues, left: { ...old } })))
-    .sort((a, b) => compareVersions(b.left.version, a.left.version));
+    .sort((a, b) => precedence(a.left, b.left));
   for (const succeeds of [inSamePool(covers), inSamePool(isRelated), covers, isRelated])
     for (const { continues, left } of olds)
       while (left.count !== 0) {

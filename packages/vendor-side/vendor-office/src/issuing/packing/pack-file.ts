@@ -1,7 +1,15 @@
 import { compareVersions, type License, type LicenseFeature, licenseFilesMax, licenseLimits } from '@lic/core';
 import type { Day } from '../../input/calendar.ts';
 import { lastDayIn, withMembers } from '../features.ts';
-import { cutAsBefore, essenceOf, type Group, groupByLicense, groupEntries } from './group-entries.ts';
+import {
+  cutAsBefore,
+  essenceOf,
+  type Group,
+  groupByLicense,
+  groupEntries,
+  longestFirst,
+  newestFirst,
+} from './group-entries.ts';
 import { heirsOf } from './heirs.ts';
 
 // A customer can split files, and load any licenses together unless one supersedes another or has its id. So a new
@@ -66,10 +74,13 @@ export function packFile(
   const ways = [
     () => kinds.flatMap((kind) => groupEntries(kind, closing(closingIds))),
     () => kinds.flatMap((kind) => groupEntries(cutAsBefore(kind, running, today), closing(0))),
-    () => kinds.flatMap((kind) => groupByLicense(kind, running, today)),
+    () => kinds.flatMap((kind) => groupByLicense(kind, running, { today, precedence: newestFirst })),
     () => groupEntries(entries, closing(closingIds)),
     () => groupEntries(entries, { closed: [], open: [], today }),
   ];
+  // An add-on joins no versions, so it does not need this way.
+  if (!leavesRoom)
+    ways.push(() => kinds.flatMap((kind) => groupByLicense(kind, running, { today, precedence: longestFirst })));
   for (const way of ways) {
     const groups = way();
     if (groups.length > licenseFilesMax) continue;
