@@ -290,7 +290,7 @@ export class ServerLinks {
   failed({ link: id, failure, isStranger = false }: Extract<Input, { kind: 'linkFailed' }>, nowMs: number): void {
     const second = this.#dials.secondOf(id);
     if (second?.hasRefusedSecond) {
-      // Only the latest second dial counts, because the network may have changed.
+      // A later failure outdates the refusal, because the network may have changed.
       second.failure = null;
       second.hasRefusedSecond = false;
     }

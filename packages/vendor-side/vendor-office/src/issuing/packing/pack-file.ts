@@ -70,7 +70,7 @@ export function packFile(
   // Named seats can't be divided among licenses, so orders for other seats must not fill their lists.
   const isApart = (entry: LicenseFeature): boolean => isNamed(entry) && issued.running.size > mixedIdsMax;
   const kinds = [entries.filter((one) => !isApart(one)), entries.filter(isApart)];
-  // If the usual way does not fit, the next two make the shortest lists, and the last two the fewest licenses.
+  // If the usual way does not fit, the next two make the shortest lists, and the two after them the fewest licenses.
   const ways = [
     () => kinds.flatMap((kind) => groupEntries(kind, closing(closingIds))),
     () => kinds.flatMap((kind) => groupEntries(cutAsBefore(kind, running, today), closing(0))),
@@ -78,7 +78,7 @@ export function packFile(
     () => groupEntries(entries, closing(closingIds)),
     () => groupEntries(entries, { closed: [], open: [], today }),
   ];
-  // An add-on joins no versions, so it does not need this way.
+  // The last way is for orders that join versions, and none of those has to leave room.
   if (!leavesRoom)
     ways.push(() => kinds.flatMap((kind) => groupByLicense(kind, running, { today, precedence: longestFirst })));
   for (const way of ways) {
