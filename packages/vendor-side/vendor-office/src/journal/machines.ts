@@ -12,7 +12,7 @@ export interface Machine extends MachineEntry {
 
 /**
  * A customer's machines, to which further lines of the journal can be applied at a constant cost each. The order in which
- * git has merged two clones' lines does not matter.
+ * git has merged two clones' lines does not change any machine.
  */
 export class MachineTable {
   readonly #entries = new Map<string, MachineEntry>();
@@ -55,6 +55,11 @@ export class MachineTable {
       .map((entry) => this.#withRelease(entry))
       .sort((a, b) => a.sinceMs - b.sinceMs);
     return this.#sorted;
+  }
+
+  /** The places of the released machines, in the order of their releases. */
+  releasedPlaces(): number[] {
+    return [...this.#releases.keys()].flatMap((id) => this.#entries.get(id)?.place ?? []);
   }
 
   /**

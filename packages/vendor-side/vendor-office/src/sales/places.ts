@@ -295,7 +295,17 @@ export class Places {
     const taken = new Set(active.map(({ place }) => place));
     let place = 1;
     while (taken.has(place)) place++;
-    return place;
+    return this.#placeAfterReduction(taken) ?? place;
+  }
+
+  /**
+   * The place that was released last, while a reduction has left a machine in a place above the count. After a restore,
+   * a token with a place that has long been free would release that machine, instead of the one that has left.
+   */
+  #placeAfterReduction(taken: ReadonlySet<number>): number | undefined {
+    const countMin = this.#countMin();
+    if (![...taken].some((place) => place > countMin && place > this.count())) return undefined;
+    return this.#table.releasedPlaces().findLast((place) => !taken.has(place) && place <= this.count());
   }
 
   /** The last day on which the files of other, released hosts keep this host out. */

@@ -14,3 +14,7 @@ it('a seed gives the same answers and the same journal again', async () => {
   expect(again).toEqual(first);
   expect(other).not.toEqual(first);
 });
+
+it('a restore releases the machine that has left, even if a reduction has freed a lower place', async () => {
+  expect((await playHistories([567139239])).seen).toContain('recovered');
+});
