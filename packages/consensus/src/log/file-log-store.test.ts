@@ -94,7 +94,8 @@ it('tells damage of an idle log from a torn tail, without being given a runtime'
   const store = makeStore();
   await store.open();
   await store.write({ entries: [{ index: 1, term: 1, kind: 'command', data: new Uint8Array(200).fill(7) }] });
-  await vi.runAllTimersAsync();
+  // Files share their process, so a repeating timer of another file may have moved to the fake clock.
+  await vi.runOnlyPendingTimersAsync();
   disk.crash({ lose: 'nothing' });
   disk.flip('log-0000000001.seg', segmentHeaderBytes + 150);
   expect((await makeStore().open()).damage).toBeDefined();
