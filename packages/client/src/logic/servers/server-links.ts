@@ -289,18 +289,16 @@ export class ServerLinks {
 
   failed({ link: id, failure, isStranger = false }: Extract<Input, { kind: 'linkFailed' }>, nowMs: number): void {
     const second = this.#dials.secondOf(id);
-    if (second?.hasRefusedSecond) {
-      // A later failure outdates the refusal, because the network may have changed.
-      second.failure = null;
-      second.hasRefusedSecond = false;
-    }
-    // The refusal may mean that the seats have moved. A proxy can cause it too, so the first dial goes on.
-    const refusedSecond = failure.code === 'ACCESS_REFUSED' ? second : undefined;
-    const endpoint = this.#dials.failed(id) ?? refusedSecond;
+    const endpoint = this.#dials.failed(id) ?? second;
     if (endpoint === undefined) return;
-    if (endpoint === refusedSecond) {
+    if (endpoint === second) {
+      // A refusal may mean that the seats have moved. A proxy can cause it too, so the first dial goes on.
+      const isRefusal = failure.code === 'ACCESS_REFUSED';
+      // A later failure outdates the refusal, because the network may have changed.
+      if (endpoint.hasRefusedSecond) endpoint.failure = null;
+      endpoint.hasRefusedSecond = isRefusal;
+      if (!isRefusal) return;
       endpoint.failure = failure;
-      endpoint.hasRefusedSecond = true;
     } else this.#addresses.backOff(endpoint, failure, nowMs);
     endpoint.isStranger = isStranger;
     endpoint.unreachableMs = isNetworkFailure(failure) ? nowMs : -Infinity;
