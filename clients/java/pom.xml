@@ -6,7 +6,7 @@
 
   <groupId>lic</groupId>
   <artifactId>lic-client</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
 
   <name>lic-client</name>
   <description>Floating licenses from lic servers.</description>
