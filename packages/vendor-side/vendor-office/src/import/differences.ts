@@ -85,8 +85,13 @@ function adviceOn(sale: ListedSale, held: Known, { known, today, hasProblems }: 
   // A shop posts a subscriber's periods, to which a clerk's order would add.
   const isSubscriber = [sale, ...held.rows].some(({ subscription }) => subscription !== undefined);
   if (hasProblems || !isSameSale || isSubscriber) return [];
-  const commands = catchUpOrders(sale, held, today).map((options) => `lic issue ${held.customer} ${options}`);
+  const commands = catchUpOrders(sale, held, today).map((options) => issueCommand(held, options));
   return commands.length === 0 ? [] : [`To give it the file's seats, run: ${commands.join(' && ')}`];
+}
+
+function issueCommand({ customer, needsVendorKey }: Known, options: string): string {
+  const command = `lic issue ${customer} ${options}`;
+  return needsVendorKey ? `${command} -k FILE` : command;
 }
 
 /** The options of each `lic issue`, if the file has the same products with more seats or a later end. Otherwise none. */
@@ -136,7 +141,7 @@ export function warnOfExcluded(excluded: readonly ExcludedRow[], comparison: Com
     if (!held.isAsImported) return changedHere;
     return hasProblems
       ? "Solve the file's problems first."
-      : `If the whole sale should end, run: lic issue ${held.customer} --cancel`;
+      : `If the whole sale should end, run: ${issueCommand(held, '--cancel')}`;
   };
 
   for (const row of excluded) {

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { describeProducts } from '../customers/customer-list.ts';
 import { Emails } from '../customers/emails.ts';
+import { HostedKeys } from '../hosting/hosted-keys.ts';
 import { oldKeyBytesMax } from '../input/old-key.ts';
 import { Restores } from '../lifecycle/restores.ts';
 import { snapshotOf } from '../lookup/summaries.ts';
@@ -13,7 +14,7 @@ import { runCall } from '../staff/calls.ts';
 import { crashingDisk } from '../testing/crashing-disk.ts';
 import { type Cells, manyRows, oldKeyOf, rowsOf } from '../testing/customer-rows.ts';
 import { requestOf } from '../testing/sales-office.ts';
-import { machines, products, SampleOffice, vendorKey } from '../testing/sample-office.ts';
+import { machine, machines, products, SampleOffice, vendorKey } from '../testing/sample-office.ts';
 import { carryOutImport, salesPerChangeMax } from './carry-out-import.ts';
 import type { CustomerRow, RowProblem } from './customer-row.ts';
 import { exportRows } from './export-rows.ts';
@@ -211,6 +212,38 @@ describe('a repeated import', () => {
     expect(codesOf(again.warnings)).toEqual(['2 SALE_DIFFERS', '3 CUSTOMER_EXISTS', '3 SALE_DIFFERS']);
     expect(await store.journal()).toEqual(before);
     expect(await new Emails(store).get('acme')).toBeUndefined();
+  });
+
+  it.each(['hosted', 'servers'] as const)('still advises commands once the key for %s is in use', async (kind) => {
+    await using sample = await newOffice();
+    await using service = await serve(sample);
+    await importInto(sample, rowsOf({ kind }));
+    const advice = async (): Promise<string[]> => {
+      const moreSeats = await planImport(sample.office, rowsOf({ kind, seats: 3 }));
+      const revoked = await planImport(sample.office, [], { excluded: rowsOf({ kind }) });
+      return [...moreSeats.warnings, ...revoked.warnings].map(({ message }) => message);
+    };
+    const endingIn = (...texts: string[]) => texts.map((text) => expect.stringMatching(`${text}$`));
+    const commands = ['lic issue acme --add compare=1', 'lic issue acme --cancel'];
+    expect(await advice()).toEqual(endingIn(...commands));
+
+    if (kind === 'hosted') await new HostedKeys(service.context).activate(requestOf(key, 'desk'));
+    else await service.issueToServers(key, { requests: machines });
+    expect(await advice()).toEqual(endingIn(...commands.map((command) => `${command} -k FILE`)));
+
+    await sample.issue({ renew: '1y' });
+    expect(await advice()).toEqual(endingIn('which side is right.', 'which side is right.'));
+  });
+
+  it('still advises a command after a server was replaced, unless that order has changed the seats', async () => {
+    await using sample = await newOffice();
+    await importInto(sample, rowsOf(servers));
+    await sample.issue({ requests: machines }, { confirmed: true });
+    const advice = async () => (await planImport(sample.office, [], { excluded: rowsOf(servers) })).warnings;
+    await sample.issue({ rehost: await machine(4, 'primary') });
+    expect(await advice()).toMatchObject([{ message: expect.stringContaining('lic issue acme --cancel') }]);
+    await sample.issue({ rehost: await machine(5, 'primary'), renew: '1y' }, { confirmed: true });
+    expect(await advice()).toMatchObject([{ message: expect.stringContaining('which side is right') }]);
   });
 
   it('reports its progress, and finds no difference in the same rows, also after they have expired', async () => {

@@ -1,6 +1,7 @@
 import { Emails } from '../customers/emails.ts';
 import { dayOf } from '../input/calendar.ts';
 import { tidyName } from '../input/order.ts';
+import type { LicenseEntry } from '../journal/entries.ts';
 import { importPrefix, isImported } from '../journal/imports.ts';
 import { termsOf } from '../journal/lines.ts';
 import { Secret } from '../lifecycle/secret.ts';
@@ -21,8 +22,10 @@ export interface Known extends Pick<SaleState, 'customer' | 'kind'> {
   readonly email: string | undefined;
   /** What the customer has today. */
   readonly rows: readonly Pick<CustomerRow, 'product' | 'seats' | 'until' | 'subscription'>[];
-  /** The customer has no order or revocation besides those of its import. */
+  /** The customer has no revocation, and since its import no order but those that name its servers. */
   readonly isAsImported: boolean;
+  /** A further order signs a license file. */
+  readonly needsVendorKey: boolean;
   readonly isRunning: boolean;
   /** The hashes of the key in force, and of its old key. */
   readonly keyTerms: readonly string[];
@@ -118,7 +121,8 @@ export class KnownCustomers {
       licensee: head.licensee,
       email,
       rows: rowsOf(sale, dayOf(at)),
-      isAsImported: licenses.every(isImported) && revocations.length === 0,
+      isAsImported: licenses.every((one) => isImported(one) || namesOnlyServers(one)) && revocations.length === 0,
+      needsVendorKey: head.sale === undefined,
       isRunning: whyEnded(sale, at) === undefined,
       keyTerms: key === undefined ? [] : termsOf(key),
     };
@@ -143,6 +147,11 @@ export class KnownCustomers {
     // An export has the names that an import has made. Any other imported namesake is another sale.
     return namesake.customer === name && namesake.importedAs !== name ? namesake : undefined;
   }
+}
+
+/** The service records such an order when a key first gets its servers, or when a hosted server gets a new identity. */
+function namesOnlyServers({ reasons }: LicenseEntry): boolean {
+  return reasons.every((reason) => reason === 'activate' || reason === 'rehost');
 }
 
 function checkOwner(sale: ListedSale, { customer, importedAs, shopNames }: Known, findings: Findings): void {
