@@ -68,6 +68,11 @@ export function describeLastWithoutPersonalKeys(define: DefineTests): void {
   describeReleases(between('0.7.0', '0.7.0'), define);
 }
 
+/** Defines tests of 0.8.0, whose ledger does not serve reservations in order. */
+export function describeLastWithoutOrderedReservations(define: DefineTests): void {
+  describeReleases(between('0.8.0', '0.8.0'), define);
+}
+
 /** Defines tests of the releases whose clients activate with a license key. */
 export function describeActivatingReleases(define: DefineTests): void {
   describeReleases(between('0.5.0'), define);

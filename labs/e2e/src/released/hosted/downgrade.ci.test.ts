@@ -1,0 +1,42 @@
+import { createClient } from '@lic/client';
+import { freeBasePort } from '@lic/support/free-ports';
+import { HostingProcess } from '@lic/support/hosting-cluster';
+import { HostingVendor } from '@lic/support/hosting-vendor';
+import { tls } from '@lic/transport-tcp';
+import { expect, it } from 'vitest';
+import { describeLastWithoutOrderedReservations } from '../each-release.ts';
+import { today } from '../releases.ts';
+
+describeLastWithoutOrderedReservations((released) => {
+  it("fails an upgraded customer's server in a directory, and leaves its data to the newer version", async () => {
+    await using vendor = await HostingVendor.withoutHosting([{ name: 'cad', version: '1', count: 1 }]);
+    await using hosting = new HostingProcess(await freeBasePort(), vendor, vendor.data);
+    await vendor.writeCatalog(`tls://127.0.0.1:${hosting.port}`);
+    const restartAs = async (lic: string): Promise<void> => {
+      expect(await hosting.child.stop('SIGTERM')).toBe(0);
+      hosting.lic = lic;
+      await hosting.start();
+    };
+    hosting.lic = released().lic;
+    await hosting.start();
+    const { addresses: servers, access } = await vendor.redeem(await vendor.sell('example', '1y'));
+    const route = { servers, access, vendorKey: vendor.vendorKey, transports: [tls()], controlWaitMs: 90_000 };
+    const clientOf = (user: string) => createClient({ ...route, identity: { user, host: 'desk' } });
+    await using holder = clientOf('bob');
+    const seat = await holder.checkout('cad');
+    const upgrade = async (): Promise<void> => {
+      const resumed = new Promise((resolve) => seat.on('resumed', resolve));
+      await restartAs(today.lic);
+      await resumed;
+    };
+
+    await upgrade();
+    await restartAs(released().lic);
+    expect(await hosting.child.line("a customer's server can't run")).toContain('this server knows 1 to 13');
+
+    await upgrade();
+    expect(seat.holds).toBe(true);
+    await using other = clientOf('ann');
+    await expect(other.checkout('cad')).rejects.toMatchObject({ code: 'NO_SEATS' });
+  });
+});
