@@ -84,7 +84,10 @@ bo,B8WD-41HC-Y6RN-K3VE,studio,desktops,1,permanent,active
 async function followAdvice(stderr: string): Promise<void> {
   const commands = stderr.match(/(?<=lic )issue .*?(?= && | \[)/g) ?? [];
   expect(commands).not.toEqual([]);
-  for (const command of commands) expect(await inOffice(...command.split(' '), '--yes')).toMatchObject({ code: 0 });
+  for (const command of commands) {
+    const words = command.split(' ').map((word) => (word === 'FILE' ? directory.at('vendor.key') : word));
+    expect(await inOffice(...words, '--yes')).toMatchObject({ code: 0 });
+  }
 }
 
 it('imports nothing until a marked column is settled, and lists an excluded key that works', async () => {
@@ -117,6 +120,19 @@ it.each(['desktops', 'hosted', 'servers'].flatMap((kind) => [-2, 1].map((years) 
     expect(stderr).not.toContain('lic issue');
   },
 );
+
+it('advises a command that works for a sale whose servers have their license', async () => {
+  await importing(saleOf('servers,2,permanent'), '--yes');
+  await lic('keygen', '-o', directory.path);
+  const request = directory.at('request.json');
+  await lic('request', '--identity', directory.at('server'), '--address', 'tls://lic1:7411', '-o', request);
+  const setUp = ['--request', request, '-k', directory.at('vendor.key'), '--yes'];
+  expect(await inOffice('issue', 'ann', ...setUp)).toMatchObject({ code: 0 });
+
+  const refunded = [saleOf('servers,2,permanent', 'refunded'), '--only', 'License Status=active'] as const;
+  await followAdvice((await importing(...refunded)).stderr);
+  expect((await importing(...refunded)).stderr).not.toContain('KEY_STILL_WORKS');
+});
 
 it("maps another system's values", async () => {
   const text = saleOf('desktops,Unlimited,1970-01-01').replace('studio', 'Studio Pro');

@@ -20,8 +20,9 @@ describeLastWithoutOrderedReservations((released) => {
     hosting.lic = released().lic;
     await hosting.start();
     const { addresses: servers, access } = await vendor.redeem(await vendor.sell('example', '1y'));
-    const route = { servers, access, vendorKey: vendor.vendorKey, transports: [tls()], controlWaitMs: 90_000 };
-    const clientOf = (user: string) => createClient({ ...route, identity: { user, host: 'desk' } });
+    const route = { servers, access, vendorKey: vendor.vendorKey, transports: [tls()] };
+    const clientOf = (user: string, controlWaitMs = 90_000) =>
+      createClient({ ...route, controlWaitMs, identity: { user, host: 'desk' } });
     await using holder = clientOf('bob');
     const seat = await holder.checkout('cad');
     const upgrade = async (): Promise<void> => {
@@ -33,6 +34,8 @@ describeLastWithoutOrderedReservations((released) => {
     await upgrade();
     await restartAs(released().lic);
     expect(await hosting.child.line("a customer's server can't run")).toContain('this server knows 1 to 13');
+    await using refused = clientOf('eve', 1_000);
+    await expect(refused.checkout('cad')).rejects.toMatchObject({ code: 'NO_SERVER' });
 
     await upgrade();
     expect(seat.holds).toBe(true);

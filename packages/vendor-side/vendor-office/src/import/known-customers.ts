@@ -22,7 +22,7 @@ export interface Known extends Pick<SaleState, 'customer' | 'kind'> {
   readonly email: string | undefined;
   /** What the customer has today. */
   readonly rows: readonly Pick<CustomerRow, 'product' | 'seats' | 'until' | 'subscription'>[];
-  /** The customer has no revocation, and since its import no order but those that name its servers. */
+  /** The customer has no revocation, and since its import no order but the set-up or replacement of servers. */
   readonly isAsImported: boolean;
   /** A further order signs a license file. */
   readonly needsVendorKey: boolean;
@@ -149,7 +149,7 @@ export class KnownCustomers {
   }
 }
 
-/** The service records such an order when a key first gets its servers, or when a hosted server gets a new identity. */
+/** Whether an order only names or replaces servers, which changes no seat. The first use of a key records one. */
 function namesOnlyServers({ reasons }: LicenseEntry): boolean {
   return reasons.every((reason) => reason === 'activate' || reason === 'rehost');
 }
