@@ -62,6 +62,11 @@ it.each([
   await expect(playTenYears(directory.path, seed)).resolves.toHaveLength(2);
 });
 
+it('an update may end a grace period that the file before it has rightly granted', slow, async () => {
+  await using directory = await TemporaryDirectory.make();
+  await expect(playTenYears(directory.path, 1431284639)).resolves.toHaveLength(2);
+});
+
 it('an undo that brings back an ended holding keeps the version of a later add-on', async () => {
   await using sample = await SampleOffice.make();
   await sample.first({ graceful: 1 });

@@ -7,7 +7,7 @@ import { changesOf, daysFrom, poolsOf } from '../model/pools.ts';
 import type { Sale } from '../model/sale.ts';
 import { dateOf } from '../model/sold.ts';
 import type { Tally } from '../tally.ts';
-import { checkCombination, checkEarlyStarts, checkSeats } from './seats.ts';
+import { checkCombination, checkEarlyStarts, checkSeats, type Update } from './seats.ts';
 import { isConfirmed, isCorrection, type SentFile, type Signed, signedOf } from './sent-file.ts';
 import { checkExcesses, checkTerms, type Excess } from './terms.ts';
 import { type Harm, harmedAtLoad, includesHarm, laterHarms, wasAnnounced } from './use.ts';
@@ -33,6 +33,8 @@ export class IssuedFiles {
   readonly #byText = new Map<string, Signed>();
   /** Without the licenses of wrong files, which can't be recalled. Oldest first. */
   readonly #combinable = new Set<Signed>();
+  /** The updates between those licenses. */
+  #updates: Update[] = [];
   readonly #versionsPaid = new Set<string>();
   readonly #random: SeededRandom;
   readonly #tally: Tally;
@@ -116,7 +118,10 @@ export class IssuedFiles {
 
   #checkOlder(file: SentFile, running: readonly Signed[]): void {
     const { licenses, grants, pools, issuedOn: today } = file;
-    if (isCorrection(file)) this.#combinable.clear();
+    if (isCorrection(file)) {
+      this.#combinable.clear();
+      this.#updates = [];
+    } else if (file.order.update === true) this.#updates.push({ before: this.sent.at(-1)?.pools ?? [], after: pools });
     for (const old of running) {
       const { id } = old.license;
       if (this.revoked.has(id)) assert(!licenses.includes(old), `The file has ${id}, which is revoked`);
@@ -135,7 +140,7 @@ export class IssuedFiles {
     const near = (): number => Math.max(today, this.#random.pick(days) - this.#random.between(0, 1));
     for (const set of this.#combinations(today))
       for (const day of new Set([today, near(), near()]))
-        checkCombination(set, { pools, overdraftsMax: this.#overdraftsMax }, day);
+        checkCombination(set, { pools, updates: this.#updates, overdraftsMax: this.#overdraftsMax }, day);
   }
 
   /** Maximal sets that count together: in random order, and an old one with all the newest that allow it. */

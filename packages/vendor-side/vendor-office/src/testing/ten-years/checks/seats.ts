@@ -30,10 +30,22 @@ export function checkEarlyStarts({ grants, issuedOn }: SentFile): void {
   }
 }
 
+/** What was paid for before and after an order with `update`. */
+export interface Update {
+  readonly before: readonly Pool[];
+  readonly after: readonly Pool[];
+}
+
+interface Purchases {
+  readonly pools: readonly Pool[];
+  readonly updates: readonly Update[];
+  readonly overdraftsMax: number;
+}
+
 /** Licenses of several files grant no more than was paid for. They may grant it in older versions. */
 export function checkCombination(
   set: readonly Signed[],
-  { pools, overdraftsMax }: { pools: readonly Pool[]; overdraftsMax: number },
+  { pools, updates, overdraftsMax }: Purchases,
   day: number,
 ): void {
   const inForce = set.flatMap(({ grants }) => grants.filter(({ first, last }) => first <= day && day <= last));
@@ -44,8 +56,17 @@ export function checkCombination(
     for (const version of new Set(own.map((one) => (isStock(feature) ? 0 : one.version)))) {
       const grants = own.filter((one) => one.version >= version);
       const count = grants.reduce((sum, { entry }) => sum + Number(entry.count), 0);
-      const paid = pools.filter((one) => one.feature === feature && one.version >= version);
-      const most = paid.reduce((sum, pool) => sum + paidOn(pool, day).most, 0);
+      const mostIn = (all: readonly Pool[]): number =>
+        all
+          .filter((one) => one.feature === feature && one.version >= version)
+          .reduce((sum, pool) => sum + paidOn(pool, day).most, 0);
+      // If an update joins two versions, later seats may now continue earlier ones, which lose their grace period.
+      // The file from before the update has rightly granted both.
+      const lostGrace = updates.reduce(
+        (sum, { before, after }) => sum + Math.max(0, mostIn(before) - mostIn(after)),
+        0,
+      );
+      const most = mostIn(pools) + lostGrace;
       if (count <= most) continue;
       const ids = set.map(({ license }) => license.id).join(' + ');
       assert.fail(`${ids} grant ${count} of ${feature} ${version} on ${dateOf(day)}, not at most ${most}`);
