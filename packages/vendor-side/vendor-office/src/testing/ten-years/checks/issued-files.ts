@@ -121,7 +121,10 @@ export class IssuedFiles {
     if (isCorrection(file)) {
       this.#combinable.clear();
       this.#updates = [];
-    } else if (file.order.update === true) this.#updates.push({ before: this.sent.at(-1)?.pools ?? [], after: pools });
+    } else if (file.order.update === true) {
+      const outdated = [...this.#combinable].filter((one) => !licenses.includes(one));
+      this.#updates.push({ before: this.sent.at(-1)?.pools ?? [], after: pools, outdated });
+    }
     for (const old of running) {
       const { id } = old.license;
       if (this.revoked.has(id)) assert(!licenses.includes(old), `The file has ${id}, which is revoked`);

@@ -34,6 +34,8 @@ export function checkEarlyStarts({ grants, issuedOn }: SentFile): void {
 export interface Update {
   readonly before: readonly Pool[];
   readonly after: readonly Pool[];
+  /** The earlier licenses that the update's file lacks. */
+  readonly outdated: readonly Signed[];
 }
 
 interface Purchases {
@@ -51,6 +53,7 @@ export function checkCombination(
   const inForce = set.flatMap(({ grants }) => grants.filter(({ first, last }) => first <= day && day <= last));
   const overdrafts = inForce.filter(({ entry }) => entry.overdraft !== undefined).length;
   if (overdrafts > overdraftsMax) assert.fail(`Combined licenses have ${overdrafts} overdrafts on ${dateOf(day)}`);
+  const evadedUpdates = updates.filter(({ outdated }) => outdated.some((one) => set.includes(one)));
   for (const feature of featureNames) {
     const own = inForce.filter((one) => one.feature === feature);
     for (const version of new Set(own.map((one) => (isStock(feature) ? 0 : one.version)))) {
@@ -62,7 +65,7 @@ export function checkCombination(
           .reduce((sum, pool) => sum + paidOn(pool, day).most, 0);
       // If an update joins two versions, later seats may now continue earlier ones, which lose their grace period.
       // The file from before the update has rightly granted both.
-      const lostGrace = updates.reduce(
+      const lostGrace = evadedUpdates.reduce(
         (sum, { before, after }) => sum + Math.max(0, mostIn(before) - mostIn(after)),
         0,
       );
