@@ -57,6 +57,7 @@ it.each([
   ['an undo needs no warning about terms that the seats had in their grace period', 1834372404],
   ['an add-on need not repeat the warning that use ends with its pool', 366849380],
   ['an update joins permanent seats with rented ones of a newer version', 366849610],
+  ['an undo leaves the overdraft of a shrunken pool with its license', 1156266510],
 ])('after a hundred orders, %s', { ...slow, tags: 'long' }, async (_, seed) => {
   await using directory = await TemporaryDirectory.make();
   await expect(playTenYears(directory.path, seed)).resolves.toHaveLength(2);

@@ -60,9 +60,12 @@ type Precedence = (a: LicenseFeature, b: LicenseFeature) => number;
 
 export const newestFirst: Precedence = (a, b) => compareVersions(b.version, a.version);
 
+/** A pool's overdraft is in one entry. If another license got that entry, it would inherit the ids of both. */
+const overdraftFirst: Precedence = (a, b) => (b.overdraft ?? 0) - (a.overdraft ?? 0);
+
 /** Once an update has joined the versions, it is the long entries that have few seats to choose from. */
 export const longestFirst: Precedence = (a, b) =>
-  graceEndOf(a) === graceEndOf(b) ? newestFirst(a, b) : graceEndOf(b) - graceEndOf(a);
+  graceEndOf(a) === graceEndOf(b) ? newestFirst(a, b) || overdraftFirst(a, b) : graceEndOf(b) - graceEndOf(a);
 
 /**
  * Divides entries into groups that each continue one old license. After an update that joins or splits versions,
