@@ -28,6 +28,7 @@ it.for([
   { seed: 626809207, story: "a hotel's gateway that swallows a dial during a move" },
   { seed: 327244891, story: 'a checkin in a move that times out while the service is asked again' },
   { seed: 327244935, story: "the crash of a program that has kept its personal key's name through a move" },
+  { seed: 1067729902, story: "a leaver's program that reconnects gradually after a change of network" },
 ])('no promise is broken by $story', async ({ seed }) => {
   expect((await playMonth(seed)).violations).toEqual([]);
 });

@@ -56,6 +56,7 @@ export class Site {
     }
     knowledge.place = 'hosted';
     this.sale = await vendor.sellHosted(order);
+    this.#scene.knowledge.isCrowded = isCrowded;
     this.#hosting = new HostingProcess(this.#scene, { isCrowded });
     await this.#hosting.start();
     if (hasNeighbor)

@@ -100,13 +100,17 @@ export class HolderWatch {
     return possibleEndsOf(this.#holder.keys(), this.#knowledge).find(({ code }) => code === 'KEY_REMOVED');
   }
 
-  /** A leaver's program learns of the end of its grant with its next heartbeat at the latest. */
+  /**
+   * A leaver's program learns of the end of its grant with its next heartbeat. If that heartbeat finds the connection
+   * dead, a client in a crowd may wait as long again before it connects (guarantee B4 Gradual reconnects).
+   */
   #checkRemoval(): void {
-    const { nowMs, holdMs, place } = this.#knowledge;
-    const { keys, seat } = this.#holder;
+    const { nowMs, holdMs, place, isCrowded } = this.#knowledge;
+    const { keys, seat, isConnected } = this.#holder;
     const mayUseLicenseKey = keys().some(({ name }) => name === undefined);
     if (this.#removal === undefined || mayUseLicenseKey || place !== 'hosted') return;
-    if (nowMs > Math.max(this.#removal.latestMs, this.#excusedMs) + holdMs / 4)
+    const learnsWithinMs = isCrowded && !isConnected() ? holdMs / 2 : holdMs / 4;
+    if (nowMs > Math.max(this.#removal.latestMs, this.#excusedMs) + learnsWithinMs)
       this.#findings.report('endedKeys', `${seat.owner} still holds, although its user was removed`);
   }
 
