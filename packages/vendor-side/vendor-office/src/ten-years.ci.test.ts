@@ -63,9 +63,12 @@ it.each([
   await expect(playTenYears(directory.path, seed)).resolves.toHaveLength(2);
 });
 
-it('an update may end a grace period that the file before it has rightly granted', slow, async () => {
+it.each([
+  ['an update may end a grace period that the file before it has rightly granted', 1431284639],
+  ['a late renewal supersedes a license whose grace period an update has shortened', 2022679139],
+])('%s', slow, async (_, seed) => {
   await using directory = await TemporaryDirectory.make();
-  await expect(playTenYears(directory.path, 1431284639)).resolves.toHaveLength(2);
+  await expect(playTenYears(directory.path, seed)).resolves.toHaveLength(2);
 });
 
 it('an undo that brings back an ended holding keeps the version of a later add-on', async () => {

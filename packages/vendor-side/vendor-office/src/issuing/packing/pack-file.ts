@@ -25,6 +25,8 @@ const closingIds = 40;
 const roomyIdsMax = 95;
 /** Once a customer has more ids than this, named seats get licenses of their own. */
 const mixedIdsMax = 10;
+/** Ids that outlive their successor for longer are left out, because they would fill the lists of all new licenses. */
+const outlivingDaysMax = 90;
 
 const isNamed = ({ named }: LicenseFeature): boolean => named !== undefined;
 
@@ -78,7 +80,7 @@ export function packFile(
     () => groupEntries(entries, closing(closingIds)),
     () => groupEntries(entries, { closed: [], open: [], today }),
   ];
-  // The last way is for orders that join versions, and none of those has to leave room.
+  // The last way is for orders that join versions or undo that, and none of those has to leave room.
   if (!leavesRoom)
     ways.push(() => kinds.flatMap((kind) => groupByLicense(kind, running, { today, precedence: longestFirst })));
   for (const way of ways) {
@@ -131,9 +133,10 @@ function withIds(groups: readonly Group[], issued: Issued, today: Day): PackedFi
     for (const id of issued.foreign)
       if (issued.running.get(id) === lastDay && ids.size < licenseLimits.supersedesMax - 1) ids.add(id);
   const renamed = withDroppedFeatures(replaced, groups, today).flatMap((license) => lineageOf(license, issued));
+  const outliving = outlivingIds(replaced, issued, today);
   const ofNamed = replaced.filter(({ features }) => features.some(isNamed)).flatMap((one) => lineageOf(one, issued));
   const mayBeNamed = new Set([...issued.foreign, ...ofNamed]);
-  for (const id of [...issued.foreign, ...unclaimed, ...renamed]) {
+  for (const id of [...issued.foreign, ...unclaimed, ...renamed, ...outliving]) {
     for (const { ids, group } of freshLists) {
       // Named seats need the rest of their list for their own history.
       const isUnrelated = group !== longest.group && group.features.every(isNamed) && !mayBeNamed.has(id);
@@ -153,6 +156,17 @@ function withIds(groups: readonly Group[], issued: Issued, today: Day): PackedFi
       return { features, supersedes, ...(id !== undefined && { id }) };
     }),
   };
+}
+
+/**
+ * The ids that have outlived a license that superseded them, as after an update has shortened a grace period. The ended
+ * license has no seats to pass on, although a late renewal continues them.
+ */
+function outlivingIds(replaced: readonly License[], issued: Issued, today: Day): string[] {
+  return replaced
+    .filter(({ features }) => lastDayIn(features) < today)
+    .flatMap((ended) => lineageOf(ended, issued))
+    .filter((id) => issued.running.get(id)! <= today + outlivingDaysMax);
 }
 
 /** The licenses with a feature that the file no longer has. Any new license may have its seats under another name. */
