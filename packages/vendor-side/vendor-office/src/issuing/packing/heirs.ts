@@ -34,13 +34,17 @@ export function heirsOf(replaced: readonly License[], groups: readonly Group[], 
     (old, next) => next.last > old.last,
     () => true,
   ];
-  const olds = seatsOf(replaced, today);
-  // Newer versions choose first, since they have fewer seats to choose from.
-  for (const version of new Set(olds.map((one) => one.version).sort((a, b) => compareVersions(b, a))))
+  const olds = seatsOf(replaced, today).map((old) => ({
+    old,
+    choices: (offers.get(old.kind) ?? []).filter(({ version }) => compareVersions(version, old.version) >= 0),
+  }));
+  // Seats with few choices come first, so that none is left without a match. Versions that an update joins have the
+  // same choices, so each takes its own successor before another version can.
+  for (const count of new Set(olds.map(({ choices }) => choices.length).sort((a, b) => a - b)))
     for (const isPreferred of preferences)
-      for (const old of olds.filter((one) => one.version === version))
-        for (const next of offers.get(old.kind) ?? []) {
-          if (!isPreferred(old, next) || !overlap(old, next) || compareVersions(next.version, version) < 0) continue;
+      for (const { old, choices } of olds.filter((one) => one.choices.length === count))
+        for (const next of choices) {
+          if (!isPreferred(old, next) || !overlap(old, next)) continue;
           [old.unmatched, next.unmatched] = [
             subtractPeriods(old.unmatched, next.unmatched),
             subtractPeriods(next.unmatched, old.unmatched),

@@ -1,0 +1,60 @@
+import type { License, LicenseFeature } from '@lic/core';
+import { expect, it } from 'vitest';
+import { dateOf, dayOf } from '../../input/calendar.ts';
+import { lastDayIn } from '../features.ts';
+import { type Issued, packFile } from './pack-file.ts';
+
+const today = dayOf('2030-01-01');
+
+/** A license that supersedes as many earlier ones as `orders` says. */
+function licenseAfter(orders: number, id: string, features: LicenseFeature[]): License {
+  return { id, features, supersedes: Array.from({ length: orders }, (_, at) => `${id}-${at}`) } as License;
+}
+
+/** A last file whose superseded licenses end with their successors. */
+function issuedAs(licenses: License[]): Issued {
+  const ends = licenses.flatMap(({ id, supersedes = [], features }) =>
+    [...supersedes, id].map((one) => [one, lastDayIn(features)] as const),
+  );
+  const running = new Map(ends.filter(([, last]) => last >= today));
+  return { licenses, keepable: licenses, running, foreign: [], revoked: new Set() };
+}
+
+it('gives each of two long histories its own successor when an update joins their overdrafts', () => {
+  const [permanent, rented] = [
+    { name: 'merge', count: 70 },
+    { name: 'merge', count: 3, expiresAt: '2031-06-30' },
+  ];
+  const issued = issuedAs([
+    licenseAfter(90, 'permanent', [{ ...permanent, version: '8', overdraft: 2 }]),
+    licenseAfter(90, 'rented', [{ ...rented, version: '10', overdraft: 2 }]),
+  ]);
+  const updated = [
+    { ...permanent, version: '11', overdraft: 2 },
+    { ...rented, version: '11' },
+  ];
+  const file = packFile(updated, issued, { today, leavesRoom: false });
+  expect(file?.fresh.map(({ features, supersedes }) => [features, supersedes.length, supersedes.at(-1)])).toEqual([
+    [[updated[0]], 91, 'permanent'],
+    [[updated[1]], 91, 'rented'],
+  ]);
+});
+
+it.each([
+  [90, ['before the update']],
+  [91, []],
+])('a late renewal supersedes a license that outlives its successor by up to 90 days (%i)', (days, supersedes) => {
+  const ended = { name: 'merge', version: '2', count: 3, expiresAt: dateOf(today - 1) };
+  const other = { name: 'compare', version: '1', count: 1 };
+  const licenses = [
+    { id: 'updated', features: [ended], supersedes: ['before the update'] },
+    { id: 'other', features: [other], supersedes: ['before the update'] },
+  ] as License[];
+  const running = new Map([
+    ['before the update', today + days],
+    ['other', Infinity],
+  ]);
+  const renewed = { ...ended, expiresAt: '2030-12-31' };
+  const file = packFile([renewed, other], { ...issuedAs(licenses), running }, { today, leavesRoom: false });
+  expect(file?.fresh).toEqual([{ features: [renewed], supersedes }]);
+});
