@@ -2,11 +2,12 @@ import { ed25519Scheme } from '@lic/core';
 import { expect, it, onTestFinished } from 'vitest';
 import { compare, machine, products, refusal, SampleOffice } from '../testing/sample-office.ts';
 
-/** Two copies of an office whose customer has 5 seats. */
-async function twoCopies() {
+/** Two copies of an office whose customer has 5 seats, and what it has ordered `beforeFork`. */
+async function twoCopies(beforeFork?: (office: SampleOffice) => Promise<void>) {
   const copies = [await SampleOffice.make(), await SampleOffice.make()] as const;
   for (const copy of copies) onTestFinished(() => copy[Symbol.asyncDispose]());
   await copies[0].first({ studio: 5 });
+  await beforeFork?.(copies[0]);
   await copies[1].pull(copies[0]);
   copies[1].today = '2026-01-12';
   return copies;
@@ -51,6 +52,32 @@ it.each([
   await ben.pull(ann);
   ben.today = '2026-01-14';
   expect(await ben.concerns({ merge: true })).toContain('version 12.0 expires after 2027-01-10');
+});
+
+async function addSeatWithGrace(clerk: SampleOffice) {
+  await clerk.sell({ ...products, compare: [{ ...compare, graceDays: 14 }] });
+  await clerk.issue({ add: { compare: 1 } }, { confirmed: true });
+}
+
+it.each([
+  ['older', '2026-01-13'],
+  ['newer', '2026-01-11'],
+])('repeats a warning about better terms that only the %s file of a fork grants', async (_, otherDay) => {
+  const [ann, ben] = await twoCopies();
+  ann.today = otherDay;
+  await ann.issue({ add: { stock: 1 } });
+  await addSeatWithGrace(ben);
+  await ben.pull(ann);
+  ben.today = '2026-01-14';
+  expect(await ben.concerns({ merge: true })).toMatch(/^excess: .*graceDays/m);
+});
+
+it('does not repeat a warning about better terms that both files of a fork grant', async () => {
+  const [ann, ben] = await twoCopies(addSeatWithGrace);
+  await ann.issue({ add: { stock: 1 } });
+  await ben.issue({ add: { stock: 2 } });
+  await ben.pull(ann);
+  expect(await ben.concerns({ merge: true })).toBe('');
 });
 
 it('finds an order that arrives after the merge, and two merges of one fork', async () => {

@@ -345,12 +345,17 @@ function chosenProduct({ order, steps, last }: Admitted, holdings: readonly Hold
   return undefined;
 }
 
-function poolConcerns({ order, steps, earlier, editions, change }: Compared): Concern[] {
+function poolConcerns({ order, steps, earlier, editions, today, change }: Compared): Concern[] {
   const sold = new Set(earlier.flatMap(({ holdings }) => holdings.map(({ edition }) => edition)));
   const former = [...sold].flatMap((edition) => editions.definition(edition).features);
   // The customer may have either side's file, so a merge repeats what happens on later days.
   const before = hasStep(steps, 'merge') ? { ...change.before, pools: [] } : change.before;
-  return [...excessConcerns(change, order.termsOf), ...inUseConcerns({ ...change, before }, former)];
+  const otherHeads = headsOf(earlier).slice(0, -1);
+  const otherSides = otherHeads.map((head) => poolsOf(expanded(head, earlier, editions), { editions, today }));
+  return [
+    ...excessConcerns(change, { termsOf: order.termsOf, otherSides }),
+    ...inUseConcerns({ ...change, before }, former),
+  ];
 }
 
 function compareSeats(old: LicenseFeature[], next: LicenseFeature[], { name, nowMs }: { name: string; nowMs: number }) {

@@ -17,14 +17,21 @@ interface Excess {
   readonly periods: Period[];
 }
 
-/** Warns of seats that get better terms than were sold, unless the last file already granted those. */
-export function excessConcerns({ before, after, today }: PoolChange, termsOf: string | undefined): Concern[] {
-  const known = excessesIn(before.pools, today);
+/**
+ * Warns of seats that get better terms than were sold, unless the last file already granted those.
+ *
+ * @param otherSides The pools of a fork's other last files. The customer may have any of them.
+ */
+export function excessConcerns(
+  { before, after, today }: PoolChange,
+  { termsOf, otherSides }: { readonly termsOf: string | undefined; readonly otherSides: readonly (readonly Pool[])[] },
+): Concern[] {
+  const known = [before.pools, ...otherSides].map((pools) => excessesIn(pools, today));
   const fresh = [...excessesIn(after.pools, today)].flatMap(([key, excess]) => {
     const { pool, term, periods } = excess;
     const isGrantedIn = ({ entries }: PoolChange['before']): boolean =>
       entries.some((one) => poolOf(one) === poolOf(pool.terms) && termText(one, term) === termText(pool.terms, term));
-    const hasGrown = subtractPeriods(periods, known.get(key)?.periods ?? []).length > 0;
+    const hasGrown = known.some((side) => subtractPeriods(periods, side.get(key)?.periods ?? []).length > 0);
     // A file may lack a term of its pool: one without servers has no `borrow`, and named seats fold in their grace.
     if (term === 'graceDays') return hasGrown ? excess : [];
     return isGrantedIn(after) && (hasGrown || !isGrantedIn(before)) ? excess : [];
