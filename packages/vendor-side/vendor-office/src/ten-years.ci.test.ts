@@ -58,6 +58,7 @@ it.each([
   ['an add-on need not repeat the warning that use ends with its pool', 366849380],
   ['an update joins permanent seats with rented ones of a newer version', 366849610],
   ['an undo leaves the overdraft of a shrunken pool with its license', 1156266510],
+  ['an update joins two pools that each have an overdraft', 603150140],
 ])('after a hundred orders, %s', { ...slow, tags: 'long' }, async (_, seed) => {
   await using directory = await TemporaryDirectory.make();
   await expect(playTenYears(directory.path, seed)).resolves.toHaveLength(2);
@@ -66,6 +67,7 @@ it.each([
 it.each([
   ['an update may end a grace period that the file before it has rightly granted', 1431284639],
   ['a late renewal supersedes a license whose grace period an update has shortened', 2022679139],
+  ["a merge warns of better terms that the customer's side of the fork had lost", 603150082],
 ])('%s', slow, async (_, seed) => {
   await using directory = await TemporaryDirectory.make();
   await expect(playTenYears(directory.path, seed)).resolves.toHaveLength(2);
@@ -97,6 +99,25 @@ it('refuses the 31st period of a feature, but no common end date, renewal or reh
   await sample.issue({ renew: '1y', products: { studio: 3 } });
   const { compare } = sample.load(await sample.issue({ rehost: await machine(4, 'primary') }));
   expect(compare).toMatch(/^35 seats until 2026-02-10, /);
+});
+
+it.each([
+  ['an overdraft', 'graceful', { merge: expect.stringMatching(/^1 seat \(\+2 overdraft\) until 2031-01-10,/) }],
+  ['named seats', 'named', { design: expect.stringMatching(/^1 seat until 2031-01-10,/) }],
+])('refuses to join two long histories of %s, with advice that works', slow, async (_, product, timelines) => {
+  await using sample = await SampleOffice.make();
+  await sample.first({ [product]: 1 }, { for: 'permanent' });
+  await sample.issue({ add: { [product]: 1 }, for: '5y' }, { confirmed: true });
+  for (let order = 0; order < 55; order++) sample.load(await sample.issue({ reissue: true, reference: `PO-${order}` }));
+  const rentedSeat = { products: { [product]: 1 }, for: '2031-01-10' };
+  const advice = refusal('ORDER_INVALID', '--start-over. If that is refused too, use --cancel, and then order');
+  for (const order of [
+    { reduce: { [product]: 1 }, seats: 'permanent' },
+    { ...rentedSeat, startOver: true },
+  ])
+    await expect(sample.issue(order, { confirmed: true })).rejects.toMatchObject(advice);
+  await sample.issue({ cancel: true }, { confirmed: true });
+  expect(sample.load(await sample.issue(rentedSeat))).toEqual(timelines);
 });
 
 it('signs a permanent license again under its id once its list of ids is full', slow, async () => {

@@ -107,7 +107,8 @@ export const seatRefusals = {
   }),
   tooManyDates: ({ customer }: { customer: string }) => ({
     text: tooManyDates(customer),
-    command: 'Give all seats a common end date with --start-over.',
-    page: 'Ask an admin to give all seats a common end date.',
+    command:
+      'Give all seats a common end date with --start-over. If that is refused too, use --cancel, and then order all seats again.',
+    page: 'Ask an admin to give all seats a common end date, or else to cancel them and order them again.',
   }),
 } satisfies Wordings;
