@@ -109,6 +109,6 @@ export const seatRefusals = {
     text: tooManyDates(customer),
     command:
       'Give all seats a common end date with --start-over. If that is refused too, use --cancel, and then order all seats again.',
-    page: 'Ask an admin to give all seats a common end date, or else to cancel them and order them again.',
+    page: 'Ask an admin to give all seats a common end date.',
   }),
 } satisfies Wordings;

@@ -38,7 +38,7 @@ export function heirsOf(replaced: readonly License[], groups: readonly Group[], 
     old,
     choices: (offers.get(old.kind) ?? []).filter(({ version }) => compareVersions(version, old.version) >= 0),
   }));
-  // Seats with few choices come first, so that none is left without a match. Versions that an update joins have the
+  // Seats with few choices come first, so that as many as possible are matched. Versions that an update joins have the
   // same choices, so each takes its own successor before another version can.
   for (const count of new Set(olds.map(({ choices }) => choices.length).sort((a, b) => a - b)))
     for (const isPreferred of preferences)
