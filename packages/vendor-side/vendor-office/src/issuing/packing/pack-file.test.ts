@@ -2,6 +2,7 @@ import type { License, LicenseFeature } from '@lic/core';
 import { expect, it } from 'vitest';
 import { dateOf, dayOf } from '../../input/calendar.ts';
 import { lastDayIn } from '../features.ts';
+import { heirsOf } from './heirs.ts';
 import { type Issued, packFile } from './pack-file.ts';
 
 const today = dayOf('2030-01-01');
@@ -57,4 +58,23 @@ it.each([
   const renewed = { ...ended, expiresAt: '2030-12-31' };
   const file = packFile([renewed, other], { ...issuedAs(licenses), running }, { today, leavesRoom: false });
   expect(file?.fresh).toEqual([{ features: [renewed], supersedes }]);
+});
+
+it('keeps licenses apart whose joined list would leave no room for a reissue', () => {
+  const seats = { name: 'merge', version: '3', count: 1 };
+  const issued = issuedAs([
+    licenseAfter(39, 'first', [{ ...seats, version: '1' }]),
+    licenseAfter(39, 'second', [{ ...seats, version: '2' }]),
+    licenseAfter(19, 'third', [seats]),
+  ]);
+  const file = packFile([{ ...seats, count: 3 }], issued, { today, leavesRoom: false });
+  expect(file?.fresh.map(({ supersedes }) => supersedes.length)).toEqual([40, 40]);
+});
+
+it('supersedes a newer version with the only seats that can serve it, although they continue an older one', () => {
+  const seatOf = (version: string) => [{ name: 'merge', version, count: 1 }];
+  const [older, newer] = [licenseAfter(0, 'older', seatOf('1')), licenseAfter(0, 'newer', seatOf('3'))];
+  const [low, high] = [{ features: seatOf('2') }, { features: seatOf('4'), continues: older }];
+  const heirs = heirsOf([older, newer], [low, high], today);
+  expect([heirs.get(older), heirs.get(newer)]).toEqual([new Set([high, low]), new Set([high])]);
 });

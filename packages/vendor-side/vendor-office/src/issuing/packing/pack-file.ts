@@ -83,14 +83,21 @@ export function packFile(
   // The last way is for orders that join versions or undo that, and none of those has to leave room.
   if (!leavesRoom)
     ways.push(() => kinds.flatMap((kind) => groupByLicense(kind, running, { today, precedence: longestFirst })));
+  const tightFiles: PackedFile[] = [];
   for (const way of ways) {
     const groups = way();
     if (groups.length > licenseFilesMax) continue;
     const file = withIds(groups, issued, today);
+    if (longestListIn(file) <= roomyIdsMax) return file;
     const idsMax = (id?: string) => (leavesRoom && id === undefined ? roomyIdsMax : licenseLimits.supersedesMax);
-    if (file.fresh.every(({ id, supersedes }) => supersedes.length <= idsMax(id))) return file;
+    if (file.fresh.every(({ id, supersedes }) => supersedes.length <= idsMax(id))) tightFiles.push(file);
   }
-  return undefined;
+  // A revoked license can't be signed again under its id, so its reissue needs what is left of the list.
+  return tightFiles.sort((a, b) => longestListIn(a) - longestListIn(b))[0];
+}
+
+function longestListIn({ fresh }: PackedFile): number {
+  return Math.max(0, ...fresh.map(({ supersedes }) => supersedes.length));
 }
 
 /** The ids of a license and of those that it supersedes, without the expired ones. */
