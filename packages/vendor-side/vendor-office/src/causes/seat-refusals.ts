@@ -109,6 +109,6 @@ export const seatRefusals = {
     text: tooManyDates(customer),
     command:
       'Give all seats a common end date with --start-over. If that is refused too, use --cancel, and then order all seats again.',
-    page: 'Ask an admin to give all seats a common end date.',
+    page: 'Ask an admin to give all seats a common end date. If that is refused too, the admin can cancel the seats and order them again on the command line.',
   }),
 } satisfies Wordings;

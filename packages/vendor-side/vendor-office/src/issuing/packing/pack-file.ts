@@ -72,7 +72,7 @@ export function packFile(
   // Named seats can't be divided among licenses, so orders for other seats must not fill their lists.
   const isApart = (entry: LicenseFeature): boolean => isNamed(entry) && issued.running.size > mixedIdsMax;
   const kinds = [entries.filter((one) => !isApart(one)), entries.filter(isApart)];
-  // If the usual way does not fit, the next two make the shortest lists, and the two after them the fewest licenses.
+  // The usual way comes first. The next two make the shortest lists, and the two after them the fewest licenses.
   const ways = [
     () => kinds.flatMap((kind) => groupEntries(kind, closing(closingIds))),
     () => kinds.flatMap((kind) => groupEntries(cutAsBefore(kind, running, today), closing(0))),
@@ -83,17 +83,18 @@ export function packFile(
   // The last way is for orders that join versions or undo that, and none of those has to leave room.
   if (!leavesRoom)
     ways.push(() => kinds.flatMap((kind) => groupByLicense(kind, running, { today, precedence: longestFirst })));
-  const tightFiles: PackedFile[] = [];
+  let firstThatFits: PackedFile | undefined;
   for (const way of ways) {
     const groups = way();
     if (groups.length > licenseFilesMax) continue;
     const file = withIds(groups, issued, today);
-    if (longestListIn(file) <= roomyIdsMax) return file;
+    // A file with room is better, because the reissue of a revoked license adds an id. A list of exactly `roomyIdsMax`
+    // ids has no room: `withIds` may have left some out.
+    if (longestListIn(file) < roomyIdsMax) return file;
     const idsMax = (id?: string) => (leavesRoom && id === undefined ? roomyIdsMax : licenseLimits.supersedesMax);
-    if (file.fresh.every(({ id, supersedes }) => supersedes.length <= idsMax(id))) tightFiles.push(file);
+    if (file.fresh.every(({ id, supersedes }) => supersedes.length <= idsMax(id))) firstThatFits ??= file;
   }
-  // A revoked license can't be signed again under its id, so its reissue needs what is left of the list.
-  return tightFiles.sort((a, b) => longestListIn(a) - longestListIn(b))[0];
+  return firstThatFits;
 }
 
 function longestListIn({ fresh }: PackedFile): number {
