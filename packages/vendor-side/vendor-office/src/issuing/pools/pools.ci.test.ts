@@ -102,6 +102,19 @@ describe.each([
   });
 });
 
+it('a warning about a move is repeated once if the old seats lose days of their grace period', async () => {
+  await using sample = await SampleOffice.make();
+  const withGrace = (graceDays: number) => [{ ...compare, graceDays }];
+  await sample.sell({ old: withGrace(7), rental: withGrace(14), renamed: [{ ...compare, version: '13' }] });
+  await sample.first({ old: 5 });
+  await sample.issue({ add: { rental: 1 }, for: '1m' }, confirmed);
+  await sample.issue({ renew: '1y', products: { old: 0, renamed: 5 } }, confirmed);
+  sample.today = '2026-06-01';
+  expect(await sample.concerns({ licensee: 'Acme' })).toMatch(/^inUse: .*on 2027-01-11.*running jobs end/);
+  await sample.issue({ licensee: 'Acme' }, confirmed);
+  expect(await sample.concerns({ licensee: 'Acme Inc.' })).toBe('');
+});
+
 it('features that move into a suite, or out of it, end their jobs', async () => {
   await using sample = await SampleOffice.make();
   await sample.first({ compare: 5 });

@@ -21,6 +21,12 @@ interface Supply {
   readonly seats: readonly Period[];
 }
 
+/** A remark about a later day. The next file repeats it if any of its fields has changed. */
+interface LaterRemark extends FeatureRemark {
+  /** The last usable day of a pool whose seats all move. Its jobs end after that day. */
+  readonly poolEnd?: Day;
+}
+
 /**
  * Warns where the next file would end seats in use or grant them twice, unless the last file did so too.
  *
@@ -132,7 +138,7 @@ function takenBack(
 }
 
 /** What happens on the days when a pool's paid seats drop. */
-function laterChanges(supplies: readonly Supply[], today: Day): FeatureRemark[] {
+function laterChanges(supplies: readonly Supply[], today: Day): LaterRemark[] {
   if (supplies.length === 1) return [];
   return supplies.flatMap((old) => {
     const { graceDays = 0, metered } = old.terms;
@@ -145,7 +151,10 @@ function laterChanges(supplies: readonly Supply[], today: Day): FeatureRemark[] 
         const grown = supplies.find((one) => one !== old && countOn(one, day + 1) > countOn(one, day));
         return grown === undefined ? [] : { grown, day: dateOf(day + 1) };
       });
-      const moves = growths.map(({ grown, day }) => moved(old, grown, { day, isWhole }));
+      const moves = growths.map(({ grown, day }) => ({
+        ...moved(old, grown, { day, isWhole }),
+        ...(isWhole && { poolEnd: end }),
+      }));
       const other = isWhole && metered === undefined ? substituteFor(old, supplies.map(withGrace), end + 1) : undefined;
       if (other === undefined || growths.some(({ grown }) => grown.key === other.key)) return moves;
       const cause: Cause = {
