@@ -86,6 +86,16 @@ describe('a license with a new version', () => {
     expect(change('dan', 'eve')).toMatchObject({ code: 'CHANGES_USED' });
   });
 
+  it('keeps only the owners of the highest version after a time without the feature', () => {
+    const { fixture, ann, bob, load, owners } = site({ named });
+    load('12', '13');
+    ann.checkin(ann.take('cad', { version: '12' }));
+    bob.checkin(bob.take('cad', { version: '13' }));
+    fixture.install([{ name: 'other', count: 1 }]);
+    load('14');
+    expect(owners()).toEqual(['user-ann 12', 'user-bob 14']);
+  });
+
   it('gives the owner of two versions one seat', () => {
     const { ann, load, owners } = site({ named });
     load('12', '13');

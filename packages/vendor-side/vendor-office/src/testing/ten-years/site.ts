@@ -151,12 +151,11 @@ export class Site {
     return [...new Set(features.flatMap(({ name, version }) => (name === feature ? Number(version) : [])))];
   }
 
-  /** Use counts against the lowest loaded version that serves it. */
-  #counter(feature: Feature, period: string | number) {
+  /** Use counts against the lowest of `versions` that serves it. */
+  #counter(feature: Feature, period: string | number, versions = this.#versionsLoaded(feature)) {
     const used = this.#used.get(`${feature} ${period}`) ?? [];
     this.#used.set(`${feature} ${period}`, used);
-    const loaded = this.#versionsLoaded(feature);
-    const heirOf = (version: number): string => poolKey(feature, Math.min(...loaded.filter((one) => one >= version)));
+    const heirOf = (version: number): string => poolKey(feature, Math.min(...versions.filter((one) => one >= version)));
     return { used, usedIn: (key: string): number => used.filter((version) => heirOf(version) === key).length };
   }
 
@@ -203,7 +202,9 @@ export class Site {
   }
 
   #reassign(seat: { user: string; version: string }, user: string): void {
-    const { used, usedIn } = this.#counter('design', dateOf(this.#servers.today).slice(0, 4));
+    // After a time without the feature, only one version's owners move on. The others keep their changes.
+    const versions = this.#owners().map(({ version }) => Number(version));
+    const { used, usedIn } = this.#counter('design', dateOf(this.#servers.today).slice(0, 4), versions);
     const changes = usedIn(poolKey('design', seat.version));
     const reply = this.#servers.run({ kind: 'name', feature: 'design', free: seat.user, user });
     // A seat that returns to a lower version brings its change along.
