@@ -60,15 +60,21 @@ it.each([
   expect(file?.fresh).toEqual([{ features: [renewed], supersedes }]);
 });
 
-it('keeps licenses apart whose joined list would leave no room for a reissue', () => {
+it.each([95, 97])('keeps licenses apart that would leave no room for a reissue, beside a list of %i ids', (ids) => {
+  const other = { name: 'compare', version: '1', count: 1 };
   const seats = { name: 'merge', version: '3', count: 1 };
   const issued = issuedAs([
     licenseAfter(39, 'first', [{ ...seats, version: '1' }]),
     licenseAfter(39, 'second', [{ ...seats, version: '2' }]),
     licenseAfter(19, 'third', [seats]),
+    licenseAfter(ids, 'unrelated', [other]),
   ]);
-  const file = packFile([{ ...seats, count: 3 }], issued, { today, leavesRoom: false });
-  expect(file?.fresh.map(({ supersedes }) => supersedes.length)).toEqual([40, 40]);
+  const updated = [
+    { ...seats, count: 3 },
+    { ...other, version: '2' },
+  ];
+  const file = packFile(updated, issued, { today, leavesRoom: false });
+  expect(file?.fresh.map(({ supersedes }) => supersedes.length).sort()).toEqual([40, 40, ids]);
 });
 
 it('supersedes a newer version with the only seats that can serve it, although they continue an older one', () => {

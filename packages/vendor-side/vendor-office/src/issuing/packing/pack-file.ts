@@ -83,18 +83,18 @@ export function packFile(
   // The last way is for orders that join versions or undo that, and none of those has to leave room.
   if (!leavesRoom)
     ways.push(() => kinds.flatMap((kind) => groupByLicense(kind, running, { today, precedence: longestFirst })));
-  let firstThatFits: PackedFile | undefined;
+  const idsMax = (id?: string) => (leavesRoom && id === undefined ? roomyIdsMax : licenseLimits.supersedesMax);
+  let best: PackedFile | undefined;
   for (const way of ways) {
     const groups = way();
     if (groups.length > licenseFilesMax) continue;
-    const file = withIds(groups, issued, today);
-    // A file with room is better, because the reissue of a revoked license adds an id. A list of exactly `roomyIdsMax`
-    // ids has no room: `withIds` may have left some out.
-    if (longestListIn(file) < roomyIdsMax) return file;
-    const idsMax = (id?: string) => (leavesRoom && id === undefined ? roomyIdsMax : licenseLimits.supersedesMax);
-    if (file.fresh.every(({ id, supersedes }) => supersedes.length <= idsMax(id))) firstThatFits ??= file;
+    const { isComplete, ...file } = withIds(groups, issued, today);
+    if (file.fresh.some(({ id, supersedes }) => supersedes.length > idsMax(id))) continue;
+    // Shorter lists are better, because the reissue of a revoked license adds an id.
+    if (best === undefined || (isComplete && longestListIn(file) < longestListIn(best))) best = file;
+    if (longestListIn(best) <= roomyIdsMax) break;
   }
-  return firstThatFits;
+  return best;
 }
 
 function longestListIn({ fresh }: PackedFile): number {
@@ -106,7 +106,8 @@ function lineageOf({ id, supersedes = [] }: License, { running }: Issued): strin
   return [...supersedes, id].filter((one) => running.has(one));
 }
 
-function withIds(groups: readonly Group[], issued: Issued, today: Day): PackedFile {
+/** Gives each group its list of ids. `isComplete` is false if a list was too full for an id that it should have. */
+function withIds(groups: readonly Group[], issued: Issued, today: Day): PackedFile & { readonly isComplete: boolean } {
   const textOf = (features: readonly LicenseFeature[]) =>
     features
       .map((one) => essenceOf(one, today))
@@ -144,11 +145,13 @@ function withIds(groups: readonly Group[], issued: Issued, today: Day): PackedFi
   const outliving = outlivingIds(replaced, issued, today);
   const ofNamed = replaced.filter(({ features }) => features.some(isNamed)).flatMap((one) => lineageOf(one, issued));
   const mayBeNamed = new Set([...issued.foreign, ...ofNamed]);
+  let isComplete = true;
   for (const id of [...issued.foreign, ...unclaimed, ...renamed, ...outliving]) {
     for (const { ids, group } of freshLists) {
       // Named seats need the rest of their list for their own history.
       const isUnrelated = group !== longest.group && group.features.every(isNamed) && !mayBeNamed.has(id);
       if (ids.size < (isUnrelated ? closingIds : roomyIdsMax)) ids.add(id);
+      else if (!isUnrelated && !ids.has(id)) isComplete = false;
     }
     if (!lists.some(({ ids }) => ids.has(id))) longest.ids.add(id);
   }
@@ -156,6 +159,7 @@ function withIds(groups: readonly Group[], issued: Issued, today: Day): PackedFi
   const isFree = (id: string) =>
     !issued.revoked.has(id) && !issued.foreign.includes(id) && lists.filter(({ ids }) => ids.has(id)).length === 1;
   return {
+    isComplete,
     kept,
     fresh: freshLists.map(({ group: { features }, ids }) => {
       const isFull = ids.size > roomyIdsMax;
