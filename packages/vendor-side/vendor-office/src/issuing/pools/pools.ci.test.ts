@@ -102,15 +102,18 @@ describe.each([
   });
 });
 
-it('a warning about a move is repeated once if the old seats lose days of their grace period', async () => {
+it.each([
+  ['is repeated once for seats', compare, /^inUse: .*on 2027-01-11.*running jobs end/],
+  ['is not repeated for units', products.monthly[0], /^$/],
+])('if a grace period shrinks, the warning about a move %s', async (_, feature, concerns) => {
   await using sample = await SampleOffice.make();
-  const withGrace = (graceDays: number) => [{ ...compare, graceDays }];
-  await sample.sell({ old: withGrace(7), rental: withGrace(14), renamed: [{ ...compare, version: '13' }] });
+  const withGrace = (graceDays: number) => [{ ...feature, graceDays }];
+  await sample.sell({ old: withGrace(7), rental: withGrace(14), renamed: [{ ...feature, version: '13' }] });
   await sample.first({ old: 5 });
   await sample.issue({ add: { rental: 1 }, for: '1m' }, confirmed);
   await sample.issue({ renew: '1y', products: { old: 0, renamed: 5 } }, confirmed);
   sample.today = '2026-06-01';
-  expect(await sample.concerns({ licensee: 'Acme' })).toMatch(/^inUse: .*on 2027-01-11.*running jobs end/);
+  expect(await sample.concerns({ licensee: 'Acme' })).toMatch(concerns);
   await sample.issue({ licensee: 'Acme' }, confirmed);
   expect(await sample.concerns({ licensee: 'Acme Inc.' })).toBe('');
 });

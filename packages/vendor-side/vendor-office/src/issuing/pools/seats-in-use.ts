@@ -151,11 +151,12 @@ function laterChanges(supplies: readonly Supply[], today: Day): LaterRemark[] {
         const grown = supplies.find((one) => one !== old && countOn(one, day + 1) > countOn(one, day));
         return grown === undefined ? [] : { grown, day: dateOf(day + 1) };
       });
+      const endsJobs = isWhole && metered === undefined;
       const moves = growths.map(({ grown, day }) => ({
         ...moved(old, grown, { day, isWhole }),
-        ...(isWhole && { poolEnd: end }),
+        ...(endsJobs && { poolEnd: end }),
       }));
-      const other = isWhole && metered === undefined ? substituteFor(old, supplies.map(withGrace), end + 1) : undefined;
+      const other = endsJobs ? substituteFor(old, supplies.map(withGrace), end + 1) : undefined;
       if (other === undefined || growths.some(({ grown }) => grown.key === other.key)) return moves;
       const cause: Cause = {
         code: 'useEndsWithPool',
