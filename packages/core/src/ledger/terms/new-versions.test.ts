@@ -86,14 +86,17 @@ describe('a license with a new version', () => {
     expect(change('dan', 'eve')).toMatchObject({ code: 'CHANGES_USED' });
   });
 
-  it('keeps only the owners of the highest version after a time without the feature', () => {
-    const { fixture, ann, bob, load, owners } = site({ named });
+  it('keeps the owners and changes of only the highest version after a time without the feature', () => {
+    const { fixture, ann, bob, cem, load, owners } = site({ named });
+    const change = (free: string, user: string) => fixture.reply({ kind: 'name', feature: 'cad', free, user });
+    for (const client of [ann, bob]) client.checkin(client.take('cad'));
+    change('user-bob', 'dan');
     load('12', '13');
-    ann.checkin(ann.take('cad', { version: '12' }));
-    bob.checkin(bob.take('cad', { version: '13' }));
+    for (const client of [bob, cem]) client.checkin(client.take('cad', { version: '13' }));
     fixture.install([{ name: 'other', count: 1 }]);
     load('14');
-    expect(owners()).toEqual(['user-ann 12', 'user-bob 14']);
+    expect(owners()).toEqual(['user-ann 12', 'dan 12', 'user-bob 14', 'user-cem 14']);
+    expect(change('user-cem', 'eve')).toEqual({ kind: 'ok' });
   });
 
   it('gives the owner of two versions one seat', () => {
