@@ -60,6 +60,7 @@ it.each([
   ['an undo leaves the overdraft of a shrunken pool with its license', 1156266510],
   ['an update joins two pools that each have an overdraft', 603150140],
   ['an update has left room for the reissue of a revoked license', 741706710],
+  ['seats that get a longer grace period back supersede the license that had it', 116827120],
 ])('after a hundred orders, %s', { ...slow, tags: 'long' }, async (_, seed) => {
   await using directory = await TemporaryDirectory.make();
   await expect(playTenYears(directory.path, seed)).resolves.toHaveLength(2);

@@ -99,3 +99,19 @@ it('prefers a long list to one that is shorter because it lacks the ids of reduc
     kept: [{ id: 'rented' }],
   });
 });
+
+it('supersedes a license with the seats that get back the grace period which it had', () => {
+  const seats = { name: 'merge', version: '1', count: 3, expiresAt: '2030-07-03' };
+  const other = { name: 'compare', version: '1', count: 1 };
+  const issued = issuedAs([
+    { id: 'shortened', features: [{ ...seats, graceDays: 7 }], supersedes: ['original'] },
+    { id: 'other', features: [other], supersedes: ['original'] },
+  ] as License[]);
+  const running = new Map([...issued.running, ['original', dayOf(seats.expiresAt) + 14]]);
+  const [restored, added] = [
+    { ...seats, graceDays: 14 },
+    { ...seats, expiresAt: '2030-06-30', graceDays: 14 },
+  ];
+  const file = packFile([restored, added, other], { ...issued, running }, { today, leavesRoom: false });
+  expect(file?.fresh).toContainEqual({ features: [restored], supersedes: expect.arrayContaining(['original']) });
+});

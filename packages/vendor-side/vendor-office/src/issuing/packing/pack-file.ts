@@ -171,14 +171,17 @@ function withIds(groups: readonly Group[], issued: Issued, today: Day): PackedFi
 }
 
 /**
- * The ids that have outlived a license that superseded them, as after an update has shortened a grace period. The ended
- * license has no seats to pass on, although a late renewal continues them.
+ * The ids that outlive a license that superseded them, as after a file has shortened a grace period. That license has
+ * no seats to pass on for their last days, although a renewal or a longer grace period may grant those days again.
  */
 function outlivingIds(replaced: readonly License[], issued: Issued, today: Day): string[] {
-  return replaced
-    .filter(({ features }) => lastDayIn(features) < today)
-    .flatMap((ended) => lineageOf(ended, issued))
-    .filter((id) => issued.running.get(id)! <= today + outlivingDaysMax);
+  return replaced.flatMap((license) => {
+    const firstDayWithout = Math.max(lastDayIn(license.features) + 1, today);
+    return lineageOf(license, issued).filter((id) => {
+      const daysLeft = issued.running.get(id)! - firstDayWithout;
+      return daysLeft >= 0 && daysLeft <= outlivingDaysMax;
+    });
+  });
 }
 
 /** The licenses with a feature that the file no longer has. Any new license may have its seats under another name. */
