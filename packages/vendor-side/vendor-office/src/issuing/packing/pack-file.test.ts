@@ -115,3 +115,19 @@ it('supersedes a license with the seats that get back the grace period which it 
   const file = packFile([restored, added, other], { ...issued, running }, { today, leavesRoom: false });
   expect(file?.fresh).toContainEqual({ features: [restored], supersedes: expect.arrayContaining(['original']) });
 });
+
+it('keeps licenses apart whose joined list would have no room for an id that outlives its successor', () => {
+  const seats = { name: 'merge', version: '3', count: 1, expiresAt: '2030-12-31' };
+  const other = { name: 'compare', version: '1', count: 1 };
+  const issued = issuedAs([
+    licenseAfter(39, 'first', [{ ...seats, version: '1' }]),
+    licenseAfter(39, 'second', [{ ...seats, version: '2' }]),
+    licenseAfter(14, 'third', [seats]),
+    { id: 'ended', features: [{ ...seats, expiresAt: dateOf(today - 1) }], supersedes: ['original'] },
+    { id: 'other', features: [other], supersedes: ['original'] },
+  ] as License[]);
+  const running = new Map([...issued.running, ['original', today + 7]]);
+  const renewed = { ...seats, version: '4', count: 4 };
+  const file = packFile([renewed, other], { ...issued, running }, { today, leavesRoom: false });
+  expect(file?.fresh.map(({ supersedes }) => supersedes.includes('original'))).toEqual([true, true, true, true]);
+});

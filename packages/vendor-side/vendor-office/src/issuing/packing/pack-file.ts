@@ -54,6 +54,15 @@ export interface PackedFile {
   readonly kept: readonly License[];
 }
 
+/** A possible file, with its drawbacks. */
+interface Arrangement {
+  readonly file: PackedFile;
+  /** The number of ids that a new license should supersede, but has no room for. */
+  readonly idsLeftOut: number;
+  /** By how much the longest list exceeds `roomyIdsMax`. Each reissue of a revoked license needs one more id. */
+  readonly reserveUsed: number;
+}
+
 /**
  * Puts entries into licenses, and keeps those that don't change. Undefined if they don't fit into a file.
  *
@@ -84,21 +93,22 @@ export function packFile(
   if (!leavesRoom)
     ways.push(() => kinds.flatMap((kind) => groupByLicense(kind, running, { today, precedence: longestFirst })));
   const idsMax = (id?: string) => (leavesRoom && id === undefined ? roomyIdsMax : licenseLimits.supersedesMax);
-  let best: PackedFile | undefined;
+  let best: Arrangement | undefined;
   for (const way of ways) {
     const groups = way();
     if (groups.length > licenseFilesMax) continue;
-    const { isComplete, ...file } = withIds(groups, issued, today);
-    if (file.fresh.some(({ id, supersedes }) => supersedes.length > idsMax(id))) continue;
-    // Shorter lists are better, because the reissue of a revoked license adds an id.
-    if (best === undefined || (isComplete && longestListIn(file) < longestListIn(best))) best = file;
-    if (longestListIn(best) <= roomyIdsMax) break;
+    const next = withIds(groups, issued, today);
+    if (next.file.fresh.some(({ id, supersedes }) => supersedes.length > idsMax(id))) continue;
+    if (best === undefined || isBetter(next, best)) best = next;
+    if (best.idsLeftOut === 0 && best.reserveUsed === 0) break;
   }
-  return best;
+  return best?.file;
 }
 
-function longestListIn({ fresh }: PackedFile): number {
-  return Math.max(0, ...fresh.map(({ supersedes }) => supersedes.length));
+/** Whether an arrangement is better in one respect, and no worse in the other. */
+function isBetter(next: Arrangement, best: Arrangement): boolean {
+  const gains = [best.idsLeftOut - next.idsLeftOut, best.reserveUsed - next.reserveUsed];
+  return gains.some((gain) => gain > 0) && gains.every((gain) => gain >= 0);
 }
 
 /** The ids of a license and of those that it supersedes, without the expired ones. */
@@ -106,8 +116,7 @@ function lineageOf({ id, supersedes = [] }: License, { running }: Issued): strin
   return [...supersedes, id].filter((one) => running.has(one));
 }
 
-/** Gives each group its list of ids. `isComplete` is false if a list was too full for an id that it should have. */
-function withIds(groups: readonly Group[], issued: Issued, today: Day): PackedFile & { readonly isComplete: boolean } {
+function withIds(groups: readonly Group[], issued: Issued, today: Day): Arrangement {
   const textOf = (features: readonly LicenseFeature[]) =>
     features
       .map((one) => essenceOf(one, today))
@@ -145,34 +154,32 @@ function withIds(groups: readonly Group[], issued: Issued, today: Day): PackedFi
   const outliving = outlivingIds(replaced, issued, today);
   const ofNamed = replaced.filter(({ features }) => features.some(isNamed)).flatMap((one) => lineageOf(one, issued));
   const mayBeNamed = new Set([...issued.foreign, ...ofNamed]);
-  let isComplete = true;
+  const leftOut = new Set<string>();
   for (const id of [...issued.foreign, ...unclaimed, ...renamed, ...outliving]) {
-    for (const { ids, group } of freshLists) {
-      // Named seats need the rest of their list for their own history.
-      const isUnrelated = group !== longest.group && group.features.every(isNamed) && !mayBeNamed.has(id);
-      if (ids.size < (isUnrelated ? closingIds : roomyIdsMax)) ids.add(id);
-      else if (!isUnrelated && !ids.has(id)) isComplete = false;
-    }
+    // Named seats need the rest of their list for their own history.
+    const isUnrelated = (group: Group) =>
+      group !== longest.group && group.features.every(isNamed) && !mayBeNamed.has(id);
+    for (const { ids, group } of freshLists)
+      if (ids.size < (isUnrelated(group) ? closingIds : roomyIdsMax)) ids.add(id);
     if (!lists.some(({ ids }) => ids.has(id))) longest.ids.add(id);
+    if (freshLists.some(({ ids, group }) => !ids.has(id) && !isUnrelated(group))) leftOut.add(id);
   }
 
   const isFree = (id: string) =>
     !issued.revoked.has(id) && !issued.foreign.includes(id) && lists.filter(({ ids }) => ids.has(id)).length === 1;
-  return {
-    isComplete,
-    kept,
-    fresh: freshLists.map(({ group: { features }, ids }) => {
-      const isFull = ids.size > roomyIdsMax;
-      const id = isFull ? replaced.find((one) => ids.has(one.id) && isFree(one.id))?.id : undefined;
-      const supersedes = [...issued.running.keys()].filter((one) => ids.has(one) && one !== id);
-      return { features, supersedes, ...(id !== undefined && { id }) };
-    }),
-  };
+  const toSign = freshLists.map(({ group: { features }, ids }) => {
+    const isFull = ids.size > roomyIdsMax;
+    const id = isFull ? replaced.find((one) => ids.has(one.id) && isFree(one.id))?.id : undefined;
+    const supersedes = [...issued.running.keys()].filter((one) => ids.has(one) && one !== id);
+    return { features, supersedes, ...(id !== undefined && { id }) };
+  });
+  const reserveUsed = Math.max(0, ...toSign.map(({ supersedes }) => supersedes.length - roomyIdsMax));
+  return { file: { kept, fresh: toSign }, idsLeftOut: leftOut.size, reserveUsed };
 }
 
 /**
- * The ids that outlive a license that superseded them, as after a file has shortened a grace period. That license has
- * no seats to pass on for their last days, although a renewal or a longer grace period may grant those days again.
+ * The ids that outlive a license that superseded them, as after a file has shortened a grace period. The successor has
+ * no seats on the days that were cut off, so no heir inherits the ids for those days, even if it grants them again.
  */
 function outlivingIds(replaced: readonly License[], issued: Issued, today: Day): string[] {
   return replaced.flatMap((license) => {
