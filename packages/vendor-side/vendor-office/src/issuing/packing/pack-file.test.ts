@@ -131,3 +131,12 @@ it('keeps licenses apart whose joined list would have no room for an id that out
   const file = packFile([renewed, other], { ...issued, running }, { today, leavesRoom: false });
   expect(file?.fresh.map(({ supersedes }) => supersedes.includes('original'))).toEqual([true, true, true, true]);
 });
+
+it('signs a full license again under its id, although that id once had a longer grace period', () => {
+  const seats = { name: 'merge', version: '1', count: 1, expiresAt: '2030-06-30', graceDays: 7 };
+  const other = { name: 'compare', version: '1', count: 1, expiresAt: '2030-03-31' };
+  const issued = issuedAs([licenseAfter(100, 'full', [seats]), licenseAfter(0, 'other', [other])]);
+  const running = new Map([...issued.running, ['full', dayOf(seats.expiresAt) + 14]]);
+  const file = packFile([seats, other], { ...issued, running, keepable: [] }, { today, leavesRoom: false });
+  expect(file?.fresh).toContainEqual(expect.objectContaining({ id: 'full', features: [seats] }));
+});

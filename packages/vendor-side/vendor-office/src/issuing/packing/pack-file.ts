@@ -179,14 +179,15 @@ function withIds(groups: readonly Group[], issued: Issued, today: Day): Arrangem
 
 /**
  * The ids that outlive a license that superseded them, as after a file has shortened a grace period. The successor has
- * no seats on the days that were cut off, so no heir inherits the ids for those days, even if it grants them again.
+ * no seats on the days that were cut off, so a license that grants those days again may not be its heir.
  */
 function outlivingIds(replaced: readonly License[], issued: Issued, today: Day): string[] {
   return replaced.flatMap((license) => {
     const firstDayWithout = Math.max(lastDayIn(license.features) + 1, today);
     return lineageOf(license, issued).filter((id) => {
       const daysLeft = issued.running.get(id)! - firstDayWithout;
-      return daysLeft >= 0 && daysLeft <= outlivingDaysMax;
+      // A full license needs its own id to be signed again, so no other list may get that id.
+      return id !== license.id && daysLeft >= 0 && daysLeft <= outlivingDaysMax;
     });
   });
 }
