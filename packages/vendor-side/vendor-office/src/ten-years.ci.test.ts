@@ -61,6 +61,7 @@ it.each([
   ['an update joins two pools that each have an overdraft', 603150140],
   ['an update has left room for the reissue of a revoked license', 741706710],
   ['seats that get a longer grace period back supersede the license that had it', 116827120],
+  ['an update raises permanent seats to the version that rented ones had', 220412550],
 ])('after a hundred orders, %s', { ...slow, tags: 'long' }, async (_, seed) => {
   await using directory = await TemporaryDirectory.make();
   await expect(playTenYears(directory.path, seed)).resolves.toHaveLength(2);

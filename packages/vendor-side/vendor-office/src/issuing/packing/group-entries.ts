@@ -81,7 +81,7 @@ export function groupByLicense(
   const olds = licenses
     .flatMap((continues) => continues.features.map((old) => ({ continues, left: { ...old } })))
     .sort((a, b) => precedence(a.left, b.left));
-  for (const succeeds of [inSamePool(covers), inSamePool(isRelated), covers, isRelated])
+  for (const succeeds of [coversExactly, inSamePool(covers), inSamePool(isRelated), covers, isRelated])
     for (const { continues, left } of olds)
       while (left.count !== 0) {
         const [entry] = takeSeatsOf([left], rest, { today, succeeds });
@@ -107,6 +107,9 @@ const covers: Succession = (next, old, today) =>
   compareVersions(next.version, old.version) >= 0 &&
   firstDayOf(next, today) <= firstDayOf(old, today) &&
   dayOf(next.expiresAt) >= dayOf(old.expiresAt);
+
+/** An update keeps the end of each seat, so the end identifies a successor better than the version does. */
+const coversExactly: Succession = (next, old, today) => next.expiresAt === old.expiresAt && covers(next, old, today);
 
 /**
  * Whether two entries share a feature and a day. This is looser than `covers`, because seats also move into a suite

@@ -140,3 +140,25 @@ it('signs a full license again under its id, although that id once had a longer 
   const file = packFile([seats, other], { ...issued, running, keepable: [] }, { today, leavesRoom: false });
   expect(file?.fresh).toContainEqual(expect.objectContaining({ id: 'full', features: [seats] }));
 });
+
+it('continues each license with seats of the same end when an update raises one version to that of another', () => {
+  const rented = { count: 4, expiresAt: '2030-03-31' };
+  const issued = issuedAs([
+    licenseAfter(80, 'rented', [
+      { name: 'compare', version: '9', ...rented },
+      { name: 'merge', version: '9', ...rented },
+    ]),
+    licenseAfter(80, 'permanent', [{ name: 'compare', version: '7', count: 18 }]),
+    licenseAfter(80, 'newer', [{ name: 'compare', version: '9', count: 2 }]),
+    licenseAfter(80, 'short', [{ name: 'compare', version: '7', count: 1, expiresAt: '2030-11-30' }]),
+  ]);
+  const updated = [
+    { name: 'compare', version: '9', count: 18 },
+    { name: 'compare', version: '9', count: 1, expiresAt: '2030-11-30' },
+    { name: 'compare', version: '10', count: 2 },
+    { name: 'compare', version: '10', ...rented },
+    { name: 'merge', version: '10', ...rented },
+  ];
+  const file = packFile(updated, issued, { today, leavesRoom: false });
+  expect(new Set(file?.fresh.map(({ supersedes }) => supersedes.length))).toEqual(new Set([81]));
+});
