@@ -186,7 +186,7 @@ function outlivingIds(replaced: readonly License[], issued: Issued, today: Day):
     const firstDayWithout = Math.max(lastDayIn(license.features) + 1, today);
     return lineageOf(license, issued).filter((id) => {
       const daysLeft = issued.running.get(id)! - firstDayWithout;
-      // A full license needs its own id to be signed again, so no other list may get that id.
+      // The license's own id is left out, because it can be signed again only while no other list has it.
       return id !== license.id && daysLeft >= 0 && daysLeft <= outlivingDaysMax;
     });
   });
