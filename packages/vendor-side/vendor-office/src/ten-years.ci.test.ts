@@ -73,6 +73,7 @@ it.each([
   ["a merge warns of better terms that the customer's side of the fork had lost", 603150082],
   ['a warning about a move is repeated if the old pool now ends earlier', 389152639],
   ['a purchase after a cancellation need not inherit the changes of each version of named seats', 389152744],
+  ['an add-on gets the edition of the oldest seats that the customer still holds', 53319862],
 ])('%s', slow, async (_, seed) => {
   await using directory = await TemporaryDirectory.make();
   await expect(playTenYears(directory.path, seed)).resolves.toHaveLength(2);

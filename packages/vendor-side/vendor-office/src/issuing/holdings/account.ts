@@ -6,7 +6,7 @@ import { type Concern, concern } from '../concern.ts';
 import type { Period } from '../periods.ts';
 import { hasStep, type Step } from '../steps.ts';
 import type { Subscription } from '../subscription/timeline.ts';
-import { type HoldingContext, isPermanent, lastGraceDay } from './holding.ts';
+import { type HoldingContext, isHeld, isPermanent, lastGraceDay } from './holding.ts';
 import type { Stocks } from './stocks.ts';
 
 /** An order with its steps, on the day of its plan. */
@@ -54,7 +54,9 @@ export function editionFor(
   const current = editions.current(product);
   const own = holdings.filter((one) => one.product === product);
   const peers = own.filter((one) => isPermanent(one) === (last === Infinity) && lastGraceDay(one, editions) >= today);
-  const sold = (peers[0] ?? own[0])?.edition;
+  // `withoutEnded` may have kept an earlier period of the subscription, which the customer no longer holds.
+  const oldestHeld = own.find((one) => isHeld(one, { editions, today }));
+  const sold = (peers[0] ?? oldestHeld ?? own[0])?.edition;
   if (sold === undefined || order.edition === 'catalog') return editions.forSale(product);
   if (order.edition === 'sold' || current === undefined) return sold;
   if (hasStep(steps, 'update')) return current;

@@ -25,12 +25,17 @@ export function lastGraceDay({ until, edition }: Holding, editions: Editions): D
   return dayOf(until) + editions.graceDays(edition);
 }
 
+/** Whether a holding still grants anything, or can be renewed. */
+export function isHeld(holding: Holding, { editions, today }: HoldingContext): boolean {
+  return holding.renews || lastGraceDay(holding, editions) >= today;
+}
+
 /**
  * Drops the holdings that have ended. A renewed period stays while another product's seats of its features are in
  * their grace period. Otherwise its renewal would seem to continue those seats, and they would lose that period.
  */
 export function withoutEnded(holdings: readonly Holding[], { editions, today }: HoldingContext): Holding[] {
-  const lasting = new Set(holdings.filter((one) => one.renews || lastGraceDay(one, editions) >= today));
+  const lasting = new Set(holdings.filter((one) => isHeld(one, { editions, today })));
   const namesOf = (one: Holding) => featuresOf(one, editions).map(({ name }) => name);
   const inGrace = new Set([...lasting].filter(({ until }) => dayOf(until) < today).flatMap(namesOf));
   const isRenewed = (old: Holding): boolean =>

@@ -130,3 +130,17 @@ it.each([false, true])('an add-on with its own end is listed as ending (recorded
   sample.today = '2026-04-11';
   expect(await due('2027-12-31')).toEqual([]);
 });
+
+it('a period that has ended and was renewed does not decide the edition of new seats', async () => {
+  await using sample = await SampleOffice.make();
+  await sample.first({ graceful: 4 });
+  await sample.sell({ graceful: [{ ...products.graceful[0], version: '2' }] });
+  sample.today = '2026-06-01';
+  await sample.issue({ add: { graceful: 2 }, for: '3y', edition: 'catalog' }, confirmed);
+  sample.today = '2027-01-15';
+  await sample.issue({ renew: '1y', products: { graceful: 3 } }, confirmed);
+  sample.today = '2028-06-01';
+  const file = await sample.issue({ add: { graceful: 1 }, for: 'permanent', edition: 'sold' }, confirmed);
+  const permanent = licensesIn(file).flatMap(({ features }) => features.filter((one) => one.expiresAt === undefined));
+  expect(permanent).toMatchObject([{ version: '2', count: 1 }]);
+});
