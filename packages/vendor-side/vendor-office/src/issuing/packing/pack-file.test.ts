@@ -85,20 +85,23 @@ it('supersedes a newer version with the only seats that can serve it, although t
   expect([heirs.get(older), heirs.get(newer)]).toEqual([new Set([high, low]), new Set([high])]);
 });
 
-it('prefers a long list to one that is shorter because it lacks the ids of reduced seats', () => {
-  const permanent = { name: 'merge', version: '1', count: 5 };
-  const rented = { name: 'compare', version: '1', count: 1, expiresAt: '2030-12-31' };
-  const issued = issuedAs([
-    licenseAfter(90, 'large', [permanent]),
-    licenseAfter(7, 'reduced', [{ ...permanent, count: 2 }]),
-    licenseAfter(0, 'rented', [rented]),
-  ]);
-  const file = packFile([permanent, rented], issued, { today, leavesRoom: false });
-  expect(file).toMatchObject({
-    fresh: [{ features: [permanent], supersedes: expect.arrayContaining(['reduced']) }],
-    kept: [{ id: 'rented' }],
-  });
-});
+it.each([false, true])(
+  'prefers a long list to one that lacks the ids of reduced seats (leavesRoom: %s)',
+  (leavesRoom) => {
+    const permanent = { name: 'merge', version: '1', count: 5 };
+    const rented = { name: 'compare', version: '1', count: 1, expiresAt: '2030-12-31' };
+    const issued = issuedAs([
+      licenseAfter(90, 'large', [permanent]),
+      licenseAfter(7, 'reduced', [{ ...permanent, count: 2 }]),
+      licenseAfter(0, 'rented', [rented]),
+    ]);
+    const file = packFile([permanent, rented], issued, { today, leavesRoom });
+    expect(file).toMatchObject({
+      fresh: [{ features: [permanent], supersedes: expect.arrayContaining(['reduced']) }],
+      kept: [{ id: 'rented' }],
+    });
+  },
+);
 
 it('supersedes a license with the seats that get back the grace period which it had', () => {
   const seats = { name: 'merge', version: '1', count: 3, expiresAt: '2030-07-03' };
