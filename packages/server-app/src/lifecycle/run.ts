@@ -159,17 +159,15 @@ export class ServerRun {
 
   /** Forms the triad, or finds the one that this server belongs to, and takes part in consensus. */
   async #join(): Promise<void> {
-    const { status, license, roster, self, peers, calls, stateMachine } = this.#server;
+    const { context, status, license, roster, stateMachine } = this.#server;
     const joined = await this.#parts.backend.join({
-      self,
-      peers,
-      calls,
       endpoints: roster.servers,
       licenseHash: license.initial.hash,
       signal: this.#stopping.signal,
       onWaiting: (reason) => {
         status.waitingFor = reason;
       },
+      ...context,
     });
     status.waitingFor = null;
     license.logged(joined.formed.licenseHash);

@@ -53,60 +53,28 @@ export type TermComponents = Readonly<ReturnType<typeof createTermComponents>>;
 
 /** Creates and connects the components with which a `SessionService` serves one term, and starts their timers. */
 export function createTermComponents(parts: SessionServiceParts) {
-  const { options, runtime, logger, ledger, signerGuard, peers } = parts;
-  const { clock, status, isOverloaded, propose, isHalted, activeClock, borrows } = parts;
-  const { hooks } = parts;
+  const { options, runtime, logger, ledger, clock, propose, hooks } = parts;
   const { keys, licenseSource, denialsWithSilentHolders } = hooks;
   const table = new SessionTable({
     userOf: (session) => ledger.session(session)?.user,
     returnMsOfClient: options.returnMsOfClient,
     returnMsMin: hooks.returnMsMin,
   });
-  const holds = new HoldTimers({
-    runtime,
-    logger,
-    ledger,
-    propose,
-    clock: activeClock,
-    onReclaiming: (session) => table.reclaiming(session),
-  });
-  const queue = new SeatAssigner({ table, runtime, logger, ledger, signerGuard, isOverloaded, propose, isHalted });
-  const deadlines = new DeadlineScheduler({ runtime, logger, ledger, clock, propose, idleMsMax: hooks.logIdleMsMax });
+  const holds = new HoldTimers({ onReclaiming: (session) => table.reclaiming(session), ...parts });
+  const queue = new SeatAssigner({ table, ...parts });
+  const deadlines = new DeadlineScheduler({ idleMsMax: hooks.logIdleMsMax, ...parts });
   const endings = new EndingGrants(ledger.endingGrants());
   const inFlight = new RequestsInFlight();
-  const activity = new ClientActivity({ ledger, table, holds, inFlight });
+  const activity = new ClientActivity({ table, holds, inFlight, ...parts });
   const shares = new AddressShares(ledger, options);
   // Absent sessions raise no extension, since they may be dead. The one in force outlasts their return.
-  const leases = new LeaseExtender({ returnMs: () => table.returnMs, runtime, logger, ledger, propose });
+  const leases = new LeaseExtender({ returnMs: () => table.returnMs, ...parts });
   hooks.leaseChecks.atStart?.(leases);
-  const proposer = new RequestProposer({ queue, shares, ledger, clock, status, propose, isHalted, keys });
-  const crashes = new CrashedProcesses({
-    runtime,
-    ledger,
-    clock: activeClock,
-    table,
-    holds,
-    queue,
-    leases,
-    inFlight,
-    stayAwake: hooks.stayAwake,
-  });
+  const proposer = new RequestProposer({ queue, shares, keys, ...parts });
+  const crashes = new CrashedProcesses({ table, holds, queue, leases, inFlight, stayAwake: hooks.stayAwake, ...parts });
   const withTimes = (denial: Denial, request: TimedRequest): Denial =>
     timedDenial({ denialsWithSilentHolders, ledger, clock, activity, holds }, parts.withOpeningTime(denial), request);
-  const events = new SessionEvents({
-    options,
-    keys,
-    logger,
-    ledger,
-    signerGuard,
-    propose,
-    table,
-    queue,
-    holds,
-    endings,
-    shares,
-    withTimes,
-  });
+  const events = new SessionEvents({ keys, table, queue, holds, endings, shares, withTimes, ...parts });
   return {
     table,
     holds,
@@ -122,13 +90,13 @@ export function createTermComponents(parts: SessionServiceParts) {
     events,
     withTimes,
     releaseIfClosed: (session: string): void => releaseIfClosed({ table, ledger, propose, logger }, session),
-    lastChance: new LastChance({ ledger, crashes, proposer, licenseSource }),
+    lastChance: new LastChance({ crashes, proposer, licenseSource, ...parts }),
     order: new RequestOrder(),
-    idle: new IdleMonitor({ logger, ledger, propose }),
+    idle: new IdleMonitor(parts),
     storm: new StormDetector(runtime),
-    returnEstimate: new ReturnEstimate({ runtime, ledger, table, leaseMs: options.settings.leaseMs }),
-    receipts: new ReceiptSigner({ options, runtime, logger, ledger, peers }),
-    borrowRequests: new BorrowRequests({ runtime, ledger, borrows, proposer }),
+    returnEstimate: new ReturnEstimate({ table, leaseMs: options.settings.leaseMs, ...parts }),
+    receipts: new ReceiptSigner(parts),
+    borrowRequests: new BorrowRequests({ proposer, ...parts }),
     stop(): void {
       for (const component of [holds, queue, deadlines, proposer, leases, crashes]) component.stop();
     },

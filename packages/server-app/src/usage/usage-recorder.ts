@@ -69,9 +69,8 @@ export class UsageRecorder {
   onFound: ((mark: UsageMark) => void) | undefined;
 
   constructor(parts: UsageRecorderParts) {
-    const { self, roster, calls } = parts;
     this.#parts = parts;
-    this.#peers = createUsagePeers({ self, roster, calls }, (from) => this.read(from));
+    this.#peers = createUsagePeers(parts, (from) => this.read(from));
     this.#directory = new UsageDirectory(parts.usage.fileSystem, parts.usage.folder);
   }
 

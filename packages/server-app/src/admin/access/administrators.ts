@@ -58,12 +58,11 @@ export class Administrators {
   readonly #newestId = new WeakMap<ClientLink, number>();
 
   constructor(context: AdministratorsParts) {
-    const { options, runtime, logger, ledger, peers, calls, clock, status } = context;
     this.#context = context;
-    this.#attempts = new FailedAttempts({ runtime, logger }, context.limitKeyOf);
-    this.#tokens = new ServerTokens({ options, runtime, peers, calls });
-    this.#roles = new RolesInForce({ runtime, ledger, clock, status });
-    this.#bearerKeys = new BearerKeys(runtime, (key) => this.#roles.find(key) !== undefined);
+    this.#attempts = new FailedAttempts(context, context.limitKeyOf);
+    this.#tokens = new ServerTokens(context);
+    this.#roles = new RolesInForce(context);
+    this.#bearerKeys = new BearerKeys(context.runtime, (key) => this.#roles.find(key) !== undefined);
   }
 
   /** Whether a long message may be read. The message is then authenticated like any other. */

@@ -2,6 +2,7 @@ import { firstBackupVersion, joinLicenses } from '@lic/core';
 import { LicError, type Timer } from '@lic/interfaces';
 import type { BackupHead, VerbResult } from '@lic/protocol/api';
 import { generateId } from '../../cluster/forming/directory-record.ts';
+import type { StateHashMonitor } from '../../cluster/members/state-hash-monitor.ts';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import type { UsageSigner } from '../../usage/usage-signer.ts';
 
@@ -17,7 +18,8 @@ const backupLimits = {
 } as const;
 
 type Chunks = AsyncIterator<Uint8Array>;
-interface BackupServiceParts extends Pick<MemberContext, 'runtime' | 'ledger' | 'roster' | 'self' | 'isHalted'> {
+interface BackupServiceParts extends Pick<MemberContext, 'runtime' | 'ledger' | 'roster' | 'self'> {
+  readonly states: Pick<StateHashMonitor, 'isHalted'>;
   readonly signer: Pick<UsageSigner, 'signAll'>;
 }
 
@@ -43,8 +45,8 @@ export class BackupService {
   }
 
   #snapshot(ledgerVersionMax: number): { readonly head: BackupHead; readonly chunks: Chunks } {
-    const { ledger, runtime, roster, self, isHalted } = this.#parts;
-    if (ledger.license() === null || isHalted())
+    const { ledger, runtime, roster, self, states } = this.#parts;
+    if (ledger.license() === null || states.isHalted)
       throw new LicError('NOT_READY', 'The servers have no agreed state to back up. See `lic status`.', retryable);
     if (this.#open.size >= backupLimits.openMax)
       throw new LicError('BUSY', `${backupLimits.openMax} backups are in progress. Try again in a minute.`, retryable);

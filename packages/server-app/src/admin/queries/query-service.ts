@@ -65,29 +65,12 @@ export class QueryService {
   #licenses: Licenses & { readonly hash: string | null } = { hash: null, licenses: [] };
 
   constructor(parts: QueryServiceParts) {
-    const {
-      options,
-      adminHooks,
-      runtime,
-      logger,
-      self,
-      ledger,
-      license,
-      peers,
-      calls,
-      clock,
-      status,
-      usage,
-      activity,
-    } = parts;
+    const { runtime, ledger } = parts;
     this.#parts = parts;
     this.#denials = new RecentDenials(ledger);
-    this.#record = new RecordQueries({ options, runtime, logger, ledger, clock, usage });
-    this.#statements = new Statements(
-      { options, adminHooks, runtime, self, ledger, license, peers, calls, clock, status },
-      () => this.#record.reader(),
-    );
-    this.#activity = leaderActivity({ adminHooks, runtime, self, calls, status, clock, activity });
+    this.#record = new RecordQueries(parts);
+    this.#statements = new Statements(parts, () => this.#record.reader());
+    this.#activity = leaderActivity(parts);
     const surveys = new ConcurrencyLimiter(limits.queries.searches, tooManyRequests);
     this.#lanes = {
       // Callers share a survey, and its time is spent waiting.

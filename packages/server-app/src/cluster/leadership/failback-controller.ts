@@ -75,10 +75,10 @@ export class FailbackController extends PeriodicTask {
 
   constructor(parts: FailbackControllerParts, isCertificateRefused: () => boolean) {
     super(parts.runtime);
-    const { options, runtime, timing, self, peers, calls, status, consensus } = parts;
+    const { options, runtime, timing, self, calls, status, consensus } = parts;
     this.#parts = parts;
     this.#isCertificateRefused = isCertificateRefused;
-    this.history = new ControlHistory({ self, peers, calls, status, consensus });
+    this.history = new ControlHistory(parts);
     this.transfers = new LeadershipTransfers(parts);
     const rounds = timing.roundMs > lanRoundMs ? failbackRounds.slower : failbackRounds.lan;
     this.#initialWaitMs = options.failbackAfterMs ?? timing.roundMs * rounds;

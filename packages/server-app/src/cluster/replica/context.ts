@@ -9,14 +9,19 @@ import type { SignerGuard } from '../license/signer-guard.ts';
 import type { PeerCalls } from '../peers/peer-calls.ts';
 import type { TriadPeers } from '../peers/triad-peers.ts';
 import type { PeerRoster } from '../roster/peer-roster.ts';
+import type { ServerAddresses } from '../roster/server-addresses.ts';
 import type { LogRules } from './log-rules.ts';
 import type { Propose } from './propose.ts';
 import type { ServerFacts } from './server-facts.ts';
 import type { ServerStatus } from './server-status.ts';
 
 /**
- * The dependencies that the components of a server share. Each component picks those that it uses, and
- * `lifecycle/composition` passes them by name.
+ * The dependencies that the components of a server share. Each component declares those that it uses with a `Pick`,
+ * and is passed the whole context: `new Component({ ownPart, ...context })`.
+ *
+ * Spread the context last, and give no part the name of a member: the compiler then reports such a clash. Also, on
+ * Node 20 each object that starts with a spread can get its own hidden class, and a hosting process has thousands of
+ * servers. The spread copies the members, so none may be a getter or be assigned later.
  */
 export interface ServerContext {
   /**
@@ -37,6 +42,7 @@ export interface ServerContext {
   readonly ledger: Ledger & DirectoryViews & HoldingViews;
   readonly license: LicenseService;
   readonly signerGuard: SignerGuard;
+  readonly serverAddresses: ServerAddresses;
   readonly roster: PeerRoster;
   readonly peers: TriadPeers;
   readonly calls: PeerCalls;

@@ -42,9 +42,9 @@ export class RivalMeetings implements RivalHandler {
   #pending: { readonly serial: number; readonly untilMs: number } | undefined;
 
   constructor(parts: RivalMeetingsParts) {
-    const { runtime, timing, ledger, peers, calls, status } = parts;
+    const { calls } = parts;
     this.#parts = parts;
-    this.#age = new ServiceAge({ runtime, timing, ledger, peers, calls, status });
+    this.#age = new ServiceAge(parts);
     calls.handle('rivals.open', () => this.#open());
     calls.handle('rivals.answer', (params) => this.#answer(answerSchema.parse(params)));
     calls.handle('rivals.conclude', (params) => this.#conclude(concludeSchema.parse(params)));

@@ -12,65 +12,28 @@ import type { AdminComponents, ComposedServer, LayerParts, Member } from './comp
 
 /** Creates the admin components of every server: authentication, queries, recovery and sign-in. */
 export function composeAdmin({ backend, recovery, context, usage, server }: LayerParts): AdminComponents {
-  const { options, runtime, logger, self, ledger, license, roster, peers, calls, clock, status } = context;
-  const { adminHooks, limitKeyOf } = context;
-  const administrators = new Administrators({
-    adminHooks,
-    limitKeyOf,
-    options,
-    runtime,
-    logger,
-    self,
-    ledger,
-    roster,
-    peers,
-    calls,
-    clock,
-    status,
-  });
+  const administrators = new Administrators(context);
   const localActions = new LocalActions({
-    options,
-    runtime,
-    logger,
-    ledger,
     record: async (action) => {
       const { member } = server();
       if (member === undefined) throw new LicError('NOT_READY', 'This server has not joined its triad.');
       await member.admin.record(action);
     },
+    ...context,
   });
   const queries = new QueryService({
-    adminHooks,
-    limitKeyOf,
-    options,
-    runtime,
-    logger,
-    self,
-    ledger,
-    license,
-    roster,
-    peers,
-    calls,
-    clock,
-    status,
     administrators,
     usage,
     activity: () => server().member?.term.sessions?.activity.report(),
+    ...context,
   });
   const recoveries = new RecoveryService({
-    logger,
-    self,
-    roster,
-    calls,
     verbs: backend.verbs({
-      runtime,
-      self,
-      license,
-      status,
       joined: recovery.joined,
       restart: recovery.restart,
       suspend: (why) => server().member?.suspensions.set('superseded', why),
       recover: async () => server().member?.term.recover(),
+      ...context,
     }),
     keepProcess: async (peer, process) => {
       const { member } = server();
@@ -78,20 +41,9 @@ export function composeAdmin({ backend, recovery, context, usage, server }: Laye
         throw new LicError('NOT_READY', 'This server has not joined its triad: ask another one.', { retryable: true });
       await member.duplicates.keep(peer, process);
     },
+    ...context,
   });
-  const signIns = new SignInService({
-    limitKeyOf,
-    options,
-    runtime,
-    logger,
-    self,
-    ledger,
-    peers,
-    calls,
-    clock,
-    status,
-    propose: () => server().member?.propose,
-  });
+  const signIns = new SignInService({ propose: () => server().member?.propose, ...context });
   return { administrators, localActions, queries, recoveries, signIns };
 }
 
@@ -102,24 +54,8 @@ export function composeMemberAdmin(
   parts: Pick<Member, 'failback' | 'states' | 'term' | 'signer' | 'directory'> & { readonly borrows: BorrowService },
 ): AdminService {
   const { failback, signer, directory, borrows, states, term } = parts;
-  const { options, runtime, logger, self, logRules, ledger, license, signerGuard } = context;
-  const { roster, peers, calls, clock, status, consensus, propose, isHalted } = context;
+  const { ledger, isHalted } = context;
   return new AdminService({
-    options,
-    runtime,
-    logger,
-    self,
-    logRules,
-    ledger,
-    license,
-    signerGuard,
-    roster,
-    peers,
-    calls,
-    clock,
-    status,
-    consensus,
-    propose,
     failback,
     signer,
     directory,
@@ -127,12 +63,12 @@ export function composeMemberAdmin(
     administrators,
     alerts,
     reports,
-    adminHooks: context.adminHooks,
     userVerbs: behaviour.userVerbs,
-    backups: new BackupService({ runtime, self, ledger, roster, signer, isHalted: () => states.isHalted }),
+    backups: new BackupService({ signer, states, ...context }),
     recover: () => term.recover(),
     withOpeningTime: (denial) => term.withOpeningTime(denial),
     freeInMs: (grant) => term.sessions?.activity.freeInMs(grant) ?? ledger.endingHoldMs(grant),
     contextOf: (features) => term.sessions?.contextOf(features) ?? { isPastQueue: false, isHalted: isHalted() },
+    ...context,
   });
 }

@@ -19,7 +19,7 @@ import { RivalMeetings } from '../../cluster/rivals/rival-meetings.ts';
 import { RivalWatch } from '../../cluster/rivals/rival-watch.ts';
 import { PeerRoster } from '../../cluster/roster/peer-roster.ts';
 import { ServerAddresses } from '../../cluster/roster/server-addresses.ts';
-import type { ClusterComponents, MemberClusterComponents, ServerParts } from './components.ts';
+import type { MemberClusterComponents, ServerParts } from './components.ts';
 
 const resyncedText =
   'Its state differed from that of the other servers, so it discarded the state and is reloading it.';
@@ -34,7 +34,7 @@ interface ClusterCallbacks extends Pick<ServerContext, 'facts' | 'isOverloaded'>
 export function composeCluster(
   { options, behaviour, transports, backend }: ServerParts,
   { facts, isOverloaded, rivalWatch }: ClusterCallbacks,
-): ClusterComponents {
+): ServerContext {
   const { runtime, logger, identity, scheme, timing } = options;
   const { rules: logRules } = backend;
   const bootId = generateId(runtime);
@@ -77,7 +77,7 @@ export function composeCluster(
   clock.onChange(() => status.changed());
   status.onChange(behaviour.onChange);
   const signerGuard = new SignerGuard({ runtime, logger, self, ledger, license });
-  const context: ClusterComponents = {
+  const context: ServerContext = {
     options,
     adminHooks: behaviour.adminHooks,
     limitKeyOf: behaviour.limitKeyOf,
@@ -99,18 +99,7 @@ export function composeCluster(
     facts,
     isOverloaded,
   };
-  const meetings = new RivalMeetings({
-    runtime,
-    timing,
-    self,
-    ledger,
-    roster,
-    peers,
-    calls,
-    clock,
-    status,
-    watch: rivalWatch,
-  });
+  const meetings = new RivalMeetings({ watch: rivalWatch, ...context });
   return context;
 }
 
@@ -120,81 +109,30 @@ export function composeMemberCluster(
   { backend, supervisor, recovery }: ServerParts,
   isAwaitingHolders: () => boolean,
 ): MemberClusterComponents {
-  const { options, runtime, logger, timing, self, bootId, logRules, ledger, roster } = context;
-  const { peers, calls, clock, status, facts, isOverloaded, consensus, propose } = context;
+  const { options, logRules, peers, status, consensus } = context;
   const suspensions = new Suspensions(consensus);
   const checkIdentity = (): void => suspensions.set('identity', peers.identityInUse ? identityInUseText : null);
   peers.onChange(checkIdentity);
   checkIdentity();
 
-  const failback = new FailbackController(
-    {
-      options,
-      runtime,
-      logger,
-      timing,
-      self,
-      ledger,
-      roster,
-      peers,
-      calls,
-      clock,
-      status,
-      isOverloaded,
-      isAwaitingHolders,
-      consensus,
-    },
-    () => supervisor.isCertificateRefused(),
-  );
+  const failback = new FailbackController({ isAwaitingHolders, ...context }, () => supervisor.isCertificateRefused());
   const states = new StateHashMonitor({
-    runtime,
-    logger,
-    timing,
-    self,
-    logRules,
-    roster,
-    calls,
-    facts,
-    consensus,
     failback,
     onOdd: (why) => {
       suspensions.set('state', why);
       supervisor.restart({ ...backend.restartResynced(why), notice: notice('STATE_REFILLED', resyncedText) });
     },
+    ...context,
   });
   const versions = new LedgerVersionUpgrader({
-    runtime,
-    logger,
-    timing,
-    self,
-    ledger,
-    roster,
-    calls,
-    consensus,
-    propose,
     get versionMax() {
       return (options.ledgerVersions ?? ledgerVersions).max;
     },
     absentMsMax: logRules.versionWaitMs.upgrade,
+    ...context,
   });
-  const rivals = new RivalWatch({
-    runtime,
-    logger,
-    timing,
-    ledger,
-    roster,
-    status,
-    propose,
-    raiseVersion: () => versions.raiseAmongMembers(),
-  });
+  const rivals = new RivalWatch({ raiseVersion: () => versions.raiseAmongMembers(), ...context });
   const duplicates = new DuplicateIdentityDetector({
-    runtime,
-    logger,
-    timing,
-    bootId,
-    roster,
-    peers,
-    calls,
     onConflict: (why) => {
       status.hasDuplicate = true;
       suspensions.set('clone', why);
@@ -204,18 +142,13 @@ export function composeMemberCluster(
       status.hasDuplicate = false;
       recovery.restart(restartAsIs(keptText));
     },
+    ...context,
   });
   const members = new MembershipReconciler({
-    runtime,
-    logger,
-    timing,
-    self,
-    ledger,
-    roster,
-    consensus,
     failback,
     nextStep: backend.nextMemberStep,
     isPaused: () => backend.recovery.isDue(),
+    ...context,
   });
   return { failback, states, versions, rivals, duplicates, members, suspensions };
 }

@@ -17,7 +17,6 @@ import type { MemberContext, ServerContext } from '../../cluster/replica/context
 import type { LedgerStateMachine } from '../../cluster/replica/ledger-state-machine.ts';
 import type { SupervisorHandle } from '../../cluster/replica/restart-request.ts';
 import type { RivalWatch } from '../../cluster/rivals/rival-watch.ts';
-import type { ServerAddresses } from '../../cluster/roster/server-addresses.ts';
 import type { ClientHub } from '../../edge/clients/client-hub.ts';
 import type { ConnectionCounts } from '../../edge/clients/connection-counts.ts';
 import type { WebPages } from '../../edge/clients/web-pages.ts';
@@ -52,7 +51,9 @@ export interface ServerParts {
 }
 
 /** The components of every server, whether or not it has joined its triad. */
-export interface ComposedServer extends ClusterComponents, ObserveComponents, AdminComponents, EdgeComponents {
+export interface ComposedServer extends ServerContext, ObserveComponents, AdminComponents, EdgeComponents {
+  /** The context alone, to pass to the components that are created later. */
+  readonly context: ServerContext;
   readonly behaviour: Behaviour;
   readonly stateMachine: LedgerStateMachine;
   readonly activeClock: ActiveClock;
@@ -64,14 +65,10 @@ export interface ComposedServer extends ClusterComponents, ObserveComponents, Ad
 
 /** The inputs of a layer's composition. */
 export interface LayerParts extends ServerParts {
-  readonly context: ClusterComponents;
+  readonly context: ServerContext;
   readonly usage: UsageRecorder | undefined;
   /** The finished server, for callbacks into layers that are composed later. Don't call it during the composition. */
   readonly server: () => ComposedServer;
-}
-
-export interface ClusterComponents extends ServerContext {
-  readonly serverAddresses: ServerAddresses;
 }
 
 export interface ObserveComponents {

@@ -30,9 +30,7 @@ export function composeServer(parts: ServerParts): ComposedServer {
     isOverloaded: () => isOverloaded(server, supervisor),
     rivalWatch: () => server.member?.rivals,
   });
-  const { runtime, logger, self, ledger, roster, calls } = context;
-  const usage =
-    options.usage && new UsageRecorder({ runtime, logger, self, ledger, roster, calls, usage: options.usage });
+  const usage = options.usage && new UsageRecorder({ usage: options.usage, ...context });
   const layerParts: LayerParts = { ...parts, context, usage, server: () => server };
   const observe = composeObserve(layerParts);
   const admin = composeAdmin(layerParts);
@@ -42,6 +40,7 @@ export function composeServer(parts: ServerParts): ComposedServer {
     ...observe,
     ...admin,
     ...edge,
+    context,
     behaviour,
     usage,
     stateMachine: composeStateMachine(layerParts),
@@ -60,45 +59,21 @@ export function composeServer(parts: ServerParts): ComposedServer {
 export function composeMember(server: ComposedServer, joined: JoinedLog, parts: ServerParts): Member {
   const { behaviour, activeClock, localActions, rollbacks, usage, reports, demand } = server;
   const { consensus, gate, propose } = composeConsensus(server, joined);
-  const context: MemberContext = { ...server, consensus, propose, isHalted: () => states.isHalted || rivals.isHalted };
-  const { options, runtime, logger, timing, logRules, self, ledger, license, signerGuard } = context;
-  const { peers, calls, clock, status } = context;
+  const isHalted = (): boolean => states.isHalted || rivals.isHalted;
+  const context: MemberContext = { consensus, propose, isHalted, ...server.context };
+  const { options, logRules, self, clock } = context;
   const isAwaitingHolders = (): boolean => term.sessions?.returnEstimate.isAwaitingHolders === true;
   const cluster = composeMemberCluster(context, parts, isAwaitingHolders);
   const { failback, states, versions, rivals, duplicates, members } = cluster;
-  const borrows = new BorrowService({ options, logRules, ledger, peers, propose });
+  const borrows = new BorrowService(context);
   const { isNew } = joined.formed;
   const { recovery } = parts.backend;
   const signing = behaviour.signing(clock);
-  const signer = new UsageSigner({
-    options,
-    runtime,
-    logger,
-    ledger,
-    clock,
-    status,
-    consensus,
-    propose,
-    gate,
-    signing,
-  });
-  const hooks = behaviour.termHooks({
-    options,
-    runtime,
-    self,
-    logRules,
-    ledger,
-    license,
-    signerGuard,
-    clock,
-    propose,
-    signer,
-    usage,
-    administer: (request) => admin.run(request, self),
-  });
+  const signer = new UsageSigner({ gate, signing, ...context });
+  const hooks = behaviour.termHooks({ signer, usage, administer: (request) => admin.run(request, self), ...context });
   const recover = (): Promise<void> => term.recover();
   const losses = logRules.canLoseEntriesUnnoticed
-    ? behaviour.createLossCheck?.({ runtime, logger, timing, ledger, peers, calls, status, usage, recover })
+    ? behaviour.createLossCheck?.({ usage, recover, ...context })
     : undefined;
   const term: LeadershipTerm = composeTerm(context, {
     activeClock,
@@ -111,17 +86,17 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
     hooks,
     sessionHooks: behaviour.sessionHooks(context),
   });
-  const directory = new DirectorySync({ options, runtime, logger, ledger, status, propose });
+  const directory = new DirectorySync(context);
   const admin = composeMemberAdmin(server, context, { failback, states, borrows, term, signer, directory });
   if (joined.isContinued && usage !== undefined) usage.onFound = (mark) => rollbacks.expect('usage', mark);
 
   const { checkForOlderCopy, detectors } = watchDataDirectory(context, joined, parts);
-  const noticeLog = new LicenseNoticeLog({ options, runtime, logger, timing, ledger, license, clock, consensus });
-  const disk = new DiskWatch({ options, runtime, timing, consensus, activeClock });
-  const slowestDisk = new SlowestDisk({ runtime, timing, peers: context.peers, calls }, disk);
-  const readiness = new Readiness({ runtime, timing, status, consensus }, disk);
-  const logFiles = new LogFilesWatch({ runtime, logger, store: options.store });
-  const sweeper = new AcknowledgementSweeper({ runtime, logger, ledger, status, propose, reports, demand });
+  const noticeLog = new LicenseNoticeLog(context);
+  const disk = new DiskWatch({ activeClock, ...context });
+  const slowestDisk = new SlowestDisk(context, disk);
+  const readiness = new Readiness(context, disk);
+  const logFiles = new LogFilesWatch({ store: options.store, ...context });
+  const sweeper = new AcknowledgementSweeper({ reports, demand, ...context });
   const awaitsUpgrade = (options.ledgerVersions ?? ledgerVersions).max < ledgerVersions.max;
   const tasks = behaviour.chooseTasks({
     // A server that starts during an upgrade has to raise the ledger version later.
@@ -142,7 +117,7 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
       slowestDisk,
       readiness,
       sweeper,
-      new IncidentRecorder({ options, runtime, logger, self, ledger, calls, status, propose }),
+      new IncidentRecorder(context),
       rollbacks,
       ...detectors,
       ...(losses ? [losses] : []),

@@ -19,22 +19,16 @@ export function composeEdge(
 ): EdgeComponents {
   const { reports, relayWatch, rollbacks } = observe;
   const { localActions, queries, signIns, administrators, recoveries } = admin;
-  const { runtime, logger, timing, ledger, signerGuard, roster, peers, status, serverAddresses } = context;
+  const { timing, ledger, signerGuard, roster, peers, serverAddresses } = context;
   const sessions = () => server().member?.term.sessions;
   const counts = new ConnectionCounts((address) => serverAddresses.isPlain(address));
   const relays = new Relays({
-    logger,
-    peers,
-    status,
     accept: (connection, relayedBy) => hub.acceptRelayed(connection, relayedBy),
     onEnded: (client) => announcer.relayEnded(client),
+    ...context,
   });
-  const announcer = new LeaderAnnouncer({ status, relays, broadcast: (message) => hub.broadcast(message) });
+  const announcer = new LeaderAnnouncer({ relays, broadcast: (message) => hub.broadcast(message), ...context });
   const router = new ClientRouter({
-    runtime,
-    logger,
-    signerGuard,
-    status,
     administrators,
     localActions,
     queries,
@@ -43,20 +37,18 @@ export function composeEdge(
     relays,
     usage,
     sessions,
-    detour: new ClientDetour({ runtime, timing, ledger, announce: (link) => announcer.announceTo(link) }),
+    detour: new ClientDetour({ announce: (link) => announcer.announceTo(link), ...context }),
     admin: () => server().member?.admin,
     recovery: recoveries,
     nextQuerySlice: context.adminHooks.nextQuerySlice,
+    ...context,
   });
   const receiver = { admission: behaviour.admission(ledger), relayWatch, router };
   const pages = new WebPages(options, roster);
   const hub = new ClientHub({
     limits: options,
-    limitKeyOf: context.limitKeyOf,
     pages,
     counts,
-    runtime,
-    logger,
     isStormExpected: () =>
       ledger.summary().sessions - (sessions()?.settledSessions ?? 0) >= limits.storm.disconnectedSessionsMin,
     servesSessions: () => sessions() !== undefined,
@@ -80,6 +72,7 @@ export function composeEdge(
         sessions()?.linkClosed(link, reason);
       },
     },
+    ...context,
   });
   return { hub, router, pages, counts };
 }

@@ -19,22 +19,11 @@ export function composeObserve({
   usage,
   server,
 }: LayerParts): ObserveComponents {
-  const { runtime, logger, timing, self, ledger, license, roster, peers, calls, clock, status, facts } = context;
-  const rollbacks = new RollbackDetector({ options, runtime, logger, ledger, roster, peers, calls, status, usage });
-  const demand = new DemandWatch({ options, runtime, ledger, clock });
-  const relayWatch = new RelayWatch({ runtime, self, roster, status });
-  const addressCheck = new AddressCheck({ runtime, roster, peers, calls, transports });
+  const rollbacks = new RollbackDetector({ usage, ...context });
+  const demand = new DemandWatch(context);
+  const relayWatch = new RelayWatch(context);
+  const addressCheck = new AddressCheck({ transports, ...context });
   const reports = new StatusService({
-    runtime,
-    logger,
-    timing,
-    ledger,
-    roster,
-    peers,
-    calls,
-    clock,
-    status,
-    facts,
     adviceOnLog: behaviour.adviceOnLog(context.logRules),
     addresses: options.checksAddresses === true ? addressCheck : undefined,
     control: () => server().member?.failback.gained,
@@ -51,22 +40,9 @@ export function composeObserve({
     relayed: () => server().hub.relayed(),
     relayedBy: (session) => server().member?.term.sessions?.relayedBy(session),
     freeInMs: (grant) => server().member?.term.sessions?.activity.freeInMs(grant),
+    ...context,
   });
-  const alerts = new AlertService({
-    options,
-    runtime,
-    logger,
-    self,
-    ledger,
-    license,
-    roster,
-    peers,
-    calls,
-    clock,
-    status,
-    demand,
-    report: () => reports.brief(),
-  });
+  const alerts = new AlertService({ demand, report: () => reports.brief(), ...context });
   return { reports, addressCheck, alerts, demand, relayWatch, rollbacks };
 }
 

@@ -19,43 +19,23 @@ export function composeTerm(
   context: MemberContext,
   { activeClock, borrows, rivals, versions, isNew, recovery, losses, hooks, sessionHooks }: TermParts,
 ): LeadershipTerm {
-  const { options, runtime, logger, logRules, ledger, license, signerGuard } = context;
-  const { peers, clock, status, isOverloaded, consensus, propose, isHalted } = context;
   const createSessions = (): SessionService =>
     new SessionService({
-      options,
-      runtime,
-      logger,
-      ledger,
-      signerGuard,
-      peers,
-      clock,
-      status,
-      isOverloaded,
-      consensus,
-      propose,
-      isHalted,
       activeClock,
       borrows,
       hooks: sessionHooks,
       withOpeningTime: (denial) => term.withOpeningTime(denial),
+      ...context,
     });
   const term = new LeadershipTerm({
-    options,
-    runtime,
-    logger,
-    ledger,
-    license,
-    clock,
-    status,
-    propose,
     createSessions,
     rivals,
     isNew,
     recovery,
     losses,
     hooks,
-    versionKnownByAll: () => versions.knownByAll(logRules.versionWaitMs.initial),
+    versionKnownByAll: () => versions.knownByAll(context.logRules.versionWaitMs.initial),
+    ...context,
   });
   return term;
 }

@@ -49,28 +49,21 @@ export class LocalLogBackend implements LogBackend {
     return { license: initial, throughIndex };
   }
 
-  async join({ self, peers, calls, endpoints, licenseHash, signal, onWaiting }: JoinParts): Promise<JoinedLog> {
-    const { runtime, logger, isNew, consensus, store } = this.#options;
+  async join(parts: JoinParts): Promise<JoinedLog> {
+    const { isNew, consensus, store } = this.#options;
     const { opening, contents } = this.#directory!;
     const recordStore = await opening;
     const { formed, incarnation, isRecovering } = await formTriad({
-      runtime,
-      logger,
       isNew,
       recordStore,
       override: this.#override,
-      network: peers,
-      self,
-      calls,
-      endpoints,
-      licenseHash,
-      signal,
-      onWaiting,
+      network: parts.peers,
+      ...parts,
     });
     return {
       formed,
       isContinued: !isRecovering && (contents.entries.length > 0 || contents.snapshot !== undefined),
-      self: { id: self, incarnation },
+      self: { id: parts.self, incarnation },
       create: (context) => consensus({ ...context, store, contents, isRecovering }),
     };
   }
@@ -80,21 +73,8 @@ export class LocalLogBackend implements LogBackend {
   }
 
   verbs(context: RecoveryContext): RecoveryVerbs {
-    const { runtime, self, license, status, joined, restart, suspend, recover } = context;
     const { store } = this.#options;
-    return new LocalRecoveryVerbs({
-      runtime,
-      self,
-      license,
-      status,
-      joined,
-      restart,
-      suspend,
-      recover,
-      store,
-      override: this.#override,
-      directory: () => this.#directory,
-    });
+    return new LocalRecoveryVerbs({ store, override: this.#override, directory: () => this.#directory, ...context });
   }
 
   restartResynced(why: string): RestartRequest {

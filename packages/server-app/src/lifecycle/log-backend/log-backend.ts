@@ -45,7 +45,7 @@ export interface InitialLicense {
 }
 
 /** The dependencies of a server that joins its triad. */
-export interface JoinParts extends Pick<ServerContext, 'self' | 'peers' | 'calls'> {
+export interface JoinParts extends Pick<ServerContext, 'runtime' | 'logger' | 'self' | 'peers' | 'calls'> {
   /** The license's servers, this one among them. */
   readonly endpoints: readonly PeerEndpoint[];
   readonly licenseHash: string;

@@ -44,10 +44,9 @@ export class AlertService extends PeriodicTask {
 
   constructor(parts: AlertServiceParts) {
     super(parts.runtime);
-    const { options, runtime, logger, self, ledger, license, roster, clock } = parts;
     this.#parts = parts;
-    this.#file = new AlertFile({ options, logger });
-    this.#sender = new AlertSender({ runtime, logger, self, ledger, license, roster, clock });
+    this.#file = new AlertFile(parts);
+    this.#sender = new AlertSender(parts);
     parts.calls.handle('alerts.share', async (params) => {
       this.#registry.merge(alertEntriesSchema.parse(params));
       await this.#readFile();

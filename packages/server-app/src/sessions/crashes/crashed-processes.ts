@@ -14,7 +14,7 @@ import { PoolBudgets, type PoolBudgetsParts } from './pool-budgets.ts';
 import { ProcessQuestions } from './process-questions.ts';
 
 interface CrashedProcessesParts extends Pick<MemberContext, 'runtime' | 'ledger'>, Pick<PoolBudgetsParts, 'stayAwake'> {
-  readonly clock: Pick<ActiveClock, 'now'>;
+  readonly activeClock: Pick<ActiveClock, 'now'>;
   readonly table: Pick<SessionTable, 'hasDisconnectedProcesses' | 'disconnectedProcessesOf' | 'isStillDisconnected'>;
   readonly holds: Pick<HoldTimers, 'isReclaiming' | 'reclaimEarly'>;
   readonly queue: Pick<SeatAssigner, 'linkBeingServed'>;

@@ -5,7 +5,7 @@ it('lets the server sleep again if its term ends while a budget is spent', () =>
   const allowSleep = vi.fn();
   const budgets = new PoolBudgets({
     runtime: { setTimer: () => ({ cancel: () => {} }) },
-    clock: { now: () => 0 },
+    activeClock: { now: () => 0 },
     stayAwake: () => allowSleep,
   });
   budgets.spend(new Map([[1, { freed: [{ seats: 1, holdMs: 1_000 }], poolSeats: 5 }]]));

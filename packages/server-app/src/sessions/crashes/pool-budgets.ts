@@ -4,7 +4,7 @@ import { type Expense, ReclaimBudget } from './reclaim-budget.ts';
 
 export interface PoolBudgetsParts {
   readonly runtime: Pick<Runtime, 'setTimer'>;
-  readonly clock: Pick<ActiveClock, 'now'>;
+  readonly activeClock: Pick<ActiveClock, 'now'>;
   /** Keeps a server that could sleep awake, until the returned function is called. */
   readonly stayAwake: (() => () => void) | undefined;
 }
@@ -21,13 +21,13 @@ export class PoolBudgets {
   }
 
   allows(pool: number, expense: Expense, need: { readonly isNeeded: boolean }): boolean {
-    return this.#byPool.get(pool)?.allows(expense, need, this.#parts.clock.now()) ?? true;
+    return this.#byPool.get(pool)?.allows(expense, need, this.#parts.activeClock.now()) ?? true;
   }
 
   spend(expenses: ReadonlyMap<number, Expense>): void {
     for (const [pool, expense] of expenses) {
       const budget = this.#byPool.get(pool) ?? new ReclaimBudget();
-      budget.spend(expense, this.#parts.clock.now());
+      budget.spend(expense, this.#parts.activeClock.now());
       this.#byPool.set(pool, budget);
       this.#allowSleep ??= this.#parts.stayAwake?.();
     }
@@ -42,8 +42,8 @@ export class PoolBudgets {
 
   /** Active time may pass more slowly than a timer's, so the timer only leads to another look. */
   #forgetFull(): void {
-    const { runtime, clock } = this.#parts;
-    const nowMs = clock.now();
+    const { runtime, activeClock } = this.#parts;
+    const nowMs = activeClock.now();
     let nextMs = Infinity;
     for (const [pool, { fullAtMs }] of this.#byPool) {
       if (fullAtMs <= nowMs) this.#byPool.delete(pool);

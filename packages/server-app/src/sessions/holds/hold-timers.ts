@@ -4,7 +4,7 @@ import type { MemberContext } from '../../cluster/replica/context.ts';
 import type { ActiveClock } from './active-clock.ts';
 
 export interface HoldTimersParts extends Pick<MemberContext, 'runtime' | 'logger' | 'ledger' | 'propose'> {
-  readonly clock: ActiveClock;
+  readonly activeClock: ActiveClock;
   /**
    * Called before a reclaim of the session is proposed. Until the outcome is known, none of the session's heartbeats
    * may be answered, not even one that is being confirmed (guarantee L2 Confirmed heartbeats).
@@ -72,9 +72,9 @@ export class HoldTimers {
   #isStopped = false;
 
   constructor(parts: HoldTimersParts) {
-    const { clock, ledger } = parts;
+    const { activeClock, ledger } = parts;
     this.#parts = parts;
-    this.#startedMs = clock.now();
+    this.#startedMs = activeClock.now();
     this.#inherited = ledger.summary().sessions > 0 ? ledger.sessionIds() : undefined;
     this.#inheritedDueMs = this.#startedMs + ledger.shortestHoldMs();
     for (const grant of ledger.endingGrants()) this.watchEnding(grant.id, ledger.endingHoldMs(grant));
@@ -84,8 +84,8 @@ export class HoldTimers {
   /** Notes that a message of the session has arrived. Does nothing for an unknown session. */
   received(session: string): void {
     const watch = this.#watches.get(session);
-    if (watch === undefined) this.#begin(session, this.#parts.clock.now());
-    else watch.lastMessageMs = this.#parts.clock.now();
+    if (watch === undefined) this.#begin(session, this.#parts.activeClock.now());
+    else watch.lastMessageMs = this.#parts.activeClock.now();
   }
 
   /**
@@ -97,12 +97,12 @@ export class HoldTimers {
 
   /** How long the session has sent no message in this term, ms. */
   silentMs(session: string): number {
-    return this.#parts.clock.now() - (this.#watches.get(session)?.lastMessageMs ?? this.#startedMs);
+    return this.#parts.activeClock.now() - (this.#watches.get(session)?.lastMessageMs ?? this.#startedMs);
   }
 
   /** Starts the timer of a new session. */
   began(session: string): void {
-    this.#begin(session, this.#parts.clock.now());
+    this.#begin(session, this.#parts.activeClock.now());
   }
 
   /** Called when the session's grants or queue entries have changed, since its shortest hold may be shorter now. */
@@ -136,13 +136,13 @@ export class HoldTimers {
   watchEnding(grant: string, holdMs: number): void {
     const watch = this.#endings.get(grant) ?? { grant, atMs: 0, heapIndex: -1 };
     this.#endings.set(grant, watch);
-    schedule(this.#endingDue, watch, this.#parts.clock.now() + holdMs);
+    schedule(this.#endingDue, watch, this.#parts.activeClock.now() + holdMs);
     this.#arm();
   }
 
   /** The rest of an *ending* grant's hold, ms. */
   endingLeftMs(grant: string): number {
-    return Math.max(0, (this.#endings.get(grant)?.atMs ?? 0) - this.#parts.clock.now());
+    return Math.max(0, (this.#endings.get(grant)?.atMs ?? 0) - this.#parts.activeClock.now());
   }
 
   stop(): void {
@@ -184,13 +184,13 @@ export class HoldTimers {
     if (nextMs >= this.#timerAtMs || nextMs === Infinity) return;
     this.#timer?.cancel();
     this.#timerAtMs = nextMs;
-    const waitMs = Math.max(holdLimits.pollMsMin, nextMs - this.#parts.clock.now());
+    const waitMs = Math.max(holdLimits.pollMsMin, nextMs - this.#parts.activeClock.now());
     this.#timer = this.#parts.runtime.setTimer(waitMs, () => this.#check(), { keepAlive: false });
   }
 
   #check(): void {
     this.#timerAtMs = Infinity;
-    const nowMs = this.#parts.clock.now();
+    const nowMs = this.#parts.activeClock.now();
     this.#settleDue(nowMs);
     for (let checks = 0; checks < holdLimits.checksMax && this.#reclaims < holdLimits.reclaimsMax; checks++) {
       const watch = popDue(this.#due, nowMs);
@@ -224,12 +224,12 @@ export class HoldTimers {
   }
 
   async #reclaim(watch: Watch, silentMs: number, cause: keyof typeof reclaimedSessions): Promise<void> {
-    const { propose, logger, ledger, clock } = this.#parts;
+    const { propose, logger, ledger, activeClock } = this.#parts;
     const { session } = watch;
     watch.isReclaiming = true;
     this.#reclaims++;
     this.#parts.onReclaiming(session);
-    let notBeforeMs = clock.now() + holdLimits.pollMsMin;
+    let notBeforeMs = activeClock.now() + holdLimits.pollMsMin;
     try {
       await propose({ kind: 'reclaim', session, silentMs });
       logger.info(`${reclaimedSessions[cause]} was reclaimed`, {
@@ -238,7 +238,7 @@ export class HoldTimers {
       });
     } catch (error) {
       logger.warn(`${reclaimedSessions[cause]} could not be reclaimed`, { session, code: errorCode(error) });
-      notBeforeMs = clock.now() + holdLimits.retryMs;
+      notBeforeMs = activeClock.now() + holdLimits.retryMs;
     }
     this.#reclaims--;
     watch.isReclaiming = false;

@@ -74,8 +74,8 @@ export const sessionBugs: readonly PlantedBug[] = [
     patches: [
       {
         file: `${sessions}/holds/hold-timers.ts`,
-        find: 'this.#startedMs = clock.now();',
-        replace: 'this.#startedMs = clock.now() - ledger.longestHoldMs();',
+        find: 'this.#startedMs = activeClock.now();',
+        replace: 'this.#startedMs = activeClock.now() - ledger.longestHoldMs();',
       },
     ],
   },
@@ -87,7 +87,7 @@ export const sessionBugs: readonly PlantedBug[] = [
     patches: [
       {
         file: `${sessions}/holds/hold-timers.ts`,
-        find: '    else watch.lastMessageMs = this.#parts.clock.now();\n',
+        find: '    else watch.lastMessageMs = this.#parts.activeClock.now();\n',
         replace: '',
       },
     ],
@@ -119,8 +119,8 @@ export const sessionBugs: readonly PlantedBug[] = [
     patches: [
       {
         file: `${sessions}/holds/hold-timers.ts`,
-        find: 'this.#parts.clock.now() + holdMs);',
-        replace: 'this.#parts.clock.now() + holdMs / 8);',
+        find: 'this.#parts.activeClock.now() + holdMs);',
+        replace: 'this.#parts.activeClock.now() + holdMs / 8);',
       },
     ],
   },
