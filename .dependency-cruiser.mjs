@@ -100,7 +100,7 @@ export default {
       comment: 'Users copy the examples, and `@lic/NAME/internal` may change in any version.',
       severity: 'error',
       from: { path: '^examples/', pathNot: testFile },
-      to: { path: '^packages/.+/src/internal[.]ts$' },
+      to: { path: '^packages/.+/src/internal([.]ts$|/)' },
     },
     {
       name: 'contracts-import-nothing',

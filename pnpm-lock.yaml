@@ -69,6 +69,9 @@ importers:
       '@lic/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../../packages/shared/runtime
       '@preact/signals':
         specifier: 2.12.0
         version: 2.12.0(preact@11.3.0)
@@ -133,6 +136,9 @@ importers:
       '@lic/interfaces':
         specifier: workspace:*
         version: link:../../packages/interfaces
+      '@lic/metrics':
+        specifier: workspace:*
+        version: link:../../packages/shared/metrics
       '@lic/office-postgres':
         specifier: workspace:*
         version: link:../../packages/vendor-side/office-postgres
@@ -804,6 +810,9 @@ importers:
       '@lic/protocol':
         specifier: workspace:*
         version: link:../../protocol
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../../shared/runtime
       hono:
         specifier: 'catalog:'
         version: 4.13.28
@@ -832,6 +841,9 @@ importers:
       '@lic/interfaces':
         specifier: workspace:*
         version: link:../../interfaces
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../../shared/runtime
       '@lic/sockets':
         specifier: workspace:*
         version: link:../../shared/sockets
@@ -842,9 +854,6 @@ importers:
         specifier: 3.8.9
         version: 3.8.9
     devDependencies:
-      '@lic/runtime':
-        specifier: workspace:*
-        version: link:../../shared/runtime
       '@lic/support':
         specifier: workspace:*
         version: link:../../../labs/support
@@ -918,6 +927,12 @@ importers:
         specifier: 10.34.9
         version: 10.34.9
 
+  packages/shared/metrics:
+    devDependencies:
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
+
   packages/shared/overload:
     devDependencies:
       pnpm:
@@ -948,6 +963,9 @@ importers:
       '@lic/interfaces':
         specifier: workspace:*
         version: link:../../interfaces
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../runtime
     devDependencies:
       '@lic/testkit':
         specifier: workspace:*
@@ -977,10 +995,10 @@ importers:
       '@lic/overload':
         specifier: workspace:*
         version: link:../overload
-    devDependencies:
       '@lic/runtime':
         specifier: workspace:*
         version: link:../runtime
+    devDependencies:
       '@lic/testkit':
         specifier: workspace:*
         version: link:../../test-tools/testkit
@@ -1114,6 +1132,9 @@ importers:
       '@lic/overload':
         specifier: workspace:*
         version: link:../shared/overload
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../shared/runtime
       '@lic/sockets':
         specifier: workspace:*
         version: link:../shared/sockets
@@ -1121,9 +1142,6 @@ importers:
         specifier: 'catalog:'
         version: 8.23.0
     devDependencies:
-      '@lic/runtime':
-        specifier: workspace:*
-        version: link:../shared/runtime
       '@lic/testkit':
         specifier: workspace:*
         version: link:../test-tools/testkit
@@ -1148,6 +1166,9 @@ importers:
       '@lic/interfaces':
         specifier: workspace:*
         version: link:../../interfaces
+      '@lic/metrics':
+        specifier: workspace:*
+        version: link:../../shared/metrics
       '@lic/overload':
         specifier: workspace:*
         version: link:../../shared/overload
@@ -1235,6 +1256,9 @@ importers:
       '@lic/interfaces':
         specifier: workspace:*
         version: link:../../interfaces
+      '@lic/metrics':
+        specifier: workspace:*
+        version: link:../../shared/metrics
       '@lic/overload':
         specifier: workspace:*
         version: link:../../shared/overload

@@ -1,3 +1,3 @@
 import { preset } from '../../tooling/tsup.ts';
 
-export default preset({ entry: ['src/index.ts', 'src/internal.ts'], platform: 'neutral' });
+export default preset({ platform: 'neutral' });

@@ -14,15 +14,17 @@ function sourceOf(target: Target, platform: string): string | undefined {
   return match && sourceOf(match[1], platform);
 }
 
+const isInternal = (subpath: string): boolean => /^\.\/internal(\/|$)/.test(subpath);
+
 /**
  * The source file of each public entry point of a checkout, by a name such as `@lic/sockets/node (node)`.
- * `@lic/NAME/internal` is not public.
+ * `@lic/NAME/internal` and the entry points below it are not public.
  */
 export function entryPointsOf(tree: string): ReadonlyMap<string, string> {
   const entries = new Map<string, string>();
   for (const directory of publishedDirectories(tree)) {
     const { name, exports = {} } = manifestOf(directory);
-    for (const [subpath, target] of Object.entries(exports).filter(([path]) => path !== './internal'))
+    for (const [subpath, target] of Object.entries(exports).filter(([path]) => !isInternal(path)))
       for (const platform of ['node', 'browser']) {
         const source = sourceOf(target, platform);
         if (source !== undefined) entries.set(`${name}${subpath.slice(1)} (${platform})`, join(directory, source));

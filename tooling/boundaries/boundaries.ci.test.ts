@@ -14,7 +14,7 @@ const files: Record<string, readonly [source: string, ...rules: string[]]> = {
     'browser-packages-without-node',
   ],
   'packages/shared/overload/src/index.ts': ['export {};'],
-  'packages/interfaces/src/deprecated.ts': ["import '../../shared/overload/src/index.ts';"],
+  'packages/interfaces/src/deprecated/overload.ts': ["import '../../../shared/overload/src/index.ts';"],
   'packages/interfaces/src/queue.ts': ["import '../../shared/overload/src/index.ts';", 'contracts-import-nothing'],
   'packages/core/src/index.ts': ["import '../../interfaces/src/index.ts';"],
   'packages/core/src/talks.ts': ["import '../../protocol/src/index.ts';", 'core-imports'],

@@ -6,6 +6,7 @@
  */
 export const mayImport = {
   'packages/shared/overload': [],
+  'packages/shared/metrics': [],
   // Only for its deprecated aliases: see `deprecatedAliases`.
   'packages/interfaces': ['packages/shared/overload'],
   'packages/shared/runtime': ['packages/interfaces'],
@@ -13,11 +14,16 @@ export const mayImport = {
   'packages/consensus': ['packages/interfaces', 'packages/shared/replication', 'packages/shared/runtime'],
   'packages/consensus-etcd': ['packages/interfaces', 'packages/shared/replication'],
   'packages/integrations/directory-ldap': ['packages/interfaces'],
-  'packages/integrations/oidc': ['packages/interfaces', 'packages/shared/sockets'],
-  'packages/shared/replication': ['packages/interfaces'],
-  'packages/shared/sockets': ['packages/interfaces', 'packages/shared/overload'],
+  'packages/integrations/oidc': ['packages/interfaces', 'packages/shared/sockets', 'packages/shared/runtime'],
+  'packages/shared/replication': ['packages/interfaces', 'packages/shared/runtime'],
+  'packages/shared/sockets': ['packages/interfaces', 'packages/shared/overload', 'packages/shared/runtime'],
   'packages/transport-tcp': ['packages/interfaces', 'packages/shared/sockets'],
-  'packages/transport-ws': ['packages/interfaces', 'packages/shared/overload', 'packages/shared/sockets'],
+  'packages/transport-ws': [
+    'packages/interfaces',
+    'packages/shared/overload',
+    'packages/shared/sockets',
+    'packages/shared/runtime',
+  ],
   'packages/test-tools/testkit': ['packages/interfaces'],
   'packages/protocol': ['packages/interfaces', 'packages/core'],
   'packages/client': [
@@ -34,6 +40,7 @@ export const mayImport = {
     'packages/shared/overload',
     'packages/core',
     'packages/shared/runtime',
+    'packages/shared/metrics',
   ],
   'packages/vendor-side/hosting': [
     'packages/shared/usage',
@@ -44,6 +51,7 @@ export const mayImport = {
     'packages/shared/replication',
     'packages/shared/runtime',
     'packages/server-app',
+    'packages/shared/metrics',
   ],
   'packages/shared/postgres': ['packages/interfaces', 'packages/shared/runtime'],
   'packages/vendor-side/hosting-postgres': [
@@ -70,9 +78,16 @@ export const mayImport = {
     'packages/shared/overload',
     'packages/protocol',
     'packages/core',
+    'packages/shared/runtime',
   ],
   'packages/test-tools/simulator': 'everything',
-  'apps/console': ['packages/interfaces', 'packages/core', 'packages/protocol', 'packages/integrations/http-api'],
+  'apps/console': [
+    'packages/interfaces',
+    'packages/core',
+    'packages/protocol',
+    'packages/integrations/http-api',
+    'packages/shared/runtime',
+  ],
   'apps/server': 'everything',
   'labs/support': [
     'packages/client',
@@ -269,7 +284,7 @@ export const importOrder = {
 };
 
 /** The only file of the contracts that may import something: the names that 0.1.0 exported from them. */
-export const deprecatedAliases = 'packages/interfaces/src/deprecated.ts';
+export const deprecatedAliases = 'packages/interfaces/src/deprecated/overload.ts';
 
 /** Tests may also import the compliance suites, the real runtime and the labs' test support. */
 export const testsMayImport = ['packages/test-tools/testkit', 'packages/shared/runtime', 'labs/support'];

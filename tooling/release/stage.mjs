@@ -98,7 +98,7 @@ export const shippedDependenciesOf = (directory) => {
   if (directory !== serverDirectory) return dependenciesOf(directory);
   const imported = reachedFrom(['src/index.ts', 'src/test-server/index.ts'].map((entry) => join(directory, entry)))
     .flatMap(importsOf)
-    .map((name) => name.replace(/\/internal$/, ''));
+    .map((name) => name.replace(/\/internal(\/.+)?$/, ''));
   return dependenciesOf(directory).filter((other) => imported.includes(manifestOf(other).name));
 };
 

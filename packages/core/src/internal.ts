@@ -1,5 +1,7 @@
 // Code that only lic's own packages use. It may change in any version.
 
+export { claimAt, nameIn, whyNoRole } from './credentials/claims.ts';
+export { pastedSecret } from './credentials/pasted-secret.ts';
 export { type Access, accessProofOf, type ProofBinding } from './hosting/access-proof.ts';
 export { type HostedAdmins, hostedAdminsSchema, isPresentAdmin } from './hosting/hosted-admins.ts';
 export { administrationAgent, hostedClientsMax } from './hosting/hosted-clients.ts';

@@ -5,7 +5,8 @@
  * @packageDocumentation
  */
 
-export { type BusyFileOptions, busyFileMsMax, retryWhileBusy } from './busy-file.ts';
+export { type HeapItem, IndexedHeap } from './collections/indexed-heap.ts';
+export { SmallMap } from './collections/small-map.ts';
 export {
   type Applied,
   absentIncarnation,
@@ -47,13 +48,12 @@ export {
   restLimits,
   /** @deprecated Use `Concurrency` of `@lic/overload`. */
   type TurnShares,
-} from './deprecated.ts';
+} from './deprecated/overload.ts';
 export type { Directory, DirectoryMember, GroupReading, UnreadableEntries } from './directory.ts';
-export { dayMs, hourMs, minuteMs } from './durations.ts';
 export { type ErrorCode, errorCodes, type KnownErrorCode } from './error-codes.ts';
 export { errorCode, errorMessage, isLicError, LicError, type LicErrorOptions, tooManyRequests } from './errors.ts';
 export type { FileSystem, OpenFile, OpenMode } from './file-system.ts';
-export { plain, visible } from './hidden-characters.ts';
+export { type BusyFileOptions, busyFileMsMax, retryWhileBusy } from './files/busy-file.ts';
 export { bodyTooLarge, type HttpExchange, type HttpHandler, type ReadBodyOptions } from './http-exchange.ts';
 export type {
   DeviceAuthorization,
@@ -62,7 +62,6 @@ export type {
   RedirectResponse,
   VerifiedToken,
 } from './identity-provider.ts';
-export { type HeapItem, IndexedHeap } from './indexed-heap.ts';
 export { type DateReading, readDate } from './input/dates.ts';
 export { doubtAboutNumber, readNumber } from './input/numbers.ts';
 export { type DecodedText, decodeText, type Encoding, lineAt, unicodeText, withLineFeeds } from './input/text.ts';
@@ -75,14 +74,21 @@ export {
   lookupLimits,
   type ServerTimer,
   setServerTimer,
-} from './lookup.ts';
-export { fixedResolver, type HostAddress, type LookupOptions, NameCache, type Resolver } from './name-cache.ts';
+} from './name-lookup/lookup.ts';
+export {
+  fixedResolver,
+  type HostAddress,
+  type LookupOptions,
+  NameCache,
+  type Resolver,
+} from './name-lookup/name-cache.ts';
 export type { PeerChannel, PeerId, PeerLink, PeerNetwork } from './peer-network.ts';
 export type { Processes, Runtime, Timer, TimerOptions } from './runtime.ts';
 export type { SignatureScheme } from './signature-scheme.ts';
-export { SmallMap } from './small-map.ts';
 export type { StateMachine } from './state-machine.ts';
 export { isPassing, type SystemErrorKind, systemErrorKind } from './system-errors.ts';
+export { plain, visible } from './text/hidden-characters.ts';
+export { dayMs, hourMs, minuteMs } from './time/durations.ts';
 export type {
   CloseKind,
   CloseReason,

@@ -1,7 +1,8 @@
 import { preset } from '../../../tooling/tsup.ts';
 
-// A program loads the runtime of only one platform, so a chunk that both share would only be one more file to load.
-export default [
-  preset({ entry: ['src/node.ts', 'src/internal.ts'], platform: 'neutral' }),
-  preset({ entry: ['src/browser.ts'], platform: 'neutral' }),
-];
+// A chunk that several entry points share would only be one more file to load. A program loads the runtime of one
+// platform, and the internal entry points share no state.
+export default {
+  ...preset({ entry: ['src/node.ts', 'src/browser.ts', 'src/internal/*.ts', '!**/*.test.ts'], platform: 'neutral' }),
+  splitting: false,
+};

@@ -14,9 +14,9 @@ import type {
   UserPage,
 } from '@lic/http-api';
 import { LicError } from '@lic/interfaces';
-import { isLoopbackUrl } from '@lic/interfaces/internal';
 import type { ControlRequest, SignInRequest } from '@lic/protocol';
 import type { Estimate, Site, UsageCurve } from '@lic/protocol/api';
+import { isLoopbackUrl } from '@lic/runtime/internal/addresses';
 import { createParser, type EventSourceMessage } from 'eventsource-parser';
 import type { OutcomeOf } from './admin-results.ts';
 

@@ -1,4 +1,4 @@
-import { pastedSecret } from '@lic/interfaces/internal';
+import { pastedSecret } from '@lic/core/internal';
 import { connection, hasRole, isHosted, isThroughCommand, type Role } from '../page/connection.ts';
 import { isSigningIn, maySignIn, signInAtProvider, signInFailure } from '../page/sign-in.ts';
 import type { Parent } from './blocks.tsx';

@@ -1,4 +1,4 @@
-import { pastedSecret } from '@lic/interfaces/internal';
+import { pastedSecret } from '@lic/core/internal';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { connection } from '../page/connection.ts';
 import { useTask } from '../page/use-task.ts';

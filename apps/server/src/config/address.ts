@@ -1,4 +1,4 @@
-import { schemeOf, withoutScheme } from '@lic/interfaces/internal';
+import { schemeOf, withoutScheme } from '@lic/runtime/internal/addresses';
 import { plugIns } from '../system/plug-ins.ts';
 import { usageError } from '../system/usage-error.ts';
 

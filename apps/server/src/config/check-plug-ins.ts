@@ -1,6 +1,6 @@
 import { LicError, silentLogger, type TransportFactory } from '@lic/interfaces';
-import { schemeOf } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
+import { schemeOf } from '@lic/runtime/internal/addresses';
 import type { CheckedPlugIns, PlugIns } from '../system/plug-ins.ts';
 import { builtInSchemes } from './address.ts';
 

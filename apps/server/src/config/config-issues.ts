@@ -1,6 +1,6 @@
 import { inWords } from '@lic/core';
 import { yamlProblem } from '@lic/core/yaml';
-import { looksLikeSecret } from '@lic/runtime/internal';
+import { looksLikeSecret } from '@lic/runtime/internal/files';
 import * as z from 'zod';
 import { parseYaml, withoutUrlSecrets } from '../files/parse-yaml.ts';
 import { usageError } from '../system/usage-error.ts';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { ledgerLimits, parseAddressRanges } from '@lic/core';
 import { defaultSettings, timingProfiles } from '@lic/core/internal';
 import type { ConsensusTiming } from '@lic/interfaces';
-import { looksUnexpanded } from '@lic/runtime/internal';
+import { looksUnexpanded } from '@lic/runtime/internal/files';
 import * as z from 'zod';
 import { isKeyText } from '../keys/key-text.ts';
 import { addressExpected, isBindable, isDialable } from './address.ts';

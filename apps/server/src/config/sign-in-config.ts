@@ -1,4 +1,4 @@
-import { isLoopbackUrl } from '@lic/interfaces/internal';
+import { isLoopbackUrl } from '@lic/runtime/internal/addresses';
 import * as z from 'zod';
 import { durationSchema } from './duration.ts';
 

@@ -1,5 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
-import { certificatesIn } from '@lic/runtime/internal';
+import { certificatesIn } from '@lic/runtime/internal/pem';
 import { isEtcd } from '../config/consensus-config.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import { readPem } from '../files/read-file.ts';

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { noticeLine } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
-import { certificatesIn } from '@lic/runtime/internal';
+import { certificatesIn } from '@lic/runtime/internal/pem';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
 import type { ServerConfig } from '../config/server-config.ts';

@@ -1,5 +1,5 @@
 import { dayMs, errorMessage, type Logger, type Runtime, type Timer } from '@lic/interfaces';
-import { certificatesIn } from '@lic/runtime/internal';
+import { certificatesIn } from '@lic/runtime/internal/pem';
 import type { RenewableTls, TlsSettings } from '@lic/sockets/node';
 import { asInvoker } from '../system/as-owner.ts';
 import { chainDates } from './certificate-notices.ts';

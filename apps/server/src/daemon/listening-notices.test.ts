@@ -1,6 +1,6 @@
 import { dayMs, type Logger, silentLogger } from '@lic/interfaces';
 import { noticeLine } from '@lic/protocol';
-import { certificatesIn } from '@lic/runtime/internal';
+import { certificatesIn } from '@lic/runtime/internal/pem';
 import { createVirtualWorld } from '@lic/testkit';
 import forge from 'node-forge';
 import { expect, it } from 'vitest';

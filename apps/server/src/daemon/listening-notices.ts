@@ -1,6 +1,6 @@
 import type { Logger, Runtime } from '@lic/interfaces';
-import { isLoopback } from '@lic/interfaces/internal';
 import { type Notice, notice, noticeLine } from '@lic/protocol';
+import { isLoopback } from '@lic/runtime/internal/addresses';
 import { hostIn } from '../config/address.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import { certificateProblems } from './certificate-notices.ts';

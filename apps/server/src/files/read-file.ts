@@ -1,7 +1,8 @@
 import { constants, type Stats } from 'node:fs';
 import { type FileHandle, open, statfs } from 'node:fs/promises';
 import { type DecodedText, decodeText, errorCode, errorMessage, LicError, unicodeText } from '@lic/interfaces';
-import { looksLikeSecret, redactedPath, redactedPathAdvice, whyNoPem } from '@lic/runtime/internal';
+import { looksLikeSecret, redactedPath, redactedPathAdvice } from '@lic/runtime/internal/files';
+import { whyNoPem } from '@lic/runtime/internal/pem';
 import { type FileKind, fileKinds } from './file-kinds.ts';
 
 /** Codes of files that are refused, whatever their purpose. */

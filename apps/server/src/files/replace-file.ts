@@ -1,5 +1,5 @@
 import { runtime } from '@lic/runtime';
-import { replaceFileWith } from '@lic/runtime/internal';
+import { replaceFileWith } from '@lic/runtime/internal/files';
 
 /** Replaces a file atomically and durably. It gets exactly this mode, whatever the umask. */
 export function replaceFile(path: string, text: string, mode = 0o644): Promise<void> {

@@ -1,6 +1,6 @@
 import { createSecureContext } from 'node:tls';
 import { errorMessage } from '@lic/interfaces';
-import { whyNoPair } from '@lic/runtime/internal';
+import { whyNoPair } from '@lic/runtime/internal/pem';
 import { fileKinds } from '../files/file-kinds.ts';
 import { readPem } from '../files/read-file.ts';
 import { usageError } from '../system/usage-error.ts';

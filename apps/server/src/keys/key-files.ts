@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { hostHere } from '@lic/client/node';
 import { ed25519Scheme, type HostFacts, readVendorKeys, rsaPssScheme, schemeForPrivateKey } from '@lic/core';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
-import { redactedPath } from '@lic/runtime/internal';
+import { redactedPath } from '@lic/runtime/internal/files';
 import { fileKinds } from '../files/file-kinds.ts';
 import { makeDirectory } from '../files/make-directory.ts';
 import { readText } from '../files/read-file.ts';

@@ -1,8 +1,8 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { sha256Hex } from '@lic/core';
-import { withoutScheme } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
+import { withoutScheme } from '@lic/runtime/internal/addresses';
 import * as z from 'zod';
 import { makeDirectory } from '../files/make-directory.ts';
 import { replaceFile } from '../files/replace-file.ts';

@@ -1,5 +1,5 @@
 import { errorCode, type LicError, silentLogger } from '@lic/interfaces';
-import { blockLimits } from '@lic/interfaces/internal';
+import { blockLimits } from '@lic/runtime/internal/blocked-time';
 import type { VirtualRuntime } from '@lic/testkit';
 import { describe, expect, test, vi } from 'vitest';
 import { createClient } from '../client.ts';

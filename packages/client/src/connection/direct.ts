@@ -1,5 +1,4 @@
 import type { Runtime, TransportFactory } from '@lic/interfaces';
-import { setAnswerTimeout } from '@lic/interfaces/internal';
 import type {
   AdminRequest,
   ClientMessage,
@@ -9,6 +8,7 @@ import type {
   WelcomeMessage,
 } from '@lic/protocol';
 import { runtime as platformRuntime } from '@lic/runtime';
+import { setAnswerTimeout } from '@lic/runtime/internal/blocked-time';
 import type { AdminResult } from '../client-interface.ts';
 import { ClientError } from '../errors/errors.ts';
 import { checkAccess } from '../options/arguments.ts';

@@ -1,5 +1,5 @@
 import { type Runtime, silentLogger } from '@lic/interfaces';
-import { BlockedTime } from '@lic/interfaces/internal';
+import { BlockedTime } from '@lic/runtime/internal/blocked-time';
 import { describe, expect, test } from 'vitest';
 import type { ClientLogic } from '../logic/client-logic.ts';
 import { Driver } from './driver.ts';

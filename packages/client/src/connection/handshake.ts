@@ -10,7 +10,6 @@ import {
   type Runtime,
   type Transport,
 } from '@lic/interfaces';
-import { type AnswerTimeout, setAnswerTimeout } from '@lic/interfaces/internal';
 import {
   decodeServerMessage,
   type ErrorMessage,
@@ -19,6 +18,7 @@ import {
   type ServerMessage,
   type WelcomeMessage,
 } from '@lic/protocol';
+import { type AnswerTimeout, setAnswerTimeout } from '@lic/runtime/internal/blocked-time';
 import { ClientError } from '../errors/errors.ts';
 import { stallAdvice, stalledState } from '../errors/stall-advice.ts';
 import { base64url } from '../logic/entropy.ts';

@@ -1,4 +1,4 @@
-import { BlockedTime, blockLimits } from '@lic/interfaces/internal';
+import { BlockedTime, blockLimits } from '@lic/runtime/internal/blocked-time';
 import type { Identity } from '../options/options.ts';
 import { CallDeadlines } from './calls/call-deadlines.ts';
 import { Checkins } from './calls/checkins.ts';

@@ -1,6 +1,6 @@
 import { SmallMap } from '@lic/interfaces';
-import type { BlockedTime } from '@lic/interfaces/internal';
 import type { CheckoutMessage, ClientMessage, ResumeMessage } from '@lic/protocol';
+import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
 import type { Identity } from '../options/options.ts';
 import { RequestQueue } from './calls/request-queue.ts';
 import type { Entropy } from './entropy.ts';

@@ -5,8 +5,8 @@ import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { type HostFacts, hostBindingOf } from '@lic/core';
 import { errorMessage, type Runtime } from '@lic/interfaces';
-import { setAnswerTimeout } from '@lic/interfaces/internal';
 import { runtime as platformRuntime } from '@lic/runtime';
+import { setAnswerTimeout } from '@lic/runtime/internal/blocked-time';
 
 /** Text of a file without the white space around it; undefined if it is empty or can't be read. */
 async function readText(...path: readonly string[]): Promise<string | undefined> {

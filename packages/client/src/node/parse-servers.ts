@@ -1,4 +1,4 @@
-import { schemeOf, withoutScheme } from '@lic/interfaces/internal';
+import { schemeOf, withoutScheme } from '@lic/runtime/internal/addresses';
 import { ClientError } from '../errors/errors.ts';
 
 const defaultPorts: Readonly<Record<string, number>> = { tls: 7411, tcp: 7411, wss: 7412, ws: 7412 };

@@ -13,7 +13,7 @@ import { open, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { encodeBase64url } from '@lic/core';
 import { errorCode, LicError, type Runtime, retryWhileBusy } from '@lic/interfaces';
-import { moveFile, syncDirectory } from '@lic/runtime/internal';
+import { moveFile, syncDirectory } from '@lic/runtime/internal/files';
 import { Stopwatch } from './stopwatch.ts';
 import { thisMachine } from './this-machine.ts';
 

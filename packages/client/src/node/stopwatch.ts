@@ -1,5 +1,5 @@
 import type { Runtime, Timer } from '@lic/interfaces';
-import { BlockedTime, blockLimits } from '@lic/interfaces/internal';
+import { BlockedTime, blockLimits } from '@lic/runtime/internal/blocked-time';
 
 /** Times a series of attempts, which has no single timeout, and leaves out the time in which this thread was blocked. */
 export class Stopwatch implements Disposable {

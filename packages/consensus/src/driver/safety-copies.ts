@@ -1,5 +1,5 @@
 import { errorMessage, type Logger, type LogStore, type PeerId, type Runtime } from '@lic/interfaces';
-import { asideName } from '@lic/interfaces/internal';
+import { asideName } from '@lic/runtime/internal/files';
 import { lastIndex } from '../core/log.ts';
 import type { RaftState } from '../core/state.ts';
 import type { HistoryGuard } from '../history/history-guard.ts';

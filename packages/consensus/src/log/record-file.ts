@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { errorCode, type FileSystem, type StoreDamage } from '@lic/interfaces';
-import { replaceAtomically } from '@lic/interfaces/internal';
 import { isUnreadable, readFully, writeFully } from '@lic/replication/internal';
+import { replaceAtomically } from '@lic/runtime/internal/files';
 import { storeVersion } from './store-errors.ts';
 
 /** The small records beside the log: the server's own metadata, and the history of the compacted entries. */

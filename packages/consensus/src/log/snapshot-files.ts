@@ -2,8 +2,8 @@ import { createHash, type Hash } from 'node:crypto';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import type { FileSystem, OpenFile, SnapshotMeta } from '@lic/interfaces';
-import { replaceAtomically } from '@lic/interfaces/internal';
 import { DiskError, getInteger, isUnreadable, putInteger, readFully, writeFully } from '@lic/replication/internal';
+import { replaceAtomically } from '@lic/runtime/internal/files';
 import { storeVersion } from './store-errors.ts';
 
 const chunkBytesMax = 256 * 1_024;

@@ -1,7 +1,7 @@
 import { type HttpExchange, LicError } from '@lic/interfaces';
-import { isLoopback } from '@lic/interfaces/internal';
 import { type AdminRequest, maySend, roleFor } from '@lic/protocol';
 import type { ApiAccess, ApiBackend } from '@lic/protocol/api';
+import { isLoopback } from '@lic/runtime/internal/addresses';
 
 /** Hosts that nobody can point at this server through a name of their own (DNS rebinding). */
 const fixedHost = /^(localhost|[\d.]+|\[[\da-f:.]+\])(:\d+)?$/;

@@ -1,5 +1,5 @@
 import { errorCode, type FileSystem } from '@lic/interfaces';
-import { replaceAtomically } from '@lic/interfaces/internal';
+import { replaceAtomically } from '@lic/runtime/internal/files';
 import { writeAll } from './record-file.ts';
 
 /** Reads a file whole; undefined if it is missing. */

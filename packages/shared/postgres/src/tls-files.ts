@@ -2,7 +2,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { errorCode, LicError } from '@lic/interfaces';
-import { looksLikeSecret, redactedPath, redactedPathAdvice, whyNoPem } from '@lic/runtime/internal';
+import { looksLikeSecret, redactedPath, redactedPathAdvice } from '@lic/runtime/internal/files';
+import { whyNoPem } from '@lic/runtime/internal/pem';
 import type { ParameterName } from './parameters.ts';
 
 /** The path of a file that libpq reads by default, such as `root.crt`. Undefined if the user has none. */

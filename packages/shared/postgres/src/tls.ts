@@ -1,6 +1,6 @@
 import type { ConnectionOptions } from 'node:tls';
 import { LicError } from '@lic/interfaces';
-import { whyNoPair } from '@lic/runtime/internal';
+import { whyNoPair } from '@lic/runtime/internal/pem';
 import type postgres from 'postgres';
 import { invalidUrl, type Parameters } from './parameters.ts';
 import { RevocationLists } from './revocation-lists.ts';

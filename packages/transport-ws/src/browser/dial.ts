@@ -1,5 +1,5 @@
 import { type Connection, errorMessage, LicError, type TransportContext } from '@lic/interfaces';
-import { setAnswerTimeout } from '@lic/interfaces/internal';
+import { setAnswerTimeout } from '@lic/runtime/internal/blocked-time';
 import type { SocketLimits } from '@lic/sockets';
 import { WebSocketConnection } from './web-socket-connection.ts';
 

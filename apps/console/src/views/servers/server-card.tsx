@@ -1,8 +1,8 @@
 import type { StatusEvent } from '@lic/http-api';
 import { plain } from '@lic/interfaces';
-import { withoutScheme } from '@lic/interfaces/internal';
 import { controlReasonText } from '@lic/protocol';
 import { describeForming } from '@lic/protocol/api';
+import { withoutScheme } from '@lic/runtime/internal/addresses';
 import { connection } from '../../page/connection.ts';
 import { Badge, Card, type Parent, type Tone } from '../../parts/blocks.tsx';
 import { Moment } from '../../parts/texts.tsx';

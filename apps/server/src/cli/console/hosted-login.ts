@@ -1,8 +1,7 @@
 import { checkedVendorUrl, HostedWays, keyVariable } from '@lic/client/internal';
 import { parseBySchema } from '@lic/core';
-import { hasPersonalKey } from '@lic/core/internal';
+import { hasPersonalKey, pastedSecret } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
-import { pastedSecret } from '@lic/interfaces/internal';
 import { callerSchema } from '@lic/protocol/api';
 import { readVendorKey } from '../../keys/key-files.ts';
 import { askFor } from '../../keys/passphrase.ts';

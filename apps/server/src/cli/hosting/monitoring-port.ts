@@ -1,8 +1,9 @@
 import type { Hosting } from '@lic/hosting';
 import type { HttpExchange, HttpHandler } from '@lic/interfaces';
-import { certificateExpiry, isLoopback, writeFamilies } from '@lic/interfaces/internal';
+import { certificateExpiry, writeFamilies } from '@lic/metrics';
 import { inSlices } from '@lic/overload';
 import { runtime } from '@lic/runtime';
+import { isLoopback } from '@lic/runtime/internal/addresses';
 
 interface MonitoringOptions {
   /** The addresses that may read the metrics. */

@@ -1,7 +1,6 @@
 import { checkedVendorUrl } from '@lic/client/internal';
-import { type HostingSecret, parseHostingSecret } from '@lic/core/internal';
+import { type HostingSecret, parseHostingSecret, pastedSecret } from '@lic/core/internal';
 import { errorMessage } from '@lic/interfaces';
-import { pastedSecret } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
 import { RenewableTls, type TlsSettings } from '@lic/sockets/node';
 import { isBindable } from '../../config/address.ts';

@@ -1,7 +1,7 @@
 import { checkedVendorUrl, postToVendor } from '@lic/client/internal';
 import type { LicenseSigner } from '@lic/core';
+import { pastedSecret } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
-import { pastedSecret } from '@lic/interfaces/internal';
 import { OfficeDirectory } from '@lic/vendor';
 import {
   type CallContext,

@@ -1,4 +1,4 @@
-import { looksLikeSecret } from '@lic/runtime/internal';
+import { looksLikeSecret } from '@lic/runtime/internal/files';
 import { Office } from '@lic/vendor';
 import type { OfficeStore } from '@lic/vendor/store';
 import { printError } from '../../output/print.ts';

@@ -1,7 +1,7 @@
 import type { LicenseSigner } from '@lic/core';
 import type { HttpHandler } from '@lic/interfaces';
-import { isLoopback } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
+import { isLoopback } from '@lic/runtime/internal/addresses';
 import { RenewableTls, type TlsSettings } from '@lic/sockets/node';
 import { ws } from '@lic/transport-ws';
 import { OfficeService } from '@lic/vendor/service';

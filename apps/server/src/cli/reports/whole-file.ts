@@ -1,6 +1,6 @@
 import { errorMessage } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { replaceFileWith } from '@lic/runtime/internal';
+import { replaceFileWith } from '@lic/runtime/internal/files';
 import { writeOut } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
 

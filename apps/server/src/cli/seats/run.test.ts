@@ -26,6 +26,6 @@ it('loads few modules for a job that has an agent', () => {
     '@commander-js/extra-typings',
     '@lic/interfaces',
     '@lic/runtime',
-    '@lic/runtime/internal',
+    '@lic/runtime/internal/files',
   ]);
 });

@@ -3,7 +3,7 @@ import { connect, isIPv6 } from 'node:net';
 import { hostname } from 'node:os';
 import type { SecureContext } from 'node:tls';
 import { domainToASCII } from 'node:url';
-import { isLoopback } from '@lic/interfaces/internal';
+import { isLoopback } from '@lic/runtime/internal/addresses';
 import type { Alert } from '@lic/server-app';
 import { mailBody, mailSubject } from './alert-texts.ts';
 import { type LookupBounds, resolverFor } from './receiver-names.ts';

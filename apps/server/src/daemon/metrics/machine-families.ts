@@ -1,7 +1,7 @@
 import { readdir, readFile, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { getHeapStatistics } from 'node:v8';
-import { type Family, single } from '@lic/interfaces/internal';
+import { type Family, single } from '@lic/metrics';
 import { runtime } from '@lic/runtime';
 
 /** `lic serve` loads this module as it starts. */

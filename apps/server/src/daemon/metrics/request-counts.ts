@@ -1,4 +1,4 @@
-import type { Family } from '@lic/interfaces/internal';
+import type { Family } from '@lic/metrics';
 
 /** The maximum number of series, one for each pair of feature and code. */
 export const denialSeriesMax = 10_000;

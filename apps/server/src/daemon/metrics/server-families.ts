@@ -1,5 +1,5 @@
 import type { PoolView } from '@lic/core';
-import { type Family, type Sample, single } from '@lic/interfaces/internal';
+import { type Family, type Sample, single } from '@lic/metrics';
 import { serverStateSchema } from '@lic/protocol';
 import type { ServerReadings } from '@lic/server-app';
 import { productVersion } from '../../system/product-version.ts';

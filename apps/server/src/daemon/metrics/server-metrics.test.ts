@@ -1,5 +1,5 @@
 import { createLedger, type PoolView } from '@lic/core';
-import { writeFamilies } from '@lic/interfaces/internal';
+import { writeFamilies } from '@lic/metrics';
 import { runtime } from '@lic/runtime';
 import type { ServerReadings } from '@lic/server-app';
 import { createVirtualWorld } from '@lic/testkit';

@@ -1,5 +1,5 @@
 import type { Runtime } from '@lic/interfaces';
-import { writeFamilies } from '@lic/interfaces/internal';
+import { writeFamilies } from '@lic/metrics';
 import { inSlices, type ServerMeter, type ServerReadings, SharedWork } from '@lic/server-app';
 import { machineFamilies, readMachine } from './machine-families.ts';
 import { RequestCounts, requestFamilies } from './request-counts.ts';

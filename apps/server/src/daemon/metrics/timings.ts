@@ -1,4 +1,4 @@
-import { type Family, Histogram, single } from '@lic/interfaces/internal';
+import { type Family, Histogram, single } from '@lic/metrics';
 
 const latencyBounds = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];
 const leaderChangeBounds = [0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60];

@@ -7,7 +7,7 @@ import { parseBySchema, type UsageLines } from '@lic/core';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
 import { type BackupHead, backupHeadSchema } from '@lic/protocol/api';
 import { runtime } from '@lic/runtime';
-import { replaceFileWith } from '@lic/runtime/internal';
+import { replaceFileWith } from '@lic/runtime/internal/files';
 import * as z from 'zod';
 import { usageError } from '../../system/usage-error.ts';
 

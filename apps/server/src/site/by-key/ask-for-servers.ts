@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { isLoopback } from '@lic/interfaces/internal';
+import { isLoopback } from '@lic/runtime/internal/addresses';
 import type { Keyboard } from '../../keys/passphrase.ts';
 import { printError } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';

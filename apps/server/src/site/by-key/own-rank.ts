@@ -1,8 +1,8 @@
 import { lookup } from 'node:dns/promises';
 import { endpointOf } from '@lic/core';
 import { LicError } from '@lic/interfaces';
-import { isLoopback } from '@lic/interfaces/internal';
 import type { SiteMember } from '@lic/protocol/api';
+import { isLoopback } from '@lic/runtime/internal/addresses';
 import { hostIn, portIn } from '../../config/address.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { listenAddresses, ownAddresses } from '../setup/address-families.ts';

@@ -1,7 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import { isIP, isIPv6 } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { isLoopback } from '@lic/interfaces/internal';
+import { isLoopback } from '@lic/runtime/internal/addresses';
 import { hostIn } from '../../config/address.ts';
 import { listenAddress } from './server-addresses.ts';
 

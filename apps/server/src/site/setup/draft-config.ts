@@ -9,7 +9,7 @@ import {
   verifyLicenses,
 } from '@lic/core';
 import { errorMessage } from '@lic/interfaces';
-import { redactedPath } from '@lic/runtime/internal';
+import { redactedPath } from '@lic/runtime/internal/files';
 import { Document, isScalar, visit } from 'yaml';
 import * as z from 'zod';
 import { configuredServers } from '../../config/configured-servers.ts';

@@ -1,5 +1,5 @@
 import { lookupLimits } from '@lic/interfaces';
-import type { BlockedTime } from '@lic/interfaces/internal';
+import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
 import type { ServersKind } from '../inputs.ts';
 import type { Failure } from '../outputs.ts';
 import { busyText, noLeaderFailure, noServerFailure, permanentFailure } from '../servers/failures.ts';

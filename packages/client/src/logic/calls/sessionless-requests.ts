@@ -1,5 +1,5 @@
-import type { BlockedTime } from '@lic/interfaces/internal';
 import type { ErrorMessage, ServerMessage } from '@lic/protocol';
+import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
 import type { ClientErrorCode } from '../../errors/error-codes.ts';
 import type { CallId, LinkId, SessionlessRequest } from '../inputs.ts';
 import type { Emit, Failure } from '../outputs.ts';

@@ -1,6 +1,6 @@
 import { SmallMap } from '@lic/interfaces';
-import type { BlockedTime } from '@lic/interfaces/internal';
 import type { ControlHint, ServerMessage, ServerState, WelcomeMessage } from '@lic/protocol';
+import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
 import type { KnownLicenses } from '../grants/known-license.ts';
 import type { Clocks, Input, LinkFailure, LinkId, Servers } from '../inputs.ts';
 import type { Emit } from '../outputs.ts';

@@ -1,4 +1,5 @@
-import { isLoopbackUrl, parseProxyUrl } from '@lic/interfaces/internal';
+import { isLoopbackUrl } from '@lic/runtime/internal/addresses';
+import { parseProxyUrl } from '@lic/sockets/internal';
 import { httpProxy } from '@lic/sockets/node';
 import { type Environment, trustedEnvironment } from './trusted-environment.ts';
 import type { VendorProxy } from './vendor-request.ts';

@@ -1,5 +1,5 @@
 import { LicError, type Runtime } from '@lic/interfaces';
-import { isLoopbackUrl } from '@lic/interfaces/internal';
+import { isLoopbackUrl } from '@lic/runtime/internal/addresses';
 import { invalid } from '../../options/arguments.ts';
 
 /** The result of a transport's `httpProxy(url)`: it opens a socket that leads to an address. */

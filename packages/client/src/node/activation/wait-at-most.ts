@@ -1,5 +1,5 @@
 import type { Runtime } from '@lic/interfaces';
-import { setAnswerTimeout } from '@lic/interfaces/internal';
+import { setAnswerTimeout } from '@lic/runtime/internal/blocked-time';
 
 /**
  * Waits for `done`, for at most `ms` besides the time in which this thread is blocked. Unlike an automatic request, the

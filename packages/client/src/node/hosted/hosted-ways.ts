@@ -7,7 +7,8 @@ import {
   type Transport,
   type TransportFactory,
 } from '@lic/interfaces';
-import { isLoopbackUrl, setAnswerTimeout } from '@lic/interfaces/internal';
+import { isLoopbackUrl } from '@lic/runtime/internal/addresses';
+import { setAnswerTimeout } from '@lic/runtime/internal/blocked-time';
 import type { ClientDialOptions, HandshakeProgress } from '../../connection/handshake-stages.ts';
 import { signInAdvice } from '../../errors/sign-in-advice.ts';
 import type { VendorProxy } from '../activation/vendor-request.ts';

@@ -1,7 +1,7 @@
 import { LicError, type Logger, type Runtime } from '@lic/interfaces';
-import { isLoopback } from '@lic/interfaces/internal';
 import { limits, TokenBucket } from '@lic/overload';
 import { type Notice, notice } from '@lic/protocol';
+import { isLoopback } from '@lic/runtime/internal/addresses';
 
 const { freeMax, answers, delayedMax, forgottenMs } = limits.failedAttempts;
 

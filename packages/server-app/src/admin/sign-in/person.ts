@@ -1,6 +1,6 @@
 import { type AdminRole, ledgerLimits } from '@lic/core';
+import { claimAt, nameIn, whyNoRole } from '@lic/core/internal';
 import { LicError, type VerifiedToken } from '@lic/interfaces';
-import { claimAt, nameIn, whyNoRole } from '@lic/interfaces/internal';
 import type { SignInOptions } from '../../options/sign-in-options.ts';
 
 /** Who has signed in. */

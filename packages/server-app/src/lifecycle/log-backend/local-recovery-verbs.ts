@@ -1,5 +1,5 @@
 import { absentIncarnation, isLicError, LicError, type LogStore } from '@lic/interfaces';
-import { asideName } from '@lic/interfaces/internal';
+import { asideName } from '@lic/runtime/internal/files';
 import {
   checkRecovery,
   checkResync,

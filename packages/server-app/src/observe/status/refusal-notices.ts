@@ -1,5 +1,5 @@
-import { withoutScheme } from '@lic/interfaces/internal';
 import { type Notice, notice } from '@lic/protocol';
+import { withoutScheme } from '@lic/runtime/internal/addresses';
 import type { Refusal } from '../../cluster/peers/refusals.ts';
 import type { TriadPeers } from '../../cluster/peers/triad-peers.ts';
 import type { PeerRoster } from '../../cluster/roster/peer-roster.ts';

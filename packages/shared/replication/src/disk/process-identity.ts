@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { errorCode } from '@lic/interfaces';
-import { type ProcessCalls, runningProcess } from '@lic/interfaces/internal';
+import { type ProcessCalls, runningProcess } from '@lic/runtime/internal/running-process';
 
 /** Identifies a process, so that a leftover lock can be told from a live one. */
 export interface ProcessIdentity {

@@ -1,7 +1,7 @@
 import { type FileHandle, open, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { type BusyFileOptions, retryWhileBusy } from '@lic/interfaces';
-import { type DraftFileSystem, replaceAtomically } from '@lic/interfaces/internal';
+import { type DraftFileSystem, replaceAtomically } from '../files/atomic-replacement.ts';
 
 interface ReplaceOptions {
   readonly runtime: BusyFileOptions['runtime'];

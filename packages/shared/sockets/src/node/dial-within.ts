@@ -1,5 +1,5 @@
 import { errorCode, errorMessage, LicError, type LookupListener, lookupFailureOf, type Runtime } from '@lic/interfaces';
-import { type AnswerTimeout, setAnswerTimeout } from '@lic/interfaces/internal';
+import { type AnswerTimeout, setAnswerTimeout } from '@lic/runtime/internal/blocked-time';
 import { type Address, formatAddress } from '../address.ts';
 
 /** Limits of a dial. */

@@ -1,4 +1,4 @@
-import { type Family, single } from '@lic/interfaces/internal';
+import { type Family, single } from '@lic/metrics';
 import { KeyedCounter } from '@lic/overload';
 
 /** What a process has counted since its start. No key names a customer. */

@@ -1,6 +1,6 @@
 import type { HostingSecret } from '@lic/core/internal';
 import { type Connection, type HttpHandler, LicError, type Listener, type Logger, type Runtime } from '@lic/interfaces';
-import { writeFamilies } from '@lic/interfaces/internal';
+import { writeFamilies } from '@lic/metrics';
 import { inSlices } from '@lic/overload';
 import type { HttpApiFactory } from '@lic/protocol/api';
 import { startCustomerServer } from '../customer/customer-server.ts';

@@ -1,7 +1,7 @@
 import { mkdir, open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { errorCode, type Runtime } from '@lic/interfaces';
-import { moveFile, replaceFileWith, syncDirectory } from '@lic/runtime/internal';
+import { moveFile, replaceFileWith, syncDirectory } from '@lic/runtime/internal/files';
 import { workName } from './layout.ts';
 
 /** An office's directory, with the runtime for its files. */

@@ -4,7 +4,7 @@ import { open, readdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { LicError, plain } from '@lic/interfaces';
-import { syncDirectory } from '@lic/runtime/internal';
+import { syncDirectory } from '@lic/runtime/internal/files';
 import { catalogName, isDocumentName } from '../store/documents.ts';
 import { type StoredItem, targetNotEmpty } from '../store/office-store.ts';
 import { ifMissing, type Location, moveDurably } from './durable-files.ts';

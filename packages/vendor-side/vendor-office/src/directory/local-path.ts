@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { LicError } from '@lic/interfaces';
-import { looksLikeSecret, looksUnexpanded } from '@lic/runtime/internal';
+import { looksLikeSecret, looksUnexpanded } from '@lic/runtime/internal/files';
 import { catalogName } from '../store/documents.ts';
 import { rootJournal } from './layout.ts';
 

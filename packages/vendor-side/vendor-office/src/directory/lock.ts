@@ -4,7 +4,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { sha256Hex } from '@lic/core';
 import { LicError, type Runtime, retryWhileBusy } from '@lic/interfaces';
-import { type ProcessCalls, runningProcess } from '@lic/interfaces/internal';
+import { type ProcessCalls, runningProcess } from '@lic/runtime/internal/running-process';
 import { lockAbandonedMs, lockWaitMs } from '../store/office-store.ts';
 
 const unknownBirth = 'unknown';

@@ -5,7 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import { errorCode, LicError, type Runtime } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
 import { runtime as systemRuntime } from '@lic/runtime';
-import { syncDirectory } from '@lic/runtime/internal';
+import { syncDirectory } from '@lic/runtime/internal/files';
 import { type Journal, journalOf } from '../journal/journal.ts';
 import { lineOf } from '../journal/lines.ts';
 import { catalogName } from '../store/documents.ts';

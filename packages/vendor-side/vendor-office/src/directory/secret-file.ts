@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { appendFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { errorCode, LicError, type Runtime } from '@lic/interfaces';
-import { looksLikeSecret, looksUnexpanded, redactedPath, replaceFileWith } from '@lic/runtime/internal';
+import { looksLikeSecret, looksUnexpanded, redactedPath, replaceFileWith } from '@lic/runtime/internal/files';
 import { catalogName } from '../store/documents.ts';
 import { readBytes } from './journal-files.ts';
 import { looksRemote } from './local-path.ts';

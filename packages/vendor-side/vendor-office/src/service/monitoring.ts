@@ -1,6 +1,7 @@
 import { type HttpExchange, LicError, type Runtime } from '@lic/interfaces';
-import { certificateExpiry, type Family, isLoopback, single, writeFamilies } from '@lic/interfaces/internal';
+import { certificateExpiry, type Family, single, writeFamilies } from '@lic/metrics';
 import { inSlices } from '@lic/overload';
+import { isLoopback } from '@lic/runtime/internal/addresses';
 import * as z from 'zod';
 import { canRefresh } from '../lifecycle/health.ts';
 import { type Problem, problemTexts } from '../lifecycle/problems.ts';

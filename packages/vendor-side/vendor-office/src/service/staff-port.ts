@@ -1,6 +1,6 @@
 import { type HttpExchange, isLicError, LicError, type Logger } from '@lic/interfaces';
-import { isLoopback } from '@lic/interfaces/internal';
 import { limits } from '@lic/overload';
+import { isLoopback } from '@lic/runtime/internal/addresses';
 import type { Activations } from '../sales/activations.ts';
 import { assertMayCall, type CallName, type CallResult, pathOfCall, runCall, staffCalls } from '../staff/calls.ts';
 import type { Declaration } from '../staff/declare-call.ts';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { canonicalize, sha256Hex } from '@lic/core';
+import { claimAt, nameIn, whyNoRole } from '@lic/core/internal';
 import { type HttpExchange, type IdentityProvider, isLicError, LicError } from '@lic/interfaces';
-import { claimAt, nameIn, whyNoRole } from '@lic/interfaces/internal';
 import * as z from 'zod';
 import { type Clerk, type Role, roles } from '../staff/roles.ts';
 import type { OfficeStore } from '../store/office-store.ts';

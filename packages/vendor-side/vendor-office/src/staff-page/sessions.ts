@@ -1,6 +1,6 @@
 import { sha256Hex } from '@lic/core';
+import { pastedSecret } from '@lic/core/internal';
 import { type HttpExchange, isLicError, LicError, type Logger } from '@lic/interfaces';
-import { pastedSecret } from '@lic/interfaces/internal';
 import * as z from 'zod';
 import { Restores } from '../lifecycle/restores.ts';
 import type { Office } from '../office/office.ts';

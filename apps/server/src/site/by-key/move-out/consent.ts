@@ -1,5 +1,5 @@
+import { pastedSecret } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
-import { pastedSecret } from '@lic/interfaces/internal';
 import { askFor } from '../../../keys/passphrase.ts';
 import { print } from '../../../output/print.ts';
 import { readToken, tokenFromEnvironment } from '../../../remote/server-list.ts';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { endpointOf, type LicenseServer } from '@lic/core';
-import { isLoopback } from '@lic/interfaces/internal';
+import { isLoopback } from '@lic/runtime/internal/addresses';
 import { hostIn, portIn } from '../../../config/address.ts';
 import { adminTokenPath } from '../../../config/admin-token.ts';
 import { debianFirstConfig, debianService } from '../../../config/debian-service.ts';

@@ -1,9 +1,9 @@
 import { Buffer } from 'node:buffer';
 import type { Socket } from 'node:net';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
-import { parseProxyUrl } from '@lic/interfaces/internal';
 import { formatAddress } from '../../address.ts';
 import { connectTcp, type Tunnel } from '../open-socket.ts';
+import { parseProxyUrl } from './proxy-url.ts';
 
 /** The maximum size of the status line and the headers of a proxy's answer. */
 const answerBytesMax = 16 * 1024;

@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { HttpExchange } from '@lic/interfaces';
-import { isLoopback } from '@lic/interfaces/internal';
+import { isLoopback } from '@lic/runtime/internal/addresses';
 import { forwardedFor, type TrustedProxies } from './forwarded-for.ts';
 import { canonicalIp } from './ip-address.ts';
 import type { ForwardedClient } from './proxy-header.ts';

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { type FileSystem, LicError, type LogEntry, type OpenFile, systemErrorKind } from '@lic/interfaces';
-import { replaceAtomically } from '@lic/interfaces/internal';
 import { closeQuietly, sealOffset, writeFully } from '@lic/replication/internal';
+import { replaceAtomically } from '@lic/runtime/internal/files';
 import {
   type CustomerLog,
   endOf,

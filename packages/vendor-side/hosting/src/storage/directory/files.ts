@@ -1,7 +1,7 @@
 import { basename, dirname, join } from 'node:path';
 import { errorCode, type FileSystem } from '@lic/interfaces';
-import { replaceAtomically } from '@lic/interfaces/internal';
 import { closeQuietly, readFully, writeFully } from '@lic/replication/internal';
+import { replaceAtomically } from '@lic/runtime/internal/files';
 
 /** The result of a call on a file or directory, or undefined if that does not exist. */
 export async function unlessMissing<Value>(call: Promise<Value>): Promise<Value | undefined> {

@@ -1,4 +1,4 @@
-import type { Runtime, Timer, TimerOptions } from './runtime.ts';
+import type { Runtime, Timer, TimerOptions } from '@lic/interfaces';
 
 /** How a process treats the time in which its own thread was blocked, so that it could read no answer. */
 export const blockLimits = {

@@ -1,4 +1,4 @@
-import { errorCode } from './errors.ts';
+import { errorCode } from '@lic/interfaces';
 
 /** The system calls that {@link runningProcess} needs. */
 export interface ProcessCalls {

@@ -1,5 +1,5 @@
-import { errorCode, errorMessage, LicError } from './errors.ts';
-import type { Runtime } from './runtime.ts';
+import { errorCode, errorMessage, LicError } from '../errors.ts';
+import type { Runtime } from '../runtime.ts';
 
 /** How long {@link retryWhileBusy} waits for another program to close a file, ms. */
 export const busyFileMsMax = 10_000;

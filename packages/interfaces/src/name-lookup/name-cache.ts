@@ -1,6 +1,6 @@
-import { errorCode, errorMessage, LicError } from './errors.ts';
+import { errorCode, errorMessage, LicError } from '../errors.ts';
+import type { Runtime, Timer } from '../runtime.ts';
 import { type LookupFailure, type LookupListener, lookupLimits } from './lookup.ts';
-import type { Runtime, Timer } from './runtime.ts';
 
 /** One IP address of a name. */
 export interface HostAddress {

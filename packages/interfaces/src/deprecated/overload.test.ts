@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { AddressPace, addressPaceLimits, FairTurns, restLimits } from './deprecated.ts';
+import { AddressPace, addressPaceLimits, FairTurns, restLimits } from './overload.ts';
 
 it('AddressPace and the limits are as in 0.1.0', () => {
   expect(addressPaceLimits).toEqual({ perSecond: 100, burst: 20, delayMsMax: 1_000, addressesMax: 10_000 });

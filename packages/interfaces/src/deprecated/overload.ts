@@ -11,8 +11,8 @@ import {
   limits,
   MemoryLimit as OverloadMemoryLimit,
 } from '@lic/overload';
-import { tooManyRequests } from './errors.ts';
-import type { Runtime } from './runtime.ts';
+import { tooManyRequests } from '../errors.ts';
+import type { Runtime } from '../runtime.ts';
 
 export class FairLine<Item> extends FairQueue<Item> {}
 

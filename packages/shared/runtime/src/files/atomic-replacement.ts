@@ -1,5 +1,5 @@
-import { errorCode } from './errors.ts';
-import type { FileSystem } from './file-system.ts';
+import type { FileSystem } from '@lic/interfaces';
+import { errorCode } from '@lic/interfaces';
 
 /** The part of a {@link FileSystem} that {@link replaceAtomically} needs, with any type of open file. */
 export interface DraftFileSystem<File> extends Pick<FileSystem, 'rename' | 'remove' | 'syncFolder'> {

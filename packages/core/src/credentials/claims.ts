@@ -1,4 +1,4 @@
-import type { VerifiedToken } from './identity-provider.ts';
+import type { VerifiedToken } from '@lic/interfaces';
 
 /** As in `adminNamePattern`. */
 const nameCharsMax = 64;

@@ -1,5 +1,5 @@
-import { isLicError } from './errors.ts';
-import type { Runtime, Timer } from './runtime.ts';
+import { isLicError } from '../errors.ts';
+import type { Runtime, Timer } from '../runtime.ts';
 
 /** Limits of name lookups. */
 export const lookupLimits = {
