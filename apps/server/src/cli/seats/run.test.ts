@@ -27,5 +27,6 @@ it('loads few modules for a job that has an agent', () => {
     '@lic/interfaces',
     '@lic/runtime',
     '@lic/runtime/internal/files',
+    '@lic/runtime/internal/pem',
   ]);
 });
