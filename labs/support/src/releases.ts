@@ -18,6 +18,7 @@ export const releases: readonly Release[] = [
   { version: '0.6.0', commit: '0c2be28912e2364d548151b90e5999cc2d833c16', ledgerVersion: 12 },
   { version: '0.7.0', commit: 'ff9044db88943060d704e9a8f31831c3f7a1a7bc', ledgerVersion: 12 },
   { version: '0.8.0', commit: '6a4e7c1c21366b5745d855674faaf82f3853713e', ledgerVersion: 13 },
+  { version: '0.9.0', commit: 'c90dc8646d4ddadf959820d460594e7d56679d58', ledgerVersion: 14 },
 ];
 
 /**

@@ -9,7 +9,7 @@ import { runLic } from '@lic/support/run-lic';
 import { sleep, until } from '@lic/support/waiting';
 import { tls } from '@lic/transport-tcp';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { between, versionOf } from '../released/releases.ts';
+import { between, selectedReleases, versionOf } from '../released/releases.ts';
 
 const seats = 2;
 const features = [
@@ -267,7 +267,8 @@ it('resumes a running seat on the new server, which ignores personal keys', { ti
   await activatedHome(vendor, key);
   const takeSeat = ['run', '--feature', 'compare', '--', process.execPath, '--version'];
   await run(takeSeat, home);
-  await customer.setUp(1, await outdatedLic()).line('Upgrade lic on all new servers');
+  if (selectedReleases.some(({ version }) => version === '0.7.0'))
+    await customer.setUp(1, await outdatedLic()).line('Upgrade lic on all new servers');
 
   await using product = productIn(home, vendor);
   const grant = await product.checkout('compare');

@@ -292,5 +292,15 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
       const count = isFrom050 ? 'uncounted' : 1;
       expect(await renewed('single')).toMatchObject({ name: 'compare', count, expiresAt: '2099-12-31' });
     });
+
+    if (release.ledgerVersion < 14) return;
+
+    it('has more reserved seats than licensed ones, which the first rule has got', async () => {
+      const { ledger } = await readBackup(join(sample, 'triad.backup'));
+      expect(ledger.overReserved?.()).toEqual([{ feature: 'review', reserved: 4, seats: 3, isOrdered: true }]);
+      expect([...ledger.grants()].filter(({ feature }) => feature === 'review')).toMatchObject([
+        { user: 'ann', count: 2 },
+      ]);
+    });
   },
 );

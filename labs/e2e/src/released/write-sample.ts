@@ -31,6 +31,7 @@ const features = [
   { name: 'units', version: '1.0', count: 10, overdraft: 1, tokens: [{ name: 'mesh', version: '4.0', tokens: 3 }] },
   { name: 'solver', version: '1.0', count: 4 },
   { name: 'starter', version: '1.0', count: 2, package: [{ name: 'plot', version: '1.0', seats: 2 }] },
+  { name: 'review', version: '1.0', count: 3 },
 ];
 
 /** Every configuration key that needs no further file. */
@@ -80,6 +81,10 @@ features:
       - { group: students }
     priority:
       - { user: ben, level: 5 }
+  review:
+    reserve:
+      - { user: ann, count: 2 }
+      - { user: ben, count: 2 }
 `;
 
 const trialFeatures = [
@@ -154,6 +159,9 @@ export async function writeSample({ name, lic, library }: Version, directory: st
     await ann.checkout(feature);
     await ben.checkout(feature);
   }
+  // Four of three seats are reserved, so the order of the rules decides who gets two.
+  await ben.checkout('review', { count: 2 }).catch(() => {});
+  await ann.checkout('review', { count: 2 });
   await ann.checkout('extra');
   await ask('reload', licensePath, await sign('extra-3', { features: extra(2, '2.0'), supersedes: ['extra-2'] }));
   await ann.consume('render', { count: 5 });
