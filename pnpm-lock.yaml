@@ -701,10 +701,10 @@ importers:
       '@lic/replication':
         specifier: workspace:*
         version: link:../shared/replication
-    devDependencies:
       '@lic/runtime':
         specifier: workspace:*
         version: link:../shared/runtime
+    devDependencies:
       '@lic/support':
         specifier: workspace:*
         version: link:../../labs/support
@@ -1209,10 +1209,10 @@ importers:
       '@lic/postgres':
         specifier: workspace:*
         version: link:../../shared/postgres
-    devDependencies:
       '@lic/runtime':
         specifier: workspace:*
         version: link:../../shared/runtime
+    devDependencies:
       '@lic/support':
         specifier: workspace:*
         version: link:../../../labs/support

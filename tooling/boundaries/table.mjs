@@ -12,7 +12,7 @@ export const mayImport = {
   'packages/shared/runtime': ['packages/interfaces'],
   'packages/core': ['packages/interfaces'],
   'packages/consensus': ['packages/interfaces', 'packages/shared/replication', 'packages/shared/runtime'],
-  'packages/consensus-etcd': ['packages/interfaces', 'packages/shared/replication'],
+  'packages/consensus-etcd': ['packages/interfaces', 'packages/shared/replication', 'packages/shared/runtime'],
   'packages/integrations/directory-ldap': ['packages/interfaces'],
   'packages/integrations/oidc': ['packages/interfaces', 'packages/shared/sockets', 'packages/shared/runtime'],
   'packages/shared/replication': ['packages/interfaces', 'packages/shared/runtime'],
@@ -58,6 +58,7 @@ export const mayImport = {
     'packages/vendor-side/hosting',
     'packages/interfaces',
     'packages/shared/postgres',
+    'packages/shared/runtime',
   ],
   'packages/vendor-side/office-postgres': [
     'packages/interfaces',

@@ -1,5 +1,6 @@
 import { errorMessage, LicError, type SharedJoin } from '@lic/interfaces';
-import { Gateway, pause } from './gateway/gateway.ts';
+import { sleep } from '@lic/runtime/internal/async';
+import { Gateway } from './gateway/gateway.ts';
 import { EtcdRefusal } from './gateway/refusal.ts';
 import { createdAt, put, read, transact } from './gateway/transaction.ts';
 import { keysOf } from './keys.ts';
@@ -39,7 +40,7 @@ export async function joinTriad(settings: EtcdSettings, join: SharedJoin): Promi
           );
         if (error instanceof LicError && error.code === 'CONSENSUS_REFUSED') throw error;
         join.onWaiting(`The server waits for etcd: ${errorMessage(error)}`);
-        await pause(runtime, askMs / 4, signal);
+        await sleep(runtime, askMs / 4, { signal });
         signal.throwIfAborted();
       }
     }

@@ -1,6 +1,7 @@
 // When a server pulls its license from the vendor. All functions are pure, and all times are in ms.
 import { paidCount, type SeatTimeline, stepCount } from '@lic/core';
 import { dayMs } from '@lic/interfaces';
+import { backoff } from '@lic/runtime/internal/async';
 
 const minuteMs = 60_000;
 /** It gives a triad time to elect a leader, and keeps a server that crashes at each start from pulling. */
@@ -35,7 +36,7 @@ export function isNearExpiry(timelines: readonly SeatTimeline[], timeMs: number)
  */
 export function pullWaitMs(state: PullState, jitter: number): number {
   const regularMs = state.isNearExpiry ? 60 * minuteMs : dayMs;
-  const laterMs = state.failures === 0 ? regularMs : Math.min(minuteMs * 2 ** (state.failures - 1), retryMsMax);
+  const laterMs = state.failures === 0 ? regularMs : backoff(state.failures - 1, { min: minuteMs, max: retryMsMax });
   return (state.hasTried ? laterMs : firstWaitMs) * (0.7 + 0.2 * jitter);
 }
 

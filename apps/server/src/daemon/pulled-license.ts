@@ -3,6 +3,7 @@ import { addLicenses, type License, parseLicense, splitLicenses } from '@lic/cor
 import { startText } from '@lic/core/internal';
 import { errorMessage, type Logger, type Runtime } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
+import { backoff } from '@lic/runtime/internal/async';
 
 /** How often the saved file and the clock are read. */
 const pollMs = 10_000;
@@ -123,7 +124,7 @@ export class PulledLicense {
       logger[level]('a pulled license could not be loaded', { reason: errorMessage(error) });
       waiting.failures++;
     }
-    const retryMs = Math.min(retryMsMin * 2 ** (waiting.failures - 1), retryMsMax);
+    const retryMs = backoff(waiting.failures - 1, { min: retryMsMin, max: retryMsMax });
     waiting.nextTryMs = runtime.monotonic() + (waiting.failures === 0 ? recheckMs : retryMs);
   }
 

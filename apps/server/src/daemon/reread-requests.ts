@@ -5,6 +5,7 @@ import { access, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseBySchema } from '@lic/core';
 import { errorCode, errorMessage, LicError, type Runtime } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 import { replaceFile } from '../files/replace-file.ts';
 
@@ -68,7 +69,7 @@ export async function requestReread(data: string, runtime: Runtime): Promise<Rer
   });
   const untilMs = runtime.monotonic() + rereadMsMax;
   while (runtime.monotonic() < untilMs) {
-    await new Promise<void>((resolve) => runtime.setTimer(askerPollMs, resolve));
+    await sleep(runtime, askerPollMs);
     const outcome = (await exists(request)) ? undefined : await readAnswer(answer).catch(() => undefined);
     if (outcome !== undefined) return outcome;
   }

@@ -1,4 +1,5 @@
 import { errorMessage, isPassing, LicError, type Logger, type Runtime } from '@lic/interfaces';
+import { backoffAfter, sleep } from '@lic/runtime/internal/async';
 
 /** The backoff after a transient error. It doubles with each failure. */
 const retryMs = { min: 500, max: 30_000 } as const;
@@ -22,7 +23,7 @@ export async function retryStartup<Value>(
   const stopping = stopped.then(() => {
     isStopped = true;
   });
-  for (let pauseMs: number = retryMs.min; ; pauseMs = Math.min(2 * pauseMs, retryMs.max)) {
+  for (let pauseMs: number = retryMs.min; ; pauseMs = backoffAfter(pauseMs, retryMs)) {
     try {
       return await work();
     } catch (error) {
@@ -30,8 +31,7 @@ export async function retryStartup<Value>(
       if (parts.retriesStart === false)
         throw new LicError('NO_SERVER', `This server can't start yet: ${errorMessage(error)}`);
       logger.error('this server cannot start yet; trying again', { reason: errorMessage(error), pauseMs });
-      const pause = new Promise<void>((resolve) => void runtime.setTimer(pauseMs, resolve));
-      await Promise.race([pause, stopping]);
+      await Promise.race([sleep(runtime, pauseMs), stopping]);
     }
   }
 }

@@ -2,6 +2,7 @@
 // its thread and can't be cancelled. So each other user of the pool makes one call at a time: the usage record, the
 // license files, a reread, the view of the site, and the metrics. libuv gives name lookups at most half of the pool.
 import type { Runtime } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import { exitWithoutThreads } from '../output/background-output.ts';
 
 /** Enough for the log while all other users hang. Node's default is 4. */
@@ -18,8 +19,7 @@ export function enlargeThreadPool(): void {
 /** Exits with this code once the pool is idle, or by a signal if a call hangs. */
 export async function exitSoon(code: number, runtime: Runtime): Promise<never> {
   const untilMs = runtime.monotonic() + exitWaitMs;
-  while (isPoolBusy() && runtime.monotonic() < untilMs)
-    await new Promise<void>((resolve) => runtime.setTimer(pollMs, resolve));
+  while (isPoolBusy() && runtime.monotonic() < untilMs) await sleep(runtime, pollMs);
   return exitNow(code);
 }
 

@@ -3,6 +3,7 @@ import { parseBySchema, splitLicenses, type UsageLines } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
 import { type VerbResult, verbResults } from '@lic/protocol/api';
 import { runtime } from '@lic/runtime';
+import { sleep } from '@lic/runtime/internal/async';
 import { markOf } from '@lic/server-app';
 import { printError } from '../output/print.ts';
 import { connect, tokenMissing, unwrapped } from './requests.ts';
@@ -115,6 +116,6 @@ export async function readCommittedPage(connection: ServerConnection, token: str
         'USAGE_RECORD_BEHIND',
         `The server has only ${page.records} usage records, and the log has more. lic status says why.`,
       );
-    await new Promise<void>((resolve) => runtime.setTimer(pauseMs, resolve));
+    await sleep(runtime, pauseMs);
   }
 }

@@ -1,4 +1,5 @@
 import { runtime } from '@lic/runtime';
+import { sleep } from '@lic/runtime/internal/async';
 
 /** A flag by which the user asks for the debugger. */
 const inspectFlag = /--inspect(?:[-_](?:brk|wait))?(?:[=\s]|$)/;
@@ -15,7 +16,7 @@ export async function closeUnaskedDebugger(): Promise<void> {
   if (!process.features.inspector || flags.some((flag) => inspectFlag.test(flag))) return;
   // Node handles the signal a second time in the first iteration of the event loop, which would open the debugger
   // again.
-  await new Promise<void>((resolve) => void runtime.setTimer(0, resolve));
+  await sleep(runtime, 0);
   const inspector = process.getBuiltinModule('node:inspector');
   if (inspector.url() !== undefined) inspector.close();
 }

@@ -1,6 +1,7 @@
 import { raft } from '@lic/consensus';
 import { ed25519Scheme, type Ledger } from '@lic/core';
 import { LicError, silentLogger } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import { createServer, type Server, type ServerOptions } from '@lic/server-app';
 import { createMemoryLogStore, MemoryDisk } from '@lic/testkit';
 import { tcp } from '@lic/transport-tcp';
@@ -88,6 +89,6 @@ async function untilOpen(server: Server): Promise<void> {
     if (state === 'in-control' && ledger.summary().isOpen) return;
     if (runtime.monotonic() > untilMs)
       throw new LicError('TIMEOUT', `The test server is still ${state} after ${startMsMax / 1000} s.`);
-    await new Promise<void>((resolve) => runtime.setTimer(pollMs, resolve));
+    await sleep(runtime, pollMs);
   }
 }

@@ -13,6 +13,7 @@ import { open, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { encodeBase64url } from '@lic/core';
 import { errorCode, LicError, type Runtime, retryWhileBusy } from '@lic/interfaces';
+import { backoff, sleep } from '@lic/runtime/internal/async';
 import { moveFile, syncDirectory } from '@lic/runtime/internal/files';
 import { Stopwatch } from './stopwatch.ts';
 import { thisMachine } from './this-machine.ts';
@@ -117,7 +118,7 @@ export class SharedFile {
           `${stopwatch.advice()}Other processes kept ${this.#path} busy for ${Math.round(waitedMs / 1000)} s. Try again.`,
           { retryable: true },
         );
-      await new Promise<void>((resolve) => this.#runtime.setTimer(this.#pauseMs(count), resolve));
+      await sleep(this.#runtime, this.#pauseMs(count));
       if (await attempt()) return;
     }
   }
@@ -153,7 +154,7 @@ export class SharedFile {
 
   #pauseMs(attempt: number): number {
     const [jitter = 0] = this.#runtime.random(1);
-    return (Math.min(pauseMsMax, 2 ** attempt) * jitter) / 255;
+    return (backoff(attempt, { min: 1, max: pauseMsMax }) * jitter) / 255;
   }
 
   async #isStopped(draft: string, seenForMs: number): Promise<boolean> {

@@ -1,4 +1,5 @@
 import type { Runtime } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import { DenialError, isDenialError } from '../errors/errors.ts';
 import type { Grant } from '../grants/grant.ts';
 import type { CheckoutOptions } from '../options/options.ts';
@@ -26,7 +27,7 @@ export async function waitForSeat(
       }
     }
     if (isFirst) onQueued?.({ position: 1 });
-    await new Promise<void>((resolve) => runtime.setTimer(Math.min(retryMs, untilMs - runtime.monotonic()), resolve));
+    await sleep(runtime, Math.min(retryMs, untilMs - runtime.monotonic()));
     signal?.throwIfAborted();
   }
 }

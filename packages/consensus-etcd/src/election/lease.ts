@@ -1,5 +1,6 @@
 import type { Logger, Runtime, Timer } from '@lic/interfaces';
-import { type Gateway, pause } from '../gateway/gateway.ts';
+import { sleep } from '@lic/runtime/internal/async';
+import type { Gateway } from '../gateway/gateway.ts';
 
 /** This server's clock may be slower than etcd's by this fraction. */
 const clockDrift = 0.05;
@@ -77,7 +78,7 @@ export class Lease {
       } catch (error) {
         if (!signal.aborted) logger.debug('the lease on etcd was not extended', { err: error });
       }
-      if (this.#id !== null || id === null) await pause(runtime, everyMs, signal);
+      if (this.#id !== null || id === null) await sleep(runtime, everyMs, { signal });
     }
   }
 

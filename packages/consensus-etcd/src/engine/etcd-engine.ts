@@ -12,11 +12,12 @@ import {
   type Timer,
 } from '@lic/interfaces';
 import { Applier, type Engine, type EngineEvents } from '@lic/replication';
+import { sleep } from '@lic/runtime/internal/async';
 import { ElectionDriver } from '../election/election-driver.ts';
 import { Heartbeats } from '../election/heartbeats.ts';
 import { Lease } from '../election/lease.ts';
 import { offerLeadership } from '../election/transfer-offer.ts';
-import { Gateway, pause } from '../gateway/gateway.ts';
+import { Gateway } from '../gateway/gateway.ts';
 import { type Keys, keysOf } from '../keys.ts';
 import { decodeMembers, encodeMembers } from '../log/batch.ts';
 import { LogFeed } from '../log/log-feed.ts';
@@ -252,7 +253,7 @@ export class EtcdEngine<Result> implements Engine {
     await writer.drained();
     const place = { gateway: this.#gateway, keys: this.#keys };
     const withdraw = await offerLeadership({ ...place, term, signal, to, index: this.#lastIndex });
-    await pause(runtime, Math.max(0, endsAt - runtime.monotonic()), signal);
+    await sleep(runtime, Math.max(0, endsAt - runtime.monotonic()), { signal });
     if (!signal.aborted) this.#feed.see(await withdraw());
   }
 

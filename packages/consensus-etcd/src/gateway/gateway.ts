@@ -1,5 +1,6 @@
 import type { ClientRequest } from 'node:http';
-import { errorMessage, isLicError, LicError, type Logger, type Runtime, type Timer } from '@lic/interfaces';
+import { errorMessage, isLicError, LicError, type Logger, type Runtime } from '@lic/interfaces';
+import { backoff, sleep } from '@lic/runtime/internal/async';
 import type { EtcdSettings } from '../options.ts';
 import { Exchange } from './exchange.ts';
 import { EtcdRefusal, readAnswer } from './refusal.ts';
@@ -89,7 +90,7 @@ export class Gateway {
     for (let attempt = 0; ; attempt += 1) {
       const round = Math.floor(attempt / endpoints.length);
       if (attempt > 0 && attempt % endpoints.length === 0)
-        await this.#pause(Math.min(5 * 2 ** round, pauseMsMax), signal);
+        await sleep(this.#runtime, backoff(round, { min: 5, max: pauseMsMax }), { signal });
       const sentAt = this.#runtime.monotonic();
       if (signal?.aborted || enough?.aborted || sentAt >= end) throw silent(this.#trouble ?? 'the call was given up');
       const timeoutMs = Math.max(attemptMs, this.#timeouts.for(text.length)) * 2 ** Math.min(round, 10);
@@ -198,28 +199,9 @@ export class Gateway {
     }
     return this.#token;
   }
-
-  #pause(forMs: number, signal: AbortSignal | undefined): Promise<void> {
-    return pause(this.#runtime, forMs, signal);
-  }
 }
 
 const authenticatePath = '/v3/auth/authenticate';
-
-/** Waits, at most until `signal` aborts. */
-export function pause(runtime: Runtime, forMs: number, signal?: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    let timer: Timer | undefined;
-    const done = () => {
-      timer?.cancel();
-      signal?.removeEventListener('abort', done);
-      resolve();
-    };
-    if (signal?.aborted) return resolve();
-    timer = runtime.setTimer(forMs, done);
-    signal?.addEventListener('abort', done, { once: true });
-  });
-}
 
 function silent(why: string): LicError {
   return new LicError('ETCD_SILENT', `No member of etcd has answered in time: ${why}.`, { retryable: true });

@@ -2,6 +2,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { LicError, type Runtime } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import { Exchange } from '../gateway/exchange.ts';
 
 /**
@@ -87,7 +88,7 @@ export class LocalMember {
           'ETCD_SILENT',
           `etcd at ${this.endpoint} has no leader after ${withinMs} ms:\n${this.output}`,
         );
-      await new Promise<void>((resolve) => void runtime.setTimer(retryMs, resolve));
+      await sleep(runtime, retryMs);
     }
   }
 

@@ -1,6 +1,7 @@
 import { errorMessage, isLicError, type LogEntry, type Logger, type Runtime } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import { type ElectionView, nothingKnown, viewOf, viewWith, viewWithout } from '../election/election-view.ts';
-import { type Gateway, pause } from '../gateway/gateway.ts';
+import type { Gateway } from '../gateway/gateway.ts';
 import { type Compare, createdAt, exists, type KeyValue, read, transact } from '../gateway/transaction.ts';
 import { type KeyEvent, watch } from '../gateway/watch.ts';
 import { firstIndexIn, type Keys } from '../keys.ts';
@@ -137,7 +138,7 @@ export class LogFeed {
         if (isLicError(error, 'LOG_DAMAGED')) this.#refuse(errorMessage(error));
         onCurrent(false);
         logger.debug('the log in etcd can not be read now', { why: errorMessage(error) });
-        await pause(runtime, retryMs, signal);
+        await sleep(runtime, retryMs, { signal });
       }
     }
   }

@@ -1,5 +1,6 @@
 import type { Logger, LogStore, Runtime, StateMachine } from '@lic/interfaces';
 import { Applier, type EngineEvents } from '@lic/replication';
+import { sleep } from '@lic/runtime/internal/async';
 import type { RaftInput, Ready } from '../core/inputs.ts';
 import { isResetting, termAt } from '../core/log.ts';
 import { configurationAt } from '../core/membership.ts';
@@ -55,7 +56,7 @@ export class MachineDriver<Result> {
       // the leader's silence for a failure. The pause lets the links write.
       onPreparing: () => {
         step({ kind: 'stalling' });
-        return new Promise((resolve) => runtime.setTimer(0, resolve));
+        return sleep(runtime, 0);
       },
       onPreparedApplied: (forMs) => step({ kind: 'stalled', forMs }),
       onRefused: parts.onRefused,

@@ -1,4 +1,5 @@
 import { errorMessage, isPassing, type LogStore, type Runtime, type StateMachine } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import { throttled } from './throttle.ts';
 
 /** The delay before the restore of a temporarily unreadable snapshot starts again. Milliseconds. */
@@ -54,9 +55,7 @@ export class SnapshotRestorer<Result> {
         if (!isPassing(error)) throw error;
         if (this.#isStopped) return 0;
         onWaiting(errorMessage(error));
-        await new Promise<void>((resolve) => {
-          runtime.setTimer(retryMs, resolve);
-        });
+        await sleep(runtime, retryMs);
       }
     }
   }

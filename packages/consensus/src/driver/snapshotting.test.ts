@@ -1,4 +1,5 @@
 import { type Runtime, type SnapshotMeta, silentLogger } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import { createMemoryLogStore, createVirtualWorld, MemoryDisk } from '@lic/testkit';
 import { expect, it } from 'vitest';
 import { Snapshotting } from './snapshotting.ts';
@@ -88,7 +89,7 @@ it('staggers large snapshots among servers that started from the same one', { ta
 it('leaves half of the time to commands, until the server stops', async () => {
   const slow = async function* (runtime: Runtime): AsyncGenerator<Uint8Array> {
     for (let chunk = 0; chunk < 10; chunk++) {
-      await new Promise<void>((resolve) => runtime.setTimer(100, resolve));
+      await sleep(runtime, 100);
       yield new Uint8Array(1);
     }
   };

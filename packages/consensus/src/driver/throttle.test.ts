@@ -1,3 +1,4 @@
+import { sleep } from '@lic/runtime/internal/async';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';
 import { throttled } from './throttle.ts';
@@ -16,7 +17,7 @@ async function readAt(rests: readonly number[]): Promise<readonly number[]> {
     };
     for await (const { length } of throttled(chunks(), runtime, (chunk) => rests[chunk.length]!)) {
       at[length] = Math.round(runtime.monotonic() - begunMs);
-      await new Promise<void>((resolve) => runtime.setTimer(workMs, resolve));
+      await sleep(runtime, workMs);
     }
   };
   const reading = read();

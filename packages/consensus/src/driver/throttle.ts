@@ -1,4 +1,5 @@
 import type { Runtime } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 
 /**
  * Yields the same chunks with pauses, which leave CPU and disk to other work. For each chunk, `pauseFactorOf` returns
@@ -12,10 +13,7 @@ export async function* throttled(
   let resumedMs = runtime.monotonic();
   for await (const chunk of chunks) {
     const pauseMs = pauseFactorOf(chunk) * (runtime.monotonic() - resumedMs);
-    if (pauseMs > 0)
-      await new Promise<void>((resolve) => {
-        runtime.setTimer(pauseMs, resolve);
-      });
+    if (pauseMs > 0) await sleep(runtime, pauseMs);
     resumedMs = runtime.monotonic();
     yield chunk;
   }

@@ -1,6 +1,7 @@
 import { LicError } from '@lic/interfaces';
 import { noticesOf, type StatusReport } from '@lic/protocol';
 import type { ApiAccess } from '@lic/protocol/api';
+import { sleep } from '@lic/runtime/internal/async';
 import type { ApiContext } from './exchanges.ts';
 import { failureOf, utf8 } from './responses.ts';
 import { httpTiming } from './timing.ts';
@@ -68,8 +69,7 @@ export class StatusFeed {
 
   async #ask(access: ApiAccess, afterMs: number): Promise<State> {
     const { runtime } = this.#context;
-    if (afterMs > 0)
-      await new Promise<void>((resolve) => void runtime.setTimer(afterMs, resolve, { keepAlive: false }));
+    if (afterMs > 0) await sleep(runtime, afterMs, { keepAlive: false });
     this.#state = stateOf(await access.status(), this.#state);
     this.#dueMs = runtime.monotonic() + httpTiming.eventEveryMs;
     return this.#state;

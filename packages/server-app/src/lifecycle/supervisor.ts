@@ -8,6 +8,7 @@ import {
   type Transport,
 } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
+import { backoffAfter } from '@lic/runtime/internal/async';
 import type { RestartRequest, SupervisorHandle } from '../cluster/replica/restart-request.ts';
 import type { ServerReadings } from '../observe/metrics/server-readings.ts';
 import { RefusingProxies } from '../observe/watchers/refusing-proxies.ts';
@@ -66,7 +67,7 @@ export class ServerSupervisor implements Server {
    * again.
    */
   async start(): Promise<void> {
-    for (let pauseMs: number = retryMs.min; ; pauseMs = Math.min(2 * pauseMs, retryMs.max)) {
+    for (let pauseMs: number = retryMs.min; ; pauseMs = backoffAfter(pauseMs, retryMs)) {
       try {
         await this.#server.start();
         return;
@@ -179,7 +180,7 @@ export class ServerSupervisor implements Server {
     logger.warn('this server is restarted in its process', { why: request.why });
     await last.end({ handover: true, request });
     let isPrepared = false;
-    for (let pauseMs: number = retryMs.min; !this.#isOver; pauseMs = Math.min(2 * pauseMs, retryMs.max)) {
+    for (let pauseMs: number = retryMs.min; !this.#isOver; pauseMs = backoffAfter(pauseMs, retryMs)) {
       try {
         if (!isPrepared) await request.prepare();
         isPrepared = true;

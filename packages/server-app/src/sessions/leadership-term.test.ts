@@ -1,5 +1,6 @@
 import { type Denial, recoverVersion } from '@lic/core';
 import { silentLogger } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it, vi } from 'vitest';
 import { ownBehaviour } from '../lifecycle/composition/own-behaviour.ts';
@@ -27,7 +28,7 @@ function waitingLeader() {
     createSessions: () => ({ stop() {} }),
     async propose({ kind }: { kind: string }) {
       proposed.push(kind);
-      await new Promise<void>((resolve) => runtime.setTimer(commitMs, resolve));
+      await sleep(runtime, commitMs);
       if (failing.has(kind)) throw new Error('The log is busy.');
       return { reply: { kind: 'ok' } };
     },

@@ -1,5 +1,6 @@
 import { usageSignedBytes } from '@lic/core';
 import { errorCode, type Timer } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import type { MemberContext } from '../cluster/replica/context.ts';
 import { createPropose, type Propose } from '../cluster/replica/propose.ts';
 import type { ProposalGate } from '../edge/proposal-gate.ts';
@@ -127,7 +128,7 @@ export class UsageSigner {
       await this.#signFor(waiters).catch((error: unknown) => {
         for (const { reject } of waiters) reject(error);
       });
-      await new Promise<void>((resolve) => runtime.setTimer(signPauseMs, resolve, { keepAlive: false }));
+      await sleep(runtime, signPauseMs, { keepAlive: false });
     }
     this.#isServingWaiters = false;
   }

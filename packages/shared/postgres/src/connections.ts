@@ -1,4 +1,5 @@
 import { runtime } from '@lic/runtime';
+import { sleep } from '@lic/runtime/internal/async';
 import type postgres from 'postgres';
 import { Fault } from './faults.ts';
 import type { Comparison, Guard } from './guard.ts';
@@ -40,7 +41,7 @@ export class Connections {
       } catch (error) {
         const isFull = error instanceof Fault && error.kind === 'full';
         if (!isFull || runtime.monotonic() >= deadlineMs) throw error;
-        await new Promise<void>((resolve) => runtime.setTimer(fullPauseMs, resolve));
+        await sleep(runtime, fullPauseMs);
       }
     }
   }

@@ -1,6 +1,7 @@
 import type { LicError, Runtime } from '@lic/interfaces';
 import { Database, durabilityWarnings, settingsOf, whyTooOld } from '@lic/postgres';
 import { runtime as systemRuntime } from '@lic/runtime';
+import { KeyedMutex } from '@lic/runtime/internal/async';
 import {
   type Journal,
   type JournalScope,
@@ -12,7 +13,6 @@ import {
   type RestoreState,
   type RestoreWatch,
   type StoredItem,
-  Turns,
   termsOf,
 } from '@lic/vendor/store';
 import { exportTables, importTables } from './copy.ts';
@@ -52,7 +52,7 @@ export class PostgresStore extends OfficeStore {
   readonly #guard: OfficeGuard;
   readonly #journals: Journals;
   /** The changes of one customer use one connection at a time. */
-  readonly #turns = new Turns();
+  readonly #turns = new KeyedMutex();
 
   /** Refers to the office at a `postgres://` URL, without connecting yet. Throws `USAGE` if the URL is invalid. */
   constructor(url: string, { runtime = systemRuntime, idleMs = 20_000, ...options }: PostgresStoreOptions = {}) {

@@ -1,5 +1,6 @@
 import { plain } from '@lic/interfaces';
 import type { Estimate, FeatureUse } from '@lic/protocol/api';
+import { sleep } from '@lic/runtime/internal/async';
 import { useState } from 'preact/hooks';
 import type { Endpoint, Query } from '../../api/endpoint.ts';
 import { poolKey } from '../../api/pools.ts';
@@ -28,7 +29,7 @@ async function estimate(endpoint: Endpoint, query: Query, signal: AbortSignal, o
     const { progress, pools } = await endpoint.get('usage/estimate', query, signal);
     if (pools !== undefined) return pools;
     onProgress(progress);
-    await new Promise<void>((resolve) => void clock.setTimer(pauseMs, resolve));
+    await sleep(clock, pauseMs);
   }
 }
 

@@ -4,6 +4,7 @@ import { isLicError, LicError } from '@lic/interfaces';
 import type { SignInRequest } from '@lic/protocol';
 import { type VerbResult, verbResults } from '@lic/protocol/api';
 import { runtime } from '@lic/runtime';
+import { sleep } from '@lic/runtime/internal/async';
 import { isLoginRedirect } from '../../config/sign-in-config.ts';
 import { plain, printError, style } from '../../output/print.ts';
 import { listenForRedirect } from './loopback-redirect.ts';
@@ -65,7 +66,7 @@ export async function signInByDevice({ key, ask }: LoginFlow): Promise<SignedIn>
   printError(`The code is ${style('bold', plain(device.userCode), process.stderr)}`);
   const endMs = runtime.monotonic() + device.expiresInMs;
   for (let pauseMs = device.intervalMs; runtime.monotonic() + pauseMs < endMs; ) {
-    await new Promise<void>((resolve) => void runtime.setTimer(pauseMs, resolve));
+    await sleep(runtime, pauseMs);
     const result = parseBySchema(
       verbResults.signInFinish,
       await ask({ verb: 'signInFinish', key, flow: { ticket: device.ticket } }).catch(slowDownIfPassing),

@@ -1,10 +1,10 @@
 import { errorMessage, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import { sleep } from '@lic/runtime/internal/async';
 import { encryptKey, type MungeOptions, writeComment } from '../../jobs/slurm/job-comment.ts';
 import { answerGraceMs, JobFiles, jobOf, pollMs } from '../../jobs/slurm/job-files.ts';
 import { componentsOf, newRequest } from '../../jobs/slurm/job-request.ts';
 import { jobVariable } from '../../jobs/slurm/job-variables.ts';
-import { pause } from '../../jobs/slurm/pause.ts';
 import { readSlurmConfig } from '../../jobs/slurm/slurm-config.ts';
 import { findJob } from '../../jobs/slurm/slurm-jobs.ts';
 import { SlurmLoop } from '../../jobs/slurm/slurm-loop.ts';
@@ -64,7 +64,7 @@ async function comment(id: string, text: string): Promise<void> {
 }
 
 async function untilBooked(files: JobFiles, run: string, forMs: number): Promise<void> {
-  for (const untilMs = runtime.monotonic() + forMs; runtime.monotonic() < untilMs; await pause(pollMs)) {
+  for (const untilMs = runtime.monotonic() + forMs; runtime.monotonic() < untilMs; await sleep(runtime, pollMs)) {
     const answer = await files.answerOf(run);
     if (answer?.refusal !== undefined) throw new LicError('NOT_BOOKED', answer.refusal);
     if (answer !== undefined) return;

@@ -3,6 +3,7 @@ import { dirname, resolve } from 'node:path';
 import { checkedVendorUrl } from '@lic/client/internal';
 import { isLicError, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import { sleep } from '@lic/runtime/internal/async';
 import type { ServerBody } from '@lic/vendor';
 import { enlargeThreadPool } from '../../daemon/thread-pool.ts';
 import { fileKinds } from '../../files/file-kinds.ts';
@@ -171,7 +172,7 @@ async function replaceServer(run: Run, sale: TimedSale): Promise<Configured> {
       const applicant = { licensed: sale.servers, identity: await machine.identity() };
       throw new LicError('NEEDS_CLERK', adviceByMail(outcome.wanted, applicant, machine.layout));
     }
-    await new Promise<void>((resolve) => runtime.setTimer(replacementPollMs, resolve));
+    await sleep(runtime, replacementPollMs);
   }
 }
 

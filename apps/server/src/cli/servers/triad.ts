@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { featureNames, type LicenseFeature } from '@lic/core';
 import { runtime } from '@lic/runtime';
+import { sleep } from '@lic/runtime/internal/async';
 import type { ServerConfigFile } from '../../config/server-config.ts';
 import { readableLogEnd } from '../../daemon/logging/readable-log.ts';
 import { countText } from '../../output/feature-terms.ts';
@@ -146,7 +147,7 @@ async function untilLeader(
     const report = bestReport(await watch.ask());
     if (report?.quorum === true && report.inControl !== null && report.licenseHash !== null)
       return { inControl: report.inControl, isOpen: report.open };
-    await new Promise<void>((resolve) => void runtime.setTimer(pollMs, resolve));
+    await sleep(runtime, pollMs);
   }
   return undefined;
 }

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import type { Runtime } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import type { Program } from './program.ts';
 import { systemProgram } from './windows-command.ts';
 
@@ -39,7 +40,7 @@ export async function stopOnWindows(
   const hasWindow = await send();
   if (hasWindow && !kills) return;
   if (!hasWindow) await send('/t');
-  await new Promise<void>((resolve) => runtime.setTimer(graceMs, resolve, { keepAlive: false }));
+  await sleep(runtime, graceMs, { keepAlive: false });
   if (!(await send('/f', '/t'))) program.signal('SIGKILL');
 }
 

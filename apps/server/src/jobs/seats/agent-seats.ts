@@ -1,6 +1,7 @@
 import { connect, type Socket } from 'node:net';
 import { errorCode, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import { sleep } from '@lic/runtime/internal/async';
 import type { Purpose } from '../../remote/server-list.ts';
 import { readLines } from './agent-lines.ts';
 import type { GrantFacts, HeldSeats, QueuePlace, Refusal, SeatEvent, TakeOptions } from './held-seats.ts';
@@ -144,7 +145,7 @@ async function connectWithRetries(path: string): Promise<Socket> {
       return await connectOnce(path);
     } catch (error) {
       if (errorCode(error) !== 'EAGAIN' || runtime.monotonic() > untilMs) throw noAgent(path, errorCode(error));
-      await new Promise<void>((resolve) => runtime.setTimer(retryEveryMs, resolve));
+      await sleep(runtime, retryEveryMs);
     }
   }
 }

@@ -1,11 +1,11 @@
 import { SerialQueue } from '@lic/overload';
 import { runtime } from '@lic/runtime';
+import { sleep } from '@lic/runtime/internal/async';
 import type { Refusal } from '../seats/held-seats.ts';
 import { type AvailableSeats, availableSeats } from './available-seats.ts';
 import { ownComment, writeComment } from './job-comment.ts';
 import type { JobRequest } from './job-files.ts';
 import { identityOf } from './job-request.ts';
-import { pause } from './pause.ts';
 import { runCommand } from './slurm-commands.ts';
 import type { SlurmConfig } from './slurm-config.ts';
 import { findJob, type SlurmJob } from './slurm-jobs.ts';
@@ -71,7 +71,7 @@ export class PolicyHolds {
     const graceEndMs = runtime.now() + graceIntervals * config.interval;
     const untilMs = Math.min(request.untilMs - config.interval, job.canRequeue ? graceEndMs : request.untilMs);
     while (canFit && passingCodes.includes(refusal.code) && runtime.now() < untilMs) {
-      await pause(config.interval);
+      await sleep(runtime, config.interval);
       signal.throwIfAborted();
       // The wait outlasts an election.
       if (await this.#allows(identity, seats).catch(() => false)) refusal = await book();

@@ -1,11 +1,12 @@
 import type { ClientOptions } from '@lic/client';
 import { errorMessage } from '@lic/interfaces';
+import { runtime } from '@lic/runtime';
+import { sleep } from '@lic/runtime/internal/async';
 import type { Routed } from '../../remote/routed-clients.ts';
 import { clientOptions, forSeats, listServers, resolveAccess } from '../../remote/server-list.ts';
 import { JobBooking } from './job-booking.ts';
 import { type JobAnswer, JobFiles, type JobRequest, jobOf, pollMs } from './job-files.ts';
 import { componentsOf, newRequest } from './job-request.ts';
-import { pause } from './pause.ts';
 import { PolicyHolds } from './policy-holds.ts';
 import { runCommand, show } from './slurm-commands.ts';
 import type { SlurmConfig } from './slurm-config.ts';
@@ -74,7 +75,7 @@ export class SlurmLoop {
       const outcome = await work().then(() => undefined, errorMessage);
       if (outcome !== failure) this.#log(outcome === undefined ? `${what} works again` : `${what}: ${outcome}`);
       failure = outcome;
-      await pause(everyMs);
+      await sleep(runtime, everyMs);
     }
   }
 

@@ -1,4 +1,5 @@
 import { runtime } from '@lic/runtime';
+import { sleep } from '@lic/runtime/internal/async';
 import { plain, print } from '../../output/print.ts';
 
 /** Repeats an attempt until it returns an object. A text says what it waits for, and is printed when it changes. */
@@ -11,6 +12,6 @@ export async function waitFor<Value extends object>(
     if (typeof outcome !== 'string') return outcome;
     if (outcome !== shown) print(plain(outcome));
     shown = outcome;
-    await new Promise<void>((resolve) => runtime.setTimer(pollMs, resolve));
+    await sleep(runtime, pollMs);
   }
 }

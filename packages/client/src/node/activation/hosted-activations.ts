@@ -1,4 +1,5 @@
 import { errorMessage, LicError, type Logger, type Runtime } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import { runSerially } from '../../stores/run-serially.ts';
 import type { Activation } from './activation.ts';
 import type { Attempt, Attempts } from './attempts.ts';
@@ -160,7 +161,7 @@ export class HostedActivations {
     if (isNew) await this.refresh(record, atMs, false, cause).catch(() => {});
     else if (hasPause(cause))
       while (!closed.aborted && attempts.isRunning(await attempts.read(record)))
-        await new Promise<void>((resolve) => runtime.setTimer(refreshTiming.pollMs, resolve, { keepAlive: false }));
+        await sleep(runtime, refreshTiming.pollMs, { keepAlive: false });
     await this.keys();
     const { code, message = '', issuedAtMs } = await attempts.read(key.record);
     if (code !== undefined) return { isNew, error: verdictError(code, message) };

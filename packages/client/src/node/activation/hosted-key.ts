@@ -1,5 +1,6 @@
 import { errorCode, errorMessage, isLicError, LicError, type Runtime } from '@lic/interfaces';
 import { serversVariable } from '@lic/protocol';
+import { backoffAfter } from '@lic/runtime/internal/async';
 import { ClientError } from '../../errors/errors.ts';
 import type { HostedRecord } from './hosted-record.ts';
 import { refreshTiming } from './refresh-schedule.ts';
@@ -31,7 +32,7 @@ export const restMs = { due: refreshTiming.hourMs, wanted: hostedTiming.pauseMsM
 
 /** The pause after a request for an outdated record. `lastMs` is the pause of the last hour, or 0. */
 export function nextPauseMs(lastMs: number, runtime: Runtime): number {
-  const fullMs = Math.min(Math.max(2 * lastMs, hostedTiming.pauseMsMin), hostedTiming.pauseMsMax);
+  const fullMs = backoffAfter(lastMs, { min: hostedTiming.pauseMsMin, max: hostedTiming.pauseMsMax });
   // The users of one outage should not all ask again in the same second.
   const [byte = 0] = runtime.random(1);
   return fullMs - Math.floor((fullMs / 5) * (byte / 256));

@@ -1,4 +1,5 @@
 import type { Runtime, Timer } from '@lic/interfaces';
+import { backoffAfter, sleep } from '@lic/runtime/internal/async';
 import type { Attempt, Attempts } from './attempts.ts';
 import type { CheckedRecord, RecordStore, StoredRecord } from './record-store.ts';
 import { waitAtMost, waitWhileClosing } from './wait-at-most.ts';
@@ -38,7 +39,7 @@ interface Records {
 
 /** The pause that a request after a denial begins. */
 const nextPauseMs = ({ pauseMs = 0 }: Attempt): number =>
-  Math.min(Math.max(2 * pauseMs, refreshTiming.pauseMsMin), refreshTiming.hourMs);
+  backoffAfter(pauseMs, { min: refreshTiming.pauseMsMin, max: refreshTiming.hourMs });
 
 /** This client's automatic refresh of one activation. */
 interface Flight {
@@ -157,7 +158,7 @@ export class RefreshSchedule {
           !attempts.isRunning(last) && (last.atMs ?? -Infinity) <= (seen.atMs ?? -Infinity);
         if (spent === undefined || (await this.#request(spent, Math.floor(runtime.now()), isFree))) return;
       }
-      await new Promise<void>((resolve) => runtime.setTimer(refreshTiming.pollMs, resolve, { keepAlive: false }));
+      await sleep(runtime, refreshTiming.pollMs, { keepAlive: false });
     }
   }
 

@@ -1,10 +1,11 @@
 import { errorCode, type LicError, type Runtime } from '@lic/interfaces';
+import { backoffAfter, sleep } from '@lic/runtime/internal/async';
 import { defaultTiming } from '../../logic/timing.ts';
 import { Stopwatch } from '../stopwatch.ts';
 import type { VendorRequest } from './vendor-request.ts';
 
 /** The pauses of docs/reference/activation.md, Repeated requests. */
-const pauseMs = { first: 250, max: 2000 } as const;
+const pauseMs = { min: 250, max: 2000 } as const;
 
 const busyStatuses = new Set([429, 502, 503, 504]);
 const brokenCodes = new Set(['ECONNRESET', 'ECONNABORTED', 'EPIPE']);
@@ -36,10 +37,10 @@ export async function withRepeats(
   runtime: Runtime,
   attempt: () => Promise<Outcome>,
 ): Promise<string> {
-  const { repeats } = request;
+  const { repeats, signal, keepAlive } = request;
   const withinMs = repeats?.withinMs ?? defaultTiming.controlWaitMs;
   using stopwatch = repeats && new Stopwatch(runtime);
-  for (let baseMs: number = pauseMs.first; ; baseMs = Math.min(2 * baseMs, pauseMs.max)) {
+  for (let baseMs: number = pauseMs.min; ; baseMs = backoffAfter(baseMs, pauseMs)) {
     const outcome = await attempt();
     if ('text' in outcome) return outcome.text;
     const { error, setback } = outcome;
@@ -48,25 +49,12 @@ export async function withRepeats(
     const [byte = 0] = runtime.random(1);
     const waitMs = Math.max(baseMs + (baseMs / 4) * (byte / 256), setback.kind === 'busy' ? setback.retryAfterMs : 0);
     if (stopwatch.waitedMs() + waitMs > withinMs) throw error;
-    await pause(waitMs, runtime, request);
+    await sleep(runtime, waitMs, { signal, keepAlive });
+    signal?.throwIfAborted();
   }
 }
 
 function mayRepeat({ kind }: Setback, repeats: VendorRequest['repeats']): boolean {
   if (repeats === undefined || kind === 'lasting') return false;
   return kind !== 'refusedConnection' || repeats.afterRefusedConnection === true;
-}
-
-async function pause(ms: number, runtime: Runtime, { signal, keepAlive }: VendorRequest): Promise<void> {
-  signal?.throwIfAborted();
-  await new Promise<void>((resolve) => {
-    const end = (): void => {
-      timer.cancel();
-      signal?.removeEventListener('abort', end);
-      resolve();
-    };
-    const timer = runtime.setTimer(ms, end, { keepAlive });
-    signal?.addEventListener('abort', end);
-  });
-  signal?.throwIfAborted();
 }

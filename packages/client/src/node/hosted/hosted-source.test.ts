@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { type Access, accessProofOf } from '@lic/core/internal';
 import { errorCode, errorMessage, LicError, silentLogger, type TransportFactory } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import { AnswerDelay } from '@lic/testkit/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { createServerClient } from '../../client.ts';
@@ -253,7 +254,7 @@ test.each([
   await failForLong(setUp);
   key.record = record;
   vendor.valid = second;
-  vendor.answer = () => new Promise<void>((resolve) => runtime.setTimer(500, resolve)).then(failing(code));
+  vendor.answer = () => sleep(runtime, 500).then(failing(code));
   await expect(checkout()).rejects.toThrow(text);
 });
 

@@ -2,6 +2,7 @@ import { LicError, type Logger, type Runtime } from '@lic/interfaces';
 import { limits, TokenBucket } from '@lic/overload';
 import { type Notice, notice } from '@lic/protocol';
 import { isLoopback } from '@lic/runtime/internal/addresses';
+import { sleep } from '@lic/runtime/internal/async';
 
 const { freeMax, answers, delayedMax, forgottenMs } = limits.failedAttempts;
 
@@ -69,9 +70,7 @@ export class FailedAttempts {
         retryable: true,
       });
     this.#delayed++;
-    await new Promise<void>((resolve) => {
-      this.#runtime.setTimer(failures.answers.fullAtMs - nowMs, resolve, { keepAlive: false });
-    });
+    await sleep(this.#runtime, failures.answers.fullAtMs - nowMs, { keepAlive: false });
     this.#delayed--;
   }
 

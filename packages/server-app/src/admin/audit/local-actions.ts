@@ -1,5 +1,6 @@
 import { type ActionFields, adminRoles, isActionFields, parseBySchema } from '@lic/core';
 import { errorCode, isLicError, type Timer } from '@lic/interfaces';
+import { SerialQueue } from '@lic/overload';
 import type { RecoveryRequest } from '@lic/protocol';
 import * as z from 'zod';
 import { generateId } from '../../cluster/forming/directory-record.ts';
@@ -41,7 +42,7 @@ export class LocalActions {
   readonly #parts: LocalActionsParts;
   #waiting: readonly LocalAction[] = [];
   #isRead = false;
-  #work: Promise<unknown> = Promise.resolve();
+  readonly #work = new SerialQueue();
   #timer: Timer | undefined;
   #isStopped = false;
 
@@ -66,7 +67,7 @@ export class LocalActions {
   add(request: RecoveryRequest, by: string): Promise<void> {
     const { runtime, record, logger, ledger } = this.#parts;
     const action: LocalAction = { id: generateId(runtime), ...actionOf(ledger, { request, by }) };
-    return this.#serially(async () => {
+    return this.#work.run(async () => {
       await this.#read();
       if (this.#waiting.length === 0)
         try {
@@ -86,7 +87,7 @@ export class LocalActions {
   #later(pauseMs: number): void {
     if (this.#isStopped) return;
     this.#timer?.cancel();
-    this.#timer = this.#parts.runtime.setTimer(pauseMs, () => void this.#serially(() => this.#recordAll()), {
+    this.#timer = this.#parts.runtime.setTimer(pauseMs, () => void this.#work.run(() => this.#recordAll()), {
       keepAlive: false,
     });
   }
@@ -134,12 +135,6 @@ export class LocalActions {
 
   #path(): string {
     return `${this.#parts.options.usage?.folder}/${name}`;
-  }
-
-  #serially<Result>(work: () => Promise<Result>): Promise<Result> {
-    const done = this.#work.then(work);
-    this.#work = done.catch(() => {});
-    return done;
   }
 }
 

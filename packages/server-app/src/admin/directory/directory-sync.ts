@@ -1,6 +1,6 @@
 import { errorMessage } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
-import { PeriodicTask } from '../../cluster/replica/periodic-task.ts';
+import { PeriodicTask } from '@lic/runtime/internal/async';
 import type { DirectoryOptions } from '../../options/directory-options.ts';
 import { decideUpdate, type GroupOutcome } from './group-outcome.ts';
 import { type DirectoryParts, endsInTime, GroupReader } from './group-reader.ts';

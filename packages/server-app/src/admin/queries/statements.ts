@@ -1,5 +1,6 @@
 import { encodeBase64url, type Statement, statementSignedBytes } from '@lic/core';
 import { LicError } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import type { UsageReader } from '@lic/usage';
 import * as z from 'zod';
 import type { ServerContext } from '../../cluster/replica/context.ts';
@@ -63,7 +64,7 @@ export class Statements {
     for (let waitedMs = 0; ledger.usage().records < records; waitedMs += catchUpStepMs) {
       if (waitedMs >= confirmMs)
         throw new LicError('NOT_READY', 'This server is behind the others. Ask another one.', { retryable: true });
-      await new Promise<void>((resolve) => runtime.setTimer(catchUpStepMs, resolve));
+      await sleep(runtime, catchUpStepMs);
     }
     return nowMs;
   }

@@ -1,6 +1,7 @@
 import { adminRoles, sha256Hex } from '@lic/core';
 import { errorCode, errorMessage, isLicError, LicError, type PeerId, type VerifiedToken } from '@lic/interfaces';
 import type { SignInRequest } from '@lic/protocol';
+import { sleep } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { Propose } from '../../cluster/replica/propose.ts';
@@ -129,7 +130,7 @@ export class SignInService {
   async #applied(key: string): Promise<void> {
     const { ledger, runtime } = this.#parts;
     for (let ms = 0; ms < appliedMsMax && ledger.administratorBy(key) === undefined; ms += appliedEveryMs)
-      await new Promise<void>((resolve) => void runtime.setTimer(appliedEveryMs, resolve, { keepAlive: false }));
+      await sleep(runtime, appliedEveryMs, { keepAlive: false });
   }
 
   #leader(): PeerId {

@@ -1,4 +1,5 @@
 import { LicError, type LogStore, type Member, type PeerId, type Runtime, type StoreContents } from '@lic/interfaces';
+import { SerialQueue } from '@lic/overload';
 import {
   type DirectoryRecord,
   encodeDirectoryRecord,
@@ -21,7 +22,7 @@ export class DirectoryRecordStore {
   readonly #runtime: Runtime;
   readonly #hasData: boolean;
   #record: DirectoryRecord;
-  #changes: Promise<unknown> = Promise.resolve();
+  readonly #changes = new SerialQueue();
 
   private constructor(parts: {
     readonly store: LogStore;
@@ -161,15 +162,13 @@ export class DirectoryRecordStore {
   }
 
   #change(edit: (before: DirectoryRecord) => DirectoryRecord, { always = false } = {}): Promise<DirectoryRecord> {
-    const changed = this.#changes.then(async () => {
+    return this.#changes.run(async () => {
       const after = edit(this.#record);
       if (after === this.#record && !always) return after;
       await this.#store.saveOwner(encodeDirectoryRecord(after));
       this.#record = after;
       return after;
     });
-    this.#changes = changed.catch(() => {});
-    return changed;
   }
 }
 

@@ -1,8 +1,9 @@
 import { type ConsensusStatus, errorMessage, isLicError, LicError, type PeerId, type Timer } from '@lic/interfaces';
 import type { ControlReason, StatusReport } from '@lic/protocol';
+import { PeriodicTask } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 import type { MemberContext } from '../replica/context.ts';
-import { PeriodicTask, quietRounds } from '../replica/periodic-task.ts';
+import { quietRounds } from '../replica/quiet-rounds.ts';
 import { ControlHistory } from './control-history.ts';
 import { caughtUpEntriesMax, decideFailback, type FailbackDecision, nextFailbackWaitMs } from './failback.ts';
 import { controlCallMs, LeadershipTransfers } from './leadership-transfers.ts';

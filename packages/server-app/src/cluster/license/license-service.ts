@@ -9,6 +9,7 @@ import {
 } from '@lic/core';
 import { errorCode, errorMessage, isLicError, isPassing, LicError, type Logger } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
+import { sleep } from '@lic/runtime/internal/async';
 import { invalidOptions } from '../../options/check-options.ts';
 import type { ServerOptions } from '../../options/server-options.ts';
 import type { PeerEndpoint } from '../peers/peer-endpoint.ts';
@@ -280,9 +281,7 @@ export class LicenseService {
 
   /** Yields to the event loop, so that peers and clients don't time out. */
   #pause(): Promise<void> {
-    return new Promise((resolve) => {
-      this.#options.runtime.setTimer(0, resolve);
-    });
+    return sleep(this.#options.runtime, 0);
   }
 
   #remembered(text: string): License | undefined {

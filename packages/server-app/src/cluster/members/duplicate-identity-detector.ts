@@ -1,10 +1,10 @@
 import { errorMessage, LicError, type PeerId } from '@lic/interfaces';
 import { type Notice, notice, noticeLine } from '@lic/protocol';
+import { PeriodicTask } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 import { shortKey } from '../peers/peer-frames.ts';
 import type { TriadPeers } from '../peers/triad-peers.ts';
 import type { MemberContext } from '../replica/context.ts';
-import { PeriodicTask } from '../replica/periodic-task.ts';
 import type { PeerRoster } from '../roster/peer-roster.ts';
 
 const bootId = z.string().min(1).max(64);

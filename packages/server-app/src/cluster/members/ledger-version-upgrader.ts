@@ -1,7 +1,7 @@
 import type { Ledger, LedgerResult } from '@lic/core';
 import { absentIncarnation, type Consensus, errorMessage, type PeerId } from '@lic/interfaces';
+import { PeriodicTask } from '@lic/runtime/internal/async';
 import type { MemberContext } from '../replica/context.ts';
-import { PeriodicTask } from '../replica/periodic-task.ts';
 import { factsTimeoutMs, serverFactsSchema } from '../replica/server-facts.ts';
 import type { PeerRoster } from '../roster/peer-roster.ts';
 

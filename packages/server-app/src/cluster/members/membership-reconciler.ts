@@ -1,9 +1,10 @@
 import type { Ledger, LedgerResult } from '@lic/core';
 import { type Consensus, type ConsensusStatus, errorCode, errorMessage } from '@lic/interfaces';
+import { backoffAfter, PeriodicTask } from '@lic/runtime/internal/async';
 import { caughtUpEntriesMax } from '../leadership/failback.ts';
 import type { FailbackController } from '../leadership/failback-controller.ts';
 import type { MemberContext } from '../replica/context.ts';
-import { PeriodicTask, quietRounds } from '../replica/periodic-task.ts';
+import { quietRounds } from '../replica/quiet-rounds.ts';
 import type { MemberFacts, MemberStep } from './next-member-step.ts';
 
 export interface MembershipReconcilerParts
@@ -107,7 +108,7 @@ export class MembershipReconciler extends PeriodicTask {
   #pause(): void {
     const { runtime, timing } = this.#parts;
     this.#notBeforeMs = runtime.monotonic() + this.#pauseRounds * timing.roundMs;
-    this.#pauseRounds = Math.min(2 * this.#pauseRounds, pauseRounds.max);
+    this.#pauseRounds = backoffAfter(this.#pauseRounds, pauseRounds);
   }
 }
 

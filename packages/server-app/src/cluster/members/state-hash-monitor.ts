@@ -1,12 +1,13 @@
 import type { LedgerResult } from '@lic/core';
 import { type Consensus, errorMessage, type PeerId } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
+import { PeriodicTask } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 import type { FailbackController } from '../leadership/failback-controller.ts';
 import type { MemberContext } from '../replica/context.ts';
 import { type HashNote, hashNoteEntries } from '../replica/ledger-state-machine.ts';
 import type { LogRules } from '../replica/log-rules.ts';
-import { PeriodicTask, quietRounds } from '../replica/periodic-task.ts';
+import { quietRounds } from '../replica/quiet-rounds.ts';
 import { factsTimeoutMs, type ServerFacts, serverFactsSchema } from '../replica/server-facts.ts';
 import { compareStates, isOddOne, type StateDifference, type StateHashes } from './compare-states.ts';
 

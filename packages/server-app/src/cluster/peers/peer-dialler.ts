@@ -8,6 +8,7 @@ import {
   type Timer,
   type Transport,
 } from '@lic/interfaces';
+import { backoffAfter } from '@lic/runtime/internal/async';
 import { type ProvenConnection, runHandshake } from './handshake.ts';
 import type { LinkContext } from './link-context.ts';
 import { type DialProgress, type LinkFailure, linkFailureOf, mostTelling } from './link-failure.ts';
@@ -136,7 +137,7 @@ export class PeerDialler {
     this.#attempt = undefined;
     if (!this.#owner.isNeeded()) return this.stop();
     const pauseMs = this.#pauseMs * (0.5 + randomFraction(runtime) / 2);
-    this.#pauseMs = Math.min(this.#pauseMs * 2, times.redialMaxMs);
+    this.#pauseMs = backoffAfter(this.#pauseMs, { min: times.redialMinMs, max: times.redialMaxMs });
     this.#dialAfter(pauseMs);
   }
 

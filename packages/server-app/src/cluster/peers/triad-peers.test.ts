@@ -1,5 +1,6 @@
 import { ed25519Scheme } from '@lic/core';
 import { NameCache, type TransportFactory } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import { createMemoryNetwork, createVirtualWorld, type MemoryNetwork, type VirtualWorld } from '@lic/testkit';
 import { beforeAll, describe, expect, it } from 'vitest';
 import {
@@ -67,7 +68,7 @@ describe('links', () => {
         async dial(address, options) {
           const names = new NameCache((_host, _all, found) => void runtime.setTimer(1_500, () => found(null, '::1')));
           await names.addressesOf(address, { runtime, ...options });
-          await new Promise<void>((resolve) => void runtime.setTimer(1_200, resolve));
+          await sleep(runtime, 1_200);
           return inner.dial(address, options);
         },
       };

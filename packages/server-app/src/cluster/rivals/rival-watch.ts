@@ -1,6 +1,7 @@
 import { incidentsVersion } from '@lic/core';
 import { errorCode, type PeerId, type Timer } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
+import { backoff } from '@lic/runtime/internal/async';
 import type { Offer, RivalPriority } from '../peers/rival-priority.ts';
 import type { MemberContext } from '../replica/context.ts';
 
@@ -203,7 +204,7 @@ export class RivalWatch {
   #quietMs(): number {
     const { ledger, timing } = this.#parts;
     const leastMs = Math.max(ledger.longestHoldMs(), rivalLimits.goneRounds * timing.roundMs);
-    return Math.max(leastMs, Math.min(leastMs * 2 ** this.#resumptions, rivalLimits.quietMsMax));
+    return Math.max(leastMs, backoff(this.#resumptions, { min: leastMs, max: rivalLimits.quietMsMax }));
   }
 
   #resumeAfter(waitMs: number): void {

@@ -1,4 +1,5 @@
 import { absentIncarnation, isLicError, LicError, type LogStore } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import { asideName } from '@lic/runtime/internal/files';
 import {
   checkRecovery,
@@ -135,9 +136,7 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
   async #form(): Promise<FormedRecord | undefined> {
     const { runtime, override, joined, directory } = this.#parts;
     override.activate();
-    const limit = new Promise<void>((resolve) => {
-      runtime.setTimer(formationOverrideMs, resolve);
-    });
+    const limit = sleep(runtime, formationOverrideMs);
     await Promise.race([joined, limit]).catch(() => {});
     return directory()?.recordStore?.record.formed;
   }

@@ -1,7 +1,8 @@
 import { errorCode, isLicError, type PeerId } from '@lic/interfaces';
+import { PeriodicTask, sleep } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 import type { ServerContext } from '../../cluster/replica/context.ts';
-import { PeriodicTask, quietRounds } from '../../cluster/replica/periodic-task.ts';
+import { quietRounds } from '../../cluster/replica/quiet-rounds.ts';
 import type { LossCheck } from '../../sessions/leadership-term.ts';
 import { lacksRecord, type RecordWitnesses } from '../../usage/lacks-record.ts';
 
@@ -53,8 +54,7 @@ export class LostEntriesCheck extends PeriodicTask implements LossCheck {
 
   async beforeServing(): Promise<boolean> {
     const { runtime, timing, ledger } = this.#parts;
-    while (this.#isWaiting && !this.isStopped)
-      await new Promise<void>((resolve) => runtime.setTimer(timing.roundMs, resolve));
+    while (this.#isWaiting && !this.isStopped) await sleep(runtime, timing.roundMs);
     this.#waitUntilMs = -Infinity;
     // This server may have been cut off during a restore. It asks again, but a failover does not wait for that.
     this.#questions = new Map();

@@ -1,6 +1,6 @@
 import type { ConsensusStatus, PeerId, Runtime } from '@lic/interfaces';
+import { PeriodicTask } from '@lic/runtime/internal/async';
 import type { Refusal } from '../../cluster/peers/refusals.ts';
-import { PeriodicTask } from '../../cluster/replica/periodic-task.ts';
 
 /** The facts that show whether a new directory has joined an abandoned triad instance. */
 export interface LostTriadFacts {

@@ -1,6 +1,7 @@
 import { sha256Hex } from '@lic/core';
 import { errorMessage, isLicError, LicError, setServerTimer } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
+import { backoff, sleep } from '@lic/runtime/internal/async';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { Alert, AlertChannel } from '../../options/alert-options.ts';
 import type { AlertEntry } from './alert-registry.ts';
@@ -74,7 +75,8 @@ export class AlertSender {
       return true;
     }
     const count = this.#failures.get(channel.id)?.count ?? 0;
-    const pauseMs = Math.min(sendLimits.retryMsMin * 2 ** count, repeats ? sendLimits.repeatMs : sendLimits.retryMsMax);
+    const pauseMsMax = repeats ? sendLimits.repeatMs : sendLimits.retryMsMax;
+    const pauseMs = backoff(count, { min: sendLimits.retryMsMin, max: pauseMsMax });
     this.#failures.set(channel.id, { count: count + 1, retryMs: runtime.monotonic() + pauseMs });
     logger.warn('an alert could not be sent, and is tried again', { ...facts, ...failure });
     return false;
@@ -93,7 +95,7 @@ export class AlertSender {
       const failure = await this.#attempt(channel, { ...alert, state: 'test' }, leftMs);
       const pauseMs = Math.max(failure?.retryAfterMs ?? Infinity, sendLimits.retryMsMin);
       if (runtime.monotonic() + pauseMs + sendLimits.retryMsMin > endMs) return failure?.reason;
-      await new Promise<void>((resolve) => runtime.setTimer(pauseMs, resolve));
+      await sleep(runtime, pauseMs);
     }
   }
 

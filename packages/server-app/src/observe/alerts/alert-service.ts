@@ -1,8 +1,8 @@
 import { isLicError, type PeerId } from '@lic/interfaces';
 import { type Notice, noticesOf, type StatusReport } from '@lic/protocol';
+import { PeriodicTask } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 import type { ServerContext } from '../../cluster/replica/context.ts';
-import { PeriodicTask } from '../../cluster/replica/periodic-task.ts';
 import type { AlertChannel, AlertOptions } from '../../options/alert-options.ts';
 import { AlertFile } from './alert-file.ts';
 import { AlertRegistry, alertEntriesSchema } from './alert-registry.ts';

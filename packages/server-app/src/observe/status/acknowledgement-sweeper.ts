@@ -1,7 +1,7 @@
 import { errorMessage } from '@lic/interfaces';
 import { type Notice, noticesOf } from '@lic/protocol';
+import { PeriodicTask } from '@lic/runtime/internal/async';
 import type { MemberContext } from '../../cluster/replica/context.ts';
-import { PeriodicTask } from '../../cluster/replica/periodic-task.ts';
 import type { NoticeSource } from './acknowledgements.ts';
 
 interface Parts extends Pick<MemberContext, 'runtime' | 'logger' | 'ledger' | 'status' | 'propose'> {

@@ -1,4 +1,5 @@
 import type { PeerId, Timer } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { type PathFacts, type ReportedFailure, reportedFailureSchema } from '../../cluster/replica/server-facts.ts';
@@ -148,7 +149,7 @@ export class AddressCheck {
   }
 
   #wait(): Promise<void> {
-    return new Promise((resolve) => void this.#parts.runtime.setTimer(waitMs, resolve, { keepAlive: false }));
+    return sleep(this.#parts.runtime, waitMs, { keepAlive: false });
   }
 }
 

@@ -1,8 +1,8 @@
 import type { LocalLogStatus } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
+import { PeriodicTask } from '@lic/runtime/internal/async';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import { failoverBudget } from '../../cluster/replica/failover-budget.ts';
-import { PeriodicTask } from '../../cluster/replica/periodic-task.ts';
 import type { ActiveClock } from '../../sessions/holds/active-clock.ts';
 
 type Write = NonNullable<LocalLogStatus['lastWrite']>;

@@ -1,8 +1,8 @@
 import { incidentsVersion, ledgerLimits } from '@lic/core';
 import { errorCode, LicError } from '@lic/interfaces';
+import { PeriodicTask } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 import type { MemberContext } from '../../cluster/replica/context.ts';
-import { PeriodicTask } from '../../cluster/replica/periodic-task.ts';
 import type { Incident, IncidentSource } from '../../options/server-options.ts';
 
 type Parts = Pick<MemberContext, 'options' | 'runtime' | 'logger' | 'self' | 'ledger' | 'calls' | 'status' | 'propose'>;

@@ -1,8 +1,8 @@
 import { noticeLine } from '@lic/protocol';
+import { PeriodicTask } from '@lic/runtime/internal/async';
 import { featureExpiryNotices } from '../../cluster/license/feature-expiries.ts';
 import { supersededNotices } from '../../cluster/license/superseded-notices.ts';
 import type { MemberContext } from '../../cluster/replica/context.ts';
-import { PeriodicTask } from '../../cluster/replica/periodic-task.ts';
 
 type Parts = Pick<MemberContext, 'options' | 'runtime' | 'logger' | 'ledger' | 'clock' | 'license' | 'consensus'>;
 

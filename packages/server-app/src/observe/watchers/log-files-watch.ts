@@ -1,7 +1,7 @@
 import type { LogStore } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
+import { PeriodicTask } from '@lic/runtime/internal/async';
 import type { ServerContext } from '../../cluster/replica/context.ts';
-import { PeriodicTask } from '../../cluster/replica/periodic-task.ts';
 
 const pollMs = 2_000;
 

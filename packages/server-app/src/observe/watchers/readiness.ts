@@ -1,6 +1,6 @@
+import { PeriodicTask } from '@lic/runtime/internal/async';
 import { caughtUpEntriesMax } from '../../cluster/leadership/failback.ts';
 import type { MemberContext } from '../../cluster/replica/context.ts';
-import { PeriodicTask } from '../../cluster/replica/periodic-task.ts';
 import type { DiskWatch } from './disk-watch.ts';
 
 /** A slow disk or a backlog makes a server unready once it has lasted this many maximum election timeouts. */

@@ -1,7 +1,7 @@
 import type { PeerId } from '@lic/interfaces';
+import { PeriodicTask } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 import type { ServerContext } from '../../cluster/replica/context.ts';
-import { PeriodicTask } from '../../cluster/replica/periodic-task.ts';
 import type { DiskWatch } from './disk-watch.ts';
 
 /** A server with a slow disk tells the others so at this interval, ms. */

@@ -1,7 +1,7 @@
 import type { Runtime } from '@lic/interfaces';
 import { limits } from '@lic/overload';
+import { PeriodicTask } from '@lic/runtime/internal/async';
 import { stalledTimerMs } from '../../cluster/peers/answer-timer.ts';
-import { PeriodicTask } from '../../cluster/replica/periodic-task.ts';
 
 /** How often the clock checks for a stall of the event loop, ms: a fraction of the margin, within these bounds. */
 const pollMsMin = 10;

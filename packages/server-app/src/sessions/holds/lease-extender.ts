@@ -1,8 +1,8 @@
 import { type Ledger, leaseExtensionVersion, ledgerLimits } from '@lic/core';
 import { errorCode } from '@lic/interfaces';
 import { limits } from '@lic/overload';
+import { PeriodicTask } from '@lic/runtime/internal/async';
 import type { MemberContext } from '../../cluster/replica/context.ts';
-import { PeriodicTask } from '../../cluster/replica/periodic-task.ts';
 
 export interface LeaseExtenderParts extends Pick<MemberContext, 'runtime' | 'logger' | 'propose'> {
   readonly ledger: Pick<Ledger, 'leaseExtensionMs' | 'longestHoldMs'> & {

@@ -1,6 +1,7 @@
 import { type RaftOptions, raft } from '@lic/consensus';
 import { ed25519Scheme, type LedgerSettings, type LedgerVersionRange, type VendorKeys } from '@lic/core';
 import { type ConsensusFactory, type ConsensusTiming, LicError, type LogStore } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import { createServer, type DiskServerOptions, type Server, type ServerOptions } from '@lic/server-app';
 import type {
   CrashLoss,
@@ -196,7 +197,7 @@ export class ClusterServer {
 
   /** Lets the next process probe its idle disk, as `lic serve` does. A probe takes as long as a sync of the log. */
   enableDiskProbe(): void {
-    this.probeDisk = () => new Promise((resolve) => void this.runtime.setTimer(this.syncMs ?? 1, resolve));
+    this.probeDisk = () => sleep(this.runtime, this.syncMs ?? 1);
   }
 
   #checkLicenseFile(): void {

@@ -1,7 +1,7 @@
 import type { Client } from '@lic/client';
 import { errorCode } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import type { Cluster } from '../cluster/cluster.ts';
-import { sleep } from '../simulation/sleep.ts';
 import type { Trace } from '../simulation/trace.ts';
 
 /** How long a checkout looks for a leader by default, ms (guarantee F4 Finding control). */

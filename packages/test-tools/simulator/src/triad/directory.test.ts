@@ -2,6 +2,7 @@ import { encodeCommand } from '@lic/core';
 import { parsePolicy } from '@lic/core/policy-text';
 import { type Directory, type GroupReading, LicError } from '@lic/interfaces';
 import { type AdminRequest, noticesOf } from '@lic/protocol';
+import { sleep } from '@lic/runtime/internal/async';
 import { expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
@@ -21,7 +22,7 @@ async function start(prepare: (server: ClusterServer) => void = () => {}) {
         const members = directory.groups.get(name)?.map((user) => ({ user }));
         return members === undefined ? { kind: 'missing' } : { kind: 'found', members };
       });
-      await new Promise<void>((resolve) => clock.setTimer(directory.answerMs, resolve));
+      await sleep(clock, directory.answerMs);
       if (directory.isDown) throw new LicError('DIRECTORY_FAILED', 'It is down.');
       return readings;
     },

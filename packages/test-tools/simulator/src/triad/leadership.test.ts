@@ -1,4 +1,5 @@
 import type { DiskConsensusContext } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import { virtualEpochMs } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
@@ -19,7 +20,7 @@ async function workDuring(cluster: Cluster, during: () => Promise<unknown>): Pro
         const grant = await client.checkout('compare');
         outcomes.push('granted');
         await grant.checkin();
-        await new Promise<void>((resolve) => pause.setTimer(10, resolve));
+        await sleep(pause, 10);
       } catch (error) {
         outcomes.push((error as { readonly code?: string }).code ?? String(error));
       }
@@ -343,7 +344,7 @@ describe('a stand-by with a clock alarm', () => {
     const first = await cluster.leader();
     beforeTransfer = () => {
       cluster.server(2).runtime.stepWall(120_000);
-      return new Promise((resolve) => first.runtime.setTimer(2_000, resolve));
+      return sleep(first.runtime, 2_000);
     };
     const outcome = await (await cluster.link(first)).admin(first.adminToken, { verb: 'transfer', to: '2' });
     expect(outcome).toMatchObject({ result: { inControl: 2 } });

@@ -1,4 +1,5 @@
 import { noticesOf } from '@lic/protocol';
+import { sleep } from '@lic/runtime/internal/async';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import { keyPair, type NamedServer, signFor } from '../cluster/cluster-license.ts';
@@ -48,7 +49,7 @@ function workOn(cluster: Cluster): { readonly outcomes: string[]; stop(): Promis
         const grant = await client.checkout('compare');
         outcomes.push('granted');
         await grant.checkin();
-        await new Promise<void>((resolve) => pause.setTimer(50, resolve));
+        await sleep(pause, 50);
       } catch (error) {
         outcomes.push((error as { readonly code?: string }).code ?? String(error));
       }

@@ -1,3 +1,4 @@
+import { sleep } from '@lic/runtime/internal/async';
 import { describe, expect, it } from 'vitest';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
@@ -52,7 +53,7 @@ describe('the disk is not blamed', { tags: 'slow' }, () => {
     third.probeDisk = async () => {
       for (let step = 0; step < 4; step++) {
         third.runtime.work(400);
-        await new Promise<void>((resolve) => void third.runtime.setTimer(1, resolve));
+        await sleep(third.runtime, 1);
       }
       probes++;
     };

@@ -1,5 +1,6 @@
 import type { Client, Grant } from '@lic/client';
 import { errorCode } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import { expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
@@ -21,7 +22,7 @@ async function work(cluster: Cluster, client: Client, { grants, isOver }: Run): 
     try {
       const grant = await client.checkout('compare', { wait: 20_000 });
       grants.add(grant);
-      await new Promise<void>((resolve) => void runtime.setTimer(random.between(10, 15_000), resolve));
+      await sleep(runtime, random.between(10, 15_000));
       await grant.checkin();
       grants.delete(grant);
     } catch (error) {

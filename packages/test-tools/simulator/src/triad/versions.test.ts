@@ -1,4 +1,5 @@
 import { ledgerVersions } from '@lic/core';
+import { sleep } from '@lic/runtime/internal/async';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
@@ -40,7 +41,7 @@ describe('the ledger version', () => {
         try {
           await (await client.checkout('compare')).checkin();
           outcomes.push('granted');
-          await new Promise<void>((resolve) => pause.setTimer(50, resolve));
+          await sleep(pause, 50);
         } catch (error) {
           outcomes.push((error as { readonly code: string }).code);
         }

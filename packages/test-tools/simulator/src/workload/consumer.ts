@@ -1,10 +1,10 @@
 import { type Client, createClient, isDenialError } from '@lic/client';
 import { errorCode, errorMessage } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import type { MemoryNetwork, SeededRandom, VirtualRuntime, VirtualWorld } from '@lic/testkit';
 import type { MeterChecks } from '../checks/meter-checks.ts';
 import type { Fail } from '../checks/violation.ts';
 import { vendorKeys } from '../cluster/cluster-license.ts';
-import { sleep } from '../simulation/sleep.ts';
 
 export interface ConsumerParts {
   readonly name: string;

@@ -1,10 +1,10 @@
 import { type BookingClient, createClient, type FeatureRequest, type Grant, isDenialError } from '@lic/client';
 import { errorCode, errorMessage } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import type { MemoryNetwork, SeededRandom, VirtualRuntime, VirtualWorld } from '@lic/testkit';
 import type { Fail } from '../checks/violation.ts';
 import { countedSeats, type Feature, vendorKeys } from '../cluster/cluster-license.ts';
 import { type Plan, pickMs } from '../simulation/plan.ts';
-import { sleep } from '../simulation/sleep.ts';
 
 /** Besides denials. `NOT_COVERED` and `REFUSED` follow reloads and late repeats, which products have checks for. */
 const expectedCodes = new Set(['NO_QUORUM', 'NO_SERVER', 'CLOSED', 'BUSY', 'NOT_COVERED', 'REFUSED']);

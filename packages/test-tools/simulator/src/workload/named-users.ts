@@ -1,12 +1,12 @@
 import { type Client, connectTo, createClient, type Grant, isDenialError } from '@lic/client';
 import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
+import { sleep } from '@lic/runtime/internal/async';
 import type { MemoryNetwork, SeededRandom, VirtualRuntime, VirtualWorld } from '@lic/testkit';
 import type { Fail } from '../checks/violation.ts';
 import { vendorKeys } from '../cluster/cluster-license.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 import { type Plan, pickMs } from '../simulation/plan.ts';
-import { sleep } from '../simulation/sleep.ts';
 import { namedFeature as feature } from './terms.ts';
 
 /** Users and their machines. The first has two. */

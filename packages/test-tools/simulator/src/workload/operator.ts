@@ -1,6 +1,7 @@
 import { type AdminResult, connectTo } from '@lic/client';
 import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
+import { sleep } from '@lic/runtime/internal/async';
 import { type MemoryNetwork, seededRandom, type VirtualRuntime, type VirtualWorld } from '@lic/testkit';
 import type { Fail } from '../checks/violation.ts';
 import { vendorKeys } from '../cluster/cluster-license.ts';
@@ -8,7 +9,6 @@ import type { ClusterServer } from '../cluster/cluster-server.ts';
 import { leaderOf } from '../faults/fault.ts';
 import { type ActionKind, isAccountAction } from '../faults/fault-kinds.ts';
 import type { ScheduledAction } from '../simulation/schedule.ts';
-import { sleep } from '../simulation/sleep.ts';
 import type { Accounts } from './accounts.ts';
 import type { OperatorActions } from './operator-actions.ts';
 import { noPolicy } from './policies.ts';

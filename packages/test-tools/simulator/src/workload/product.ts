@@ -1,11 +1,11 @@
 import { type Client, createClient, type FeatureRequest, type Grant, isDenialError } from '@lic/client';
 import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import type { MemoryNetwork, SeededRandom, SeenAs, VirtualRuntime, VirtualWorld } from '@lic/testkit';
 import type { CoverageChecks } from '../checks/coverage-checks.ts';
 import type { Fail } from '../checks/violation.ts';
 import { countedSeats, type Feature, vendorKeys } from '../cluster/cluster-license.ts';
 import { type Plan, pickMs } from '../simulation/plan.ts';
-import { sleep } from '../simulation/sleep.ts';
 import type { CallObserver, ClientCall, ClientOutcome } from './client-calls.ts';
 import { generateUse, identityOf } from './identities.ts';
 import type { Machine } from './machine.ts';

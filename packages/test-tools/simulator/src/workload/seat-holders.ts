@@ -1,8 +1,8 @@
 import { type Client, createClient, type Grant } from '@lic/client';
 import { errorCode } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import type { MemoryNetwork, VirtualRuntime, VirtualWorld } from '@lic/testkit';
 import { countedSeats, type Feature, vendorKeys } from '../cluster/cluster-license.ts';
-import { sleep } from '../simulation/sleep.ts';
 
 export interface SeatHoldersParts {
   readonly world: VirtualWorld;

@@ -1,6 +1,6 @@
 import { type Directory, type DirectoryMember, type GroupReading, LicError } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import type { SeededRandom, VirtualRuntime } from '@lic/testkit';
-import { sleep } from '../simulation/sleep.ts';
 
 /** The groups, which have the same names in the directory and in policies. */
 export const directoryGroups = ['design', 'external'];

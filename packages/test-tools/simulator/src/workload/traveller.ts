@@ -1,13 +1,13 @@
 import { type BorrowStore, type Client, createClient, isDenialError, openBorrow } from '@lic/client';
 import type { GrantView } from '@lic/core';
 import { errorCode, errorMessage } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import type { MemoryNetwork, SeededRandom, VirtualRuntime, VirtualWorld } from '@lic/testkit';
 import type { Believed } from '../checks/beliefs.ts';
 import type { CoverageChecks } from '../checks/coverage-checks.ts';
 import type { Fail } from '../checks/violation.ts';
 import { type Feature, vendorKeys } from '../cluster/cluster-license.ts';
 import type { RarePath } from '../rare-paths/rare-paths.ts';
-import { sleep } from '../simulation/sleep.ts';
 import { earlyRelease } from './identities.ts';
 
 export interface TravellerParts {

@@ -1,6 +1,7 @@
 import type { ReadPlace, StoragePlace } from '@lic/hosting/internal';
 import { dayMs, LicError, type Runtime } from '@lic/interfaces';
 import { Database, type Guard, settingsOf } from '@lic/postgres';
+import { sleep } from '@lic/runtime/internal/async';
 import { errorOf } from '../errors.ts';
 import { createTables, hasTables } from '../tables.ts';
 import { exportItems, hasCustomers } from './export-items.ts';
@@ -64,7 +65,7 @@ async function untilProcessesAreSilent(database: Database, runtime: Runtime): Pr
   const first = await lastConfirmation(database);
   for (let last = first; last?.isRecent === true; last = await lastConfirmation(database)) {
     if (last.at !== first?.at) throw inUse(database);
-    await new Promise<void>((resume) => runtime.setTimer(lookEveryMs, resume));
+    await sleep(runtime, lookEveryMs);
   }
 }
 

@@ -1,6 +1,7 @@
 import { isLicError, LicError, type Runtime } from '@lic/interfaces';
 import type { ClientMessage } from '@lic/protocol';
 import type { ApiAccess } from '@lic/protocol/api';
+import { sleep } from '@lic/runtime/internal/async';
 import type { CustomerRules } from './customer-rules.ts';
 import type { DailyUsage } from './daily-usage.ts';
 
@@ -31,7 +32,7 @@ export function customerAccess(access: ApiAccess, parts: CustomerAccessParts): A
     if (refusal !== undefined)
       throw new LicError(refusal.code, refusal.message, { ...refusal, retryable: refusal.code === 'BUSY' });
     // The next request may come on another connection, so this one waits instead.
-    if (delayMs > 0) await new Promise<void>((resolve) => void runtime.setTimer(delayMs, resolve));
+    if (delayMs > 0) await sleep(runtime, delayMs);
     if (!isServing())
       throw new LicError('NOT_READY', 'The server of your hosted seats has stopped. Try again.', { retryable: true });
     try {

@@ -1,6 +1,7 @@
 import type { LicenseFeature } from '@lic/core';
 import { silentLogger } from '@lic/interfaces';
 import { adminRequestSchema } from '@lic/protocol';
+import { sleep } from '@lic/runtime/internal/async';
 import { describe, expect, it, vi } from 'vitest';
 import { delayedStorage } from '../storage/testing/delayed-storage.ts';
 import { holdMs, hourMs, identities, minuteMs, TestCustomer } from './customer.test.fixture.ts';
@@ -115,7 +116,7 @@ describe('a change of the license', () => {
     await customer.until(holder.request(checkout));
     const license = await customer.sell(seats(count));
     pull = async () => {
-      await new Promise<void>((resolve) => customer.runtime.setTimer(1_000, resolve));
+      await sleep(customer.runtime, 1_000);
       await customer.server.installLicense(license);
     };
     return { customer, holder };

@@ -1,4 +1,5 @@
 import { dayMs, errorMessage, type Logger, type Runtime, type Timer } from '@lic/interfaces';
+import { SerialQueue } from '@lic/overload';
 import { acceptClock, type ClockDecision, clockAtStart, decideClock } from '@lic/server-app/internal';
 import * as z from 'zod';
 import type { HostingStorage } from '../storage/hosting-storage.ts';
@@ -43,7 +44,7 @@ export class ProcessClock {
   #state = clockAtStart;
   #isLeapLogged = false;
   #timer: Timer | undefined;
-  #writing: Promise<void> = Promise.resolve();
+  readonly #writes = new SerialQueue();
 
   private constructor(storage: MarkStorage, options: ProcessClockOptions, mark: Mark | undefined) {
     const { runtime } = options;
@@ -125,8 +126,7 @@ export class ProcessClock {
   #store(): Promise<void> {
     const loss = { noticedAtMs: this.#storage.lossNoticedAtMs, markMs: this.markAtLossMs };
     const write = () => writeDocument(this.#storage, markDocument, { licenseTimeMs: this.runtime.now(), loss });
-    this.#writing = this.#writing.then(write, write);
-    return this.#writing;
+    return this.#writes.run(write);
   }
 }
 

@@ -1,4 +1,5 @@
 import { errorMessage, type Logger, type Runtime, type Timer } from '@lic/interfaces';
+import { backoffAfter } from '@lic/runtime/internal/async';
 import type { Sharing } from '../storage/hosting-storage.ts';
 import { sharedLimits } from '../storage/shared/shared-limits.ts';
 
@@ -58,8 +59,7 @@ export class OrphanWatch {
     const labels = await sharing.orphans(paused);
 
     for (const label of labels) {
-      const last = this.#tried.get(label);
-      const pauseMs = last === undefined ? orphanPauseMs.first : Math.min(2 * last.pauseMs, orphanPauseMs.max);
+      const pauseMs = backoffAfter(this.#tried.get(label)?.pauseMs ?? 0, orphanPauseMs);
       this.#tried.set(label, { pauseMs, dueAtMs: nowMs + pauseMs });
     }
     // Only a list that was not cut off shows that the other customers are no orphans any more.

@@ -1,4 +1,5 @@
 import { errorMessage, type Logger, type Runtime } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import { type KeyList, readKeyList } from '../customer/personal-key-list.ts';
 import type { HostingStorage } from '../storage/hosting-storage.ts';
 import { hostingLimits } from './hosting-limits.ts';
@@ -53,7 +54,7 @@ export class PersonalKeyCheck {
       logger.warn("a customer's personal keys can't be read", { customer: this.#label, why: errorMessage(error) });
       return undefined;
     });
-    const gap = new Promise<void>((resolve) => runtime.setTimer(hostingLimits.keyListGapMs, resolve));
+    const gap = sleep(runtime, hostingLimits.keyListGapMs);
     const pause = Promise.all([list, gap]).then(() => {
       this.#recent = undefined;
     });

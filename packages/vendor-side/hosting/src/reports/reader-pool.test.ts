@@ -1,4 +1,5 @@
 import { errorCode } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';
 import { ReaderPool } from './reader-pool.ts';
@@ -22,7 +23,7 @@ function poolOf(limits: Partial<ReportLimits> = {}) {
       .run(user, signal, (processOf) => {
         processOf();
         turns.push(user.name);
-        return new Promise<void>((resolve) => runtime.setTimer(forMs, resolve));
+        return sleep(runtime, forMs);
       })
       .then(() => 'done', errorCode);
   return { world, pool, processes, turns, report };

@@ -1,4 +1,5 @@
 import { errorCode, errorMessage, LicError, type Logger, type Runtime, type Timer } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 
 // Only a running process changes a storage, so the vendor's commands leave their requests in it. Whoever may write to
@@ -120,7 +121,7 @@ export async function sendRequest(
       throw new LicError('UNKNOWN', `${mailbox.name} has not answered. See its log, and repeat the command.`);
 
     isPosted ||= await mailbox.post(letter);
-    await new Promise<void>((resume) => runtime.setTimer(lookEveryMs, resume));
+    await sleep(runtime, lookEveryMs);
   }
 }
 

@@ -4,6 +4,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { sha256Hex } from '@lic/core';
 import { LicError, type Runtime, retryWhileBusy } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import { type ProcessCalls, runningProcess } from '@lic/runtime/internal/running-process';
 import { lockAbandonedMs, lockWaitMs } from '../store/office-store.ts';
 
@@ -43,7 +44,7 @@ export async function acquireLock(directory: string, runtime: Runtime): Promise<
         `Another command is changing the office. Try again, or remove ${join(directory, holder)} if none is running.`,
       );
     const backoffMs = 5 + (random.readUInt8() / 255) * Math.min(20 * attempt, 500);
-    await new Promise<void>((resolve) => runtime.setTimer(backoffMs, resolve));
+    await sleep(runtime, backoffMs);
   }
 }
 

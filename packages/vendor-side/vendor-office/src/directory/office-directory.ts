@@ -5,6 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import { errorCode, LicError, type Runtime } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
 import { runtime as systemRuntime } from '@lic/runtime';
+import { KeyedMutex } from '@lic/runtime/internal/async';
 import { syncDirectory } from '@lic/runtime/internal/files';
 import { type Journal, journalOf } from '../journal/journal.ts';
 import { lineOf } from '../journal/lines.ts';
@@ -18,7 +19,6 @@ import {
   type RestoreWatch,
   type StoredItem,
 } from '../store/office-store.ts';
-import { Turns } from '../store/turns.ts';
 import { AnchorWatch } from './anchor-watch.ts';
 import { CustomerJournals } from './customer-journals.ts';
 import { ifMissing, moveDurably, replaceAllDurably, replaceDurably, writeDurably } from './durable-files.ts';
@@ -60,7 +60,7 @@ export class OfficeDirectory extends OfficeStore {
   /** This process's changes. Many contenders for the lock file would starve each other. */
   readonly #queue = new SerialQueue();
   /** Each customer has one change in the queue, so that a busy one delays another by one change. */
-  readonly #turns = new Turns();
+  readonly #turns = new KeyedMutex();
   /** Present while this instance serves the office. */
   #service: ServiceLock | undefined;
 

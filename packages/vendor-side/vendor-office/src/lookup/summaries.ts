@@ -1,5 +1,6 @@
 import type { LicError } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
+import { sleep } from '@lic/runtime/internal/async';
 import { type Day, dayOf } from '../input/calendar.ts';
 import type { Journal } from '../journal/journal.ts';
 import { Restores } from '../lifecycle/restores.ts';
@@ -38,7 +39,7 @@ export async function saleIfReadable(store: OfficeStore, customer: string): Prom
 
 /** Waits for the next event-loop iteration, since a directory reads synchronously. */
 export function letOthersRun({ runtime }: OfficeStore): Promise<void> {
-  return new Promise((resolve) => runtime.setTimer(0, resolve));
+  return sleep(runtime, 0);
 }
 
 class Summaries {

@@ -1,6 +1,6 @@
 import { LicError, type Runtime } from '@lic/interfaces';
+import { KeyedMutex } from '@lic/runtime/internal/async';
 import type { Machine } from '../journal/machines.ts';
-import { Turns } from '../store/turns.ts';
 
 /** How long a refresh waits for its turn. A product has given up soon afterwards. */
 const turnMsMax = 20_000;
@@ -13,8 +13,8 @@ const turnMsMax = 20_000;
  */
 export class SigningTurns {
   readonly #runtime: Runtime;
-  readonly #customers = new Turns();
-  readonly #machines = new Turns();
+  readonly #customers = new KeyedMutex();
+  readonly #machines = new KeyedMutex();
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;

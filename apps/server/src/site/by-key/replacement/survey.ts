@@ -1,6 +1,7 @@
 import { parseLicense, splitLicenses } from '@lic/core';
 import type { StatusReport } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
+import { sleep } from '@lic/runtime/internal/async';
 import { hostIn, portIn } from '../../../config/address.ts';
 import { configuredServers } from '../../../config/configured-servers.ts';
 import { connect } from '../../../remote/requests.ts';
@@ -24,7 +25,7 @@ export async function survey(addresses: readonly string[]): Promise<Survey> {
 async function settledAnswerAt(address: string): Promise<Sighting | 'busy' | 'silent'> {
   const answer = await answerAt(address);
   if (typeof answer === 'string' || answer.role === 'empty' || answer.hasQuorum) return answer;
-  await new Promise<void>((resolve) => runtime.setTimer(electionMs, resolve));
+  await sleep(runtime, electionMs);
   return answerAt(address);
 }
 

@@ -1,5 +1,6 @@
 import { Duplex } from 'node:stream';
 import type { HttpExchange, HttpHandler, Runtime } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import { serviceDialers } from '../../../../../client/src/node/activation/service-dialers.ts';
 import type { Uplink } from './internet.ts';
 
@@ -9,7 +10,7 @@ const latencyMs = 20;
 
 /** Leads the HTTP requests of the process with this runtime to `handle`, as bytes on virtual time. */
 export function wireToOffice(runtime: Runtime, uplink: () => Uplink, handle: HttpHandler): void {
-  const travel = (): Promise<void> => new Promise((resolve) => runtime.setTimer(latencyMs, resolve));
+  const travel = (): Promise<void> => sleep(runtime, latencyMs);
   serviceDialers.set(runtime, async (signal) => {
     const way = uplink();
     await travel();

@@ -6,6 +6,7 @@ import {
   type HostingSecret,
 } from '@lic/core/internal';
 import { type Connection, type Frame, LicError, silentLogger, type Transport } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import { createMemoryNetwork, createVirtualWorld } from '@lic/testkit';
 import { AnswerDelay } from '@lic/testkit/internal';
 import { onTestFinished } from 'vitest';
@@ -87,7 +88,7 @@ class EchoServer implements CustomerServer {
 
   async stop(): Promise<void> {
     for (const connection of this.#connections) connection.close();
-    await new Promise<void>((resolve) => this.options.runtime.setTimer(100, resolve));
+    await sleep(this.options.runtime, 100);
     this.isStopped = true;
   }
 }
@@ -239,7 +240,7 @@ export class HostingWorld {
     const isOwn = (server: EchoServer) => server.options.identity.publicKey === options.identity.publicKey;
     if (this.servers.some((server) => isOwn(server) && !server.isStopped)) throw new Error('The log is in use.');
     if ([...this.damaged].some((one) => options.license.startsWith(labelOf(one)))) throw new Error('Damaged log.');
-    await new Promise<void>((resolve) => this.runtime.setTimer(this.startMs, resolve));
+    await sleep(this.runtime, this.startMs);
     this.servers.push(new EchoServer(options));
     this.delay.writes(this.server, 'installLicense', 'installAdminKey', 'revokeSurplus');
     this.server.sessions = this.sessionsAtStart;
@@ -260,7 +261,7 @@ export class HostingWorld {
     if (refusal !== undefined) throw new LicError(refusal, 'The office refuses.');
     if (startId !== undefined && !this.#firstStarts.has(label)) this.#firstStarts.set(label, startId);
     if (this.office === 'forgetful') throw new Error('The answer was lost.');
-    if (this.officeMs > 0) await new Promise<void>((resolve) => this.runtime.setTimer(this.officeMs, resolve));
+    if (this.officeMs > 0) await sleep(this.runtime, this.officeMs);
     const sale = this.#saleOf(label);
     return {
       ...sale,

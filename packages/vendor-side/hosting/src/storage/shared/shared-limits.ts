@@ -40,7 +40,7 @@ export const sharedLimits = {
   orphansEveryMs: 5_000,
   orphansAtOnceMax: 200,
   /** The pause before a process tries again to start an orphan. It doubles each time. */
-  orphanPauseMs: { first: 10_000, max: 600_000 },
+  orphanPauseMs: { min: 10_000, max: 600_000 },
   /** The changes of all customers share transactions, so that a slow commit limits the rate of none of them. */
   writes: { itemsMax: 500, bytesMax: 4 * 1_048_576, inFlightMax: 3 },
   takeovers: { itemsMax: 500, inFlightMax: 2 },

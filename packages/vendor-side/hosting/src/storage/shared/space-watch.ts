@@ -1,4 +1,5 @@
 import { errorMessage, isLicError, type Logger, type Runtime } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import type { HostingStorage } from '../hosting-storage.ts';
 import { sharedLimits } from './shared-limits.ts';
 
@@ -64,6 +65,6 @@ export class SpaceWatch {
     const { runtime, logger, storage } = this.#parts;
     if (!this.isFull) logger.error("the storage's disk is full", { storage: storage.name, why: errorMessage(error) });
     this.#refusedAtMs = runtime.monotonic();
-    return new Promise((resolve) => runtime.setTimer(sharedLimits.fullPauseMs, resolve));
+    return sleep(runtime, sharedLimits.fullPauseMs);
   }
 }

@@ -1,4 +1,5 @@
 import { type FileSystem, LicError, type OpenFile, type OpenMode } from '@lic/interfaces';
+import { SerialQueue } from '@lic/overload';
 import type { SharedStore } from './shared-store.ts';
 import type { TenureWriter } from './tenure-writer.ts';
 
@@ -13,7 +14,7 @@ interface StoredFile {
   storedBytes: number;
   /** What follows the stored part, and has not been confirmed by the store. */
   unsent: Uint8Array;
-  flushing: Promise<void>;
+  readonly flushes: SerialQueue;
 }
 
 /**
@@ -77,7 +78,7 @@ export class TenureFiles implements FileSystem {
   }
 
   #add(name: string, storedBytes: number): void {
-    this.#files.set(name, { name, storedBytes, unsent: new Uint8Array(0), flushing: Promise.resolve() });
+    this.#files.set(name, { name, storedBytes, unsent: new Uint8Array(0), flushes: new SerialQueue() });
   }
 
   #existing(path: string): StoredFile {
@@ -126,8 +127,7 @@ export class TenureFiles implements FileSystem {
       file.storedBytes += bytes.length;
       file.unsent = Uint8Array.from(file.unsent.subarray(bytes.length));
     };
-    file.flushing = file.flushing.then(flush, flush);
-    return file.flushing;
+    return file.flushes.run(flush);
   }
 }
 

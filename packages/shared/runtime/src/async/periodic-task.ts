@@ -1,19 +1,13 @@
 import type { Runtime, Timer } from '@lic/interfaces';
 
-/**
- * An idle task runs once in this many peer rounds, and a busy task in every round: waking up takes more CPU time than
- * the check itself.
- */
-export const quietRounds = 5;
-
-/** Work that a server repeats from `start` to `stop`. */
+/** Synchronous work that is repeated from `start` to `stop`. Its timer does not keep the process alive. */
 export abstract class PeriodicTask {
   readonly #runtime: Pick<Runtime, 'setTimer'>;
   readonly #firstMs: number;
   #timer: Timer | undefined;
   #isStopped = false;
 
-  /** `firstMs` is the delay before the first run. By default, `start` runs the task at once. */
+  /** `firstMs` is the delay before the first run. By default, `start` runs the task immediately. */
   protected constructor(runtime: Pick<Runtime, 'setTimer'>, firstMs = 0) {
     this.#runtime = runtime;
     this.#firstMs = firstMs;
