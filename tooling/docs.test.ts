@@ -52,6 +52,17 @@ it('only the pages about releases name a version of lic', () => {
   expect(found, 'move these to docs/guides/upgrading.md or docs/reference/versions.md').toEqual([]);
 });
 
+/** The pages that describe the all-in-one package. */
+const aboutAllInOne = [...aboutReleases, 'docs/operations/install.md', 'docs/reference/packages.md'];
+
+it('the manual, the packages and the examples import the separate packages, not the all-in-one package', () => {
+  const allInOnePath = /from 'lic(\/\w+)?'|`lic\/(node|testing|vendor)`/;
+  const found = sourceFiles(/^(docs|packages|apps|examples)\/.+\.(md|ts)$/)
+    .filter((path) => !aboutAllInOne.some((page) => path.startsWith(page)))
+    .filter((path) => allInOnePath.test(readFileSync(join(root, path), 'utf8')));
+  expect(found).toEqual([]);
+});
+
 const sources = sourceFiles(/\.(ts|mjs|pml|py)$/);
 
 it('comments and messages name only pages and headings that exist', () => {

@@ -23,3 +23,14 @@ export const sectionsOf = (markdown) =>
         path,
       })),
     }));
+
+/** The text of a page before its first section. @param {string} markdown */
+export const openingOf = (markdown) => markdown.replace(/^## .*/ms, '');
+
+/** The code of each block in JavaScript or TypeScript. @param {string} markdown */
+export const examplesOf = (markdown) =>
+  [...markdown.matchAll(/^```(?:js|ts)\b[^\n]*\n(.*?)^```/gms)].map(([, code = '']) => code);
+
+/** The import statements of an example, each with its specifier. @param {string} code */
+export const importsOf = (code) =>
+  [...code.matchAll(/^import [^;']+ from '([^']+)';/gm)].map(([statement, from = '']) => ({ statement, from }));

@@ -29,7 +29,8 @@ export const clientDirectories = () => directoriesIn(join(root, 'clients'));
 /** @typedef {string | { [condition: string]: Target }} Target The target of an entry in `exports` or `imports`. */
 
 /**
- * @typedef {{ name: string; version: string; private?: boolean; license?: string; type?: string;
+ * @typedef {{ name: string; version: string; description?: string; keywords?: string[];
+ *   private?: boolean; license?: string; type?: string;
  *   engines?: { node?: string }; bin?: Record<string, string>; files?: string[]; sideEffects?: boolean;
  *   exports?: Record<string, Target>; imports?: Record<string, Target>; dependencies?: Dependencies;
  *   devDependencies?: Dependencies }} Manifest

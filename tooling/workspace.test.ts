@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { mayImport, testsMayImport, testsOfExamplesMayImport } from './boundaries/table.mjs';
+import { examplesOf, importsOf, openingOf } from './markdown.mjs';
 import { clientDirectories, manifestOf, packageDirectories, publishedDirectories } from './packages.mjs';
 import { root } from './process.mjs';
 
@@ -32,6 +33,41 @@ test('the page of packages lists every published package', () => {
   const page = readFileSync(join(root, 'docs/reference/packages.md'), 'utf8');
   const names = publishedDirectories().map((directory) => manifestOf(directory).name);
   expect(page.match(/(?<=\[`)@lic\/[\w-]+/g)?.toSorted()).toEqual(names.toSorted());
+});
+
+describe.each(publishedDirectories().map((path) => relative(root, path)))('in a registry, %s', (directory) => {
+  const { name, description = '', keywords = [] } = manifestOf(join(root, directory));
+  const opening = openingOf(readFileSync(join(root, directory, 'README.md'), 'utf8'));
+
+  test('has a description for a reader who does not know lic', () => {
+    expect(description).toMatch(/^[A-Z].{40,158}\.$/);
+    expect(description).toMatch(/\blic\b/);
+    expect(description).toMatch(/licens/i);
+    expect(description, 'say what it does, not what kind of package it is').not.toMatch(
+      /\b(package|product|plug-in) of lic\b/,
+    );
+  });
+
+  test("has the project's keywords, and at least two of its own", () => {
+    expect(keywords.slice(0, 3)).toEqual(['lic', 'licensing', 'floating-license']);
+    expect(new Set(keywords).size).toBeGreaterThanOrEqual(5);
+    for (const keyword of keywords) expect(keyword).toMatch(/^[a-z\d]+(-[a-z\d]+)*$/);
+  });
+
+  test('has a README that starts with its name and its description', () => {
+    expect(opening.split('\n\n').slice(0, 2)).toEqual([`# ${name}`, description]);
+  });
+
+  // readme-examples.ci.test.ts compiles the examples.
+  test('has a README that goes on with an install command, and an example that needs nothing else', () => {
+    const [, installed = '', rest = ''] = /^npm install ([^\n]+)(.*)/ms.exec(opening) ?? [];
+    const imported = examplesOf(rest)
+      .flatMap(importsOf)
+      .filter(({ from }) => !from.startsWith('node:'))
+      .map(({ from }) => from.split('/', 2).join('/'));
+    expect(imported).toContain(name);
+    expect(installed.split(' ')).toEqual(expect.arrayContaining(imported));
+  });
 });
 
 test('the map links to every package in its directory', () => {

@@ -9,7 +9,7 @@
   <version>0.9.0</version>
 
   <name>lic-client</name>
-  <description>Floating licenses from lic servers.</description>
+  <description>Floating-license client for lic license servers, with failover, trials and license keys.</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>

@@ -21,7 +21,8 @@ METADATA = f"""\
 Metadata-Version: 2.1
 Name: lic-client
 Version: {VERSION}
-Summary: Floating licenses from redundant lic servers
+Summary: Floating-license client for lic license servers, with failover, trials and license keys
+Keywords: lic,licensing,floating-license,license-client,license-key,trial
 License: Apache-2.0
 Classifier: Typing :: Typed
 Requires-Python: >=3.9

@@ -2,25 +2,23 @@
 import { join } from 'node:path';
 import { Application, CommentTag, Converter, TypeScript } from 'typedoc';
 import { root, StepError } from '../process.mjs';
-import { entryPoints } from '../release/all-in-one.mjs';
 import { write, writeJson } from '../release/files.mjs';
 
 /**
- * What each import path re-exports, and the exports that a newcomer needs, in reading order.
+ * The import paths, each with the exports that a newcomer needs, in reading order.
  *
- * @type {Record<string, { from: string[]; first: string[] }>}
+ * @type {Record<string, string[]>}
  */
 const modules = {
-  lic: {
-    from: entryPoints.index,
-    first: ['createClient', 'ClientOptions', 'ProductClient', 'CheckoutOptions', 'Grant', 'DenialError', 'tls', 'wss'],
-  },
-  'lic/node': { from: entryPoints.node, first: ['createClient', 'NodeClientOptions', 'ActivatingClient'] },
-  'lic/testing': { from: entryPoints.testing, first: ['startTestServer', 'TestServerOptions', 'TestServer'] },
-  'lic/vendor': { from: entryPoints.vendor, first: ['Office', 'Order', 'Sales', 'Shop'] },
-  '@lic/vendor/service': { from: ['@lic/vendor/service'], first: ['OfficeService'] },
-  '@lic/vendor/store': { from: ['@lic/vendor/store'], first: ['OfficeStore'] },
-  '@lic/office-postgres': { from: ['@lic/office-postgres'], first: ['PostgresStore'] },
+  '@lic/client/node': ['createClient', 'NodeClientOptions', 'ActivatingClient'],
+  '@lic/client': ['createClient', 'ClientOptions', 'ProductClient', 'CheckoutOptions', 'Grant', 'DenialError'],
+  '@lic/transport-tcp': ['tls', 'tcp'],
+  '@lic/transport-ws': ['wss', 'ws'],
+  '@lic/server/testing': ['startTestServer', 'TestServerOptions', 'TestServer'],
+  '@lic/vendor': ['Office', 'Order', 'Sales', 'Shop'],
+  '@lic/vendor/service': ['OfficeService'],
+  '@lic/vendor/store': ['OfficeStore'],
+  '@lic/office-postgres': ['PostgresStore'],
 };
 
 /** The page of each import path, relative to the output directory. */
@@ -41,9 +39,7 @@ const options = {
   excludeInternal: true,
   validation: { notDocumented: true, invalidLink: true, notExported: false },
   requiredToBeDocumented: ['Variable', 'Function', 'Class', 'Interface', 'TypeAlias', 'Method'],
-  packagesRequiringDocumentation: Object.values(modules).flatMap(({ from }) =>
-    from.map((name) => name.split('/', 2).join('/')),
-  ),
+  packagesRequiringDocumentation: Object.keys(modules).map((name) => name.split('/', 2).join('/')),
   sort: ['source-order'],
   sortEntryPoints: false,
   groupOrder: [firstGroup, 'Functions', 'Classes', 'Constructors', 'Properties', '*', 'References', 'Deprecated'],
@@ -59,7 +55,7 @@ const options = {
 const regroup = ({ project }) => {
   for (const { name, children = [] } of project.children ?? [])
     for (const child of children) {
-      const isFirst = modules[name]?.first.includes(child.name);
+      const isFirst = modules[name]?.includes(child.name);
       if (!isFirst && !child.isDeprecated()) continue;
       const tag = new CommentTag('@group', [{ kind: 'text', text: isFirst ? firstGroup : 'Deprecated' }]);
       (child.comment ?? child.signatures?.[0]?.comment)?.blockTags.push(tag);
@@ -73,9 +69,9 @@ const regroup = ({ project }) => {
  * @param {string} scratch A directory in the repository, so that its files can import the packages.
  */
 export const writeApi = async (out, scratch) => {
-  const files = Object.entries(modules).map(([name, { from }]) => {
+  const files = Object.keys(modules).map((name) => {
     const file = join(scratch, `${name}.ts`);
-    write(file, `/** @module ${name} */\n${from.map((one) => `export * from '${one}';\n`).join('')}`);
+    write(file, `/** @module ${name} */\nexport * from '${name}';\n`);
     return file.replaceAll('\\', '/');
   });
   const tsconfig = join(scratch, 'tsconfig.json');
@@ -94,7 +90,7 @@ export const writeApi = async (out, scratch) => {
   const project = await app.convert();
   if (project === undefined) throw new StepError('TypeDoc could not read the sources.');
   for (const { name, groups = [] } of project.children ?? []) {
-    const order = modules[name]?.first ?? [];
+    const order = modules[name] ?? [];
     for (const { children } of groups)
       children.sort((a, b) => order.indexOf(a.name) - order.indexOf(b.name) || a.name.localeCompare(b.name, 'en'));
   }

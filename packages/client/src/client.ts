@@ -56,13 +56,14 @@ import { checkedTrust } from './options/vendor-keys.ts';
  * Creates a client that takes seats from license servers, under Node or in a browser.
  *
  * The client does not connect before its first call. For license files, trials and license keys, use `createClient` of
- * `lic/node`.
+ * `@lic/client/node`.
  *
  * @throws `INVALID_ARGUMENT` for an invalid or unknown option, or `ADDRESS_INVALID` if no transport serves one of the
  * addresses.
  * @example
  * ```js
- * import { createClient, tls } from 'lic';
+ * import { createClient } from '@lic/client';
+ * import { tls } from '@lic/transport-tcp';
  *
  * const client = createClient({
  *   servers: ['tls://lic1.example.com:7411', 'tls://lic2.example.com:7411', 'tls://lic3.example.com:7411'],

@@ -1,10 +1,11 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /**
  * The license client for products, under Node and in browsers. It checks seats out and in, verifies servers and grants
- * against the vendor's license, and keeps its seats when a server fails. Import it from `lic` or `@lic/client`.
+ * against the vendor's license, and keeps its seats when a server fails. Import it from `@lic/client`.
  *
  * Begin with {@link createClient}, {@link Client.withLicense} and {@link Grant}. {@link openBorrow} and
- * {@link openLicense} work without a server. For trials, license keys and the customer's settings, use `lic/node`.
+ * {@link openLicense} work without a server. For trials, license keys and the customer's settings, use
+ * `@lic/client/node`.
  *
  * @packageDocumentation
  */

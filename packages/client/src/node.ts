@@ -2,7 +2,7 @@
 /**
  * The license client for products on Node. Its {@link createClient} finds the customer's servers and license files,
  * runs the product's trial, and activates license keys. The module also has file stores, calls for installers, and this
- * machine's host id. Import it from `lic/node` or `@lic/client/node`.
+ * machine's host id. Import it from `@lic/client/node`.
  *
  * @packageDocumentation
  */

@@ -17,7 +17,7 @@ import { unfakedRuntime as runtime } from './unfaked-runtime.ts';
  * @example
  * ```js
  * import assert from 'node:assert/strict';
- * import { startTestServer } from 'lic/testing';
+ * import { startTestServer } from '@lic/server/testing';
  *
  * const server = await startTestServer({ features: [{ name: 'compare', count: 2 }] });
  * try {

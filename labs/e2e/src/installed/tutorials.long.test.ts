@@ -1,9 +1,12 @@
-import { join } from 'node:path';
-import { productVersion } from '@lic/server/src/system/product-version.ts';
+import { sh } from '@lic/support/shell';
 import { it } from 'vitest';
 import { followTutorials } from '../tutorials/tutorial-cases.ts';
 import { buildMsMax, releaseDirectory } from './artifacts.ts';
 
-it("the tutorials work as printed with the release's package", { timeout: buildMsMax }, async () => {
-  await followTutorials(join(await releaseDirectory(), `lic-${productVersion}.tgz`));
+it("the tutorials work as printed with the release's packages", { timeout: buildMsMax }, async () => {
+  const release = await releaseDirectory();
+  await followTutorials(async (directory) => {
+    await sh(`cp '${release}'/lic-[a-z]*.tgz .`, directory);
+    return { npm_config_prefer_offline: 'true' };
+  });
 });

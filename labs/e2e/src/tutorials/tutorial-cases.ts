@@ -1,5 +1,4 @@
-import { appendFile, copyFile, readFile, rm, symlink, writeFile } from 'node:fs/promises';
-import { basename } from 'node:path';
+import { appendFile, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { parseYaml } from '@lic/server/src/files/parse-yaml.ts';
 import { excerptPattern } from '@lic/support/console-blocks';
 import { askHttp } from '@lic/support/http-client';
@@ -11,10 +10,13 @@ import { GuideStage } from '../guide-stage.ts';
 /** The directory in which the reader works. */
 const reader = 'acme';
 
-/** Follows the vendor's tutorial, and then the move from FlexNet, with nothing but this package. */
-export async function followTutorials(tarball: string): Promise<void> {
+/** Puts the tarballs into the reader's directory, and resolves to the variables with which npm installs them. */
+type Download = (directory: string) => Promise<NodeJS.ProcessEnv>;
+
+/** Follows the vendor's tutorial, and then the move from FlexNet, with nothing but the downloaded packages. */
+export async function followTutorials(download: Download): Promise<void> {
   await using stage = await GuideStage.open('getting-started.md', [reader, 'home']);
-  await install(stage, tarball);
+  await install(stage, download);
   await firstHour(stage);
   expect(stage.unused).toEqual(new Set());
   const startServer = stage.block('server').replace('example', 'initech').replace('--dir server', '--dir initech');
@@ -25,16 +27,16 @@ export async function followTutorials(tarball: string): Promise<void> {
 }
 
 /** The reader has an empty home, no other `lic`, and the oldest Node of this machine, which in CI is Node 20. */
-async function install(stage: GuideStage, tarball: string): Promise<void> {
+async function install(stage: GuideStage, download: Download): Promise<void> {
   const { env, folder } = stage;
   const oldest =
     'type -ap node | while read -r node; do echo "$("$node" -v) $node"; done | sort -V | sed "s/[^ ]* //;q"';
   await symlink((await sh(oldest, '.')).trim(), folder.at('node'));
   await rm(folder.at('lic'));
-  for (const name of Object.keys(env)) if (!['PATH', 'NO_COLOR'].includes(name)) delete env[name];
-  Object.assign(env, { HOME: folder.at('home'), npm_config_offline: 'true', npm_config_update_notifier: 'false' });
-  await copyFile(tarball, folder.at(reader, basename(tarball)));
+  Object.assign(env, await download(folder.at(reader)), { npm_config_audit: 'false' });
   await stage.run(reader, 'install');
+  for (const name of Object.keys(env)) if (!['PATH', 'NO_COLOR'].includes(name)) delete env[name];
+  env.HOME = folder.at('home');
   const exported = await stage.sh(reader, `${stage.block('profile')}node -p 'JSON.stringify(process.env)'`);
   Object.assign(env, JSON.parse(exported));
 }

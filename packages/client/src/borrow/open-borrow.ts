@@ -104,8 +104,8 @@ export async function stopUsing(store: BorrowStore): Promise<void> {
  * - `INVALID_ARGUMENT`: an option is invalid.
  * @example
  * ```js
- * import { openBorrow } from 'lic';
- * import { fileBorrowStore } from 'lic/node';
+ * import { openBorrow } from '@lic/client';
+ * import { fileBorrowStore } from '@lic/client/node';
  *
  * const store = fileBorrowStore('/home/ann/.acme/compare.borrow');
  * const borrow = await openBorrow({ feature: 'compare', version: '12.0', store, vendorKey, host: 'laptop' });

@@ -2,8 +2,8 @@ import { errorCode, LicError } from '@lic/interfaces';
 import { throwStoreFailed } from '../errors/errors.ts';
 
 /**
- * Keeps a borrow between runs of a product: in a file (`fileBorrowStore` of `lic/node`), a database or a browser's
- * storage.
+ * Keeps a borrow between runs of a product: in a file (`fileBorrowStore` of `@lic/client/node`), a database or a
+ * browser's storage.
  *
  * A store has one borrow at a time. The text is opaque, and changes to it are detected.
  */

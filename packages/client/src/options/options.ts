@@ -211,7 +211,7 @@ export interface ConsumeOptions extends Omit<SeatOptions, 'display' | 'shareKey'
 
 /** Options of {@link Client.borrow}, with either `for` or `until`. */
 export type BorrowOptions = Omit<SeatOptions, 'shareKey' | 'countMin'> & {
-  /** The store that keeps the borrow across restarts: `fileBorrowStore` of `lic/node`, or your own. */
+  /** The store that keeps the borrow across restarts: `fileBorrowStore` of `@lic/client/node`, or your own. */
   readonly store: BorrowStore;
   /**
    * Aborts the call. If the servers lent the seats, they are returned in the background, or by the next call for this

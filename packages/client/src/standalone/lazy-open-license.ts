@@ -3,8 +3,8 @@ import type { OpenLicense, OpenLicenseOptions } from './open-license.ts';
 /**
  * Opens a license without servers, such as a trial or a single seat.
  *
- * Use it in a browser or with a custom store; otherwise prefer `createClient` of `lic/node`, which finds such licenses
- * by itself. An expired license opens, and denies checkouts.
+ * Use it in a browser or with a custom store; otherwise prefer `createClient` of `@lic/client/node`, which finds such
+ * licenses by itself. An expired license opens, and denies checkouts.
  *
  * @throws An error with one of these codes:
  * - `LICENSE_INVALID`, `LICENSE_SIGNATURE`: the text is not a license, was changed, or is another vendor's.
@@ -20,8 +20,8 @@ import type { OpenLicense, OpenLicenseOptions } from './open-license.ts';
  * - `INVALID_ARGUMENT`: an option is invalid or unknown.
  * @example
  * ```js
- * import { openLicense } from 'lic';
- * import { fileLicenseStore } from 'lic/node';
+ * import { openLicense } from '@lic/client';
+ * import { fileLicenseStore } from '@lic/client/node';
  *
  * const license = await openLicense({ text, vendorKey, store: fileLicenseStore('/home/ann/.acme/licenses.store') });
  * await license.withLicense('compare', ({ signal }) => compare(left, right, { signal }));

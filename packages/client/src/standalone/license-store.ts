@@ -6,7 +6,7 @@ import type { Identity } from '../options/options.ts';
 import { runSerially } from '../stores/run-serially.ts';
 import type { TimeRecord } from './local-time.ts';
 
-/** The machine that a {@link LicenseStore} is on. Under Node, use `thisMachine` of `lic/node`. */
+/** The machine that a {@link LicenseStore} is on. Under Node, use `thisMachine` of `@lic/client/node`. */
 export interface Machine {
   /** Reads the machine's identifiers, against which a license's `hostId` is checked. */
   hostFacts(): Promise<HostFacts>;
@@ -21,8 +21,8 @@ export interface Machine {
 /**
  * The storage for the first use, the latest time and the seats of licenses without servers.
  *
- * Use `fileLicenseStore` of `lic/node`, or write your own with `load` and `save`. A store that processes or browser
- * tabs share also needs `update`.
+ * Use `fileLicenseStore` of `@lic/client/node`, or write your own with `load` and `save`. A store that processes or
+ * browser tabs share also needs `update`.
  */
 export interface LicenseStore extends Pick<BorrowStore, 'load' | 'save'> {
   /**

@@ -1,7 +1,7 @@
 /**
  * Issues, renews and records a vendor's licenses in an office, which is a directory of text files.
  *
- * Import it from `lic/vendor` or `@lic/vendor`, under Node. Begin with {@link Office}. {@link Sales} sells license
+ * Import it from `@lic/vendor`, under Node. Begin with {@link Office}. {@link Sales} sells license
  * keys, {@link Activations} exchanges them for licenses, and {@link Shop} takes a web shop's orders. The commands
  * `lic issue` and `lic customers` use this library, and may run beside your program.
  *

@@ -40,7 +40,7 @@ const names = namesOf<ActivateLicenseOptions>({
  *
  * @example
  * ```js
- * import { activateLicense } from 'lic/node';
+ * import { activateLicense } from '@lic/client/node';
  *
  * await activateLicense({ activation: 'https://keys.example.com', key, vendor: 'acme', vendorKey, scope: 'machine' });
  * ```

@@ -39,8 +39,8 @@ export interface ActivationCalls {
    * be saved.
    * @example
    * ```js
-   * import { tls } from 'lic';
-   * import { createClient } from 'lic/node';
+   * import { createClient } from '@lic/client/node';
+   * import { tls } from '@lic/transport-tcp';
    *
    * const activation = 'https://keys.example.com';
    * const client = createClient({ vendor: 'acme', vendorKey, transports: [tls()], activation });

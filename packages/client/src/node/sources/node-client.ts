@@ -47,16 +47,16 @@ export interface ActivatingClient extends NodeClient, ActivationCalls {}
  * Creates a client that takes its seats from the customer's license files and servers, or else from the product's trial
  * (docs/reference/local-licenses.md).
  *
- * It has all calls and options of the client in `lic`. It also writes a diagnostic log to the file that `LIC_LOG`
- * names, or to standard error with `LIC_LOG=stderr`.
+ * It has all calls and options of the client in `@lic/client`. It also writes a diagnostic log to the file that
+ * `LIC_LOG` names, or to standard error with `LIC_LOG=stderr`.
  *
  * @throws `INVALID_ARGUMENT` for an invalid or unknown option, `ADDRESS_INVALID` for a malformed setting, or
  * `SERVERS_NOT_CONFIGURED` if there is nowhere to look for seats. An unusable license file is reported later, in the
  * errors of calls.
  * @example
  * ```js
- * import { tls } from 'lic';
- * import { createClient } from 'lic/node';
+ * import { createClient } from '@lic/client/node';
+ * import { tls } from '@lic/transport-tcp';
  *
  * // `trial` is the text of the trial license that the product ships.
  * const client = createClient({ vendor: 'acme', vendorKey, transports: [tls()], localLicenses: true, trial });

@@ -45,7 +45,7 @@ export interface SourceOptions {
   readonly proxy?: VendorProxy;
 }
 
-/** Options of {@link createClient}: those of the client in `lic`, and the {@link SourceOptions}. */
+/** Options of {@link createClient}: those of the client in `@lic/client`, and the {@link SourceOptions}. */
 export type NodeClientOptions = TrustOptions &
   SourceOptions &
   Omit<ClientOptions, keyof TrustOptions | 'servers' | 'identity'> & {

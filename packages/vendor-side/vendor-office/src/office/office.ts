@@ -52,7 +52,7 @@ export type { IssuedFile, IssueOptions };
  *
  * @example
  * ```js
- * import { Office, parseRequest } from 'lic/vendor';
+ * import { Office, parseRequest } from '@lic/vendor';
  *
  * const office = new Office('/srv/office');
  * const order = {

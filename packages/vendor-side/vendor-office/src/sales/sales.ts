@@ -42,7 +42,7 @@ export interface RecordedSale extends AdminAccess {
  *
  * @example
  * ```js
- * import { Office, Sales } from 'lic/vendor';
+ * import { Office, Sales } from '@lic/vendor';
  *
  * const sales = new Sales(new Office('/srv/office'));
  * const { key } = await sales.sell({ customer: 'ann', products: { studio: 1 }, for: '1y', machines: 2 });

@@ -31,7 +31,7 @@ const unansweredCodes = new Set(['NO_SERVER', 'NO_QUORUM']);
 
 const answerInFlightMs = 50;
 
-/** One run of a product with the real client of `lic/node`. Each of its calls is judged by the model. */
+/** One run of a product with the real client of `@lic/client/node`. Each of its calls is judged by the model. */
 export class Program {
   readonly name: string;
   readonly process: VirtualRuntime;
