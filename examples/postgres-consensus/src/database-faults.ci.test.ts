@@ -59,7 +59,7 @@ describePostgres('the engine', (cluster) => {
     const server = world.servers[0]!;
     const consensus = await start(server);
     await commit(consensus, 'first');
-    server.proxy.breakAtNextAnswer();
+    server.breakAtNextAnswer();
     expect(await commit(consensus, 'second')).toBe('first,second');
     await server.kill();
     expect(await commit(await start(server), 'third')).toBe('first,second,third');
@@ -72,13 +72,13 @@ describePostgres('the engine', (cluster) => {
     await commit(witness, 'kept');
     const restore = await world.backUp();
     await commit(witness, 'lost');
-    server.proxy.requests.close('paused');
+    server.requests.close('paused');
     await restore();
     if (count > 0) {
       const newcomer = await start(world.servers[1]!);
       for (let done = 0; done < count; done++) await commit(newcomer, 'other');
     }
-    server.proxy.requests.open('paused');
+    server.requests.open('paused');
     await reaches(witness, 'fenced');
     expect(witness.status().trouble).toContain('an older copy may have been restored');
   });

@@ -1,10 +1,11 @@
+import { connect as connectTls, TLSSocket } from 'node:tls';
 import { connectTo, createClient } from '@lic/client';
+import { connectLocally, TcpProxy } from '@lic/support/tcp-proxy';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { tcp } from '@lic/transport-tcp';
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { loadOrMakeCertificate } from '../keys/certificate.ts';
 import { InProcessTriad } from '../testing/in-process-triad.ts';
-import { ManInTheMiddle } from '../testing/man-in-the-middle.ts';
 
 const { names } = InProcessTriad;
 
@@ -32,19 +33,34 @@ it('a man in the middle who opens TLS and relays everything is caught by clients
   const features = [{ name: 'compare', version: '12.0', count: 2 }];
   const certificate = await loadOrMakeCertificate(directory.path, ['127.0.0.1']);
   await using fixture = new Fixture();
-  const men = await Promise.all(names.map(async () => fixture.keep(await ManInTheMiddle.stand(certificate))));
+  const serverPorts = names.map(() => 0);
+  let opensTls = false;
+  const proxyTo = (at: number) =>
+    TcpProxy.listen((client, proxy) => {
+      const port = serverPorts[at]!;
+      if (opensTls)
+        proxy.link(
+          new TLSSocket(client, { isServer: true, ...certificate }),
+          connectTls({ host: '127.0.0.1', port, rejectUnauthorized: false }),
+        );
+      else proxy.link(client, connectLocally(port));
+    });
+  const proxies = await Promise.all(names.map((_, at) => proxyTo(at)));
+  onTestFinished(() => {
+    for (const proxy of proxies) proxy.close();
+  });
+  const addresses = proxies.map(({ port }) => `tls://127.0.0.1:${port}`);
 
   // Three servers with self-signed certificates, each behind a proxy.
-  const servers = names.map((name, at) => ({ name, addresses: [men[at]?.address ?? ''] }));
+  const servers = names.map((name, at) => ({ name, addresses: [addresses[at]!] }));
   // A leader that is cut off steps down after an election timeout.
   const triad = fixture.keep(
     await InProcessTriad.configured(features, { listen: ['tls://127.0.0.1:0'], lease: '10m', profile: 'lan', servers }),
   );
   const running = await Promise.all(names.map((name) => triad.start(name)));
-  for (const [at, man] of men.entries()) man.port = Number(running[at]?.addresses[0]?.split(':').at(-1));
+  for (const [at, server] of running.entries()) serverPorts[at] = Number(server.addresses[0]?.split(':').at(-1));
   const { vendorKey } = triad;
   const transports = [tcp()];
-  const addresses = men.map(({ address }) => address);
   const newClient = () =>
     fixture.keep(
       createClient({ servers: addresses, transports, vendorKey, identity: { user: 'ann', host: 'desk-1' } }),
@@ -53,10 +69,8 @@ it('a man in the middle who opens TLS and relays everything is caught by clients
   // While the proxy only forwards TLS, everything works.
   const grant = await newClient().checkout('compare');
 
-  for (const man of men) {
-    man.opens = true;
-    man.cut();
-  }
+  opensTls = true;
+  for (const proxy of proxies) proxy.cut();
   await expect(newClient().checkout('compare')).rejects.toMatchObject({ code: 'SERVER_NOT_TRUSTED' });
   const [first = ''] = addresses;
   for (const trust of [{ vendorKey }, { insecure: true }] as const)
@@ -70,10 +84,8 @@ it('a man in the middle who opens TLS and relays everything is caught by clients
   }, soon);
   expect(grant.state).toBe('reconnecting');
 
-  for (const man of men) {
-    man.opens = false;
-    man.cut();
-  }
+  opensTls = false;
+  for (const proxy of proxies) proxy.cut();
   await vi.waitFor(() => expect(grant.state).toBe('holding'), soon);
   await grant.checkin();
 });

@@ -1,19 +1,13 @@
 import { randomBytes } from 'node:crypto';
-import {
-  type Consensus,
-  type PeerId,
-  type Runtime,
-  type SharedConsensus,
-  sharedIncarnation,
-  silentLogger,
-} from '@lic/interfaces';
+import { type Consensus, type PeerId, type Runtime, sharedIncarnation, silentLogger } from '@lic/interfaces';
 import { MemoryPeerHub } from '@lic/replication';
 import { runtime } from '@lic/runtime';
+import { TcpProxy } from '@lic/support/tcp-proxy';
+import { Valve } from '@lic/support/valve';
 import { sleep, until } from '@lic/support/waiting';
 import type { ConsensusServer, ConsensusWorld } from '@lic/testkit';
 import postgres from 'postgres';
 import { postgresEngine } from '../index.ts';
-import { DatabaseProxy, Valve } from './database-proxy.ts';
 
 const ids = ['a', 'b', 'c'];
 const members = ids.map((id) => ({ id, incarnation: sharedIncarnation }));
@@ -27,7 +21,11 @@ export interface PostgresWorld extends ConsensusWorld, AsyncDisposable {
 }
 
 interface TestServer extends ConsensusServer {
-  readonly proxy: DatabaseProxy;
+  readonly proxy: TcpProxy;
+  /** Held requests reach the database later, even if the server has given up on them. */
+  readonly requests: Valve;
+  /** Lets the next request take effect, and breaks all connections instead of passing the answer on. */
+  breakAtNextAnswer(): void;
 }
 
 /** The consensus suite's world: three engines on real time, and a new schema in the database. */
@@ -48,12 +46,7 @@ export async function postgresWorld(databaseUrl: string): Promise<PostgresWorld>
   };
   await execute([`create schema ${schema}`]);
   const hub = new MemoryPeerHub();
-  const servers = await Promise.all(
-    ids.map(async (id) => {
-      const proxy = new DatabaseProxy();
-      return testServer(id, { hub, proxy, engine: postgresEngine({ url: await proxy.listen(url), ...limits }) });
-    }),
-  );
+  const servers = await Promise.all(ids.map((id) => testServer(id, hub, url)));
   const dispose = async (): Promise<void> => {
     await Promise.all(servers.map((server) => server.kill()));
     for (const { proxy } of servers) proxy.close();
@@ -83,15 +76,24 @@ export async function postgresWorld(databaseUrl: string): Promise<PostgresWorld>
   };
 }
 
-interface ServerParts {
-  readonly hub: MemoryPeerHub;
-  readonly proxy: DatabaseProxy;
-  readonly engine: SharedConsensus;
-}
-
-function testServer(id: PeerId, { hub, proxy, engine }: ServerParts): TestServer {
-  const { requests, answers } = proxy;
+/** A server that reaches the database through a proxy of its own. */
+async function testServer(id: PeerId, hub: MemoryPeerHub, databaseUrl: string): Promise<TestServer> {
+  const requests = new Valve();
+  const answers = new Valve();
   const timers = new Valve();
+  let breaksAtAnswer = false;
+  const url = new URL(databaseUrl);
+  const proxy = await TcpProxy.to(Number(url.port), (link) => {
+    link.requests.schedule = requests.pass;
+    link.answers.schedule = answers.pass;
+    link.answers.onChunk = (chunk) => {
+      if (breaksAtAnswer) proxy.cut();
+      else link.answers.send(chunk);
+      breaksAtAnswer = false;
+    };
+  });
+  url.port = String(proxy.port);
+  const engine = postgresEngine({ url: url.href, ...limits });
   const others = ids.filter((other) => other !== id);
   const resume = (): void => {
     for (const valve of [requests, answers, timers]) valve.open('paused');
@@ -100,6 +102,10 @@ function testServer(id: PeerId, { hub, proxy, engine }: ServerParts): TestServer
   return {
     id,
     proxy,
+    requests,
+    breakAtNextAnswer() {
+      breaksAtAnswer = true;
+    },
     async boot() {
       consensus = engine.create<string>({
         runtime: runtimeBehind(timers),
@@ -113,7 +119,7 @@ function testServer(id: PeerId, { hub, proxy, engine }: ServerParts): TestServer
       return consensus;
     },
     async kill() {
-      proxy.reset();
+      proxy.cut();
       hub.kill(id);
       // This engine writes nothing when it stops, so a stop is as good as a kill.
       await consensus?.stop();

@@ -8,9 +8,10 @@ import { builtPython, pythonInterpreter } from '@lic/support/python-build';
 import { spread } from '@lic/support/quantiles';
 import { inRepository } from '@lic/support/repository';
 import { outputOf } from '@lic/support/shell';
+import { TcpProxy } from '@lic/support/tcp-proxy';
 import type { TriadUnderTest } from '@lic/support/triad-under-test';
+import { until } from '@lic/support/waiting';
 import type { Report } from '../report/report.ts';
-import { delayProxy } from './delay-proxy.ts';
 
 /** The sizes of the part `workers`. */
 export interface WorkersPlan {
@@ -80,14 +81,26 @@ async function runOnce(
   { workers, turns }: WorkersPlan,
 ): Promise<Round> {
   const [leader = ''] = triad.addresses('tls', await triad.healthyLeader());
-  using proxy = await delayProxy(Number(new URL(leader).port), roundTripMs);
+  let forwardedBytes = 0;
+  // Each direction takes half of the round trip. Connections are accepted without a delay.
+  using proxy = await TcpProxy.to(Number(new URL(leader).port), ({ requests, answers }) => {
+    for (const flow of [requests, answers]) {
+      // Timers of one duration run in the order in which they were set.
+      flow.schedule = (deliver) => setTimeout(deliver, roundTripMs / 2);
+      flow.onChunk = (chunk) => {
+        forwardedBytes += chunk.length;
+        flow.send(chunk);
+      };
+    }
+  });
   const env = { ...process.env, LIC_SERVERS: `127.0.0.1:${proxy.port}`, LIC_VENDOR_KEY: triad.vendorKey };
   const [command = '', ...args] = argv;
   const { stdout } = await execFileAsync(command, [...args, String(workers), String(turns)], { env });
+  await until("the server has the client's last messages", () => proxy.links.size === 0);
   const [failures = NaN, elapsedMs = NaN] = stdout.split(' ').map(Number);
   const seats = workers * turns - failures;
   // Servers tell their own addresses to a client, which uses them after a stall.
-  if (proxy.forwardedBytes() < seats * seatBytesMin)
+  if (forwardedBytes < seats * seatBytesMin)
     throw new Error(`${argv.join(' ')} has left the delayed connection. Measure on a quieter machine.`);
   return { failures, perSecond: (1000 * seats) / elapsedMs };
 }

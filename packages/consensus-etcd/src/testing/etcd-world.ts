@@ -1,34 +1,66 @@
 import { type Consensus, type PeerId, sharedIncarnation } from '@lic/interfaces';
 import { MemoryPeerHub } from '@lic/replication';
+import { type TcpLink, TcpProxy } from '@lic/support/tcp-proxy';
+import { Valve } from '@lic/support/valve';
 import { sleep, until } from '@lic/support/waiting';
 import type { ConsensusServer, ConsensusWorld } from '@lic/testkit';
 import { etcd } from '../etcd.ts';
-import { type CuttableProxy, startCuttableProxy } from './cuttable-proxy.ts';
 import { KillableRuntime } from './killable-runtime.ts';
 import { testLogger, testTiming } from './test-context.ts';
 
 const bounds = { snapshotEntries: 8, inFlightBytesMax: 2 * 1_048_576 };
 const ids = ['a', 'b', 'c'];
-const open = { toEtcd: true, toServer: true };
+
+/** The directions in which a server's network carries data. Blocked data is buffered, as TCP does during an outage. */
+interface Reach {
+  readonly toEtcd: boolean;
+  readonly toServer: boolean;
+}
+
+const open: Reach = { toEtcd: true, toServer: true };
+
+/** The network of one server process: a proxy to each etcd member. */
+async function networkTo(endpoints: readonly string[]) {
+  // Held requests reach etcd later, even if the server has closed their connection.
+  const heldRequests = new Valve();
+  let reach = open;
+  const applyReach = ({ requests, answers }: TcpLink): void => {
+    requests[reach.toEtcd ? 'resume' : 'pause']();
+    answers[reach.toServer ? 'resume' : 'pause']();
+  };
+  const proxyTo = (endpoint: string) =>
+    TcpProxy.to(Number(new URL(endpoint).port), (link) => {
+      link.requests.schedule = heldRequests.pass;
+      applyReach(link);
+    });
+  const proxies = await Promise.all(endpoints.map(proxyTo));
+  return {
+    proxies,
+    heldRequests,
+    setReach(next: Reach): void {
+      reach = next;
+      for (const { links } of proxies) for (const link of links) applyReach(link);
+    },
+  };
+}
 
 /** The consensus suite's world for this engine: real time, a real cluster, and a namespace for each test. */
 export async function etcdWorld(endpoints: readonly string[], namespace: string): Promise<ConsensusWorld> {
   const hub = new MemoryPeerHub({ schedule: (deliver) => void setImmediate(deliver) });
   const running = new Map<PeerId, { readonly consensus: Consensus<string>; readonly runtime: KillableRuntime }>();
-  const lines: CuttableProxy[] = [];
+  const allProxies: TcpProxy[] = [];
 
   const serverOf = async (id: PeerId): Promise<ConsensusServer> => {
-    const lay = () => Promise.all(endpoints.map(startCuttableProxy));
-    let own = await lay();
+    let network = await networkTo(endpoints);
     let runtime = new KillableRuntime();
     const options = () => ({
-      endpoints: own.map(({ endpoint }) => endpoint),
+      endpoints: network.proxies.map(({ port }) => `http://127.0.0.1:${port}`),
       namespace,
       limits: { ...bounds, keepEntries: 0, leaseSeconds: 2 },
     });
-    lines.push(...own);
-    const set = (state: typeof open) => {
-      for (const line of own) line.set(state);
+    allProxies.push(...network.proxies);
+    const set = (state: Reach) => {
+      network.setReach(state);
       for (const other of ids.filter((each) => each !== id)) {
         hub[state.toEtcd ? 'unsilence' : 'silence'](id, other);
         hub[state.toServer ? 'unsilence' : 'silence'](other, id);
@@ -53,19 +85,15 @@ export async function etcdWorld(endpoints: readonly string[], namespace: string)
       async kill() {
         runtime.kill();
         running.delete(id);
-        for (const line of own) line.end();
+        for (const proxy of network.proxies) proxy.close();
         hub.kill(id);
-        own = await lay();
-        lines.push(...own);
+        network = await networkTo(endpoints);
+        allProxies.push(...network.proxies);
       },
       cutOff: (from) => set({ toEtcd: from === 'answers', toServer: false }),
       heal: () => set(open),
-      holdRequests() {
-        for (const line of own) line.hold();
-      },
-      releaseRequests() {
-        for (const line of own) line.release();
-      },
+      holdRequests: () => network.heldRequests.close('delayed'),
+      releaseRequests: () => network.heldRequests.open('delayed'),
       pause() {
         runtime.pause();
         set({ toEtcd: false, toServer: false });
@@ -88,7 +116,7 @@ export async function etcdWorld(endpoints: readonly string[], namespace: string)
     async dispose() {
       for (const { runtime } of running.values()) runtime.resume();
       await Promise.all([...running.values()].map(({ consensus }) => consensus.stop()));
-      for (const line of lines) line.end();
+      for (const proxy of allProxies) proxy.close();
     },
   };
 }

@@ -2,9 +2,10 @@ import { readFile } from 'node:fs/promises';
 import { runtime } from '@lic/runtime';
 import { writeLdapCertificates } from '@lic/support/ldap-certificates';
 import { slapdBase as base, type Slapd, startSlapd, whyNoSlapd } from '@lic/support/slapd';
+import { TcpProxy } from '@lic/support/tcp-proxy';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { readGroup, startRelay, type TestOptions, unreadableOf } from './testing/ldap-client.ts';
+import { readGroup, type TestOptions, unreadableOf } from './testing/ldap-client.ts';
 
 const entry = (rdn: string, ...lines: readonly string[]) => `dn: ${rdn},${base}\n${lines.join('\n')}\n`;
 const account = (uid: string, gid: number, ...more: readonly string[]) =>
@@ -54,6 +55,27 @@ const ldif = [
   group('twin', 'uid=Ann'),
 ].join('\n');
 
+/**
+ * A proxy that records the bytes that each connection has `sent`, as Latin-1. It ends each connection after the server's
+ * chunk with the number `lastChunk`, counted from 1.
+ */
+async function relayTo(url: string, lastChunk = Infinity) {
+  const sent: string[] = [];
+  const proxy = await TcpProxy.to(Number(new URL(url).port), ({ requests, answers }) => {
+    const at = sent.push('') - 1;
+    let chunks = 0;
+    requests.onChunk = (chunk) => {
+      sent[at] += chunk.toString('latin1');
+      requests.send(chunk);
+    };
+    answers.onChunk = (chunk) => {
+      answers.send(chunk);
+      if (++chunks === lastChunk) answers.end();
+    };
+  });
+  return Object.assign(proxy, { sent });
+}
+
 describe.skipIf(whyNoSlapd)(`OpenLDAP${whyNoSlapd ? ` (${whyNoSlapd})` : ''}`, { timeout: 120_000 }, () => {
   let slapd: Slapd;
   let options: TestOptions;
@@ -63,8 +85,6 @@ describe.skipIf(whyNoSlapd)(`OpenLDAP${whyNoSlapd ? ` (${whyNoSlapd})` : ''}`, {
     options = { urls: [url], base, bind: { dn: bindDn, password: 'reader-password' }, ca: await readFile(ca, 'utf8') };
   }, 120_000);
   afterAll(() => slapd?.[Symbol.asyncDispose]());
-  const relayTo = (url: string, drops?: (chunk: number) => boolean) =>
-    startRelay({ host: '127.0.0.1', port: Number(new URL(url).port) }, drops);
 
   it('follows nested groups of all kinds through a cycle, and marks disabled accounts', async () => {
     const members = [
@@ -130,7 +150,7 @@ describe.skipIf(whyNoSlapd)(`OpenLDAP${whyNoSlapd ? ` (${whyNoSlapd})` : ''}`, {
   it('never sends the password in clear text, wherever the connection drops', async () => {
     for (const [scheme, url] of Object.entries({ ldap: slapd.config.url, ldaps: slapd.ldapsUrl }))
       for (let last = 1; last <= 6; last++) {
-        using relay = await relayTo(url, (chunk) => chunk === last);
+        using relay = await relayTo(url, last);
         const dropping = `${scheme}://127.0.0.1:${relay.port}`;
         await expect(readGroup({ ...options, urls: [dropping] }, 'design')).rejects.toMatchObject({
           code: 'DIRECTORY_FAILED',

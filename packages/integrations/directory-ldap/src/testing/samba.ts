@@ -4,9 +4,10 @@ import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { fromChild, spawnSync } from '@lic/support/children';
 import { writeLdapCertificates } from '@lic/support/ldap-certificates';
+import { TcpProxy } from '@lic/support/tcp-proxy';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
-import { readGroup, startRelay, type TestOptions } from './ldap-client.ts';
+import { readGroup, type TestOptions } from './ldap-client.ts';
 
 const canRun =
   existsSync('/usr/sbin/samba') &&
@@ -55,8 +56,8 @@ export async function startSamba(ldif: string, commands: string): Promise<Samba>
   const closed = once(child, 'close');
   let output = '';
   child.stderr.on('data', (text: Buffer) => (output += text.toString()));
-  const plain = await startRelay({ path: directory.at('389.socket') });
-  const secure = await startRelay({ path: directory.at('636.socket') });
+  const plain = await TcpProxy.to(directory.at('389.socket'));
+  const secure = await TcpProxy.to(directory.at('636.socket'));
   const options = {
     urls: [`ldap://127.0.0.1:${plain.port}`],
     base: 'dc=ad,dc=lic,dc=test',
@@ -64,7 +65,7 @@ export async function startSamba(ldif: string, commands: string): Promise<Samba>
     ca: await readFile(directory.at('ca.pem'), 'utf8'),
   };
   const dispose = async () => {
-    for (const relay of [plain, secure]) relay[Symbol.dispose]();
+    for (const proxy of [plain, secure]) proxy.close();
     child.kill('SIGKILL');
     await fromChild(child, 'the exit', closed);
     await directory[Symbol.asyncDispose]();
