@@ -5,6 +5,7 @@ import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { lic } from '@lic/server/src/testing/printed.ts';
 import { spawnSync } from '@lic/support/children';
+import { asDaemon } from '@lic/support/daemon';
 import { freeBasePort } from '@lic/support/free-ports';
 import { RunningProcess } from '@lic/support/lic-process';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
@@ -76,10 +77,12 @@ describe.skipIf(!isInstalled)(`Prometheus${isInstalled ? '' : ' (needs prometheu
       .replace(/targets: .*/, `targets: ${JSON.stringify([1, 2, 3].map(targetOf))}`);
     address = `127.0.0.1:${await freeBasePort()}`;
     prometheus = new RunningProcess(
-      'prometheus',
-      `--config.file=${write('prometheus.yml', config)}`,
-      `--storage.tsdb.path=${join(triad.directory, 'series')}`,
-      `--web.listen-address=${address}`,
+      ...asDaemon([
+        'prometheus',
+        `--config.file=${write('prometheus.yml', config)}`,
+        `--storage.tsdb.path=${join(triad.directory, 'series')}`,
+        `--web.listen-address=${address}`,
+      ]),
     );
   });
   afterAll(async () => {

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { fromChild } from './children.ts';
+import { asDaemon } from './daemon.ts';
 
 /** Listens with a backlog of one, and accepts nothing. */
 const listens = `require('node:net').createServer().listen({ port: Number(process.argv[1]), host: process.argv[2], backlog: 1 }, () => console.log('up'))`;
@@ -21,9 +22,8 @@ export class BlackHole implements Disposable {
   }
 
   static async open(port: number, host = '127.0.0.1'): Promise<BlackHole> {
-    const child = spawn(process.execPath, ['-e', listens, String(port), host], {
-      stdio: ['ignore', 'pipe', 'inherit'],
-    });
+    const [command, ...args] = asDaemon([process.execPath, '-e', listens, String(port), host]);
+    const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'inherit'] });
     const sockets: Socket[] = [];
     const hole = new BlackHole(() => {
       child.kill('SIGKILL');

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { connect, createServer, type Server } from 'node:net';
+import { asDaemon } from './daemon.ts';
 import { RunningProcess } from './lic-process.ts';
 import type { TemporaryDirectory } from './temporary-directory.ts';
 
@@ -35,7 +36,7 @@ export class NetworkNamespace implements AsyncDisposable {
     const unshare = ['unshare', '--net', '--pid', '--mount-proc', '--fork', '--kill-child'];
     const pairs = ports.map((port) => `${port}=${files.at(`${port}.sock`)}`);
     const inside = ['bash', '-ec', setUp, 'bash', process.execPath, '-e', forwarder, ...pairs];
-    const init = new RunningProcess('setpriv', '--pdeathsig', 'KILL', ...unshare, ...inside);
+    const init = new RunningProcess(...asDaemon([...unshare, ...inside]));
     await init.line('started');
     return new NetworkNamespace(init, servers);
   }

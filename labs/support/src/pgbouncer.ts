@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { chown, writeFile } from 'node:fs/promises';
 import { exitCodeOf } from './children.ts';
+import { asDaemon } from './daemon.ts';
 import { freeBasePort } from './free-ports.ts';
 import { account, PostgresServer, postgresPassword } from './postgres.ts';
 import { TemporaryDirectory } from './temporary-directory.ts';
@@ -57,9 +58,8 @@ export class PgBouncer implements AsyncDisposable {
     await chown(this.#directory.path, uid, gid);
     await writeFile(this.#directory.at('users.txt'), `"lic" "${postgresPassword}"\n"postgres" ""\n`);
     await this.#configure(server);
-    // The pooler ends with the process that has started it, even if that is killed.
-    const args = ['--pdeathsig', 'KILL', program, this.#directory.at('pgbouncer.ini')];
-    this.#child = spawn('/usr/bin/setpriv', args, { ...account(), cwd: '/', stdio: 'ignore' });
+    const [command, ...args] = asDaemon([program, this.#directory.at('pgbouncer.ini')]);
+    this.#child = spawn(command, args, { ...account(), cwd: '/', stdio: 'ignore' });
     await until('PgBouncer answers', () => this.#console.sql('show version', 'pgbouncer'));
   }
 

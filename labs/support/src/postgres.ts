@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { appendFile, chown, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execFileAsync, execFileSync, exitCodeOf } from './children.ts';
+import { asDaemon } from './daemon.ts';
 import { freeBasePort } from './free-ports.ts';
 import { writeLdapCertificates } from './ldap-certificates.ts';
 import { TemporaryDirectory } from './temporary-directory.ts';
@@ -76,9 +77,10 @@ export class PostgresServer {
 
   /** Starts the server, also after {@link kill}. */
   async start(): Promise<void> {
-    // The server ends with the process that has started it, even if that is killed.
-    const args = ['--pdeathsig', 'QUIT', join(this.programs, 'postgres'), '-D', this.path, '-p', String(this.port)];
-    this.#child = spawn('/usr/bin/setpriv', args, { ...this.#options, stdio: ['ignore', 'ignore', 'pipe'] });
+    // At SIGQUIT the server also ends its backends, and frees its shared memory.
+    const server = [join(this.programs, 'postgres'), '-D', this.path, '-p', String(this.port)];
+    const [command, ...args] = asDaemon(server, 'SIGQUIT');
+    this.#child = spawn(command, args, { ...this.#options, stdio: ['ignore', 'ignore', 'pipe'] });
     this.#child.stderr?.on('data', (chunk: Buffer) => {
       this.#log = `${this.#log}${chunk.toString()}`.slice(-4000);
     });

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { fromChild, spawnSync } from './children.ts';
+import { asDaemon } from './daemon.ts';
 import type { TemporaryDirectory } from './temporary-directory.ts';
 import { until } from './waiting.ts';
 
@@ -40,10 +41,8 @@ export async function startProxy(
     (name) => `${name}_temp_path ${directory.at(name)};`,
   );
   await writeFile(file, config.replace(/^http \{/m, `$& access_log off; ${temporaryPaths.join(' ')}`));
-  const child = spawn(program, argumentsOf[program](file), {
-    cwd: directory.path,
-    stdio: ['ignore', 'ignore', 'pipe'],
-  });
+  const [command, ...args] = asDaemon([program, ...argumentsOf[program](file)]);
+  const child = spawn(command, args, { cwd: directory.path, stdio: ['ignore', 'ignore', 'pipe'] });
   const ended = once(child, 'close');
   let errors = '';
   child.stderr.on('data', (chunk) => (errors += chunk));

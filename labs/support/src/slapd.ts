@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { exitCodeOf, spawnSync } from './children.ts';
+import { asDaemon } from './daemon.ts';
 import { freeBasePort } from './free-ports.ts';
 import { writeLdapCertificates } from './ldap-certificates.ts';
 import { outputOf } from './shell.ts';
@@ -52,8 +53,9 @@ export async function startSlapd(options: SlapdOptions = {}): Promise<Slapd> {
   await writeDatabase(directory, entriesOf(options, users));
   const port = await freeBasePort();
   const [url, ldapsUrl] = [`ldap://127.0.0.1:${port}`, `ldaps://127.0.0.1:${port + 1}`];
-  const args = ['-d', '0', '-f', directory.at('slapd.conf'), '-h', `${url} ${ldapsUrl}`];
-  const child = spawn('/usr/sbin/slapd', args, { stdio: 'ignore' });
+  const flags = ['-d', '0', '-f', directory.at('slapd.conf'), '-h', `${url} ${ldapsUrl}`];
+  const [command, ...args] = asDaemon(['/usr/sbin/slapd', ...flags]);
+  const child = spawn(command, args, { stdio: 'ignore' });
   const stop = async () => {
     child.kill('SIGKILL');
     await exitCodeOf(child);

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { exitCodeOf, fromChild } from '@lic/support/children';
+import { asDaemon } from '@lic/support/daemon';
 import { lic } from '@lic/support/lic-process';
 import { childrenCpuMs } from '@lic/support/process-usage';
 import { spread } from '@lic/support/quantiles';
@@ -48,7 +49,8 @@ export function costOfJob(triad: TriadUnderTest, { command } = ownBuild): Promis
 /** Measures the overhead of a seat for a short job, with and without an agent. */
 export async function measureShortJobs(triad: TriadUnderTest, rounds: number, report: Report): Promise<void> {
   const socket = join(triad.directory, 'agent.sock');
-  const agent = spawn(process.execPath, [lic, 'agent', '--json', '--socket', socket], {
+  const [command, ...args] = asDaemon([process.execPath, lic, 'agent', '--json', '--socket', socket]);
+  const agent = spawn(command, args, {
     stdio: ['ignore', 'pipe', 'inherit'],
     env: { ...process.env, ...serversOf(triad) },
   });

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { parseEnv } from 'node:util';
 import { cached } from '@lic/support/cache';
 import { spawnSync } from '@lic/support/children';
+import { asDaemon } from '@lic/support/daemon';
 import { RunningProcess } from '@lic/support/lic-process';
 import { outputOf, sh } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
@@ -54,11 +55,7 @@ export const minimalArchive = (): Promise<string> =>
 export class DebianSystem implements AsyncDisposable {
   readonly #root: TemporaryDirectory;
   readonly #network = new RunningProcess(
-    'unshare',
-    '--net',
-    'sh',
-    '-c',
-    'ip link set lo up && echo ready && exec sleep 1h',
+    ...asDaemon(['unshare', '--net', 'sh', '-c', 'ip link set lo up && echo ready && exec sleep 1h']),
   );
   readonly #started: RunningProcess[] = [];
 

@@ -1,4 +1,5 @@
 import { spawnSync } from '@lic/support/children';
+import { asDaemon } from '@lic/support/daemon';
 import { freeBasePort } from '@lic/support/free-ports';
 import { RunningProcess } from '@lic/support/lic-process';
 import { sh as shIn } from '@lic/support/shell';
@@ -22,7 +23,7 @@ it('leads to servers on etcd, and through its restore', { timeout: 300_000 }, as
     `--listen-peer-urls=${peer}`,
   ];
   const startEtcd = (data: string) =>
-    new RunningProcess('etcd', ...member, ...urls, `--data-dir=${directory.at(data)}`);
+    new RunningProcess(...asDaemon(['etcd', ...member, ...urls, `--data-dir=${directory.at(data)}`]));
   const inFolder = (line: string) => shIn(`export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=${host}; ${line}`, directory.path);
   const sh = adminShell(directory.at('triad'));
   const says = (pattern: RegExp) =>

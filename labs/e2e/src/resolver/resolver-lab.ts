@@ -1,5 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { asDaemon } from '@lic/support/daemon';
 import { licCommand, RunningProcess } from '@lic/support/lic-process';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { writeTriadLicense } from '@lic/support/triad-license';
@@ -46,7 +47,7 @@ export class ResolverLab implements AsyncDisposable {
   private constructor(directory: TemporaryDirectory) {
     this.#directory = directory;
     const services = [directory.path, process.execPath, join(import.meta.dirname, 'services.cjs')];
-    this.#services = new RunningProcess('unshare', '--net', 'sh', '-ec', setUp, ...services);
+    this.#services = new RunningProcess(...asDaemon(['unshare', '--net', 'sh', '-ec', setUp, ...services]));
   }
 
   static async make(): Promise<ResolverLab> {

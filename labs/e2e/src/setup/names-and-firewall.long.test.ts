@@ -1,5 +1,7 @@
 // `lic setup` in a network namespace with its own host name, names and firewall.
+
 import { writeFile } from 'node:fs/promises';
+import { asDaemon } from '@lic/support/daemon';
 import { licCommand, RunningProcess } from '@lic/support/lic-process';
 import { missingForNetworkLab } from '@lic/support/network-lab';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
@@ -30,7 +32,9 @@ beforeEach(async ({ skip }) => {
   [vendor, site] = await Promise.all([Vendor.make('acme'), TemporaryDirectory.make()]);
   const hosts = ['127.0.0.1 localhost localhost.localdomain', ...ranks.map((n) => `2001:db8::${n} lic${n}`)];
   await writeFile(site.at('hosts'), `${hosts.join('\n')}\n`);
-  machine = new RunningProcess('unshare', '--net', '--mount', '--uts', 'sh', '-ec', setUp, site.at('hosts'));
+  machine = new RunningProcess(
+    ...asDaemon(['unshare', '--net', '--mount', '--uts', 'sh', '-ec', setUp, site.at('hosts')]),
+  );
   await machine.line('started');
   await vendor.serve(undefined, ['nsenter', ...enter()]);
   key = await vendor.sell('example');

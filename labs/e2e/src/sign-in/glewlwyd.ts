@@ -2,6 +2,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import { cp, readFile, writeFile } from 'node:fs/promises';
 import { gunzipSync } from 'node:zlib';
 import { execFileSync, spawnSync } from '@lic/support/children';
+import { asDaemon } from '@lic/support/daemon';
 import { freeBasePort } from '@lic/support/free-ports';
 import { askHttp } from '@lic/support/http-client';
 import { RunningProcess } from '@lic/support/lic-process';
@@ -23,7 +24,7 @@ export async function startGlewlwyd(redirectUris: readonly string[], people: rea
   const directory = await TemporaryDirectory.make();
   const origin = `http://127.0.0.1:${await freeBasePort()}`;
   await writeFiles(directory, origin);
-  const running = new RunningProcess('glewlwyd', '-c', directory.at('glewlwyd.conf'));
+  const running = new RunningProcess(...asDaemon(['glewlwyd', '-c', directory.at('glewlwyd.conf')]));
   const stop = async (): Promise<void> => {
     await running[Symbol.asyncDispose]();
     await directory[Symbol.asyncDispose]();

@@ -124,7 +124,7 @@ export function policyCases(lab: SlurmLab): void {
     await lab.untilShown(job, 'Reason', /Licenses/);
     await cluster.run('scancel', job);
     expect(
-      await cluster.run(...asUser('daemon'), 'srun', '-L', 'solver@acme:3', 'printenv', 'LIC_BOOKING'),
+      await cluster.run(...asUser('daemon', 'srun', '-L', 'solver@acme:3', 'printenv', 'LIC_BOOKING')),
     ).toHaveLength(22);
   });
 
@@ -137,7 +137,7 @@ export function policyCases(lab: SlurmLab): void {
     await lab.untilShown(job, 'Reason', /JobHeldUser/);
     await lab.untilShown(job, 'Reason', /JobArrayTaskLimit/);
     // Another user's job is not kept waiting.
-    await cluster.run(...asUser('daemon'), 'srun', '-L', 'solver@acme:2', 'true');
+    await cluster.run(...asUser('daemon', 'srun', '-L', 'solver@acme:2', 'true'));
     await writeFile(cluster.files.at('shared', `${job}.go`), '');
     await lab.completes(job);
   });

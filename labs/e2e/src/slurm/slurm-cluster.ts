@@ -1,6 +1,7 @@
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { quoted } from '@lic/server/src/system/shell-words.ts';
 import { execFileAsync, spawnSync } from '@lic/support/children';
+import { asDaemon } from '@lic/support/daemon';
 import { RunningProcess } from '@lic/support/lic-process';
 import { NetworkNamespace } from '@lic/support/network-namespace';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
@@ -22,13 +23,13 @@ const probe = 'command -v slurmctld slurmd munged sbatch && slurmd -V && munged 
 export const needsSlurm =
   spawnSync('sh', ['-c', probe], { env: { PATH: path } }).status === 0 ? '' : ' (needs Slurm, MUNGE and root)';
 
-/** The prefix that runs a command as another user. */
-export const asUser = (user: string): readonly string[] => [
+/** Runs a command as another user. It ends with this process. */
+export const asUser = (user: string, ...command: readonly string[]): readonly string[] => [
   'setpriv',
   `--reuid=${user}`,
   `--regid=${user}`,
   '--clear-groups',
-  '--pdeathsig=KILL',
+  ...asDaemon(command),
 ];
 
 /** A controller and two nodes of Slurm with the hooks and the loop of `lic slurm`, in a network namespace. */
@@ -84,7 +85,7 @@ export class SlurmCluster implements AsyncDisposable {
       '-c',
       this.files.at('slurm.yaml'),
     ];
-    this.#loop = new RunningProcess(...this.#inside(...asUser(slurmUser(this.#site)), ...loop));
+    this.#loop = new RunningProcess(...this.#inside(...asUser(slurmUser(this.#site), ...loop)));
     await this.#loop.line('booking the licenses');
   }
 

@@ -121,7 +121,7 @@ function slowCases(): void {
     await lab.applyPolicy({ solver: { reserve: [{ project: 'lab', count: 3 }] } });
     await cluster.untilReserved('solver@acme', 3);
     const job = await cluster.submit('solver@acme:3', 'true');
-    await cluster.run(...asUser('daemon'), 'srun', '--nice=100', '-L', 'solver@acme:3', 'true');
+    await cluster.run(...asUser('daemon', 'srun', '--nice=100', '-L', 'solver@acme:3', 'true'));
     await lab.applyPolicy({});
     await lab.completes(job);
   });

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { asDaemon } from '@lic/support/daemon';
 import { RunningProcess } from '@lic/support/lic-process';
 import type { NetworkLab } from '@lic/support/network-lab';
 import { sharedMs } from '@lic/support/process-usage';
@@ -63,14 +64,9 @@ export class ClientHosts implements AsyncDisposable {
       features,
       notes: join(directory, `${name}.notes`),
     };
-    const [command, ...args] = [
-      ...(lab?.host(host).enter ?? []),
-      process.execPath,
-      ...node,
-      program,
-      JSON.stringify(plan),
-    ];
-    const current: ClientProcess = { plan, process: new RunningProcess(command, ...args), killedMs: undefined };
+    const enter = lab?.host(host).enter ?? [];
+    const command = asDaemon([...enter, process.execPath, ...node, program, JSON.stringify(plan)]);
+    const current: ClientProcess = { plan, process: new RunningProcess(...command), killedMs: undefined };
     this.#processes.push(current);
     this.#current.set(host, current);
   }

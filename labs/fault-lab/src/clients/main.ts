@@ -1,6 +1,5 @@
 /** The process of a client host. It runs several products until SIGTERM. */
 import { openSync, writeSync } from 'node:fs';
-import { isAlive } from '@lic/support/lic-process';
 import { seededRandom } from '@lic/testkit';
 import type { ClientPlan } from './client-plan.ts';
 import { ClientSlot } from './client-slot.ts';
@@ -26,9 +25,6 @@ const slots = Array.from({ length: plan.clients }, (_, at) => {
 for (const slot of slots) slot.start();
 setInterval(() => watch.poll(), plan.workload.pollMs);
 if (plan.writes === 'tallies') setInterval(() => writeLine(tally.take()), tallyEveryMs);
-// This process must not outlive a lab that was killed.
-const { ppid } = process;
-setInterval(() => isAlive(ppid) || process.exit(1), 1_000);
 process.once('SIGTERM', () => {
   void Promise.all(slots.map((slot) => slot.stop())).then(() => {
     watch.poll();

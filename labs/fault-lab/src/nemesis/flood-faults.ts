@@ -1,3 +1,4 @@
+import { asDaemon } from '@lic/support/daemon';
 import { RunningProcess } from '@lic/support/lic-process';
 import { labProgram } from '@lic/support/repository';
 import type { FaultTools, Injector } from './fault.ts';
@@ -9,8 +10,7 @@ export function floodFaults({ lab, triad }: FaultTools): Record<'flood', Injecto
   return {
     flood: ({ server, host }) => {
       const [address = ''] = triad.addresses('tcp', server);
-      const [command, ...args] = [...lab.host(host).enter, process.execPath, program, address];
-      const flooder = new RunningProcess(command, ...args);
+      const flooder = new RunningProcess(...asDaemon([...lab.host(host).enter, process.execPath, program, address]));
       return async () => {
         await flooder.stop('SIGKILL');
         if (flooder.lines.length > 0) throw new Error(`the flooder printed:\n${flooder.lines.join('\n')}`);

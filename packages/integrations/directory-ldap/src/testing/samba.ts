@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { fromChild, spawnSync } from '@lic/support/children';
+import { asDaemon } from '@lic/support/daemon';
 import { writeLdapCertificates } from '@lic/support/ldap-certificates';
 import { TcpProxy } from '@lic/support/tcp-proxy';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
@@ -51,8 +52,9 @@ export interface Samba extends AsyncDisposable {
 export async function startSamba(ldif: string, commands: string): Promise<Samba> {
   const directory = await TemporaryDirectory.make();
   await Promise.all([writeLdapCertificates(directory.path), writeFile(directory.at('entries.ldif'), ldif)]);
-  const args = ['--net', '--pid', '--fork', '--kill-child', 'bash', '-ec', script, '-', directory.path, commands];
-  const child = spawn('unshare', args, { stdio: ['ignore', 'ignore', 'pipe'] });
+  const unshare = ['unshare', '--net', '--pid', '--fork', '--kill-child'];
+  const [command, ...args] = asDaemon([...unshare, 'bash', '-ec', script, '-', directory.path, commands]);
+  const child = spawn(command, args, { stdio: ['ignore', 'ignore', 'pipe'] });
   const closed = once(child, 'close');
   let output = '';
   child.stderr.on('data', (text: Buffer) => (output += text.toString()));
