@@ -1,5 +1,4 @@
 import type { ControlHint } from '@lic/protocol';
-import { backoff } from '@lic/runtime/internal/async';
 import type { Entropy } from '../entropy.ts';
 import type { LinkFailure, LinkId, Servers } from '../inputs.ts';
 import { callBackoffMsMax, type LogicTiming } from '../timing.ts';
@@ -217,7 +216,7 @@ export class AddressBook {
   backOff(endpoint: Endpoint, failure: LinkFailure, nowMs: number): void {
     const { redialMsMin, redialMsMax } = this.#timing;
     if (!isNetworkFailure(failure)) endpoint.failures = Math.max(endpoint.failures, refusedFailures);
-    const pauseMs = backoff(Math.min(endpoint.failures, 20), { min: redialMsMin, max: redialMsMax });
+    const pauseMs = Math.min(redialMsMax, redialMsMin * 2 ** Math.min(endpoint.failures, 20));
     endpoint.link = null;
     // Leader hints from before the failure are outdated.
     endpoint.isUrgent = false;
