@@ -1,10 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
+import { globbySync } from 'globby';
 import { describe, expect, test } from 'vitest';
 import { mayImport, testsMayImport, testsOfExamplesMayImport } from './boundaries/table.mjs';
 import { examplesOf, importsOf, openingOf } from './markdown.mjs';
 import { clientDirectories, manifestOf, packageDirectories, publishedDirectories } from './packages.mjs';
 import { root } from './process.mjs';
+import { sourceFiles } from './source-files.mjs';
 
 const directoryOf = new Map(
   packageDirectories().map((directory) => [manifestOf(directory).name, relative(root, directory)]),
@@ -27,6 +29,14 @@ test.each([...directoryOf.values(), 'tooling'])('%s has the scripts that turbo a
   expect(Object.keys(scripts)).toEqual(expect.arrayContaining(['build', 'test', 'typecheck', 'lint']));
   // Without `--passWithNoTests`, vitest fails if it finds no test.
   expect(scripts.test).toBe('vitest run');
+});
+
+test('the root packs every README, without a pattern that makes npm list whole trees', { tags: 'slow' }, () => {
+  const patterns = (manifestOf(root).files ?? []).filter((pattern) => /README|\*/.test(pattern));
+  // npm tests each file that `**` reaches against its ignore rules, once for each directory above the file.
+  expect(patterns.filter((pattern) => pattern.includes('**'))).toEqual([]);
+  const readmes = sourceFiles(/^(apps|clients|examples|labs|packages|tooling)\/(.*\/)?README\.md$/);
+  expect(globbySync(patterns, { cwd: root }).sort(), 'update `files` in package.json').toEqual(readmes);
 });
 
 test('the page of packages lists every published package', () => {
