@@ -33,7 +33,7 @@ publicHoistPattern:
 # A change of that list reinstalls everything, even if no terminal can confirm it.
 confirmModulesPurge: false
 
-# `pnpm -r test` runs one package at a time, as turbo.json does.
+# `pnpm -r test` runs one package at a time, as `pnpm test:packages` does.
 workspaceConcurrency: 1
 
 # One pin for each dependency that packages share: write "catalog:" in their package.json.

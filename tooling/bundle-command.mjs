@@ -13,6 +13,9 @@ import { root } from './process.mjs';
 /** The directory of the package `@lic/server`. */
 export const serverDirectory = join(root, 'apps/server');
 
+/** The module from which the command is bundled. */
+export const commandEntry = join(serverDirectory, 'src/main.ts');
+
 /** The script's path in that package. `bin/launch.js` runs it. */
 export const commandScript = 'dist/command/lic.cjs';
 
@@ -25,7 +28,7 @@ export const bundleCommand = async (directory = serverDirectory) => {
   await bundleConsole();
   const { outputFiles } = await build({
     absWorkingDir: root,
-    entryPoints: [join(serverDirectory, 'src/main.ts')],
+    entryPoints: [commandEntry],
     bundle: true,
     write: false,
     platform: 'node',

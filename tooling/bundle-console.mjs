@@ -14,12 +14,17 @@ const mediaTypes = {
 };
 
 const directory = join(root, 'apps/console');
+const entryPoints = ['src/main.tsx', 'src/styles/console.css', 'src/logo.svg'];
+const pageTemplate = 'src/index.html';
+
+/** The files from which all sources of the console are reached. */
+export const consoleSources = [...entryPoints, pageTemplate].map((path) => join(directory, path));
 
 /** Writes the module that `@lic/console` exports, from the sources. */
 export const bundleConsole = async () => {
   const { outputFiles } = await build({
     absWorkingDir: directory,
-    entryPoints: ['src/main.tsx', 'src/styles/console.css', 'src/logo.svg'],
+    entryPoints,
     entryNames: '[name]-[hash]',
     assetNames: '[name]-[hash]',
     loader: { '.svg': 'copy' },
@@ -36,7 +41,7 @@ export const bundleConsole = async () => {
   const files = outputFiles.map(({ path, text }) => ({ path: `assets/${basename(path)}`, text }));
   const page = files.reduce(
     (html, { path }) => html.replace(path.replace(/-\w+\./, '.'), path),
-    await readFile(join(directory, 'src/index.html'), 'utf8'),
+    await readFile(join(directory, pageTemplate), 'utf8'),
   );
   const assets = Object.fromEntries(
     [{ path: '', text: page }, ...files].map(({ path, text }) => [

@@ -3,6 +3,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
 
+/** The program's module, relative to `@lic/server-app`. */
+export const reviewProgramEntry = 'src/admin/policy/review-program.ts';
+
 /**
  * The entry of esbuild's `define` that puts the program into a build of `@lic/server-app`.
  *
@@ -15,7 +18,7 @@ export const reviewProgramDefinition = (directory) => {
   });
   const { outputFiles } = buildSync({
     absWorkingDir: directory,
-    entryPoints: ['src/admin/policy/review-program.ts'],
+    entryPoints: [reviewProgramEntry],
     bundle: true,
     write: false,
     minify: true,

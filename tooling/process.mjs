@@ -16,7 +16,7 @@ const environment = {
 
 /** @type {Set<import('node:child_process').ChildProcess>} */
 const children = new Set();
-let stopping = false;
+const stopping = new AbortController();
 
 /**
  * Forwards signals to the child processes, which shut down cleanly; this process exits after them. Ctrl-C needs no
@@ -30,17 +30,21 @@ const forwardSignals = () => {
   const parent = process.ppid;
   setInterval(() => {
     // Only once: a second signal would cut a graceful stop short.
-    if (process.ppid !== parent && !stopping) onTerminate();
+    if (process.ppid !== parent && !stopping.signal.aborted) onTerminate();
   }, 500).unref();
 };
 
-const onInterrupt = () => {
-  stopping = true;
-};
+const onInterrupt = () => stopping.abort();
 
 const onTerminate = () => {
-  stopping = true;
+  stopping.abort();
   for (const child of children) child.kill('SIGTERM');
+};
+
+/** Aborted by Ctrl-C, SIGTERM or the parent's exit. After this call, those signals no longer end the process. */
+export const stopSignal = () => {
+  forwardSignals();
+  return stopping.signal;
 };
 
 /**
@@ -88,7 +92,7 @@ export const capture = async (command, args) => {
   const chunks = [];
   const env = { ...environment, NO_COLOR: '1' };
   const code = await launch(command, args, { env, stdio: ['ignore', 'pipe', 'pipe'] }, (chunk) => chunks.push(chunk));
-  if (stopping) process.exit(1);
+  if (stopping.signal.aborted) process.exit(1);
   const seconds = (performance.now() - startedMs) / 1000;
   return { ok: code === 0, output: Buffer.concat(chunks).toString(), seconds };
 };

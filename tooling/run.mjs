@@ -10,13 +10,13 @@ const { attach, capture, root, StepError } = await import('./process.mjs');
 const { packageDirectories } = await import('./packages.mjs');
 
 /**
- * Runs tasks of turbo.json on all CPUs. Prints only failures, because a script may parse the next step's output.
+ * Runs tasks of turbo.json. Prints only failures, because a script may parse the next step's output.
  *
  * @param {readonly string[]} args
  */
 const turbo = async (...args) => {
   console.error('Building');
-  const { ok, output } = await capture('turbo', ['run', '--concurrency=100%', '--output-logs=errors-only', ...args]);
+  const { ok, output } = await capture('turbo', ['run', '--output-logs=errors-only', ...args]);
   if (!ok) console.error(output.trimEnd());
   return ok ? 0 : 1;
 };
@@ -24,7 +24,7 @@ const turbo = async (...args) => {
 /**
  * Runs one step of the build in this process. The bundlers print their own errors.
  *
- * @param {() => Promise<void>} step
+ * @param {() => Promise<unknown>} step
  */
 const building = async (step) => {
   console.error('Building');
@@ -43,12 +43,29 @@ const bundle = () => building(async () => (await import('./bundle-packages.mjs')
 /** @param {string} script @param {readonly string[]} args */
 const runBuilt = async (script, ...args) => (await turbo('build')) || attach(process.execPath, [script, ...args]);
 
-/** Bundles only the `lic` command, which is made from the sources, and runs a triad. @param {readonly string[]} args */
-const start = async (...args) => {
-  const triad = ['apps/server/bin/lic.js', 'triad', '--terms', 'examples/acme.terms.json', '--dir', '.lic-data'];
-  const { bundleCommand } = await import('./bundle-command.mjs');
-  return (await building(bundleCommand)) || attach(process.execPath, [...triad, ...args]);
-};
+/** Node's arguments that run the sample triad. */
+const triad = ['apps/server/bin/lic.js', 'triad', '--terms', 'examples/acme.terms.json', '--dir', '.lic-data'];
+
+/** Bundles only what a triad and a product need. The command is made from the sources, so neither waits for the other. */
+const bundleCommandAndClient = () =>
+  building(async () => {
+    const { bundleCommand } = await import('./bundle-command.mjs');
+    const { bundleClient } = await import('./bundle-client.mjs');
+    const builds = [bundleCommand(), bundleClient()];
+    // After an error in one build, the other must end before it can be started again.
+    await Promise.allSettled(builds);
+    await Promise.all(builds);
+  });
+
+/**
+ * Runs the packages' own `test` tasks. Turborepo has one limit for all tasks of a run, so the builds get a run of their
+ * own. One vitest uses every CPU, and servers of tests miss their election timeouts when another task runs beside them.
+ *
+ * @param {readonly string[]} args Turborepo's options.
+ */
+const testPackages = async (...args) =>
+  (await attach('turbo', ['run', 'build', '--output-logs=errors-only', ...args])) ||
+  attach('turbo', ['run', 'test', '--concurrency=1', ...args]);
 
 /** Bundles the `lic` command and the conformance suite, and runs the suite. @param {readonly string[]} args */
 const conformance = async (...args) => {
@@ -116,8 +133,10 @@ const artifact =
 
 /** @type {Record<string, (...args: string[]) => Promise<number>>} */
 const commands = {
-  start,
+  start: async (...args) => (await bundleCommandAndClient()) || attach(process.execPath, [...triad, ...args]),
+  dev: async (...args) => (await import('./dev.mjs')).develop(bundleCommandAndClient, [...triad, ...args]),
   test: testing('npm test'),
+  'test:packages': testPackages,
   'test:ci': testing('npm run test:ci', 'ciRun'),
   'test:long': testing('npm run test:long', 'longRun'),
   // One compiler process writes the declarations in half the time that the packages' `typecheck` tasks take.

@@ -1,8 +1,11 @@
-import { readFileSync } from 'node:fs';
+import { cpSync, readFileSync, symlinkSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path/posix';
 import { execFileSync } from '@lic/support/children';
+import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { describe, expect, test } from 'vitest';
 import { root } from './process.mjs';
+import { write, writeJson } from './release/files.mjs';
 import { sourceFiles } from './source-files.mjs';
 
 /** A task in the output of `turbo run --dry=json`. */
@@ -72,4 +75,38 @@ describe.each(cached)('the cached tests of $package', (task) => {
     const read = files.filter((file) => outside.some((path) => file.startsWith(path.replace(/^\.\/?$/, ''))));
     expect(read.filter((file) => !covered.has(file))).toEqual([]);
   });
+});
+
+/**
+ * A package's script. A build waits for the other package's build to start, so serial builds time out. A test lasts long
+ * enough to overlap with one that is started beside it.
+ */
+const sampleTask = `
+  import { appendFileSync, readFileSync } from 'node:fs';
+  import { setTimeout } from 'node:timers/promises';
+  const task = process.argv[2];
+  const log = '../../tasks.log';
+  appendFileSync(log, task + ' starts\\n');
+  while (readFileSync(log, 'utf8').match(/build starts/g).length < 2) await setTimeout(10);
+  if (task === 'test') await setTimeout(500);
+  appendFileSync(log, task + ' ends\\n');`;
+
+test('`pnpm test:packages` builds in parallel, and then tests one package at a time', async ({ skip }) => {
+  skip(availableParallelism() < 2, 'needs two CPUs');
+  await using workspace = await TemporaryDirectory.make();
+  const tools = sourceFiles(/^tooling\/([\w-]+\.mjs|package\.json)$/);
+  for (const path of ['package.json', 'pnpm-workspace.yaml', 'turbo.json', '.gitignore', ...tools])
+    cpSync(join(root, path), workspace.at(path));
+  for (const path of ['node_modules', 'tooling/node_modules']) symlinkSync(join(root, path), workspace.at(path));
+  for (const name of ['one', 'two']) {
+    const scripts = { build: 'node task.mjs build', test: 'node task.mjs test' };
+    writeJson(workspace.at('packages', name, 'package.json'), { name, scripts });
+    write(workspace.at('packages', name, 'task.mjs'), sampleTask);
+  }
+
+  run(process.execPath, workspace.at('tooling/run.mjs'), 'test:packages', '--filter=./packages/*');
+  expect(readFileSync(workspace.at('tasks.log'), 'utf8').trim().split('\n')).toEqual([
+    ...['build starts', 'build starts', 'build ends', 'build ends'],
+    ...['test starts', 'test ends', 'test starts', 'test ends'],
+  ]);
 });
