@@ -24,6 +24,7 @@ const endToEndFiles = endToEnd.map((directory) => `${directory}/*.test.ts`);
 /** These run compilers or install the repository. */
 const installations = [
   'labs/e2e/src/{installed,operations}/*.long.test.ts',
+  'labs/e2e/src/installed/*.ci.test.ts',
   'labs/e2e/src/{bindings,python-package}.ci.test.ts',
   'labs/e2e/src/c/*.{ci,long}.test.ts',
   'tooling/release/nuget.long.test.ts',

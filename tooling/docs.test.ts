@@ -32,6 +32,12 @@ it('docs/README.md lists each page of the manual and each client once', () => {
   expect(listed.filter((path) => pattern.test(path)).sort()).toEqual(sourceFiles(pattern));
 });
 
+it('the README links to at most 20 pages', () => {
+  const targets = [...readFileSync(join(root, 'README.md'), 'utf8').matchAll(linkPattern)].map(([, path = '']) => path);
+  const pages = new Set(targets.filter((path) => path !== '' && !path.endsWith('.png')));
+  expect(pages.size).toBeLessThanOrEqual(20);
+});
+
 /** The pages whose subject is the releases. All others describe today's product. */
 const aboutReleases = [
   '.changeset/',
