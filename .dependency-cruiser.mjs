@@ -2,7 +2,6 @@ import {
   browserPackages,
   deprecatedAliases,
   importOrder,
-  labFilesWithPrivateImports,
   mayImport,
   testFile,
   testsMayImport,
@@ -89,11 +88,13 @@ export default {
       to: {},
     },
     {
-      name: 'labs-import-by-name',
-      comment: 'A lab imports another package by its name, not by a path.',
+      name: 'import-by-name',
+      comment:
+        'Import another package by its name, not by a path. What is not public comes from `@lic/NAME/internal`, and test support from `@lic/NAME/internal/testing`.',
       severity: 'error',
-      from: { path: '^labs/([^/]+)/src/', pathNot: labFilesWithPrivateImports },
-      to: { dependencyTypes: ['local'], pathNot: '^labs/$1/' },
+      // `$1` is the importing package's directory. Configurations import their presets from tooling/.
+      from: { path: inDirectories(Object.keys(mayImport)), pathNot: '[.]config[.]ts$' },
+      to: { dependencyTypes: ['local'], pathNot: '^$1/' },
     },
     {
       name: 'examples-import-public-entries',

@@ -21,8 +21,20 @@ export const preset = (options: Pick<Options, 'entry' | 'platform' | 'noExternal
   ...options,
 });
 
-/** The options for the programs of a lab. The simulator and the labs export only sources, so these are bundled. */
+/** A plug-in, because `bundle-packages.mjs` overrides the option `esbuildOptions`. */
+const fromSources: NonNullable<Options['plugins']>[number] = {
+  name: 'from sources',
+  esbuildOptions(options) {
+    options.conditions = ['@lic/source', 'module'];
+  },
+};
+
+/**
+ * The options for the programs of a lab or the simulator. Those packages, and the test support of the others, are
+ * exported only as sources, so they are bundled.
+ */
 export const labPreset = (entry: Record<string, string>): Options => ({
-  ...preset({ entry, noExternal: [/^@lic\/(simulator|bench|fault-lab)\b/] }),
+  ...preset({ entry, noExternal: [/^@lic\/(simulator|bench|fault-lab)\b/, /^@lic\/.+\/internal\/testing$/] }),
   external: [/^node:/, /^@lic\//, 'esbuild'],
+  plugins: [fromSources],
 });

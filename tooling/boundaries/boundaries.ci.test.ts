@@ -1,6 +1,6 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { spawnSync } from '@lic/support/children';
 import { expect, onTestFinished, test } from 'vitest';
 import { root } from '../process.mjs';
@@ -14,26 +14,26 @@ const files: Record<string, readonly [source: string, ...rules: string[]]> = {
     'browser-packages-without-node',
   ],
   'packages/shared/overload/src/index.ts': ['export {};'],
-  'packages/interfaces/src/deprecated/overload.ts': ["import '../../../shared/overload/src/index.ts';"],
-  'packages/interfaces/src/queue.ts': ["import '../../shared/overload/src/index.ts';", 'contracts-import-nothing'],
-  'packages/core/src/index.ts': ["import '../../interfaces/src/index.ts';"],
-  'packages/core/src/talks.ts': ["import '../../protocol/src/index.ts';", 'core-imports'],
+  'packages/interfaces/src/deprecated/overload.ts': ["import '@lic/overload';"],
+  'packages/interfaces/src/queue.ts': ["import '@lic/overload';", 'contracts-import-nothing'],
+  'packages/core/src/index.ts': ["import '@lic/interfaces';"],
+  'packages/core/src/talks.ts': ["import '@lic/protocol';", 'core-imports'],
   'packages/core/src/reads.ts': ["import 'node:fs';", 'browser-packages-without-node'],
   'packages/core/src/crypto/node.ts': ["import 'node:crypto';"],
   'packages/core/src/lost.ts': ["import './nowhere.ts';", 'could-not-resolve'],
   'packages/core/src/chicken.ts': ["import type {} from './egg.ts';", 'no-cycles'],
   'packages/core/src/egg.ts': ["import type {} from './chicken.ts';"],
-  'packages/protocol/src/index.ts': ["import '../../core/src/index.ts';"],
-  'packages/consensus/src/index.ts': ["import '../../transport-tcp/src/index.ts';", 'consensus-imports'],
+  'packages/protocol/src/index.ts': ["import '@lic/core';"],
+  'packages/consensus/src/index.ts': ["import '@lic/transport-tcp';", 'consensus-imports'],
   'packages/transport-tcp/src/index.ts': ['export {};'],
-  'packages/transport-tcp/src/tcp.test.ts': ["import '../../test-tools/testkit/src/index.ts';"],
-  'packages/transport-tcp/src/testing/pair.ts': ["import '../../../test-tools/testkit/src/index.ts';"],
+  'packages/transport-tcp/src/tcp.test.ts': ["import '@lic/testkit';"],
+  'packages/transport-tcp/src/testing/pair.ts': ["import '@lic/testkit';"],
   'packages/transport-tcp/src/tcp.test.fixture.ts': ["import './testing/pair.ts';"],
   'packages/transport-tcp/src/tested.ts': ["import './tcp.test.ts';", 'tests-are-not-imported'],
-  'packages/transport-ws/src/index.ts': ["import '../../test-tools/testkit/src/index.ts';", 'transport-ws-imports'],
-  'packages/transport-ws/src/ws.test.ts': ["import '../../consensus/src/index.ts';", 'transport-ws-tests-import'],
-  'packages/test-tools/testkit/src/index.ts': ["import '../../../interfaces/src/index.ts';"],
-  'packages/server-app/src/index.ts': ["import '../../consensus/src/index.ts';", 'server-app-imports'],
+  'packages/transport-ws/src/index.ts': ["import '@lic/testkit';", 'transport-ws-imports'],
+  'packages/transport-ws/src/ws.test.ts': ["import '@lic/consensus';", 'transport-ws-tests-import'],
+  'packages/test-tools/testkit/src/index.ts': ["import '@lic/interfaces';"],
+  'packages/server-app/src/index.ts': ["import '@lic/consensus';", 'server-app-imports'],
   'packages/server-app/src/cluster/clock/clock.ts': ["import '../peers/link.ts';"],
   'packages/server-app/src/cluster/peers/link.ts': ['export {};'],
   'packages/server-app/src/cluster/peers/link.test.ts': ["import '../clock/clock.ts';"],
@@ -45,17 +45,37 @@ const files: Record<string, readonly [source: string, ...rules: string[]]> = {
   'packages/server-app/src/attic/box.ts': ["import '../cluster/peers/link.ts';", 'in-the-import-order'],
   'packages/client/src/index.ts': ["import 'borrowed';", 'declared-dependencies'],
   'node_modules/borrowed/index.js': ['export {};'],
-  'packages/newcomer/src/index.ts': ["import '../../interfaces/src/index.ts';", 'in-the-table'],
-  'packages/test-tools/simulator/src/main.ts': ["import '../../../consensus/src/index.ts';"],
-  'labs/support/src/status.ts': ["import '../../../packages/core/src/index.ts';", 'labs-import-by-name'],
-  'packages/interfaces/src/internal.ts': ['export {};'],
-  'packages/core/src/shares.ts': ["import '../../interfaces/src/internal.ts';"],
-  'examples/unix-transport/src/index.ts': [
-    "import '../../../packages/interfaces/src/internal.ts';",
-    'examples-import-public-entries',
+  'packages/newcomer/src/index.ts': ["import '@lic/interfaces';", 'in-the-table'],
+  'packages/test-tools/simulator/src/main.ts': ["import '@lic/consensus';"],
+  'labs/support/src/status.ts': ["import '../../../packages/core/src/index.ts';", 'import-by-name'],
+  'packages/core/src/by-path.ts': ["import type {} from '../../interfaces/src/index.ts';", 'import-by-name'],
+  'packages/core/src/by-path.test.ts': ["import '../../interfaces/src/index.ts';", 'import-by-name'],
+  'packages/shared/sockets/src/index.ts': ["import '../../overload/src/index.ts';", 'import-by-name'],
+  'packages/shared/sockets/src/deep/own.ts': ["import '../index.ts';"],
+  'packages/consensus-etcd/src/index.ts': ['export {};'],
+  'packages/consensus/src/by-prefix.test.ts': [
+    "import '../../consensus-etcd/src/index.ts';",
+    'import-by-name',
+    'consensus-tests-import',
   ],
-  'apps/server/src/main.ts': ["import '../../../packages/test-tools/simulator/src/main.ts';", 'server-imports'],
+  'tooling/tsup.ts': ['export {};'],
+  'packages/core/tsup.config.ts': ["import '../../tooling/tsup.ts';"],
+  'packages/interfaces/src/internal.ts': ['export {};'],
+  'packages/core/src/shares.ts': ["import '@lic/interfaces/internal';"],
+  'examples/unix-transport/src/index.ts': ["import '@lic/interfaces/internal';", 'examples-import-public-entries'],
+  'apps/server/src/main.ts': ["import '@lic/simulator/main';", 'server-imports'],
 };
+
+/** Makes each package of the sample importable by its name, with an entry point for each of its source files. */
+function linkPackages(directory: string): void {
+  const packages = new Set(Object.keys(files).flatMap((path) => /^.+(?=\/src\/)/.exec(path) ?? []));
+  mkdirSync(join(directory, 'node_modules/@lic'));
+  for (const path of packages) {
+    const manifest = { name: `@lic/${basename(path)}`, exports: { '.': './src/index.ts', './*': './src/*.ts' } };
+    writeFileSync(join(directory, path, 'package.json'), JSON.stringify(manifest));
+    symlinkSync(join(directory, path), join(directory, 'node_modules', manifest.name), 'junction');
+  }
+}
 
 test('an import that the table does not allow is an error', () => {
   const directory = mkdtempSync(join(tmpdir(), 'lic-boundaries-'));
@@ -67,6 +87,7 @@ test('an import that the table does not allow is an error', () => {
     mkdirSync(dirname(join(directory, path)), { recursive: true });
     writeFileSync(join(directory, path), source);
   }
+  linkPackages(directory);
 
   const depcruise = join(root, 'node_modules/.bin/depcruise');
   const args = [

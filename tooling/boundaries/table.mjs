@@ -290,16 +290,6 @@ export const deprecatedAliases = 'packages/interfaces/src/deprecated/overload.ts
 /** Tests may also import the compliance suites, the real runtime and the labs' test support. */
 export const testsMayImport = ['packages/test-tools/testkit', 'packages/shared/runtime', 'labs/support'];
 
-/**
- * The labs import other packages by name. These files decode what servers write, so they import private modules by
- * path: an entry in `exports` would publish those formats.
- */
-export const labFilesWithPrivateImports = [
-  'labs/fault-lab/src/checker/checker.test.ts',
-  'labs/fault-lab/src/checker/evidence.ts',
-  'labs/fault-lab/src/durability/acknowledgements.ts',
-];
-
 /** Tests of an example may import every published package, and the labs' test support, which starts databases. */
 export const testsOfExamplesMayImport = [
   ...Object.keys(mayImport).filter(

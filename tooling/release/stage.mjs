@@ -82,8 +82,14 @@ const withoutKeys = (manifest, keys) =>
 const publishedManifest = (directory) => {
   const internal = ['@lic/source', 'devDependencies', 'scripts', 'files'];
   const manifest = withoutKeys(manifestOf(directory), internal);
+  // Test support has only the condition `@lic/source`, so nothing is left of its entry points.
+  const entries = Object.entries(manifest.exports ?? {}).filter(([, target]) => Object.keys(target).length > 0);
   const needed = shippedDependenciesOf(directory).map(manifestOf);
-  return { ...manifest, dependencies: Object.fromEntries(needed.map(({ name, version }) => [name, version])) };
+  return {
+    ...manifest,
+    exports: Object.fromEntries(entries),
+    dependencies: Object.fromEntries(needed.map(({ name, version }) => [name, version])),
+  };
 };
 
 /**

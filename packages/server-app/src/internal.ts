@@ -4,6 +4,7 @@ export { FailedAttempts } from './admin/access/failed-attempts.ts';
 export { isAction } from './admin/audit/actions.ts';
 export { PolicyReviewer } from './admin/policy/policy-reviewer.ts';
 export { acceptClock, type ClockDecision, clockAtStart, decideClock } from './cluster/clock/license-time.ts';
+export { channelSchema, dataHeaderBytes, decodeControl, frameType } from './cluster/peers/peer-frames.ts';
 export { prepareInSlices } from './cluster/replica/preparation-slices.ts';
 export { isAdministrative } from './edge/clients/hub-link.ts';
 export { isKeyValid } from './hosted/credentials.ts';

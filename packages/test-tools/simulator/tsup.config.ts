@@ -1,3 +1,3 @@
-import { preset } from '../../../tooling/tsup.ts';
+import { labPreset } from '../../../tooling/tsup.ts';
 
-export default preset({ entry: ['src/main.ts'] });
+export default labPreset({ main: 'src/main.ts' });

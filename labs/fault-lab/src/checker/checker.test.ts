@@ -1,7 +1,7 @@
+import { LedgerFixture, type TestClient } from '@lic/core/internal/testing';
 import type { LogEntry } from '@lic/interfaces';
 import type { ClientCall, ClientOutcome } from '@lic/simulator';
 import { describe, expect, it } from 'vitest';
-import { LedgerFixture, type TestClient } from '../../../../packages/core/src/ledger/testing/ledger-fixture.ts';
 import { markOf, type Note } from '../clients/note.ts';
 import { checkRun, type Evidence } from './checker.ts';
 import { historyOfClients } from './client-history.ts';

@@ -1,7 +1,6 @@
+import { decodeBatch, firstIndexIn, keysOf } from '@lic/consensus-etcd/internal';
 import type { LogEntry } from '@lic/interfaces';
 import { serverNames } from '@lic/support/triad-under-test';
-import { firstIndexIn, keysOf } from '../../../../packages/consensus-etcd/src/keys.ts';
-import { decodeBatch } from '../../../../packages/consensus-etcd/src/log/batch.ts';
 import type { Lab } from '../lab.ts';
 import type { Evidence } from './checker.ts';
 import type { LogArchive } from './log-archive.ts';

@@ -1,12 +1,6 @@
 import { decodeMessage, isReportFrame } from '@lic/consensus';
-import {
-  channelSchema,
-  dataHeaderBytes,
-  decodeControl,
-  frameType,
-} from '../../../../packages/server-app/src/cluster/peers/peer-frames.ts';
-import { frameKind } from '../../../../packages/transport-tcp/src/frame-format.ts';
-import { FrameParser, type FrameSink } from '../../../../packages/transport-tcp/src/frame-parser.ts';
+import { channelSchema, dataHeaderBytes, decodeControl, frameType } from '@lic/server-app/internal';
+import { FrameParser, type FrameSink, frameKind } from '@lic/transport-tcp/internal';
 import type { SystemCall } from './system-calls.ts';
 
 /** A message in which a server promised durability. */

@@ -1,11 +1,10 @@
 import { openSharedStorage } from '@lic/hosting';
+import { testHostingStorage, testSharedStore } from '@lic/hosting/internal/testing/vitest';
 import { silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { PgBouncer, whyNoPgBouncer } from '@lic/support/pgbouncer';
 import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { afterAll, beforeAll, describe, onTestFinished } from 'vitest';
-import { testSharedStore } from '../../hosting/src/storage/testing/shared-store-suite.ts';
-import { testHostingStorage } from '../../hosting/src/storage/testing/storage-suite.ts';
 import { ageBy, open, sessionOn } from './testing/sample-store.ts';
 
 describePostgres('hosted seats in PostgreSQL', (cluster) => {

@@ -1,7 +1,7 @@
+import { entriesAt, type StoreUser } from '@lic/hosting/internal/testing/vitest';
 import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { until } from '@lic/support/waiting';
 import { expect, it } from 'vitest';
-import { entriesAt, type StoreUser } from '../../hosting/src/storage/testing/shared-store-world.ts';
 import { sessionOn, start } from './testing/sample-store.ts';
 
 const append = (index: number, command: string) => ({ kind: 'append', entries: entriesAt(index, command) }) as const;

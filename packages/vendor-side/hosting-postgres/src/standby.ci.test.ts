@@ -1,7 +1,7 @@
+import { entriesAt } from '@lic/hosting/internal/testing/vitest';
 import { PostgresCluster, whyNoPostgres } from '@lic/support/postgres';
 import { until } from '@lic/support/waiting';
 import { describe, expect, it } from 'vitest';
-import { entriesAt } from '../../hosting/src/storage/testing/shared-store-world.ts';
 import { open, start, warningsInto } from './testing/sample-store.ts';
 
 const waits = `select pid from pg_stat_activity where wait_event = 'SyncRep'`;

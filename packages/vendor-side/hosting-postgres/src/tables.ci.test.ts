@@ -1,9 +1,8 @@
+import { bytesOf, entriesAt, type StoreUser } from '@lic/hosting/internal/testing/vitest';
 import { dayMs } from '@lic/interfaces';
 import { postgresPassword } from '@lic/support/postgres';
 import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { expect, it } from 'vitest';
-import { bytesOf } from '../../hosting/src/storage/testing/running-engine.ts';
-import { entriesAt, type StoreUser } from '../../hosting/src/storage/testing/shared-store-world.ts';
 import { ageBy, open, start, warningsInto } from './testing/sample-store.ts';
 
 async function fill(user: StoreUser): Promise<void> {

@@ -1,5 +1,7 @@
 /** What other packages of lic need of this one. It may change in any version. */
 
+export { startCustomerServer } from './customer/customer-server.ts';
+export { hostingLimits } from './process/hosting-limits.ts';
 export type { ListedPool } from './process/unknown-pools.ts';
 export {
   type HostingTime,

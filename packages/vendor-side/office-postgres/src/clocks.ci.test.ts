@@ -1,8 +1,7 @@
 import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { Activations, Office } from '@lic/vendor';
+import { products, SampleOffice, testSkewedClocks, vendorKey } from '@lic/vendor/internal/testing/vitest';
 import { onTestFinished } from 'vitest';
-import { products, SampleOffice, vendorKey } from '../../vendor-office/src/testing/sample-office.ts';
-import { testSkewedClocks } from '../../vendor-office/src/testing/skewed-clocks.ts';
 import { PostgresStore } from './index.ts';
 import { open } from './testing/sample-store.ts';
 

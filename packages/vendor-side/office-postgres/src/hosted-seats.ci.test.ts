@@ -1,10 +1,7 @@
 import { silentLogger } from '@lic/interfaces';
 import { describePostgres } from '@lic/support/testing/describe-postgres';
+import { FigureWriter, HostedKeys, HostingDesk, readSeatUse, requestOf } from '@lic/vendor/internal/testing/vitest';
 import { expect, it } from 'vitest';
-import { HostedKeys } from '../../vendor-office/src/hosting/hosted-keys.ts';
-import { HostingDesk } from '../../vendor-office/src/hosting/hosting-desk.ts';
-import { FigureWriter, readSeatUse } from '../../vendor-office/src/hosting/seat-figures.ts';
-import { requestOf } from '../../vendor-office/src/testing/sales-office.ts';
 import { marksFolder } from './marks.ts';
 import { servedOffice } from './testing/served-office.ts';
 

@@ -1,8 +1,7 @@
 import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { carryOutImport, exportRows, planImport } from '@lic/vendor/internal';
+import { manyRows, products, SampleOffice, type SampleOptions } from '@lic/vendor/internal/testing/vitest';
 import { expect, it } from 'vitest';
-import { manyRows } from '../../vendor-office/src/testing/customer-rows.ts';
-import { products, SampleOffice, type SampleOptions } from '../../vendor-office/src/testing/sample-office.ts';
 import { PostgresStore } from './index.ts';
 
 const customers = Number(process.env['LIC_CUSTOMERS'] ?? 5000);

@@ -3,11 +3,8 @@ import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { until } from '@lic/support/waiting';
 import { Activations, Office, Shop } from '@lic/vendor';
 import { type CallInput, type CallName, carryOutImport, planImport, runCall } from '@lic/vendor/internal';
+import { oldKeyOf, rowsOf, sellWithOldKey, vendorKey, vendorKeys } from '@lic/vendor/internal/testing/vitest';
 import { expect, it } from 'vitest';
-import { oldKeyOf, rowsOf } from '../../vendor-office/src/testing/customer-rows.ts';
-import { sellWithOldKey } from '../../vendor-office/src/testing/old-keys.ts';
-import { vendorKeys } from '../../vendor-office/src/testing/sales-office.ts';
-import { vendorKey } from '../../vendor-office/src/testing/sample-office.ts';
 import { create, open } from './testing/sample-store.ts';
 
 const callIn = <Name extends CallName>(office: Office, name: Name, input: CallInput<Name>) =>

@@ -1,11 +1,7 @@
 import { describePostgres } from '@lic/support/testing/describe-postgres';
+import { callOffBody, moveBody, ServerDesk } from '@lic/vendor/internal';
+import { administratorOf, HostingDesk, MoveDesk, Moves, serverKeyPair } from '@lic/vendor/internal/testing/vitest';
 import { expect, it } from 'vitest';
-import { HostingDesk } from '../../vendor-office/src/hosting/hosting-desk.ts';
-import { MoveDesk } from '../../vendor-office/src/hosting/moving/move-desk.ts';
-import { Moves } from '../../vendor-office/src/hosting/moving/moves.ts';
-import { callOffBody, moveBody } from '../../vendor-office/src/servers/move-messages.ts';
-import { ServerDesk } from '../../vendor-office/src/servers/server-desk.ts';
-import { administratorOf, serverKeyPair } from '../../vendor-office/src/testing/key-pairs.ts';
 import { servedOffice } from './testing/served-office.ts';
 
 describePostgres('a move out of hosted seats in PostgreSQL', (cluster) => {

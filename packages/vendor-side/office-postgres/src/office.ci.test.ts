@@ -1,14 +1,10 @@
 import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { until } from '@lic/support/waiting';
 import { Activations, Office, Sales, Shop } from '@lic/vendor';
+import { runCall, ServerDesk, withProof } from '@lic/vendor/internal';
+import { keyPairOf, playHistories, requestOf, SampleOffice, vendorKey } from '@lic/vendor/internal/testing/vitest';
 import postgres from 'postgres';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { withProof } from '../../vendor-office/src/servers/messages.ts';
-import { ServerDesk } from '../../vendor-office/src/servers/server-desk.ts';
-import { runCall } from '../../vendor-office/src/staff/calls.ts';
-import { playHistories } from '../../vendor-office/src/testing/promise/history.ts';
-import { requestOf } from '../../vendor-office/src/testing/sales-office.ts';
-import { keyPairOf, SampleOffice, vendorKey } from '../../vendor-office/src/testing/sample-office.ts';
 import { PostgresStore } from './index.ts';
 import { cuttingProxy } from './testing/cutting-proxy.ts';
 import { create, databaseOf, open } from './testing/sample-store.ts';

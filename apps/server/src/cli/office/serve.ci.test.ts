@@ -1,9 +1,9 @@
 import { readdir, writeFile } from 'node:fs/promises';
+import { startScriptedProvider } from '@lic/oidc/internal/testing';
 import { askHttp } from '@lic/support/http-client';
 import { LicProcess } from '@lic/support/lic-process';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterEach, expect, it, vi } from 'vitest';
-import { startScriptedProvider } from '../../../../../packages/integrations/oidc/src/testing/scripted-provider.ts';
 import { serve } from './serve.ts';
 import { readStaffSignIn } from './staff-sign-in.ts';
 

@@ -1,6 +1,6 @@
 import { createLedger, decodeCommand, type GrantView, type LedgerResult } from '@lic/core';
+import { LedgerFixture } from '@lic/core/internal/testing';
 import { expect, it } from 'vitest';
-import { LedgerFixture } from '../../../../core/src/ledger/testing/ledger-fixture.ts';
 import { RuleChecks } from './rule-checks.ts';
 
 /** The violations found if `change` falsifies the result of a run's last entry. */

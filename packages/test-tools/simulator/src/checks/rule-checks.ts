@@ -1,9 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type LedgerCommand, type LedgerReply, ledgerVersions } from '@lic/core';
-import { LedgerKeys } from '../../../../core/src/ledger/testing/ledger-keys.ts';
-import { withoutIds } from '../../../../core/src/ledger/testing/model/model-replies.ts';
-import { viewsOfLedger, viewsOfModel } from '../../../../core/src/ledger/testing/model/model-views.ts';
-import { ReferenceModel } from '../../../../core/src/ledger/testing/model/reference-model.ts';
+import { LedgerKeys, ReferenceModel, viewsOfLedger, viewsOfModel, withoutIds } from '@lic/core/internal/testing';
 import type { FirstApplied } from './log-checks.ts';
 import type { Fail } from './violation.ts';
 

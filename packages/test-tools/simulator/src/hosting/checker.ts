@@ -1,9 +1,8 @@
 import { checkUsage, decodeCommand, personalKeysVersion, readUsageFileName, type UsageLine } from '@lic/core';
 import type { SharedStore } from '@lic/hosting';
+import { type CustomerChange, runningMs, sharedLimits } from '@lic/hosting/internal';
+import type { MemoryDatabase } from '@lic/hosting/internal/testing';
 import { type VirtualWorld, virtualEpochMs } from '@lic/testkit';
-import { sharedLimits } from '../../../../vendor-side/hosting/src/storage/shared/shared-limits.ts';
-import { type CustomerChange, runningMs } from '../../../../vendor-side/hosting/src/storage/shared/shared-store.ts';
-import type { MemoryDatabase } from '../../../../vendor-side/hosting/src/storage/testing/memory-database.ts';
 import { hadNoRoomToResume, resumeMsMax, type SetbackFacts, type SetbackKind } from './full-disk-exception.ts';
 import { standingsOf } from './key-model.ts';
 import type { Machine } from './machine.ts';

@@ -1,7 +1,6 @@
+import { MemoryDatabase, type PlantedFault } from '@lic/hosting/internal/testing';
 import { type Logger, silentLogger } from '@lic/interfaces';
 import { createMemoryNetwork, createVirtualWorld, type MemoryNetwork, type VirtualWorld } from '@lic/testkit';
-import { MemoryDatabase } from '../../../../vendor-side/hosting/src/storage/testing/memory-database.ts';
-import type { PlantedFault } from '../../../../vendor-side/hosting/src/storage/testing/memory-store.ts';
 import { tracingLogger } from '../cluster/tracing-logger.ts';
 import { Administrator } from './administrator.ts';
 import { type BalancerName, Balancers, type ClientPath } from './balancers.ts';

@@ -1,7 +1,6 @@
 import { ledgerVersions } from '@lic/core';
+import { runningMs, sharedLimits } from '@lic/hosting/internal';
 import { describe, expect, it } from 'vitest';
-import { sharedLimits } from '../../../../vendor-side/hosting/src/storage/shared/shared-limits.ts';
-import { runningMs } from '../../../../vendor-side/hosting/src/storage/shared/shared-store.ts';
 import { onPair, type Pair, takeoversOf } from './cluster.test.fixture.ts';
 import type { HostingCluster } from './cluster.ts';
 import { freeingMsMax } from './faults.ts';

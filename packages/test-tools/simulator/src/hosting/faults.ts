@@ -1,7 +1,7 @@
 import { ledgerVersions } from '@lic/core';
 import type { HostingProblem } from '@lic/hosting';
+import type { MemoryTables } from '@lic/hosting/internal/testing';
 import type { SeededRandom } from '@lic/testkit';
-import type { MemoryTables } from '../../../../vendor-side/hosting/src/storage/testing/memory-tables.ts';
 import { balancerNames } from './balancers.ts';
 import type { Promised } from './checker.ts';
 import type { HostingCluster } from './cluster.ts';

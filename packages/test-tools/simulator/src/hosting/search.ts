@@ -1,7 +1,7 @@
 import { personalKeysVersion } from '@lic/core';
+import { hostingLimits } from '@lic/hosting/internal';
+import type { PlantedFault } from '@lic/hosting/internal/testing';
 import type { SeededRandom } from '@lic/testkit';
-import { hostingLimits } from '../../../../vendor-side/hosting/src/process/hosting-limits.ts';
-import type { PlantedFault } from '../../../../vendor-side/hosting/src/storage/testing/memory-store.ts';
 import type { Administrator } from './administrator.ts';
 import { type Promised, type Violation, versionRisesMs } from './checker.ts';
 import { HostingCluster } from './cluster.ts';

@@ -1,5 +1,5 @@
 import type { LedgerCommand } from '@lic/core';
-import { commandFields } from '../../../../core/src/ledger/commands/commands.ts';
+import { commandFields } from '@lic/core/internal/testing';
 
 /**
  * Commands that need what no schedule has: a lost quorum of disks, a second triad, or servers of different versions.

@@ -1,5 +1,5 @@
 import type { EndReason, GrantView, Ledger, LedgerEvent, PolicyRule } from '@lic/core';
-import type { ReferenceModel } from '../../../../core/src/ledger/testing/model/reference-model.ts';
+import type { ReferenceModel } from '@lic/core/internal/testing';
 import type { FirstApplied } from '../checks/log-checks.ts';
 import { packagedVersion } from '../workload/covering.ts';
 import type { Coverage, RarePath } from './rare-paths.ts';

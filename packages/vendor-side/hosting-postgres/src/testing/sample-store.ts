@@ -1,10 +1,10 @@
 import type { SharedStore } from '@lic/hosting';
+import { StoreUser } from '@lic/hosting/internal/testing/vitest';
 import { type Logger, silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import type { PostgresServer } from '@lic/support/postgres';
 import postgres from 'postgres';
 import { onTestFinished } from 'vitest';
-import { StoreUser } from '../../../hosting/src/storage/testing/shared-store-world.ts';
 import { openPostgresStore } from '../index.ts';
 
 /** Opens a store until the test ends. */

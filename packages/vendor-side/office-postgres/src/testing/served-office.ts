@@ -1,10 +1,15 @@
 import { type HttpExchange, type Runtime, silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { type ActivationRecord, Activations, Office } from '@lic/vendor';
+import {
+  healthRoute,
+  products,
+  requestOf,
+  SampleOffice,
+  vendorKey,
+  vendorKeys,
+} from '@lic/vendor/internal/testing/vitest';
 import { onTestFinished } from 'vitest';
-import { healthRoute } from '../../../vendor-office/src/service/monitoring.ts';
-import { requestOf, vendorKeys } from '../../../vendor-office/src/testing/sales-office.ts';
-import { products, SampleOffice, vendorKey } from '../../../vendor-office/src/testing/sample-office.ts';
 import { PostgresStore } from '../index.ts';
 import { open } from './sample-store.ts';
 

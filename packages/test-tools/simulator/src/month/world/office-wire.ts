@@ -1,7 +1,7 @@
 import { Duplex } from 'node:stream';
+import { serviceDialers } from '@lic/client/internal/testing';
 import type { HttpExchange, HttpHandler, Runtime } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
-import { serviceDialers } from '../../../../../client/src/node/activation/service-dialers.ts';
 import type { Uplink } from './internet.ts';
 
 export const officeUrl = 'https://keys.acme.test';

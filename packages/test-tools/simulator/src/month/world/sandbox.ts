@@ -2,10 +2,8 @@ import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-// The client loads these modules on demand. Virtual time would not wait for that.
-import '../../../../../client/src/node/activation/activations.ts';
-import '../../../../../client/src/node/activation/post.ts';
-import '../../../../../client/src/node/order/source-order.ts';
+// Preloads the modules that the client loads on demand.
+import '@lic/client/internal/testing';
 
 /** The functions of `node:fs/promises` that the client calls, apart from `open`. */
 const fileFunctions = ['access', 'chmod', 'mkdir', 'readdir', 'readFile', 'realpath', 'rename', 'rm', 'stat'] as const;

@@ -5,8 +5,8 @@ import type { SeededRandom } from '@lic/testkit';
 import type { AnswerDelay } from '@lic/testkit/internal';
 import { Activations, Office, type ServerAnswer } from '@lic/vendor';
 import { type CallContext, type CallResult, causeInWords, runCall, ServerDesk, withProof } from '@lic/vendor/internal';
+import { MemoryStore } from '@lic/vendor/internal/testing';
 import { catalogName } from '@lic/vendor/store';
-import { MemoryStore } from '../../../../../../../packages/vendor-side/vendor-office/src/testing/memory-store.ts';
 import type { ServerWish } from '../server-replacement.ts';
 import { fileOf, type Host, Violation } from './site.ts';
 
