@@ -26,6 +26,7 @@ it('loads few modules for a job that has an agent', () => {
     '@commander-js/extra-typings',
     '@lic/interfaces',
     '@lic/runtime',
+    '@lic/runtime/internal/async',
     '@lic/runtime/internal/files',
     '@lic/runtime/internal/pem',
   ]);
