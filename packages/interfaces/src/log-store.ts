@@ -127,8 +127,11 @@ export interface LogStore {
    * find what was written. The store keeps taking writes then. Changes nothing, and rejects if it can't tell.
    */
   lostFiles?(): Promise<readonly string[]>;
-  /** Removes everything. The store is empty and usable then, for example to resync after damage. */
-  wipe(): Promise<void>;
+  /**
+   * Removes everything. The store is empty and usable then, for example to resync after damage. With `keepsOwner`, the
+   * owner's record should stay, also if the wipe is interrupted. A store may ignore that option.
+   */
+  wipe(options?: { readonly keepsOwner?: boolean }): Promise<void>;
   /**
    * Reduces a damaged store to its intact prefix, and returns what is left. The other entries are lost, so this is only
    * for an operator's `lic recover`, when no other server has them either.

@@ -15,6 +15,22 @@ export const recoveryRequestSchema = /* @__PURE__ */ ifUsed(() =>
       fields: { server: serverName.optional() },
       result: () => z.object({ server: z.string(), repair: z.enum(['refill', 'reopen']), why: z.string() }),
     }),
+    verb('rejoin', {
+      help: "Sets the asked server's log and usage files aside, and joins another server's instance; it is never forwarded",
+      role: 'admin',
+      fields: {
+        server: nameSchema.optional().describe('a name or rank; any other server than this one refuses the request'),
+        join: nameSchema.describe('the name or rank of a server of the instance to keep'),
+        dryRun: z.boolean().optional().describe('nothing changes, and the answer lists what only this side has'),
+      },
+      result: () =>
+        z.object({
+          server: z.string(),
+          join: z.string(),
+          instance: z.string().describe('the instance that is joined'),
+          copies: facts.texts().optional().describe('the directories of the copies; absent in a dry run'),
+        }),
+    }),
     verb('form', {
       help: 'Forms a triad from the asked server and one other',
       role: 'admin',

@@ -288,16 +288,17 @@ class FileLogStore implements LogStore {
     return [...new Set([...detached, ...missing])].sort().map((name) => join(this.#directory, name));
   }
 
-  wipe(): Promise<void> {
+  wipe(options: { readonly keepsOwner?: boolean } = {}): Promise<void> {
+    const scope = options.keepsOwner === true ? 'log' : 'all';
     return this.#enqueue({
       despiteDamage: true,
       run: async () => {
         await this.#checkAttached();
-        await this.#openDirectory.beginWipe();
+        await this.#openDirectory.beginWipe(scope);
         try {
           await this.#writer?.close();
           this.#writer = undefined;
-          const { storeDirectory, writer } = await this.#openDirectory.wipe();
+          const { storeDirectory, writer } = await this.#openDirectory.wipe(scope);
           this.#storeDirectory = storeDirectory;
           this.#writer = writer;
           this.#damage = undefined;

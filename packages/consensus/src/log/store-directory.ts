@@ -30,8 +30,10 @@ interface DamagedDirectory {
   readonly segmentNumbers: readonly number[];
 }
 
-/** The name of the marker file that exists while a wipe is unfinished. */
-const wipingName = 'wiping';
+/** The names of the marker files that exist while a wipe is unfinished. A wipe of the `log` keeps the owner's record. */
+const wipingNames = { all: 'wiping', log: 'wiping-log' } as const;
+
+type WipeScope = keyof typeof wipingNames;
 
 /** The directory of a store: opens, wipes and salvages it, and keeps its snapshots and the owner's record. */
 export class StoreDirectory {
@@ -59,7 +61,8 @@ export class StoreDirectory {
     const storeDirectory = new StoreDirectory(fileSystem, directory, segmentBytes);
     const names = await fileSystem.list(directory);
     await storeDirectory.#copies.removeDraft().catch(() => {});
-    if (names.includes(wipingName)) return storeDirectory.wipe();
+    if (names.includes(wipingNames.all)) return storeDirectory.wipe('all');
+    if (names.includes(wipingNames.log)) return storeDirectory.wipe('log');
     for (const name of names) if (name.endsWith('.tmp')) await fileSystem.remove(join(directory, name));
     return storeDirectory.#load(names);
   }
@@ -156,8 +159,8 @@ export class StoreDirectory {
   }
 
   /** Marks the directory as empty, even if {@link wipe} is interrupted. */
-  async beginWipe(): Promise<void> {
-    const file = await this.#fileSystem.open(join(this.#directory, wipingName), 'replace');
+  async beginWipe(scope: WipeScope): Promise<void> {
+    const file = await this.#fileSystem.open(join(this.#directory, wipingNames[scope]), 'replace');
     try {
       await file.close();
       await this.#fileSystem.syncFolder(this.#directory);
@@ -166,11 +169,13 @@ export class StoreDirectory {
     }
   }
 
-  /** Removes everything but the lock. If it throws, the next opening continues. */
-  async wipe(): Promise<OpenedDirectory> {
+  /** Removes everything in the scope, but never the lock. If it throws, the next opening continues. */
+  async wipe(scope: WipeScope): Promise<OpenedDirectory> {
+    const wipingName = wipingNames[scope];
+    const kept = scope === 'log' ? [wipingName, 'owner.rec'] : [wipingName];
     const names = await this.#fileSystem.list(this.#directory);
     for (const name of names)
-      if (isOurs(name) && name !== wipingName) await removeIfThere(this.#fileSystem, join(this.#directory, name));
+      if (isOurs(name) && !kept.includes(name)) await removeIfThere(this.#fileSystem, join(this.#directory, name));
     await this.#fileSystem.syncFolder(this.#directory);
     await removeIfThere(this.#fileSystem, join(this.#directory, wipingName));
     await this.#fileSystem.syncFolder(this.#directory);
@@ -288,7 +293,9 @@ export class StoreDirectory {
 }
 
 function isOurs(name: string): boolean {
-  return segmentNumber(name) !== undefined || /^(snapshot-.*\.snap|(owner|history)\.rec|wiping|.*\.tmp)$/.test(name);
+  return (
+    segmentNumber(name) !== undefined || /^(snapshot-.*\.snap|(owner|history)\.rec|wiping(-log)?|.*\.tmp)$/.test(name)
+  );
 }
 
 /**

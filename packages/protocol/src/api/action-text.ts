@@ -122,6 +122,11 @@ const wordings: Readonly<Record<string, Wording>> = {
     object: (all) => `a repair of ${server(all['server'], 'a server')}`,
   },
   form: { forms: ['requested', 'request'], object: () => 'that two servers form the triad' },
+  rejoin: {
+    forms: ['requested', 'request'],
+    object: (all) =>
+      `that ${server(all['server'], 'a server')} joins the instance of ${server(all['join'], 'another')}`,
+  },
   recover: {
     forms: ['requested', 'request'],
     object: ({ server: name, keep }) =>

@@ -33,7 +33,7 @@ export class QuarantinedFiles {
 
   async refresh(): Promise<void> {
     const names = await this.#fileSystem.list(this.#path);
-    this.#names = names.filter((name) => name.startsWith(quarantinePrefix) || name.startsWith(lostPrefix)).sort();
+    this.#names = names.filter(isQuarantined).sort();
   }
 
   /** Takes a file out of the record. */
@@ -84,6 +84,11 @@ export class QuarantinedFiles {
     await replaceSmallFile(this.#fileSystem, this.#path, { name, text });
     await this.refresh();
   }
+}
+
+/** Whether a file of a usage directory is one of the {@link QuarantinedFiles}. */
+export function isQuarantined(name: string): boolean {
+  return name.startsWith(quarantinePrefix) || name.startsWith(lostPrefix);
 }
 
 const quarantineName = (digest: string, name: string): string =>

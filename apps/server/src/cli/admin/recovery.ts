@@ -4,6 +4,7 @@ import { askStatus, bestReport, describeFailure, type StatusAnswer } from '../..
 import { type KnownServer, resolveAccess, resolveServers } from '../../remote/server-list.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { type AdminOptions, admin, administer } from './admin.ts';
+import { type RepairOptions, rejoin } from './rejoin.ts';
 
 /** Options of `lic recover`. */
 export interface RecoverOptions extends AdminOptions {
@@ -14,7 +15,9 @@ export interface RecoverOptions extends AdminOptions {
 }
 
 /** `lic repair [SERVER]`: the default is the server that reports a problem, if there is one. */
-export async function repair(server: string | undefined, options: AdminOptions): Promise<number> {
+export async function repair(server: string | undefined, options: RepairOptions): Promise<number> {
+  if (options.join !== undefined) return rejoin(server, options.join, options);
+  if (options.yes === true) throw usageError('--yes goes only with --join.');
   const target = server ?? (await troubledServer(options));
   return send({ verb: 'repair' }, target, options);
 }

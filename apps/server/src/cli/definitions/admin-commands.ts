@@ -189,7 +189,13 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   admin(
     'repair [server]',
     'resync a server whose log is damaged or was restored from an older copy, or reopen its failed disk',
-  ).action(runs(loadRecovery, 'repair'));
+  )
+    .option(
+      '--join <server>',
+      "instead, set the server's log and usage files aside as a copy, and join the instance of this other server",
+    )
+    .option('--yes', 'confirm --join; without this option, only the consequences are printed')
+    .action(runs(loadRecovery, 'repair'));
   admin('form', 'form a triad with two of three servers; the third can join later').action(runs(loadRecovery, 'form'));
   admin('recover [server]', 'let one server continue alone if the disks of the other servers are permanently lost')
     .option('--yes', 'confirm the action; without this option, only the consequences are printed')

@@ -76,12 +76,27 @@ export class LocalActions {
           if (isLicError(error, 'UNAUTHORIZED')) throw error;
         }
       logger.warn('an administrative action waits for a quorum to record it', { ...action });
-      if (this.#waiting.length >= waitingMax) return;
-      this.#waiting = [...this.#waiting, { ...action, doneMs: Math.round(runtime.now()) }];
-      // The action must be possible even if the disk fails.
-      await this.#write().catch(() => {});
+      await this.#keep(action);
       this.#later(retryMs);
     });
+  }
+
+  /** For an action after which the server restarts with another log. That log records it. */
+  keepForNextRun(request: RecoveryRequest, by: string): Promise<void> {
+    const { runtime, ledger } = this.#parts;
+    const action: LocalAction = { id: generateId(runtime), ...actionOf(ledger, { request, by }) };
+    this.stop();
+    return this.#work.run(async () => {
+      await this.#read();
+      await this.#keep(action);
+    });
+  }
+
+  async #keep(action: LocalAction): Promise<void> {
+    if (this.#waiting.length >= waitingMax) return;
+    this.#waiting = [...this.#waiting, { ...action, doneMs: Math.round(this.#parts.runtime.now()) }];
+    // The action must be possible even if the disk fails.
+    await this.#write().catch(() => {});
   }
 
   #later(pauseMs: number): void {

@@ -7,8 +7,12 @@ import { findEndpoint } from '../verbs/find-endpoint.ts';
 import { type AdminOutcome, type OutcomeOf, outcomeSchema } from '../verbs/verbs.ts';
 import type { OtherServer, RecoveredPeer } from './recovery-checks.ts';
 import type { RecoveryVerbs } from './recovery-verbs.ts';
+import { findRejoinTarget, type RejoinTargetParts, rejoinRefusal } from './rejoin-target.ts';
 
-export interface RecoveryServiceParts extends Pick<ServerContext, 'logger' | 'self' | 'calls' | 'roster'> {
+type RejoinRequest = Extract<RecoveryRequest, { verb: 'rejoin' }>;
+type ForwardableRequest = Exclude<RecoveryRequest, RejoinRequest>;
+
+export interface RecoveryServiceParts extends RejoinTargetParts, Pick<ServerContext, 'logger'> {
   readonly verbs: RecoveryVerbs;
   /** Keeps one of several processes with one identity, by its boot id. Default: this process. */
   keepProcess(peer: PeerId, bootId: string | undefined): Promise<void>;
@@ -22,8 +26,8 @@ const factsMs = 1_000;
 const recoveredSchema = z.object({ refusesLeader: z.boolean() }).catch({ refusesLeader: false });
 
 /**
- * Carries out `repair`, `form` and `recover`, which need no quorum. A verb that names another server is forwarded to it
- * over the authenticated peer link. Each request is answered before its work begins.
+ * Carries out `repair`, `rejoin`, `form` and `recover`, which need no quorum. Except for `rejoin`, a verb that names
+ * another server is forwarded to it over the authenticated peer link. Each request is answered before its work begins.
  */
 export class RecoveryService {
   readonly #parts: RecoveryServiceParts;
@@ -32,7 +36,7 @@ export class RecoveryService {
     this.#parts = parts;
     parts.calls.handle('life.run', async (params, from) => {
       const request = recoveryRequestSchema.safeParse(params);
-      if (!request.success)
+      if (!request.success || request.data.verb === 'rejoin')
         throw new LicError('ADMIN_FAILED', 'This server runs another version and does not know this command.');
       parts.logger.warn('an admin request came from a peer', { from, verb: request.data.verb });
       return this.#runHere(request.data);
@@ -53,7 +57,7 @@ export class RecoveryService {
    * Throws `LicError`s with the codes of the verbs (docs/operations/failures.md), or with the code of the link to the
    * named server.
    */
-  async run(request: RecoveryRequest): Promise<AdminOutcome> {
+  async run(request: ForwardableRequest): Promise<AdminOutcome> {
     const { roster, self, calls } = this.#parts;
     if (request.verb === 'form') return this.#runHere(request);
     const target = request.server === undefined ? self : findEndpoint(roster.servers, request.server).id;
@@ -64,7 +68,20 @@ export class RecoveryService {
     return outcomeSchema.parse(await calls.call(target, 'life.run', there, forwardMs));
   }
 
-  #runHere({ verb }: RecoveryRequest): Promise<AdminOutcome> {
+  /** Never forwarded: only a credential that this server accepts may make it give up its data. */
+  async rejoin({ server, join, dryRun }: RejoinRequest, record: () => Promise<void>): Promise<AdminOutcome> {
+    const { roster, self, verbs } = this.#parts;
+    const name = roster.nameOf(self);
+    const named = server === undefined ? undefined : findEndpoint(roster.servers, server);
+    if (named !== undefined && named.id !== self) {
+      const why = `this request has reached ${name}, and is never forwarded. Run the command on ${named.name}, or give that server's address and token.`;
+      throw rejoinRefusal(named.name, 'NOT_THIS_SERVER', why);
+    }
+    const findTarget = () => findRejoinTarget(this.#parts, findEndpoint(roster.servers, join));
+    return verbs.rejoin({ name, isDryRun: dryRun === true, findTarget, record });
+  }
+
+  #runHere({ verb }: ForwardableRequest): Promise<AdminOutcome> {
     const { roster, self, verbs } = this.#parts;
     const nameOf = (id: PeerId): string => roster.nameOf(id);
     return verbs[verb]({

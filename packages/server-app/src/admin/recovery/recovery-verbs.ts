@@ -3,6 +3,7 @@ import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { RestartRequest } from '../../cluster/replica/restart-request.ts';
 import type { AdminOutcome } from '../verbs/verbs.ts';
 import type { OtherServer, RecoveredPeer } from './recovery-checks.ts';
+import type { RejoinTarget } from './rejoin-target.ts';
 
 /** The server that is asked, among the others of its license. */
 export interface AskedServer {
@@ -17,12 +18,23 @@ export interface AskedServer {
   supersedeOthers(own: Pick<RecoveredPeer, 'refusesLeader'>): Promise<readonly string[]>;
 }
 
+/** A request that the asked server join another instance. */
+export interface AskedRejoin {
+  readonly name: string;
+  readonly isDryRun: boolean;
+  /** Throws unless the instance can be joined. */
+  findTarget(): Promise<RejoinTarget>;
+  /** Keeps the action for the usage record of the joined instance. */
+  record(): Promise<void>;
+}
+
 /**
  * The verbs that apply to the server that is asked, whatever state it is in. Each verb is answered before its work
  * begins. Throws `LicError`s with the codes of docs/operations/failures.md.
  */
 export interface RecoveryVerbs {
   repair(asked: AskedServer): Promise<AdminOutcome>;
+  rejoin(asked: AskedRejoin): Promise<AdminOutcome>;
   recover(asked: AskedServer): Promise<AdminOutcome>;
   form(asked: AskedServer): Promise<AdminOutcome>;
   /** A peer is to be recovered. Throws `STORE_FULL` if this server would give way, but can't keep a copy of its log. */
@@ -32,7 +44,7 @@ export interface RecoveryVerbs {
 }
 
 /** The context of the recovery verbs. */
-export interface RecoveryContext extends Pick<ServerContext, 'runtime' | 'self' | 'license' | 'status'> {
+export interface RecoveryContext extends Pick<ServerContext, 'options' | 'runtime' | 'self' | 'license' | 'status'> {
   /** Resolves when this server has formed or found its triad. */
   readonly joined: Promise<void>;
   /** Restarts this server after one peer round, so that the caller is answered first. */

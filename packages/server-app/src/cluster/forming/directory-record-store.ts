@@ -92,6 +92,8 @@ export class DirectoryRecordStore {
   async agree(offer: FormedRecord, self: PeerId, from: PeerId): Promise<void> {
     await this.#change((before) => {
       assertEmpty(this.kind);
+      if (before.rejoining !== undefined)
+        throw new LicError('OFFER_REFUSED', `This server is joining the instance of ${before.rejoining.server}.`);
       const own = offer.formation.members.find(({ id }) => id === self);
       if (own?.incarnation !== before.incarnation) {
         throw new LicError('OFFER_OUTDATED', "The offer does not name this server's data directory.", {
@@ -125,7 +127,8 @@ export class DirectoryRecordStore {
     await this.confirm(formed);
     await this.#change((before) => {
       if (this.kind !== 'empty') return before;
-      return { incarnation: generateId(this.#runtime), formed };
+      const { rejoining } = before;
+      return { incarnation: generateId(this.#runtime), formed, ...(rejoining && { rejoining }) };
     });
   }
 
@@ -158,6 +161,14 @@ export class DirectoryRecordStore {
       if (before.recovering !== true) return before;
       const { recovering: _, ...rest } = before;
       return rest;
+    });
+  }
+
+  /** This server votes in the instance that it has rejoined, so its log now ties it to that instance. */
+  async rejoined(): Promise<void> {
+    await this.#change((before) => {
+      const { rejoining, ...rest } = before;
+      return rejoining === undefined ? before : rest;
     });
   }
 

@@ -27,20 +27,34 @@ const fields = {
   offer: formedSchema.optional(),
   formed: formedSchema.optional(),
 };
+const fieldsOfFormat2 = {
+  ...fields,
+  /** The server that has made an offer without the third server. Only that server may change it. */
+  offeredBy: z.string().min(1).max(128).optional(),
+  /** An operator's `lic recover` is not in the log yet: this server goes on alone, whatever its log says. */
+  recovering: z.literal(true).optional(),
+};
 const formats = {
   1: z.strictObject({ format: z.literal(1), ...fields }),
-  2: z.strictObject({
-    format: z.literal(2),
-    ...fields,
-    /** The server that has made an offer without the third server. Only that server may change it. */
-    offeredBy: z.string().min(1).max(128).optional(),
-    /** An operator's `lic recover` is not in the log yet: this server goes on alone, whatever its log says. */
-    recovering: z.literal(true).optional(),
+  2: z.strictObject({ format: z.literal(2), ...fieldsOfFormat2 }),
+  3: z.strictObject({
+    format: z.literal(3),
+    ...fieldsOfFormat2,
+    /** After `lic repair --join`, the only instance that this directory may join. It stays until the server votes. */
+    rejoining: z
+      .strictObject({
+        instance: z.string().min(1).max(64),
+        /** The name of the server that the operator has chosen. */
+        server: z.string(),
+        /** The ending of the copies' names, while the directory still has data of its former instance. */
+        copyName: z.string().optional(),
+      })
+      .optional(),
   }),
 } as const;
 
 /** The record of a data directory: which triad it belongs to. The store keeps it as its owner record, in JSON. */
-export type DirectoryRecord = Omit<z.infer<(typeof formats)[2]>, 'format'>;
+export type DirectoryRecord = Omit<z.infer<(typeof formats)[3]>, 'format'>;
 
 /**
  * Decodes a directory record. Throws `FOLDER_FORMAT_UNKNOWN` for a record of a newer version, and
@@ -54,10 +68,10 @@ export function decodeDirectoryRecord(bytes: Uint8Array): DirectoryRecord {
     throw invalid(errorMessage(cause), cause);
   }
   const format = typeof value === 'object' && value !== null && 'format' in value ? value.format : undefined;
-  if (format !== undefined && format !== 1 && format !== 2) {
+  if (format !== undefined && format !== 1 && format !== 2 && format !== 3) {
     throw new LicError(
       'FOLDER_FORMAT_UNKNOWN',
-      `The data directory was written in format ${JSON.stringify(format)}; this version knows formats 1 and 2. Start the version that wrote it.`,
+      `The data directory was written in format ${JSON.stringify(format)}; this version knows formats 1 to 3. Start the version that wrote it.`,
       { details: { format } },
     );
   }
@@ -69,8 +83,12 @@ export function decodeDirectoryRecord(bytes: Uint8Array): DirectoryRecord {
 
 /** Encodes a record in the oldest format that has its fields, so that earlier versions can read it. */
 export function encodeDirectoryRecord(record: DirectoryRecord): Uint8Array {
-  const format = record.offeredBy === undefined && record.recovering === undefined ? 1 : 2;
-  return new TextEncoder().encode(JSON.stringify({ format, ...record }));
+  return new TextEncoder().encode(JSON.stringify({ format: oldestFormatOf(record), ...record }));
+}
+
+function oldestFormatOf({ offeredBy, recovering, rejoining }: DirectoryRecord): keyof typeof formats {
+  if (rejoining !== undefined) return 3;
+  return offeredBy === undefined && recovering === undefined ? 1 : 2;
 }
 
 /** Whether an offer leaves out a server that was missing when two of three formed (`lic form`). */

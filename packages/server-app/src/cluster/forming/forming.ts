@@ -135,6 +135,12 @@ async function tryStep(options: FormTriadOptions, recordStore: DirectoryRecordSt
   const others = endpoints.filter(({ id }) => id !== self);
   const views = await Promise.all(others.map((endpoint) => ask(calls, endpoint)));
   const formed = views.filter(({ state }) => state?.formed != null);
+  const { rejoining } = recordStore.record;
+  if (rejoining !== undefined) {
+    const chosen = formed.filter(({ state }) => state?.formed?.formation.instance === rejoining.instance);
+    if (chosen.length > 0) return joinFormed(recordStore, chosen);
+    return `it has set its data aside to join the instance of ${rejoining.server}, and no server of that instance can be reached.`;
+  }
   if (formed.length > 0) return joinFormed(recordStore, formed);
   const obstacle = obstacleOf(options, views);
   if (obstacle !== undefined) return obstacle;

@@ -177,9 +177,10 @@ async function exchange(
     await prove();
     if (!isInitiator) await check();
   };
-  if (rivals !== undefined && areRivals(ours.instance, theirs.instance)) {
+  if (rivals !== undefined && theirs.instance !== null && areRivals(ours.instance, theirs.instance)) {
     const rival: RivalConnection = {
       peer: theirs.from,
+      instance: theirs.instance,
       isInitiator,
       send: (frame) => void connection.send(frame),
       next: () => inbox.next(),

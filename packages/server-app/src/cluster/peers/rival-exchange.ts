@@ -11,6 +11,8 @@ export interface RivalHandler {
   answer(peer: PeerId, theirs: Offer): Promise<Offer>;
   /** The side that dialled has received the answer. */
   conclude(peer: PeerId, mine: Offer, theirs: Offer): void;
+  /** Either side has the other's offer. `instance` is that of its hello. */
+  seen?(peer: PeerId, instance: string, theirs: Offer): void;
   /** Another instance answers at the peer's address, and does not prove its key. */
   unproved(peer: PeerId): void;
 }
@@ -18,6 +20,8 @@ export interface RivalHandler {
 /** A connection whose hellos name different instances. */
 export interface RivalConnection {
   readonly peer: PeerId;
+  /** The peer's instance. */
+  readonly instance: string;
   readonly isInitiator: boolean;
   send(frame: Uint8Array): void;
   next(): Promise<Uint8Array>;
@@ -54,12 +58,18 @@ export async function meetRival(
 
 /** Each offer is signed, since somebody who forwards a handshake can change later frames. */
 async function exchangeOffers(connection: RivalConnection, handler: RivalHandler): Promise<void> {
-  const { peer } = connection;
+  const { peer, instance } = connection;
   if (connection.isInitiator) {
     const mine = await handler.open();
     await send(connection, mine);
-    handler.conclude(peer, mine, await receive(connection));
-  } else await send(connection, await handler.answer(peer, await receive(connection)));
+    const theirs = await receive(connection);
+    handler.seen?.(peer, instance, theirs);
+    handler.conclude(peer, mine, theirs);
+  } else {
+    const theirs = await receive(connection);
+    handler.seen?.(peer, instance, theirs);
+    await send(connection, await handler.answer(peer, theirs));
+  }
 }
 
 async function send(connection: RivalConnection, offer: Offer): Promise<void> {

@@ -12,7 +12,7 @@ import { ServiceAge } from './service-age.ts';
 export interface RivalMeetingsParts
   extends Pick<
     ServerContext,
-    'runtime' | 'timing' | 'self' | 'ledger' | 'roster' | 'peers' | 'calls' | 'clock' | 'status'
+    'runtime' | 'timing' | 'self' | 'ledger' | 'roster' | 'peers' | 'calls' | 'clock' | 'status' | 'sightings'
   > {
   /** Undefined until the server has joined its triad. */
   readonly watch: () => RivalWatch | undefined;
@@ -63,6 +63,10 @@ export class RivalMeetings implements RivalHandler {
     this.#parts.watch()?.answered(peer, theirs);
     const meeting = { peer, mine, theirs };
     void this.#atLeader('rivals.conclude', meeting, async () => this.#conclude(meeting));
+  }
+
+  seen(peer: PeerId, instance: string, theirs: Offer): void {
+    this.#parts.sightings.note(peer, instance, theirs);
   }
 
   unproved(peer: PeerId): void {

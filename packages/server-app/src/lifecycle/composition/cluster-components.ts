@@ -16,6 +16,7 @@ import { prepareInSlices } from '../../cluster/replica/preparation-slices.ts';
 import { restartAsIs } from '../../cluster/replica/restart-request.ts';
 import { identityInUseText, ServerStatus } from '../../cluster/replica/server-status.ts';
 import { RivalMeetings } from '../../cluster/rivals/rival-meetings.ts';
+import { RivalSightings } from '../../cluster/rivals/rival-sightings.ts';
 import { RivalWatch } from '../../cluster/rivals/rival-watch.ts';
 import { PeerRoster } from '../../cluster/roster/peer-roster.ts';
 import { ServerAddresses } from '../../cluster/roster/server-addresses.ts';
@@ -94,6 +95,7 @@ export function composeCluster(
     roster,
     peers,
     calls,
+    sightings: new RivalSightings(runtime),
     clock,
     status,
     facts,

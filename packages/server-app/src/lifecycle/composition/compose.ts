@@ -137,6 +137,6 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
     checkForOlderCopy,
     tasks,
   };
-  followConsensus(server, member);
+  followConsensus(server, member, parts);
   return member;
 }

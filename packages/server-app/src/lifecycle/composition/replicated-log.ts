@@ -1,6 +1,6 @@
 import { joinLicenses, type LedgerResult } from '@lic/core';
 import type { MemberContext } from '../../cluster/replica/context.ts';
-import { hintOf } from '../../cluster/replica/leader-view.ts';
+import { hintOf, type LeaderView } from '../../cluster/replica/leader-view.ts';
 import { createLedgerStateMachine, type LedgerStateMachine } from '../../cluster/replica/ledger-state-machine.ts';
 import { createPropose } from '../../cluster/replica/propose.ts';
 import { ProposalGate } from '../../edge/proposal-gate.ts';
@@ -78,7 +78,11 @@ export function composeConsensus(server: ComposedServer, joined: JoinedLog) {
 }
 
 /** Passes the events of consensus on to the components. */
-export function followConsensus({ status, hub, roster }: ComposedServer, member: Member): void {
+export function followConsensus(
+  { status, hub, roster }: ComposedServer,
+  member: Member,
+  { backend }: ServerParts,
+): void {
   const { consensus, failback, term } = member;
   consensus.on({
     onControlGained: (number) => {
@@ -89,10 +93,15 @@ export function followConsensus({ status, hub, roster }: ComposedServer, member:
     onChange: () => {
       status.changed();
       void member.checkForOlderCopy();
+      if (backend.rejoin?.isPending() === true && isVoting(status.view())) backend.rejoin.done();
     },
     onTransferring: (to) =>
       hub.broadcast({ t: 'moving', to: hintOf(roster.find(to)), reason: 'control is handed over' }),
   });
+}
+
+function isVoting({ state }: LeaderView): boolean {
+  return state === 'standby' || state === 'in-control';
 }
 
 /** Creates the checks for a data directory that is an older copy, or that belongs to an abandoned triad instance. */
@@ -110,6 +119,7 @@ export function watchDataDirectory(context: MemberContext, { self }: JoinedLog, 
       runtime,
       roundMs: timing.roundMs,
       facts: () => ({ self, status: consensus.status(), refusals: peers.refusals() }),
+      isTied: () => backend.rejoin?.isPending() === true,
       onLost: () => supervisor.restart(backend.restartForgotten!(lostText)),
     });
   return { checkForOlderCopy, detectors: lostTriad ? [lostTriad] : [] };

@@ -2,6 +2,7 @@ import { errorMessage, type Logger, type LogStore, type Runtime, type StoreConte
 import type { ServerCondition } from '../../admin/recovery/server-condition.ts';
 import { DirectoryRecordStore } from '../../cluster/forming/directory-record-store.ts';
 import type { Recovery } from '../../sessions/leadership-term.ts';
+import type { Rejoin } from './log-backend.ts';
 
 /** This server's data directory: its record, its damage, and why it can't be used. */
 export class DataDirectory {
@@ -41,10 +42,19 @@ export class DataDirectory {
     return this.#recordStore;
   }
 
-  /** The triad instance that it belongs to, or null. */
+  /** The triad instance that it belongs to or is rejoining, or null. */
   get instance(): string | null {
-    return this.#recordStore?.record.formed?.formation.instance ?? null;
+    const record = this.#recordStore?.record;
+    return record?.formed?.formation.instance ?? record?.rejoining?.instance ?? null;
   }
+
+  readonly rejoin: Rejoin = {
+    isPending: () => this.#recordStore?.record.rejoining !== undefined,
+    done: () =>
+      void this.#recordStore?.rejoined().catch((error: unknown) => {
+        this.#logger.warn('the end of the rejoin could not be recorded yet', { reason: errorMessage(error) });
+      }),
+  };
 
   get facts(): Pick<ServerCondition, 'directory' | 'isRecovering' | 'damage'> {
     return {

@@ -83,7 +83,8 @@ export function restartForgotten(store: LogStore, why: string): RestartRequest {
   };
 }
 
-async function withStore(store: LogStore, work: (contents: StoreContents) => Promise<void>): Promise<void> {
+/** Opens the store of a stopped server for one piece of work. */
+export async function withStore(store: LogStore, work: (contents: StoreContents) => Promise<void>): Promise<void> {
   const contents = await store.open();
   try {
     await work(contents);

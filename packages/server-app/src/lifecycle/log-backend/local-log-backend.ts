@@ -13,7 +13,8 @@ import { DataDirectory } from './data-directory.ts';
 import { restartForgotten, restartResynced } from './directory-restarts.ts';
 import { localLogRules } from './local-log-rules.ts';
 import { LocalRecoveryVerbs } from './local-recovery-verbs.ts';
-import type { InitialLicense, JoinedLog, JoinParts, LogBackend } from './log-backend.ts';
+import type { InitialLicense, JoinedLog, JoinParts, LogBackend, Rejoin } from './log-backend.ts';
+import { openForRejoin } from './rejoin-steps.ts';
 
 /** A log on a disk of this server's own: the servers form a triad, and their votes commit it. */
 export class LocalLogBackend implements LogBackend {
@@ -37,9 +38,13 @@ export class LocalLogBackend implements LogBackend {
     return this.#directory!.recovery;
   }
 
+  get rejoin(): Rejoin | undefined {
+    return this.#directory?.rejoin;
+  }
+
   async open(license: LicenseService): Promise<InitialLicense> {
-    const { runtime, logger, store } = this.#options;
-    const contents = await store.open();
+    const { runtime, logger, store, usage } = this.#options;
+    const contents = await openForRejoin(store, usage);
     const initial = await readInitialLicense(license, store, contents);
     const limit = needsSharedLog(initial.license);
     if (limit !== null) throw new LicError('SERVERS_NEED_SHARED_LOG', limit);

@@ -1,4 +1,4 @@
-import { absentIncarnation, isLicError, LicError, type LogStore } from '@lic/interfaces';
+import { absentIncarnation, errorMessage, isLicError, LicError, type LogStore } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import { asideName } from '@lic/runtime/internal/files';
 import {
@@ -10,14 +10,17 @@ import {
   refusesLeader,
   repairOf,
 } from '../../admin/recovery/recovery-checks.ts';
-import type { AskedServer, RecoveryContext, RecoveryVerbs } from '../../admin/recovery/recovery-verbs.ts';
+import type { AskedRejoin, AskedServer, RecoveryContext, RecoveryVerbs } from '../../admin/recovery/recovery-verbs.ts';
+import { rejoinRefusal } from '../../admin/recovery/rejoin-target.ts';
 import { conditionOf, type ServerCondition } from '../../admin/recovery/server-condition.ts';
 import type { OutcomeOf } from '../../admin/verbs/verbs.ts';
 import type { FormedRecord } from '../../cluster/forming/directory-record.ts';
 import { type FormationOverride, formationOverrideMs } from '../../cluster/forming/formation-override.ts';
 import { restartAsIs } from '../../cluster/replica/restart-request.ts';
+import { recordsAsidePath } from '../../usage/records-aside.ts';
 import type { DataDirectory } from './data-directory.ts';
 import { restartRecovered, restartResynced, restartSetAside } from './directory-restarts.ts';
+import { restartRejoined } from './rejoin-steps.ts';
 
 export interface LocalRecoveryVerbsParts extends RecoveryContext {
   readonly store: LogStore;
@@ -53,6 +56,49 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
           : `${server} is reopening its data directory, without a process restart. Reason for the repair: ${repair.why}`,
       result: { server, repair: repair.kind, why: repair.why },
     };
+  }
+
+  async rejoin({ name: server, isDryRun, findTarget, record }: AskedRejoin): Promise<OutcomeOf<'rejoin'>> {
+    const { restart, store, runtime, options } = this.#parts;
+    await this.#checkRejoin(server);
+    const target = await findTarget();
+    await this.#checkRoom('copy', server);
+    const {
+      instance,
+      server: { name: join },
+    } = target;
+    const result = { server, join, instance };
+    if (isDryRun) return { message: `${server} would set its data aside, and join the instance of ${join}.`, result };
+    await record();
+    const copyName = asideName(runtime.now());
+    const why = `${server} sets its data aside, and joins the instance of ${join}, as an operator has requested.`;
+    restart(restartRejoined(store, runtime, { why, rejoining: { instance, server: join, copyName } }));
+    const log = `log-${copyName}`;
+    const usage = options.usage && recordsAsidePath(options.usage, copyName);
+    const kept = `It keeps its log as ${log} in its data directory${usage === undefined ? '' : `, and its usage files in ${usage}`}.`;
+    const wait = target.isYielding
+      ? ` That instance yields. It grants again one longest hold after the other side has lost its quorum, because that side's seats may be in use until then.`
+      : '';
+    return {
+      message: `${server} is joining the instance of ${join}. ${kept} It has no vote until it has caught up. \`lic status\` shows when.${wait}`,
+      result: { ...result, copies: usage === undefined ? [log] : [log, usage] },
+    };
+  }
+
+  /** Throws `REPAIR_NOT_POSSIBLE` unless this server could start again with an empty log. */
+  async #checkRejoin(server: string): Promise<void> {
+    const { license, status } = this.#parts;
+    const { isDuplicated, failure } = this.#condition();
+    if (status.ending !== undefined) throw rejoinRefusal(server, 'RESTARTING', status.ending.why);
+    if (isDuplicated)
+      throw rejoinRefusal(server, 'IDENTITY_IN_USE', 'two processes answer under its identity. Stop one.');
+    if (failure?.code === 'FOLDER_FORMAT_UNKNOWN') throw rejoinRefusal(server, failure.code, failure.message);
+    try {
+      license.checkNamed((await license.read()).license);
+    } catch (error) {
+      const why = `without its log it starts from its license file, which can't be used. Copy that of the server to join. ${errorMessage(error)}`;
+      throw rejoinRefusal(server, 'LICENSE_FILE', why);
+    }
   }
 
   async recover({ name: server, others, supersedeOthers }: AskedServer): Promise<OutcomeOf<'recover'>> {

@@ -18,6 +18,8 @@ export interface LogBackend {
   readonly instance: string | null;
   /** An operator's `lic recover` that the log does not have yet. Available once the backend is open. */
   readonly recovery: Recovery;
+  /** Undefined if there is no data directory, and until it is open. */
+  readonly rejoin?: Rejoin | undefined;
   /** Opens the data directory, if there is one, and finds the license to start with. */
   open(license: LicenseService): Promise<InitialLicense>;
   /**
@@ -35,6 +37,12 @@ export interface LogBackend {
   restartForgotten?(why: string): RestartRequest;
   /** Closes the data directory. Called only without a consensus engine, since an engine closes the directory itself. */
   close(): Promise<void>;
+}
+
+/** An operator's `lic repair --join`, which ties the data directory to one instance until the server votes there. */
+export interface Rejoin {
+  isPending(): boolean;
+  done(): void;
 }
 
 /** The license that a server is started with. */

@@ -28,6 +28,8 @@ export interface LostTriadDetectorParts {
   readonly runtime: Runtime;
   readonly roundMs: number;
   readonly facts: () => LostTriadFacts;
+  /** Whether an operator has chosen this instance, so that servers of another one prove nothing. */
+  readonly isTied?: () => boolean;
   /** Called once, when {@link hasLostTriad}. */
   readonly onLost: () => void;
 }
@@ -42,8 +44,8 @@ export class LostTriadDetector extends PeriodicTask {
   }
 
   protected run(): number {
-    const { facts, onLost, roundMs } = this.#parts;
-    if (hasLostTriad(facts())) {
+    const { facts, isTied, onLost, roundMs } = this.#parts;
+    if (isTied?.() !== true && hasLostTriad(facts())) {
       this.stop();
       onLost();
     }

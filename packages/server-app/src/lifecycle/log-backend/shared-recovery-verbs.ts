@@ -1,5 +1,6 @@
 import { LicError } from '@lic/interfaces';
-import type { AskedServer, RecoveryContext, RecoveryVerbs } from '../../admin/recovery/recovery-verbs.ts';
+import type { AskedRejoin, AskedServer, RecoveryContext, RecoveryVerbs } from '../../admin/recovery/recovery-verbs.ts';
+import { rejoinRefusal } from '../../admin/recovery/rejoin-target.ts';
 import { conditionOf } from '../../admin/recovery/server-condition.ts';
 import type { OutcomeOf } from '../../admin/verbs/verbs.ts';
 import { restartAsIs } from '../../cluster/replica/restart-request.ts';
@@ -28,6 +29,11 @@ export class SharedRecoveryVerbs implements RecoveryVerbs {
       message: `${server} is reloading its state from the shared log, without a process restart. Reason for the repair: ${why}`,
       result: { server, repair: 'reopen', why },
     };
+  }
+
+  async rejoin({ name }: AskedRejoin): Promise<OutcomeOf<'rejoin'>> {
+    const why = 'its log is in a shared service. Servers that are configured with the same log are one instance.';
+    throw rejoinRefusal(name, 'SHARED_LOG', why);
   }
 
   async recover({ name: server }: AskedServer): Promise<OutcomeOf<'recover'>> {

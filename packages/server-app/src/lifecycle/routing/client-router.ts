@@ -31,7 +31,7 @@ import { ReportSender } from './report-sender.ts';
 
 export interface ClientRouterParts extends Pick<ServerContext, 'runtime' | 'logger' | 'status' | 'signerGuard'> {
   readonly administrators: Pick<Administrators, 'check'>;
-  readonly localActions: Pick<LocalActions, 'add'>;
+  readonly localActions: Pick<LocalActions, 'add' | 'keepForNextRun'>;
   readonly queries: Pick<QueryService, 'run'>;
   readonly signIns: Pick<SignInService, 'run'>;
   readonly reports: StatusService;
@@ -198,6 +198,7 @@ export class ClientRouter {
 
   async #recover(request: RecoveryRequest, by: string): Promise<AdminOutcome> {
     const { localActions, recovery } = this.#parts;
+    if (request.verb === 'rejoin') return recovery.rejoin(request, () => localActions.keepForNextRun(request, by));
     await localActions.add(request, by);
     return recovery.run(request);
   }

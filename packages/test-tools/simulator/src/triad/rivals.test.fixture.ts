@@ -81,6 +81,13 @@ export async function recover(cluster: Cluster, server: ClusterServer): Promise<
   if (answer.t !== 'adminAnswer') throw new Error(`not recovered: ${JSON.stringify(answer)}`);
 }
 
+/** `lic repair SERVER --join OTHER`, by ranks. Returns the answer or the refusal. */
+export async function rejoin(cluster: Cluster, rank: number, other: number, { dryRun = false } = {}) {
+  const server = cluster.server(rank);
+  const request = { verb: 'rejoin', server: server.name, join: cluster.server(other).name, dryRun } as const;
+  return (await cluster.link(server)).admin(server.adminToken, request);
+}
+
 /** Cuts each server off from the others. Clients still reach them. */
 export function isolateAll(cluster: Cluster): void {
   const names = cluster.servers.map(({ name }) => name);

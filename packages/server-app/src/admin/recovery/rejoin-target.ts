@@ -1,0 +1,93 @@
+import { sha256Hex } from '@lic/core';
+import { LicError } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
+import { ask } from '../../cluster/forming/offering.ts';
+import type { PeerEndpoint } from '../../cluster/peers/peer-endpoint.ts';
+import type { ServerContext } from '../../cluster/replica/context.ts';
+import { factsTimeoutMs, serverFactsSchema } from '../../cluster/replica/server-facts.ts';
+
+export type RejoinTargetParts = Pick<
+  ServerContext,
+  'runtime' | 'timing' | 'self' | 'license' | 'roster' | 'peers' | 'calls' | 'sightings'
+>;
+
+/** An instance that has a leader, and one of its servers, which has proved a licensed key. */
+export interface RejoinTarget {
+  readonly server: PeerEndpoint;
+  readonly instance: string;
+  readonly isYielding: boolean;
+}
+
+/** Servers without a link dial each other at least every 10 rounds. The command waits 15 s for its answer. */
+const searchLimits = { rounds: 40, msMax: 6_000 } as const;
+
+/** The stable `details.reason` of a refused rejoin. */
+type Reason =
+  | 'NOT_THIS_SERVER'
+  | 'NOT_REACHED'
+  | 'NO_LEADER'
+  | 'OTHER_VENDOR'
+  | 'SHARED_LOG'
+  | 'IDENTITY_IN_USE'
+  | 'RESTARTING'
+  | 'FOLDER_FORMAT_UNKNOWN'
+  | 'LICENSE_FILE';
+
+/** `REPAIR_NOT_POSSIBLE` for a rejoin of `server`. */
+export function rejoinRefusal(server: string, reason: Reason, why: string): LicError {
+  return new LicError('REPAIR_NOT_POSSIBLE', `${server} can't rejoin: ${why}`, { details: { server, reason } });
+}
+
+/**
+ * Waits until `server` shows that it belongs to another instance, which has a leader. Only what happens after the call
+ * counts, since that server may just have failed. Throws `REPAIR_NOT_NEEDED` and `REPAIR_NOT_POSSIBLE`.
+ */
+export async function findRejoinTarget(parts: RejoinTargetParts, server: PeerEndpoint): Promise<RejoinTarget> {
+  const { runtime, timing, self, roster, peers, sightings } = parts;
+  const own = roster.nameOf(self);
+  if (server.id === self) throw sameInstance(own, `${own} can't join itself. Name a server of the instance to keep.`);
+  const sinceMs = runtime.monotonic();
+  const untilMs = sinceMs + Math.min(searchLimits.rounds * timing.roundMs, searchLimits.msMax);
+  while (runtime.monotonic() < untilMs) {
+    const target = peers.isUp(server.id) ? await overLink(parts, server) : fromMeeting(parts, server, sinceMs);
+    if (target !== undefined) return target;
+    await sleep(runtime, timing.roundMs);
+  }
+  if (peers.isHeard(server.id) || sightings.since(server.id, sinceMs) !== undefined) {
+    const why = `${server.name} knows no server in control, so ${own} may have the best copy of the data. See \`lic status\` on ${server.name}.`;
+    throw rejoinRefusal(own, 'NO_LEADER', why);
+  }
+  const failure = peers.failureOf(server.id);
+  const detail = failure === undefined ? '' : ` (${failure.address}: ${failure.detail})`;
+  const why = `${server.name} does not answer, or has not proved its key${detail}. Check that it runs, that the two servers can connect, and that the licenses of both name both.`;
+  throw rejoinRefusal(own, 'NOT_REACHED', why);
+}
+
+function fromMeeting(parts: RejoinTargetParts, server: PeerEndpoint, sinceMs: number): RejoinTarget | undefined {
+  const { self, roster, license, sightings } = parts;
+  const offer = sightings.since(server.id, sinceMs)?.offer;
+  // Only a leader makes an offer with a priority.
+  if (offer === undefined || typeof offer === 'string') return undefined;
+  if (offer.vendor !== sha256Hex(license.initial.license.vendor)) {
+    const why = `the server that answers as ${server.name} serves another vendor's license. Correct its address in \`servers\`.`;
+    throw rejoinRefusal(roster.nameOf(self), 'OTHER_VENDOR', why);
+  }
+  return { server, instance: offer.instance, isYielding: offer.isYielding };
+}
+
+/** Two servers have a link if they belong to the same instance, or if one of them belongs to none. */
+async function overLink(parts: RejoinTargetParts, server: PeerEndpoint): Promise<RejoinTarget | undefined> {
+  const { timing, self, roster, peers, calls } = parts;
+  const instance = (await ask(calls, server)).state?.formed?.formation.instance;
+  if (instance === undefined) return undefined;
+  const own = roster.nameOf(self);
+  if (instance === peers.instance)
+    throw sameInstance(own, `${own} and ${server.name} already belong to the same instance. See \`lic status\`.`);
+  const facts = await calls.call(server.id, 'status.facts', null, factsTimeoutMs(timing)).catch(() => undefined);
+  const state = serverFactsSchema.safeParse(facts).data?.state;
+  return state === 'in-control' || state === 'standby' ? { server, instance, isYielding: false } : undefined;
+}
+
+function sameInstance(server: string, message: string): LicError {
+  return new LicError('REPAIR_NOT_NEEDED', message, { details: { server, reason: 'SAME_INSTANCE' } });
+}
