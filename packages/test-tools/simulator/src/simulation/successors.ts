@@ -67,6 +67,8 @@ export class Successors {
       return;
     }
     note(server.name, 'is exchanged for another machine');
+    // This is a crash to the clients, and a failover if the server leads.
+    tracker.touch({ hosts: [server.name] });
     if (server.isUp) server.kill();
     loseDisk(server);
     server.exchange(identity);
