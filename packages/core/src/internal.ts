@@ -36,8 +36,11 @@ export {
   personalSecretOf,
   publicKeyOfAccessId,
 } from './hosting/personal-key.ts';
+export { frozenWaitVersion } from './ledger/contract/ledger-versions.ts';
 export type { SurplusView } from './ledger/contract/views.ts';
 export type { Holding, HoldingViews, Shortage } from './ledger/queries/holdings.ts';
+export { describeOpeningTimes } from './ledger/queries/opening-text.ts';
+export type { OpeningTimes, OpeningViews } from './ledger/queries/opening-times.ts';
 export { builtInFacts } from './license/servers/host-id.ts';
 export { timelineLossesInSteps } from './license/timeline/timeline-losses.ts';
 export { startText } from './license/validity.ts';

@@ -25,6 +25,13 @@ export const noticeCodes = {
     meaning: 'The asked server knows of no server in control. It grants nothing new.',
     advice: 'Start the missing servers, or repair the network between them.',
   },
+  CHECKOUTS_CLOSED: {
+    severity: 'info',
+    isPublic: true,
+    meaning:
+      'After forming or a recovery, a feature is closed until all grants that the servers may not know have expired. The text says when each feature opens.',
+    advice: 'No action is needed. Sessions that the servers know keep their seats.',
+  },
   SERVER_LOST: {
     severity: 'warning',
     isPublic: true,

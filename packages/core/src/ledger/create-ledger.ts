@@ -19,6 +19,7 @@ import {
   directoryVersion,
   earlyReturnsVersion,
   firstBackupVersion,
+  frozenWaitVersion,
   incidentsVersion,
   knowsVersion,
   type LedgerVersionRange,
@@ -34,10 +35,12 @@ import type { AssignableView, GrantView, PoolView } from './contract/views.ts';
 import type { DirectoryViews, Ledger } from './ledger.ts';
 import { viewUnits } from './meters/meters.ts';
 import { idleMsOfGrant } from './policy/feature-settings.ts';
+import { isAllClosed } from './pools/closed-pools.ts';
 import { viewPool } from './pools/pool-view.ts';
 import { isTaken } from './pools/pools.ts';
 import { forecast } from './queries/forecast.ts';
 import { type HoldingViews, holdingsOf, sessionsInTheWay } from './queries/holdings.ts';
+import { type OpeningViews, openingViews } from './queries/opening-times.ts';
 import { personalKeyViews } from './queries/personal-key-views.ts';
 import { explainPolicy, previewPolicy } from './queries/policy-report.ts';
 import { replyWithoutEffect } from './queries/reply-without-effect.ts';
@@ -104,7 +107,9 @@ interface Prepared {
 }
 
 /** Creates an empty ledger. The first command initializes it. */
-export function createLedger(options: LedgerOptions): Ledger & DirectoryViews & HoldingViews & PersonalKeyViews {
+export function createLedger(
+  options: LedgerOptions,
+): Ledger & DirectoryViews & HoldingViews & OpeningViews & PersonalKeyViews {
   const { versions = ledgerVersions } = options;
   const readLicense = options.readLicense?.bind(options);
   let state = new LedgerState(versions, readLicense);
@@ -213,7 +218,7 @@ export function createLedger(options: LedgerOptions): Ledger & DirectoryViews & 
     },
     isQueued: (entry) => state.queuedCheckouts.get(serialOf('q', entry)) !== undefined,
     assignable: (isBound) =>
-      (state.isOpen && !state.isYielding ? [...state.queued] : [])
+      (isAllClosed(state) ? [] : [...state.queued])
         .flatMap((queue) => assignableIn(state, queue, isBound) ?? [])
         .sort((a, b) => a.entry.serial - b.entry.serial)
         .map(viewAssignable),
@@ -230,6 +235,7 @@ export function createLedger(options: LedgerOptions): Ledger & DirectoryViews & 
     shownDenial: (denial, attempt) => shownDenial(state, denial, attempt),
     holdingsOf: (session, shortage) => holdingsOf(state, session, shortage),
     sessionsInTheWay: (who, shortage) => sessionsInTheWay(state, who, shortage),
+    ...openingViews(() => state),
     ...personalKeyViews(() => state),
     administrators: () => sortedAdministrators(state.administrators),
     administratorBy: (key) => administratorBy(state, key),
@@ -277,6 +283,8 @@ function decode(state: LedgerState, bytes: Uint8Array): LedgerCommand | LicError
       return new LicError('BAD_COMMAND', `Directory groups need ledger version ${directoryVersion}.`);
     if (state.version < personalKeysVersion && needsPersonalKeys(command))
       return new LicError('BAD_COMMAND', `Personal keys need ledger version ${personalKeysVersion}.`);
+    if (command.kind === 'waited' && state.version < frozenWaitVersion)
+      return new LicError('BAD_COMMAND', `The time waited needs ledger version ${frozenWaitVersion}.`);
     return command;
   } catch (error) {
     if (error instanceof LicError) return error;

@@ -17,6 +17,7 @@ export function hostedTermHooks(host: ServerHost, parts: TermHookParts): TermHoo
     openingWaitMs: (longestHoldMs) => host.openingWaitMs(longestHoldMs),
     // No other server can take over, and a client waits: the host decides when to try again.
     onFailed: (error) => host.onFailed(error),
+    onOpened: () => waking.installPostponed(),
     onServing: () =>
       host.onServing({
         installLicense: () => waking.installLicense(),

@@ -1,8 +1,9 @@
 import { ledgerVersions } from '@lic/core';
-import { LicError } from '@lic/interfaces';
+import { errorMessage, LicError } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
 import type { VerifiedLicense } from '../cluster/license/license-service.ts';
 import { licensesOf } from '../cluster/license/licenses-of.ts';
+import { shortenedWait } from '../cluster/license/shortened-wait.ts';
 import type { MemberContext } from '../cluster/replica/context.ts';
 import type { ServerHost } from '../options/server-host.ts';
 import type { UsageSigner } from '../usage/usage-signer.ts';
@@ -10,7 +11,7 @@ import type { UsageSigner } from '../usage/usage-signer.ts';
 export interface WakingParts
   extends Pick<
     MemberContext,
-    'options' | 'runtime' | 'self' | 'logRules' | 'ledger' | 'license' | 'signerGuard' | 'clock' | 'propose'
+    'options' | 'runtime' | 'logger' | 'self' | 'logRules' | 'ledger' | 'license' | 'signerGuard' | 'clock' | 'propose'
   > {
   readonly signer: Pick<UsageSigner, 'dueAtMs' | 'signNow'>;
 }
@@ -26,11 +27,12 @@ interface Missed {
  * done at its own license time, so that verdicts and the usage record don't depend on whether the server slept.
  */
 export class Waking {
-  readonly #host: Pick<ServerHost, 'silentForMs'>;
+  readonly #host: Pick<ServerHost, 'silentForMs' | 'recovery'>;
   readonly #parts: WakingParts;
   readonly #installs = new SerialQueue();
+  #isInstallPostponed = false;
 
-  constructor(host: Pick<ServerHost, 'silentForMs'>, parts: WakingParts) {
+  constructor(host: Pick<ServerHost, 'silentForMs' | 'recovery'>, parts: WakingParts) {
     this.#host = host;
     this.#parts = parts;
   }
@@ -56,10 +58,28 @@ export class Waking {
     return this.#installs.run(async () => this.#install(await this.#parts.license.read()));
   }
 
+  /** Installs a license file that had to wait until checkouts were open. */
+  installPostponed(): void {
+    if (!this.#isInstallPostponed) return;
+    this.#isInstallPostponed = false;
+    this.installLicense().catch((error: unknown) =>
+      this.#parts.logger.warn('the license file could not be installed', { reason: errorMessage(error) }),
+    );
+  }
+
+  /** Before ledger version 15, a license with shorter leases would shorten a wait that runs or is due. */
+  #shortensWait({ license }: VerifiedLicense): boolean {
+    const { ledger } = this.#parts;
+    const isClosed = !ledger.summary().isOpen || this.#host.recovery.isDue();
+    return isClosed && ledger.shortensSingleWait(license);
+  }
+
   /** A renewal counts from when it was issued. Otherwise the old license would expire during the sleep. */
   #missedInstall(file: VerifiedLicense): Missed[] {
     const { runtime, ledger } = this.#parts;
     if (file.hash === ledger.summary().licenseHash) return [];
+    this.#isInstallPostponed = this.#shortensWait(file);
+    if (this.#isInstallPostponed) return [];
     return [{ atMs: Math.min(Date.parse(file.license.issuedAt), runtime.now()), run: () => this.#install(file) }];
   }
 
@@ -78,8 +98,10 @@ export class Waking {
     const { ledger, license, logRules, signerGuard, propose } = this.#parts;
     if (file.hash === ledger.summary().licenseHash) return;
     license.checkNamed(file.license);
+    if (this.#shortensWait(file)) throw shortenedWait();
+    const recovery = this.#host.recovery.isDue() ? { precedesRecovery: true } : {};
     const { reply } = await signerGuard.installing(file.hash, file.licenses, () =>
-      propose({ kind: 'install', ...licensesOf(file), ...logRules.installFields }),
+      propose({ kind: 'install', ...licensesOf(file), ...logRules.installFields, ...recovery }),
     );
     if (reply.kind === 'rejected') throw new LicError('LICENSE_REFUSED', reply.message);
   }

@@ -16,10 +16,16 @@ function waitingLeader() {
   const proposed: string[] = [];
   const failing = new Set<string>();
   const done = vi.fn<() => Promise<void>>(async () => {});
+  let isOpen = false;
   const parts = {
     runtime,
     logger: silentLogger,
-    ledger: { summary: () => ({ isOpen: false, ledgerVersion: recoverVersion }), longestHoldMs: () => holdMs },
+    ledger: {
+      summary: () => ({ isOpen, ledgerVersion: recoverVersion }),
+      longestHoldMs: () => holdMs,
+      openingWait: () => undefined,
+      closedForMs: (_feature: string, waitedMs: number) => holdMs - waitedMs,
+    },
     clock: { stampMs: () => 0 },
     status: { changed() {} },
     recovery: { isDue: () => false, done },
@@ -30,6 +36,7 @@ function waitingLeader() {
       proposed.push(kind);
       await sleep(runtime, commitMs);
       if (failing.has(kind)) throw new Error('The log is busy.');
+      isOpen = kind === 'opened';
       return { reply: { kind: 'ok' } };
     },
   };

@@ -1,10 +1,11 @@
 import { type Denial, parseLicense, recoverVersion, versionNeededBy } from '@lic/core';
 import { errorCode, LicError, type Timer } from '@lic/interfaces';
+import type { Notice } from '@lic/protocol';
 import { licensesOf } from '../cluster/license/licenses-of.ts';
 import type { MemberContext } from '../cluster/replica/context.ts';
 import type { Unstamped } from '../cluster/replica/propose.ts';
 import type { RivalWatch } from '../cluster/rivals/rival-watch.ts';
-import { openingIn } from './replies/timed-denial.ts';
+import { OpeningTimer } from './opening-timer.ts';
 import type { SessionService } from './session-service.ts';
 
 /** An operator's `lic recover` that may not be in the log yet. */
@@ -33,6 +34,8 @@ export interface TermHooks {
   /** Called if the term could not begin. `retry` makes another attempt after a pause. */
   onFailed(error: unknown, retry: () => void): void;
   onServing?(): void;
+  /** Called when this leader has opened all features. */
+  onOpened?(): void;
 }
 
 export interface LeadershipTermParts
@@ -69,9 +72,9 @@ export class LeadershipTerm {
   readonly #parts: LeadershipTermParts;
   #term: number | null = null;
   #sessions: SessionService | undefined;
-  #timer: Timer | undefined;
-  /** When this leader will enable checkouts, monotonic ms; undefined without a wait, and while a recovery commits. */
-  #opensAtMs: number | undefined;
+  #retry: Timer | undefined;
+  /** Undefined without a wait, and while a recovery commits. */
+  #opening: OpeningTimer | undefined;
   #recoveriesBegun = 0;
   #versionAsks = 0;
 
@@ -97,13 +100,14 @@ export class LeadershipTerm {
 
   stop(): void {
     this.#term = null;
-    this.#cancelWait();
+    this.#retry?.cancel();
+    this.#stopOpening();
     this.#parts.rivals.stop();
     this.#serve(undefined);
   }
 
   /**
-   * Records that the log may have lost entries. Checkouts are enabled again after one longest hold.
+   * Records that the log may have lost entries. Each feature opens again when its wait is over.
    * Throws `NOT_IN_CONTROL`, and what `Propose` throws.
    */
   async recover(): Promise<void> {
@@ -112,31 +116,31 @@ export class LeadershipTerm {
       throw new LicError('NOT_IN_CONTROL', 'This server does not serve now: ask the one in control.', {
         retryable: true,
       });
-    // An earlier wait must not put `opened` after this recovery in the log.
-    this.#cancelWait();
+    // An earlier wait must not put its time after this recovery in the log.
+    this.#stopOpening();
     const ordinal = ++this.#recoveriesBegun;
     try {
       await this.#recover();
     } finally {
       // A recovery that has failed may still have closed checkouts.
       const isNewest = this.#term === term && ordinal === this.#recoveriesBegun;
-      if (isNewest) this.#enableCheckouts(term, this.#parts.ledger.longestHoldMs());
+      if (isNewest) this.#startOpening(0);
     }
   }
 
-  /**
-   * Corrects the times of `NOT_OPEN_YET`. The ledger counts from the forming or the recovery, but each new leader waits
-   * anew, and a host counts from when it noticed the loss.
-   */
+  /** Gives `NOT_OPEN_YET` the time at which this leader opens the feature. */
   withOpeningTime(denial: Denial): Denial {
-    if (denial.code !== 'NOT_OPEN_YET' || this.#opensAtMs === undefined) return denial;
-    const { runtime, clock } = this.#parts;
-    return openingIn(denial, Math.max(0, this.#opensAtMs - runtime.monotonic()), clock.stampMs());
+    return denial.code === 'NOT_OPEN_YET' && this.#opening !== undefined
+      ? this.#opening.withOpeningTime(denial)
+      : denial;
+  }
+
+  notices(): readonly Notice[] {
+    return this.#opening?.notices() ?? [];
   }
 
   async #begin(term: number): Promise<void> {
-    const { ledger, logger, runtime, recovery, losses, rivals, hooks, propose } = this.#parts;
-    const openingWaitMs = (): number => hooks.openingWaitMs(ledger.longestHoldMs());
+    const { ledger, logger, runtime, recovery, losses, rivals, hooks } = this.#parts;
     try {
       const hasLostEntries = losses !== undefined && (await losses.beforeServing());
       if (this.#term !== term) return;
@@ -144,12 +148,13 @@ export class LeadershipTerm {
       if (hooks.catchUp !== undefined) await hooks.catchUp();
       if (hasLostEntries || recovery.isDue()) await this.#recover();
       // The wait of a hosted server may have passed while it slept, and its first checkout must not be denied then.
-      if (!ledger.summary().isOpen && openingWaitMs() === 0) await propose({ kind: 'opened' });
+      const missed = this.#newOpening(this.#waitedMs());
+      if (!ledger.summary().isOpen && missed.isDue) await missed.commit();
     } catch (error) {
       if (this.#term !== term) return;
       return hooks.onFailed(error, () => {
         logger.debug('the ledger could not be initialized yet', { code: errorCode(error) });
-        this.#timer = runtime.setTimer(retryMs, () => void this.#begin(term));
+        this.#retry = runtime.setTimer(retryMs, () => void this.#begin(term));
       });
     }
     if (this.#term !== term) return;
@@ -157,7 +162,7 @@ export class LeadershipTerm {
     if (meeting !== undefined) await meeting;
     if (this.#term !== term) return;
     this.#serve(this.#parts.createSessions());
-    if (!ledger.summary().isOpen) this.#enableCheckouts(term, openingWaitMs());
+    this.#startOpening(this.#waitedMs());
     hooks.onServing?.();
   }
 
@@ -206,27 +211,30 @@ export class LeadershipTerm {
     rivals.recoveredMs = runtime.monotonic();
     this.#parts.losses?.recovered();
     await recovery.done();
-    logger.warn('this triad was recovered: the log may have lost entries, and checkouts wait for one longest hold');
+    logger.warn(
+      'this triad was recovered: the log may have lost entries, and checkouts wait until their grants have expired',
+    );
   }
 
-  #cancelWait(): void {
-    this.#timer?.cancel();
-    this.#opensAtMs = undefined;
+  /** The time that the hooks know to have passed since checkouts had to close, ms. */
+  #waitedMs(): number {
+    const { ledger, hooks } = this.#parts;
+    const longestMs = ledger.openingWait()?.longestMs ?? ledger.longestHoldMs();
+    return longestMs - hooks.openingWaitMs(longestMs);
   }
 
-  #enableCheckouts(term: number, waitMs: number): void {
-    const { runtime, propose, logger } = this.#parts;
-    logger.info('checkouts open once no older grant can be in use', { waitMs });
-    const opensAtMs = runtime.monotonic() + waitMs;
-    this.#opensAtMs = opensAtMs;
-    this.#timer = runtime.setTimer(waitMs, () => {
-      propose({ kind: 'opened' }).then(
-        () => logger.info('checkouts are open'),
-        () => {
-          // A recovery may have begun a new wait meanwhile.
-          if (this.#term === term && this.#opensAtMs === opensAtMs) this.#enableCheckouts(term, retryMs);
-        },
-      );
-    });
+  #newOpening(waitedMs: number): OpeningTimer {
+    return new OpeningTimer({ onOpened: () => this.#parts.hooks.onOpened?.(), ...this.#parts }, waitedMs);
+  }
+
+  #startOpening(waitedMs: number): void {
+    if (this.#parts.ledger.summary().isOpen) return;
+    this.#opening = this.#newOpening(waitedMs);
+    this.#opening.start();
+  }
+
+  #stopOpening(): void {
+    this.#opening?.stop();
+    this.#opening = undefined;
   }
 }

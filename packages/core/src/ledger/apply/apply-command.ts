@@ -29,6 +29,7 @@ import {
   applyExtendLeases,
   applyRaiseVersion,
   applyRecover,
+  applyWaited,
   applyYield,
 } from './triad-commands.ts';
 
@@ -91,6 +92,8 @@ function applyFormed(state: LedgerState, command: Exclude<LedgerCommand, { kind:
       return applyName(state, command);
     case 'opened':
       return applyEnableCheckouts(state);
+    case 'waited':
+      return applyWaited(state, command);
     case 'recover':
       return applyRecover(state, command);
     case 'yield':

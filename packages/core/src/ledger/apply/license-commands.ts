@@ -4,6 +4,7 @@ import { isOneServerAtMost, type ServerChanges, serverChanges } from '../../lice
 import type { InitializeCommand, InstallCommand } from '../commands/commands.ts';
 import {
   formerLicensesVersion,
+  frozenWaitVersion,
   knowsVersion,
   movedSeatsVersion,
   recoverVersion,
@@ -12,6 +13,7 @@ import {
 import { ledgerLimits } from '../contract/limits.ts';
 import { type LedgerReply, ok, rejected } from '../contract/replies.ts';
 import type { LedgerState, LicenseSet } from '../state/ledger-state.ts';
+import { beginWait } from '../terms/begin-wait.ts';
 import { fitPools } from '../terms/fit-pools.ts';
 import { advanceTime } from '../terms/license-time.ts';
 import { moveOwners } from '../terms/move-owners.ts';
@@ -46,6 +48,8 @@ export function applyInitialize(state: LedgerState, command: InitializeCommand):
   state.events.push({ kind: 'licenseInstalled', licenseHash: command.licenseHash });
   noteSuperseded(state);
   if (command.isNew) applyEnableCheckouts(state);
+  // The license of an earlier triad is unknown, and may have left each feature at the default lease.
+  else beginWait(state, state.leases.baseHoldMs);
   return ok;
 }
 
@@ -57,6 +61,7 @@ export function applyInstall(state: LedgerState, command: InstallCommand): Ledge
   const set = installable(state, command);
   if ('kind' in set) return set;
   const { license } = set;
+  if (command.precedesRecovery === true && state.version >= frozenWaitVersion) beginWait(state);
   if (state.version >= formerLicensesVersion)
     state.formerLicenseHashes = [...state.formerLicenseHashes, state.licenseHash].slice(
       -ledgerLimits.formerLicensesMax,

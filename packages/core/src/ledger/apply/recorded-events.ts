@@ -98,6 +98,8 @@ const recordOf: Recording = {
   members: (event) => ({ kind: 'members', group: event.group, text: formatMemberChanges(event) }),
   membersDropped: ({ kind, group }) => ({ kind, group }),
   opened: ({ kind }) => ({ kind }),
+  // The record marks the beginning and the end of the wait.
+  waited: () => undefined,
   recovered: ({ kind }) => ({ kind }),
   // The other instance is recorded as an incident.
   yieldChanged: () => undefined,

@@ -14,7 +14,7 @@ describe('recover', () => {
     fixture.atMs += 1_000;
     expect(fixture.run({ kind: 'recover' })).toMatchObject({ reply: { kind: 'ok' }, events: [{ kind: 'recovered' }] });
     expect(fixture.ledger.summary()).toMatchObject({ isOpen: false, recoveredAtMs: fixture.atMs, grants: 1 });
-    fixture.atMs += 600;
+    fixture.run({ kind: 'waited', totalMs: 600 });
     expect(fixture.client('bob').checkout('compare')).toMatchObject({
       kind: 'denied',
       denial: { code: 'NOT_OPEN_YET', leftMs: defaultHoldMs - 600 },

@@ -5,9 +5,11 @@ import type {
   ExtendLeasesCommand,
   RaiseVersionCommand,
   RecoverCommand,
+  WaitedCommand,
   YieldCommand,
 } from '../commands/commands.ts';
 import {
+  frozenWaitVersion,
   knowsVersion,
   leaseExtensionVersion,
   lostEntriesVersion,
@@ -18,25 +20,38 @@ import {
 } from '../contract/ledger-versions.ts';
 import { type LedgerReply, ok, rejected } from '../contract/replies.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
+import { beginWait, singleWait } from '../terms/begin-wait.ts';
 import { fitLeases } from '../terms/lease-bounds.ts';
 import { noteSuperseded } from '../terms/superseded-licenses.ts';
 import { recounting } from './members-command.ts';
 
-/** Enables checkouts: one longest hold has passed, or the triad is new and no client can hold seats from before. */
+/** Opens all features: the longest wait is over, or the triad is new and no client can hold seats from before. */
 export function applyEnableCheckouts(state: LedgerState): LedgerReply {
   if (!state.isOpen) {
     state.events.push({ kind: 'opened' });
     state.isRescanDue = true;
   }
   state.isOpen = true;
+  state.openingWait = undefined;
   return ok;
 }
 
-/** Applies a recovery. Clients may still hold grants of the lost servers, so checkouts close for one longest hold. */
+/** Advances the wait after forming or a recovery, which opens the features whose wait is over. */
+export function applyWaited(state: LedgerState, { totalMs }: WaitedCommand): LedgerReply {
+  const wait = state.openingWait;
+  const waitedMs = Math.floor(totalMs);
+  if (wait === undefined || waitedMs <= wait.waitedMs) return ok;
+  state.openingWait = { ...wait, waitedMs };
+  state.isRescanDue = true;
+  state.events.push({ kind: 'waited' });
+  return ok;
+}
+
+/** Applies a recovery. Clients may still hold grants of the lost servers, so checkouts close until those have expired. */
 export function applyRecover(state: LedgerState, { isHosted }: RecoverCommand): LedgerReply {
   if (state.version < recoverVersion)
     return rejected('LEDGER_VERSION', `Recovery needs ledger version ${recoverVersion}: ${state.version} is in force.`);
-  state.isOpen = false;
+  beginWait(state);
   state.isYielding = false;
   state.recoveredAtMs = state.timeMs;
   // All sign-ins end, because the recovered log may lack their sign-outs.
@@ -89,11 +104,13 @@ export function applyRaiseVersion(state: LedgerState, { ledgerVersion }: RaiseVe
   const beginsUsageRecord = state.version < termsVersion && ledgerVersion >= termsVersion;
   const beginsSupersededIds = state.version < supersededVersion;
   const widensExclusions = state.version < nameMatchingVersion && ledgerVersion >= nameMatchingVersion;
+  const freezesWait = !state.isOpen && state.version < frozenWaitVersion && ledgerVersion >= frozenWaitVersion;
   const raise = () => {
     state.version = ledgerVersion;
   };
   if (widensExclusions && state.policy !== undefined) recounting(state, isQualified, raise);
   else raise();
+  if (freezesWait) state.openingWait = singleWait(state);
   if (beginsSupersededIds) noteSuperseded(state);
   // The usage record begins with the license in force.
   if (beginsUsageRecord) state.events.push({ kind: 'licenseInstalled', licenseHash: state.licenseHash });

@@ -1,5 +1,6 @@
-import type { Requester } from '../policy/access.ts';
+import { openSourcesFor, type Requester } from '../policy/access.ts';
 import { ownReserved } from '../policy/reserve-rules.ts';
+import { isClosed } from '../pools/closed-pools.ts';
 import { roomIn } from '../pools/free-seats.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { kinds } from '../state/record-kinds.ts';
@@ -23,10 +24,14 @@ export function partsOf(entry: QueuedCheckout): readonly QueuedCheckout[] {
 
 /**
  * Whether the pool has queued checkouts that a new request must not overtake. Parts of a booking of several features do
- * not count, because they keep only their own seats.
+ * not count, because they keep only their own seats. Nor do entries of a feature that is still closed after a recovery.
+ * O(1), and during that wait O(entries skipped).
  */
-export function isAwaited({ waiting, jointWaiting }: Pool): boolean {
-  return waiting > jointWaiting.size;
+export function isAwaited(state: LedgerState, pool: Pool): boolean {
+  const hasEntries = pool.waiting > pool.jointWaiting.size;
+  if (!hasEntries || state.openingWait === undefined || isClosed(state, pool.featureName)) return hasEntries;
+  const { checkouts } = state.features.get(pool.featureName)!.queue;
+  return checkouts.some((entry) => !isJoint(entry) && openSourcesFor(state, entry).some((one) => one.pool === pool));
 }
 
 /**

@@ -13,6 +13,7 @@ import { borrowLimitsOf } from '../policy/feature-settings.ts';
 import { firstBeyond } from '../policy/max-rules.ts';
 import { firstBlockingReservation } from '../policy/reserve-rules.ts';
 import type { Claimant, Need } from '../pools/claims.ts';
+import { isClosed, isSourceClosed } from '../pools/closed-pools.ts';
 import { freeSeats } from '../pools/free-seats.ts';
 import { ownSeat, seatToName } from '../pools/named-seat-assignment.ts';
 import { isNamed, useOf } from '../pools/named-users.ts';
@@ -31,7 +32,7 @@ export function decideBorrow(
   if ('code' in feature) return feature;
   const unlicensed = denyUnlicensedSeats(state, command, feature, need);
   if (unlicensed !== undefined) return unlicensed;
-  if (!state.isOpen || state.isYielding) return denyClosed(state, command);
+  if (isClosed(state, feature.name)) return denyClosed(state, command);
   if (command.isHalted === true) return deny('STATE_DIFFERS', command, 'Two servers disagree about who holds what.');
   if (state.borrows.size >= ledgerLimits.borrowsMax)
     return deny('TOO_MANY_BORROWS', command, `There are ${state.borrows.size} borrows.`);
@@ -52,7 +53,10 @@ export function decideBorrow(
     denial: denyByPolicy(state, command, source, claim, use),
   }));
   const allowed = ruled.flatMap(({ source, denial }) => (denial === undefined ? [source] : []));
-  return allowed.length === 0 ? ruled[0]!.denial! : choose(state, command, feature, allowed, claim);
+  if (allowed.length === 0) return ruled[0]!.denial!;
+  const chosen = choose(state, command, feature, allowed, claim);
+  if ('code' in chosen || !isSourceClosed(state, chosen)) return chosen;
+  return denyClosed(state, command, chosen.pool.featureName);
 }
 
 /**
@@ -138,7 +142,7 @@ function choose(
   const facts = seatFacts(open, feature.queue.checkouts.length);
   const unreserved = unreservedFor(state, claim);
   const floating = open.filter(({ pool }) => !isNamed(pool));
-  const unawaited = floating.filter(({ pool }) => command.pastQueue === true || !isAwaited(pool));
+  const unawaited = floating.filter(({ pool }) => command.pastQueue === true || !isAwaited(state, pool));
   const free = unawaited.filter((source) => takes(source) <= freeSeats(source.pool));
   const found = free.find((source) => takes(source) <= unreserved(source.pool));
   if (found !== undefined) return found;

@@ -15,6 +15,7 @@ import { allowedSources, evaluatePolicy } from '../policy/access.ts';
 import { exceededAt, exceededWaiting, seatsAllowed, seatsAllowedInPools } from '../policy/max-rules.ts';
 import { firstBlockingReservation } from '../policy/reserve-rules.ts';
 import { type Claim, type Need, needOf, type Part } from '../pools/claims.ts';
+import { isClosed, isSourceClosed } from '../pools/closed-pools.ts';
 import { seatsAtMost } from '../pools/free-seats.ts';
 import { ownSeat, seatToName } from '../pools/named-seat-assignment.ts';
 import { isNamed } from '../pools/named-users.ts';
@@ -65,6 +66,8 @@ export function decideCheckout(
 ): Decision {
   const need = needOf(command);
   const decision = decide(state, session, command, need, mustWait);
+  if (decision.kind === 'take' && isSourceClosed(state, decision.source))
+    return denied(withRule(state, denyClosed(state, command, decision.source.pool.featureName), need));
   return decision.kind === 'deny' ? denied(withRule(state, decision.denial, need)) : decision;
 }
 
@@ -108,7 +111,7 @@ function admit(state: LedgerState, session: Session, command: CheckoutCommand, n
   if ('code' in feature) return feature;
   const unlicensed = denyUnlicensedSeats(state, command, feature, need);
   if (unlicensed !== undefined) return unlicensed;
-  if (!state.isOpen || state.isYielding) return denyClosed(state, command);
+  if (isClosed(state, feature.name)) return denyClosed(state, command);
   if (command.isHalted === true && state.version >= recoverVersion)
     return deny('STATE_DIFFERS', command, 'Two servers disagree about who holds what.');
   if (session.grants + session.queued >= ledgerLimits.grantsPerSessionMax)
@@ -157,7 +160,8 @@ function narrowByPolicy(
   }
   // A pool with a queue serves only that queue, unless the command says `pastQueue` or the client has reserved seats.
   const open = usable.filter(
-    (source) => command.pastQueue === true || !isAwaited(source.pool) || isOwnReserved(state, { source, count }, claim),
+    (source) =>
+      command.pastQueue === true || !isAwaited(state, source.pool) || isOwnReserved(state, { source, count }, claim),
   );
   return { feature, need, verdict, claim, allowed, inForce, usable, open };
 }

@@ -3,9 +3,10 @@ import { isJoint, partsOf } from '../bookings/joint-bookings.ts';
 import type { AssignCommand } from '../commands/commands.ts';
 import { entryId, serialOf } from '../contract/public-ids.ts';
 import { type LedgerReply, rejected } from '../contract/replies.ts';
-import { sourcesFor } from '../policy/access.ts';
+import { openSourcesFor } from '../policy/access.ts';
 import { countGrant, uncountGrant } from '../policy/tallies.ts';
 import { type Claim, claimOn, type Part } from '../pools/claims.ts';
+import { isAllClosed, isClosed } from '../pools/closed-pools.ts';
 import { hasRoom } from '../pools/free-seats.ts';
 import { assignSeatOnFirstUse, ownSeat } from '../pools/named-seat-assignment.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
@@ -57,7 +58,7 @@ export function assignableIn(
       if (pool !== undefined) return { entry, pool };
       continue;
     }
-    const sources = sourcesFor(state, entry).filter(({ pool }) => !kept.has(pool));
+    const sources = openSourcesFor(state, entry).filter(({ pool }) => !kept.has(pool));
     if (sources.length === 0) continue;
     const unawaited = sources.filter(({ pool }) => !unreservedKept.has(pool.featureName));
     const awaited = sources.filter(({ pool }) => unreservedKept.has(pool.featureName));
@@ -89,9 +90,11 @@ function jointlyAssignable(
   const parts = partsOf(entry);
   const pool = seatsForAll(state, parts)?.[0]?.source.pool;
   const passes = (part: QueuedCheckout): boolean => {
-    const pools = sourcesFor(state, part).map((source) => source.pool);
+    const pools = openSourcesFor(state, part).map((source) => source.pool);
     const isRival = (other: QueuedCheckout) =>
-      !isJoint(other) && isBound(other.session.id) && sourcesFor(state, other).some((one) => pools.includes(one.pool));
+      !isJoint(other) &&
+      isBound(other.session.id) &&
+      openSourcesFor(state, other).some((one) => pools.includes(one.pool));
     return part.feature.queue.checkouts.slice(0, positionOf(part) - 1).some(isRival);
   };
   return pool === undefined || parts.some(passes) ? undefined : pool;
@@ -119,7 +122,8 @@ export function applyAssign(state: LedgerState, command: AssignCommand): LedgerR
   const entry = state.queuedCheckouts.get(serialOf('q', command.entry));
   if (entry === undefined || entry.untilMs <= state.timeMs)
     return rejected('UNKNOWN_ENTRY', `The queue place ${command.entry} has ended meanwhile.`);
-  if (!state.isOpen || state.isYielding) return rejected('NOT_OPEN_YET', 'Checkouts are not open: the place is kept.');
+  if (isClosed(state, entry.feature.name))
+    return rejected('NOT_OPEN_YET', 'Checkouts are not open: the place is kept.');
   const { session } = entry;
   if (session.epoch !== command.epoch)
     return rejected('SUPERSEDED', 'The session is bound to another connection meanwhile: choose again.');
@@ -139,7 +143,7 @@ export function applyAssign(state: LedgerState, command: AssignCommand): LedgerR
  */
 export function serveOffers(state: LedgerState): void {
   if (!state.isRescanDue && state.offers.size === 0) return;
-  if (!state.isOpen || state.isYielding) {
+  if (isAllClosed(state)) {
     // `opened` examines all queue entries again.
     state.isRescanDue = false;
     state.offers.clear();
@@ -164,7 +168,7 @@ function serveInOrder(state: LedgerState, entries: Set<QueuedCheckout>): void {
     state.visits++;
     entries.delete(entry);
     if (entry.isBooking) continue;
-    const sources = sourcesFor(state, entry);
+    const sources = openSourcesFor(state, entry);
     const [drawn] = entry.booking === undefined ? [] : drawsFor(state, entry.booking, sources, entry);
     const part = drawn ?? ownSeat(state, sources, entry) ?? firstOffered(sources, entry);
     if (part !== undefined) serve(state, entry, part);
@@ -187,7 +191,7 @@ function serve(state: LedgerState, entry: QueuedCheckout, part: Part): Grant {
  * @param pool The serial of the only pool to consider; absent: any.
  */
 export function seatsFor(state: LedgerState, entry: QueuedCheckout, pool?: number): Part | undefined {
-  const sources = sourcesFor(state, entry);
+  const sources = openSourcesFor(state, entry);
   const source = firstWithOffer(sources, entry);
   if (source !== undefined) return { source, count: entry.count };
   const open = pool === undefined ? sources : sources.filter((one) => one.pool.serial === pool);

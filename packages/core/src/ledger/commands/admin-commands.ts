@@ -45,6 +45,11 @@ export const adminCommandFields = {
      * Otherwise at most one may be replaced.
      */
     anyServers: optional(boolean),
+    /**
+     * Set if a recovery follows, as in a restore. Its wait then also covers the leases of the license that is replaced.
+     * From ledger version 15 on.
+     */
+    precedesRecovery: optional(boolean),
   },
 
   /** Replaces the policy in force, on all servers at this index. From ledger version 5 on. */

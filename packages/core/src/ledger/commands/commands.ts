@@ -51,6 +51,8 @@ export interface SessionRequest extends Stamped, Checked<typeof request> {}
 
 export type InitializeCommand = CommandOf<'open'>;
 export type EnableCheckoutsCommand = CommandOf<'opened'>;
+/** Commits the time that has been waited since forming or a recovery. */
+export type WaitedCommand = CommandOf<'waited'>;
 /** @deprecated Use `InitializeCommand`. */
 export type OpenCommand = InitializeCommand;
 /** @deprecated Use `EnableCheckoutsCommand`. */

@@ -30,8 +30,14 @@ export const leaderCommandFields = {
     ledgerVersion: countable,
   },
 
-  /** One longest hold has passed since the triad was formed or recovered: checkouts may begin. */
+  /** The longest wait after forming or a recovery is over, so all features open. */
   opened: {},
+
+  /**
+   * The leaders have together waited for `totalMs` of monotonic time since forming or the last recovery. Features with
+   * a wait of at most that length open. From ledger version 15 on.
+   */
+  waited: { totalMs: ms },
 
   /**
    * Gives a freed seat to a queue entry whose session is bound to the leader. Answered `granted`, or `rejected`:

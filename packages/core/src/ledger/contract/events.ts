@@ -64,6 +64,8 @@ export type LedgerEvent =
   | { readonly kind: 'seatNamed'; readonly seat: NamedSeatView; readonly from?: string }
   | { readonly kind: 'seatFreed'; readonly seat: NamedSeatView }
   | { readonly kind: 'opened' }
+  /** The wait after forming or a recovery has advanced, so some features may have opened. */
+  | { readonly kind: 'waited' }
   | { readonly kind: 'yieldChanged' }
   /** Checkouts are closed, and sessions that are not known any more have ended. */
   | { readonly kind: 'recovered' }

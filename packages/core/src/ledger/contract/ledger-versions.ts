@@ -8,7 +8,7 @@ export interface LedgerVersionRange {
  * The ledger versions that this code knows. The version in force is in the log (guarantee M8 Ledger
  * versions).
  */
-export const ledgerVersions = { min: 1, max: 14, current: 14 } as const satisfies LedgerVersionRange & {
+export const ledgerVersions = { min: 1, max: 15, current: 15 } as const satisfies LedgerVersionRange & {
   /** The version of a new triad, if all its servers know it. */
   readonly current: number;
 };
@@ -79,6 +79,9 @@ export const personalKeysVersion = 13;
 
 /** Reservations share the free seats in the order of their rules. Before, each kept all its unused seats from the others. */
 export const orderedReservationsVersion = 14;
+
+/** The wait after forming or a recovery is frozen when it begins, differs by feature, and survives elections. Adds `waited`. */
+export const frozenWaitVersion = 15;
 
 /** These versions were never in force on a released server. */
 const unreleasedVersions: readonly number[] = [3, 4];

@@ -15,6 +15,7 @@ import { denyClosed } from '../denials/server-denials.ts';
 import { evaluatePolicy } from '../policy/access.ts';
 import type { Need } from '../pools/claims.ts';
 import { needOf } from '../pools/claims.ts';
+import { isClosed } from '../pools/closed-pools.ts';
 import { covers } from '../pools/sources.ts';
 import { remember } from '../sessions/remembered-results.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
@@ -132,7 +133,7 @@ function decide(
     return deny('NOT_METERED', command, `"${command.feature}" has seats, not units.`);
   const unlicensed = denyTerms(state, command, feature, need);
   if (unlicensed !== undefined) return unlicensed;
-  if (!state.isOpen || state.isYielding) return denyClosed(state, command);
+  if (isClosed(state, feature.name)) return denyClosed(state, command);
   if (command.isHalted === true) return deny('STATE_DIFFERS', command, 'Two servers disagree about what was used.');
   if (state.consumptions.size >= ledgerLimits.consumptionsMax)
     return deny('TOO_MANY_CONSUMPTIONS', command, `${state.consumptions.size} were made lately.`, {

@@ -1,6 +1,7 @@
 import type { Asker } from '../../policy/document.ts';
 import type { Verdict } from '../../policy/policy-index.ts';
 import type { Claimant } from '../pools/claims.ts';
+import { isClosed, isSourceClosed } from '../pools/closed-pools.ts';
 import { allOrSome, fittingSources } from '../pools/sources.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { QueuedCheckout, Source } from '../state/records.ts';
@@ -39,4 +40,10 @@ export function allowedSources(state: LedgerState, sources: readonly Source[], c
 /** The sources that could serve a queue entry, in the order of use. */
 export function sourcesFor(state: LedgerState, entry: QueuedCheckout): readonly Source[] {
   return allowedSources(state, fittingSources(entry.feature, entry), entry);
+}
+
+/** Those of {@link sourcesFor} that may serve the entry now. After a recovery, features and pools open one by one. */
+export function openSourcesFor(state: LedgerState, entry: QueuedCheckout): readonly Source[] {
+  if (isClosed(state, entry.feature.name)) return [];
+  return allOrSome(sourcesFor(state, entry), (source) => !isSourceClosed(state, source));
 }

@@ -17,6 +17,7 @@ import {
   administratorsVersion,
   directoryVersion,
   formerLicensesVersion,
+  frozenWaitVersion,
   incidentsVersion,
   knowsVersion,
   type LedgerVersionRange,
@@ -39,6 +40,7 @@ import {
 import { DirectoryGroups } from './directory-groups.ts';
 import { type FieldStream, streamPairs } from './field-stream.ts';
 import type { IndexedPolicy } from './indexed-policy.ts';
+import { type OpeningWait, streamOpeningWait } from './opening-wait.ts';
 import { PersonalKeyTable } from './personal-key-table.ts';
 import { flag, names, writeRecord } from './record-fields.ts';
 import { kinds } from './record-kinds.ts';
@@ -107,7 +109,10 @@ export class LedgerState {
   serial = 0;
   /** The ledger version in force; 0 before `open`. */
   version = 0;
+  /** Whether the wait after forming or a recovery is over for all features. */
   isOpen = false;
+  /** That wait, while it lasts. From ledger version 15 on. */
+  openingWait: OpeningWait | undefined;
   /** Another instance of the license grants (guarantee M9 One instance grants). */
   isYielding = false;
   /** License time of the first entry. */
@@ -457,6 +462,8 @@ export function streamGlobals(stream: FieldStream, state: LedgerState): void {
   if (state.version >= signInsVersion) streamSignIns(stream, state.signIns, state.usedTokens);
   if (state.version >= formerLicensesVersion) state.formerLicenseHashes = names(stream, state.formerLicenseHashes);
   if (state.version >= personalKeysVersion) state.personalKeys.isRequired = flag(stream, state.personalKeys.isRequired);
+  if (state.version >= frozenWaitVersion && !state.isOpen)
+    state.openingWait = streamOpeningWait(stream, state.openingWait);
 }
 
 /** The error for a snapshot that a newer server has written. */

@@ -50,6 +50,7 @@ describe('the state hash (I9)', () => {
         bare.settle();
         Object.assign(bare, globalsOf(state));
         bare.formerLicenseHashes = state.formerLicenseHashes;
+        bare.openingWait = state.openingWait;
         Object.assign(bare.usage, state.usage);
         if (state.license !== null)
           bare.setLicense(

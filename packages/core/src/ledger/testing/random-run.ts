@@ -41,7 +41,7 @@ export const eventArbitrary = fc.record({
       'revoke',
     ] as const),
     ...(['settle', 'acknowledge', 'reclaim', 'disconnect', 'goodbye', 'cancel', 'install', 'drain', 'tick'] as const),
-    ...(['recover', 'opened', 'opened'] as const),
+    ...(['recover', 'waited', 'opened', 'opened'] as const),
     ...(['borrow', 'borrow', 'return', 'name', 'consume'] as const),
     ...(['policy', 'admin', 'act', 'extendLeases', 'incident'] as const),
   ),
@@ -147,6 +147,7 @@ export class RandomRun {
         // Checkouts stay open for most of a run.
         return pick % 4 === 0 ? undefined : fixture.run({ kind: 'opened' });
       },
+      waited: () => fixture.run({ kind: 'waited', totalMs: 5_000 * pick }),
       opened: () => fixture.run({ kind: 'opened' }),
     };
     commands[what]();

@@ -1,4 +1,5 @@
-import { type AddedLine, encodeCommand, type Ledger, type VerifiedLicenses } from '@lic/core';
+import { type AddedLine, encodeCommand, type Ledger, type LedgerCommand, type VerifiedLicenses } from '@lic/core';
+import { frozenWaitVersion, type OpeningViews } from '@lic/core/internal';
 import { type ConsensusStatus, LicError, type LogStore, type PeerId, type Runtime } from '@lic/interfaces';
 import { encodeDirectoryRecord, generateId } from '../../cluster/forming/directory-record.ts';
 import { licensesOf } from '../../cluster/license/licenses-of.ts';
@@ -19,7 +20,7 @@ export interface RestoreOptions {
   readonly self: PeerId;
   /** The backup's license, or one that replaces it in `ledger` and may name other servers. */
   readonly license: VerifiedLicenses;
-  readonly ledger: Ledger;
+  readonly ledger: Ledger & Partial<Pick<OpeningViews, 'shortensSingleWait'>>;
   readonly usageLines: AsyncIterable<readonly string[]>;
 }
 
@@ -65,14 +66,22 @@ export async function restoreDataFolder(options: RestoreOptions): Promise<Restor
   }
 }
 
-/** Returns the lines that this adds to the usage record. */
-function install(ledger: Ledger, license: VerifiedLicenses): readonly AddedLine[] {
+/** Replaces the backup's license, whose leases still count for the wait. Returns the new lines of the usage record. */
+function install(ledger: RestoreOptions['ledger'], license: VerifiedLicenses): readonly AddedLine[] {
   const { licenseHash, licenseTimeMs: at } = ledger.summary();
   if (licenseHash === license.hash) return [];
-  const command = encodeCommand({ kind: 'install', at, ...licensesOf(license), anyServers: true });
-  const { reply, lines } = ledger.apply(firstEntry.index, command);
-  if (reply.kind === 'rejected') throw new LicError(reply.code, reply.message);
-  return lines;
+  const apply = (command: LedgerCommand): readonly AddedLine[] => {
+    const { reply, lines } = ledger.apply(firstEntry.index, encodeCommand(command));
+    if (reply.kind === 'rejected') throw new LicError(reply.code, reply.message);
+    return lines;
+  };
+  // An earlier ledger version would wait only for the new, shorter leases.
+  const needsFrozenWait = ledger.shortensSingleWait?.(license.license) === true;
+  const raised = needsFrozenWait ? apply({ kind: 'raiseVersion', at, ledgerVersion: frozenWaitVersion }) : [];
+  return [
+    ...raised,
+    ...apply({ kind: 'install', at, ...licensesOf(license), anyServers: true, precedesRecovery: true }),
+  ];
 }
 
 /** Returns the names of the files that were quarantined. */

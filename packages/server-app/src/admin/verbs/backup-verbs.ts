@@ -21,9 +21,9 @@ export const rollbackAccept: Verb<'rollbackAccept'> = async ({ clock, ledger, re
       'License time is still that of the older data. Check the clocks with `lic time`, run `lic time accept`, and repeat this.',
     );
   await recover();
-  const holdMs = ledger.longestHoldMs();
+  const holdMs = ledger.openingWait()?.longestMs ?? ledger.longestHoldMs();
   return {
-    message: `The loss is recorded. Checkouts open in ${Math.ceil(holdMs / 1000)} s, and lost borrows can be presented.`,
+    message: `The loss is recorded. Checkouts open in ${Math.ceil(holdMs / 1000)} s at the latest, and lost borrows can be presented.`,
     result: { holdMs },
   };
 };

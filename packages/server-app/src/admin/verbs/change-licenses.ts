@@ -6,6 +6,7 @@ import * as z from 'zod';
 import type { VerifiedLicense } from '../../cluster/license/license-service.ts';
 import { licensesOf } from '../../cluster/license/licenses-of.ts';
 import { previewReload } from '../../cluster/license/reload-preview.ts';
+import { shortenedWait } from '../../cluster/license/shortened-wait.ts';
 import { compareTimelines } from '../../cluster/license/timeline-change.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { PeerRoster } from '../../cluster/roster/peer-roster.ts';
@@ -91,6 +92,7 @@ async function carryOut(
   const install = { ...licensesOf(next), ...logRules.installFields };
   const refusal = ledger.installRefusal(install);
   if (refusal !== null) throw new LicError(refusal.code, refusal.message);
+  if (!ledger.summary().isOpen && ledger.shortensSingleWait(next.license)) throw shortenedWait();
   if (request.dryRun === true)
     return {
       message: answer(

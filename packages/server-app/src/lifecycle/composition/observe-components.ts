@@ -52,6 +52,7 @@ export function factsOf(server: ComposedServer, supervisor: SupervisorHandle): P
   const sources = [
     member?.duplicates,
     member?.rivals,
+    member?.term,
     member?.states,
     member?.directory,
     member?.disk,

@@ -7,6 +7,7 @@ import { commandFields } from '@lic/core/internal/testing';
  */
 const unsimulated: ReadonlySet<string> = new Set<LedgerCommand['kind']>([
   'recover',
+  'waited',
   'acceptBorrow',
   'yield',
   'incident',

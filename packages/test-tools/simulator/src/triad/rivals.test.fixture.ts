@@ -22,8 +22,14 @@ export const twoSeats = {
   ],
 } as const satisfies ClusterOptions;
 
-/** Takes a backup, and returns a function that restores it on a server that is down, as `lic restore` does. */
-export async function backUp(cluster: Cluster): Promise<(server: ClusterServer) => Promise<void>> {
+/**
+ * Takes a backup, and returns a function that restores it on a server that is down, as `lic restore` does.
+ * `replacement` is a license that replaces the backup's.
+ */
+export async function backUp(
+  cluster: Cluster,
+  replacement?: string,
+): Promise<(server: ClusterServer) => Promise<void>> {
   const leader = await cluster.leader();
   // The usage record is written and signed by then.
   await cluster.run(1_500);
@@ -31,7 +37,7 @@ export async function backUp(cluster: Cluster): Promise<(server: ClusterServer) 
   const source = leader.server.inspect().ledger;
   const ledger = createLedger({ verifyLicense: () => {} });
   await ledger.restore(source.snapshot());
-  const license = await verifyLicenses(joinLicenses(ledger.licenseTexts()), vendor.publicKey);
+  const license = await verifyLicenses(replacement ?? joinLicenses(ledger.licenseTexts()), vendor.publicKey);
   return async (server) => {
     server.disk.wipe();
     const runtime = cluster.world.runtime(`restore of ${server.name} at ${cluster.world.nowMs}`);

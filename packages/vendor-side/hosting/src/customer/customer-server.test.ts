@@ -197,6 +197,39 @@ describe('opening', () => {
     expect(await customer.ask('ann', checkout)).toMatchObject(denied('NOT_OPEN_YET', { leftMs: holdMs }));
   });
 
+  it('opens each feature of a restored log after its own hold, also while it sleeps', async () => {
+    const rarelyUsed = { name: 'field', version: '1', count: 1, leaseSeconds: 86_400 };
+    const customer = await awake([...seats(1), rarelyUsed]);
+    await customer.sleep();
+    await customer.pass(hourMs);
+    customer.lossNoticedAtMs = customer.runtime.now();
+    await customer.pass(holdMs);
+    await customer.wake();
+    expect(await customer.ask('ann', checkout)).toMatchObject(granted);
+    expect(await customer.ask('ann', { ...checkout, feature: 'field' })).toMatchObject(denied('NOT_OPEN_YET'));
+  });
+
+  it.for([14, 15])(
+    'waits for the leases of a restored log if a renewal has shorter ones, at version %i',
+    async (max) => {
+      const options = { ledgerVersionMax: max };
+      const customer = await awake(seats(1, { leaseSeconds: 3_600 }), options);
+      await customer.sleep();
+      await customer.pass(hourMs);
+      customer.lossNoticedAtMs = customer.runtime.now();
+      await customer.sell(seats(2));
+      for (const sleptMs of [0, hourMs]) {
+        await customer.pass(sleptMs);
+        await customer.wake(options);
+        expect(await customer.ask('ann', checkout)).toMatchObject(denied('NOT_OPEN_YET'));
+        await customer.sleep();
+      }
+      await customer.wake(options);
+      await customer.pass(13 * minuteMs);
+      expect(await customer.ask('ann', { ...checkout, count: 2 })).toMatchObject(granted);
+    },
+  );
+
   it('waits from when the loss was noticed, not from each waking', async () => {
     const customer = await awake(seats(1), { isFirstStart: false });
     await customer.pass(4 * minuteMs);

@@ -45,6 +45,8 @@ export class ModelBorrows extends ModelCheckouts {
       if (unfit !== null) return denied(unfit);
       const pool = this.#lender(ask, command.untilMs - this.timeMs);
       if ('code' in pool) return denied(pool);
+      const closed = this.closed(ask, pool.name);
+      if (closed !== null) return denied(closed);
       const untilMs = Math.min(
         command.untilMs,
         ...pool.parts.map(endMs).filter((ms) => this.#lacksRoom(pool, count, ms)),

@@ -1,11 +1,12 @@
 import type { CheckoutCommand, CheckoutItem } from '../../commands/commands.ts';
+import { frozenWaitVersion } from '../../contract/ledger-versions.ts';
 import { ledgerLimits } from '../../contract/limits.ts';
 import { ModelGrants, type Part } from './model-grants.ts';
 import type { Ask } from './model-policy.ts';
 import { denial } from './model-reasons.ts';
 import type { Client, Held } from './model-records.ts';
 import { keyOf, type ModelDenial, type ModelGrant, type ModelReply, refused } from './model-replies.ts';
-import { holdOf, isNamed, leaseOf, type ModelSource } from './model-terms.ts';
+import { coveredBy, holdOf, isNamed, leaseOf, type ModelSource, poolsOf } from './model-terms.ts';
 
 /** The model's decision on a checkout: seats, a queue entry, or a denial. */
 export class ModelCheckouts extends ModelGrants {
@@ -75,7 +76,7 @@ export class ModelCheckouts extends ModelGrants {
   }
 
   /** Decides one feature: the seats to take, the request to queue, or the denial. */
-  #decide(ask: Ask, command: CheckoutCommand, mustWait: boolean): { part: Part } | { wanted: Ask } | ModelDenial {
+  #decideIfOpen(ask: Ask, command: CheckoutCommand, mustWait: boolean): { part: Part } | { wanted: Ask } | ModelDenial {
     const { pastQueue, waitMs = 0, takeOver = false } = command;
     if ((ask.countMin ?? 1) > ask.count) return denial('INVALID_REQUEST', ask);
     const unfit = this.unfit(ask) ?? this.closed(ask);
@@ -117,11 +118,29 @@ export class ModelCheckouts extends ModelGrants {
   }
 
   /** The denial while the servers grant nothing new. */
-  protected closed(ask: Ask): ModelDenial | null {
+  protected closed(ask: Ask, name = ask.feature): ModelDenial | null {
     if (this.isYielding) return denial('OTHER_INSTANCE', ask);
-    if (this.isOpen) return null;
-    const leftMs = Math.max(0, (this.recoveredAtMs ?? this.formedAtMs) + this.longestHoldMs() - this.timeMs);
+    if (this.isOpen || (this.wait !== null && this.waitLeftMs(name) === 0)) return null;
+    const singleMs = Math.max(0, (this.recoveredAtMs ?? this.formedAtMs) + this.longestHoldMs() - this.timeMs);
+    const leftMs = this.wait === null ? singleMs : this.waitLeftMs(name);
     return denial('NOT_OPEN_YET', ask, { leftMs, earliestMs: this.timeMs + leftMs });
+  }
+
+  /** Closes checkouts. No name opens before the hold of any of its pools has passed, or before an earlier wait ends. */
+  protected beginWait(waitMsMin = 0): void {
+    this.isOpen = false;
+    if (this.ledgerVersion < frozenWaitVersion) return;
+    const names = poolsOf(this.features).flatMap((pool) => [pool.name, ...coveredBy(pool).map(({ name }) => name)]);
+    const holdMsOf = (pool: ModelSource) => holdOf(leaseOf(pool, this.settings), this.settings) + this.extraHoldMs();
+    const waitMsOf = (name: string) => Math.max(waitMsMin, this.waitLeftMs(name), ...this.sources(name).map(holdMsOf));
+    const longestMs = Math.max(this.longestHoldMs(), this.wait === null ? 0 : this.wait.longestMs - this.wait.waitedMs);
+    this.wait = { byName: new Map(names.map((name) => [name, waitMsOf(name)])), longestMs, waitedMs: 0 };
+  }
+
+  /** The decision on one feature, unless it would draw from a pool that is closed. */
+  #decide(ask: Ask, command: CheckoutCommand, mustWait: boolean): { part: Part } | { wanted: Ask } | ModelDenial {
+    const found = this.#decideIfOpen(ask, command, mustWait);
+    return ('part' in found ? this.closed(ask, found.part.pool.name) : null) ?? found;
   }
 
   /** The current outcome of a request. */

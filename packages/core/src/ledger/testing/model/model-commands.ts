@@ -214,6 +214,8 @@ export function commandOf(step: Step, whereabouts: Whereabouts): LedgerCommand {
       return { kind: 'incident', at, code: 'OTHER_INSTANCE', text: `incident ${step.pick}` };
     case 'recover':
       return { kind: 'recover', at, isHosted: step.isHosted === true && step.isProper };
+    case 'waited':
+      return { kind: 'waited', at, totalMs: 5_000 * step.pick };
     case 'opened':
     case 'acceptTime':
     case 'tick':

@@ -22,6 +22,8 @@ export class ModelSources extends ModelPolicy {
   timeMs: number;
   features: readonly ModelFeature[];
   readonly settings: LedgerSettings;
+  /** The wait after forming or a recovery, from ledger version 15 on. Names that `byName` lacks have the longest. */
+  protected wait: { byName: ReadonlyMap<string, number>; longestMs: number; waitedMs: number } | null = null;
   /** A cache for the license in force. */
   #sources = { of: [] as readonly ModelFeature[], byFeature: new Map<string, readonly ModelSource[]>() };
 
@@ -91,6 +93,17 @@ export class ModelSources extends ModelPolicy {
     return this.admitted(ask).filter((pool) => inForce(pool, this.timeMs).length > 0);
   }
 
+  /** What is left of a name's wait, ms. */
+  protected waitLeftMs(name: string): number {
+    if (this.wait === null) return 0;
+    return Math.max(0, (this.wait.byName.get(name) ?? this.wait.longestMs) - this.wait.waitedMs);
+  }
+
+  /** The pools that may serve a queue entry now. */
+  protected open(entry: Ask): readonly ModelSource[] {
+    return this.usable(entry).filter(({ name }) => this.waitLeftMs(name) + this.waitLeftMs(entry.feature) === 0);
+  }
+
   #overdraft({ name }: ModelPool, parts: readonly ModelFeature[]): number {
     return Math.min(overdraftOf(parts), this.setting('overdraft', name)?.count ?? Number.POSITIVE_INFINITY);
   }
@@ -123,7 +136,10 @@ export class ModelSources extends ModelPolicy {
 
   /** Queue entries that the pool could serve, and that no new request may pass. */
   protected rivals(pool: ModelPool): readonly Waiting[] {
-    return this.waiting.filter((entry) => !entry.joint && this.admitted(entry).some(({ key }) => key === pool.key));
+    const isPoolOpen = this.waitLeftMs(pool.name) === 0;
+    return this.waiting
+      .filter((entry) => !isPoolOpen || this.waitLeftMs(entry.feature) === 0)
+      .filter((entry) => !entry.joint && this.admitted(entry).some(({ key }) => key === pool.key));
   }
 
   /** A feature's queue. It includes entries for features that share a pool with it, directly or transitively. */

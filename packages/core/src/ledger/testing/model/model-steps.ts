@@ -41,7 +41,10 @@ const kindArbitrary = fc.oneof(
     ),
   },
   // `opened` is more frequent than `recover`, or checkouts would be closed most of the time.
-  { weight: 1, arbitrary: fc.constantFrom('recover' as const, 'opened' as const, 'opened' as const) },
+  {
+    weight: 1,
+    arbitrary: fc.constantFrom('recover' as const, 'waited' as const, 'opened' as const, 'opened' as const),
+  },
 );
 const usual = { kind: kindArbitrary, policy: fc.constant<PolicyDocument | undefined>(undefined) };
 const drawnPolicy = { kind: fc.constant('policy' as const), policy: policyArbitrary };

@@ -5,7 +5,7 @@ import type {
   LedgerCommand,
   RevokeCommand,
 } from '../../commands/commands.ts';
-import { ledgerVersions } from '../../contract/ledger-versions.ts';
+import { frozenWaitVersion, ledgerVersions } from '../../contract/ledger-versions.ts';
 import { ModelAdministrators } from './model-administrators.ts';
 import { ModelMoves } from './model-moves.ts';
 import { denial } from './model-reasons.ts';
@@ -32,25 +32,27 @@ export class ReferenceModel extends ModelMoves {
 
   constructor(command: InitializeCommand) {
     super(featuresOf(command), Math.floor(command.at), command.settings);
-    this.isOpen = command.isNew;
     this.ledgerVersion = command.ledgerVersion;
+    if (!command.isNew) this.beginWait(this.baseHoldMs());
     this.administrators.servers = serversOf(command);
   }
 
   apply(command: ModelCommand): ModelReply {
     // A second `open` does not even advance license time.
     if (command.kind === 'open') return rejected('FORMED_ALREADY');
+    if (command.kind === 'waited' && this.ledgerVersion < frozenWaitVersion) return rejected('BAD_COMMAND');
     const reply = this.#run(command);
     this.trim();
-    if (this.isOpen && !this.isYielding) this.#serveOffers();
+    if ((this.isOpen || this.wait !== null) && !this.isYielding) this.#serveOffers();
     return reply;
   }
 
   /** A queued checkout that needs no free seat is granted at once. Others may share seats that one of them draws. */
   #serveOffers(): void {
     for (const entry of this.queue().filter(({ book }) => book !== true)) {
-      const [drawn] = this.draws(entry);
-      const part = drawn ?? this.ownSeat(this.usable(entry), entry) ?? this.firstOffered(this.usable(entry), entry);
+      const open = this.open(entry);
+      const drawn = this.draws(entry).find(({ pool }) => open.some(({ key }) => key === pool.key));
+      const part = drawn ?? this.ownSeat(open, entry) ?? this.firstOffered(open, entry);
       if (part !== undefined) this.serve(entry, part);
       if (drawn === undefined) continue;
       this.#serveOffers();
@@ -63,7 +65,7 @@ export class ReferenceModel extends ModelMoves {
     const before = { held: [...this.held], waiting: this.waiting };
     const grants: ModelGrant[] = [];
     for (const one of this.partsOf(entry)) {
-      const usable = this.usable(one);
+      const usable = this.open(one);
       const open = usable.filter(({ key }) => from === undefined || grants.length > 0 || key === from);
       const part = this.partFor(open, one, usable);
       if (part === undefined) {
@@ -100,7 +102,7 @@ export class ReferenceModel extends ModelMoves {
         const entry = this.waiting.find(({ key }) => key === command.entry);
         if (entry === undefined) return rejected('UNKNOWN_ENTRY');
         const client = this.clients.get(entry.session)!;
-        if (!this.isOpen || this.isYielding) return rejected('NOT_OPEN_YET');
+        if (this.closed(entry) !== null) return rejected('NOT_OPEN_YET');
         if (client.epoch !== command.epoch) return rejected('SUPERSEDED');
         const grant = this.#assign(entry, command.from);
         return grant === undefined ? rejected('NO_SEATS') : { kind: 'granted', epoch: client.epoch, grant };
@@ -139,6 +141,7 @@ export class ReferenceModel extends ModelMoves {
       case 'return':
         return this.giveBack(command.borrow);
       case 'install': {
+        if (command.precedesRecovery === true && this.ledgerVersion >= frozenWaitVersion) this.beginWait();
         const before = poolsOf(this.features).map(({ key }) => key);
         this.features = featuresOf(command);
         this.followVersions(before);
@@ -183,7 +186,7 @@ export class ReferenceModel extends ModelMoves {
         return { kind: 'ok' };
       case 'recover':
         this.isYielding = false;
-        this.isOpen = false;
+        this.beginWait();
         this.recoveredAtMs = this.timeMs;
         this.administrators.signOutAll();
         if (command.isHosted !== true) for (const entry of this.waiting) entry.credential = undefined;
@@ -193,6 +196,10 @@ export class ReferenceModel extends ModelMoves {
         return { kind: 'ok' };
       case 'opened':
         this.isOpen = true;
+        this.wait = null;
+        return { kind: 'ok' };
+      case 'waited':
+        if (this.wait !== null) this.wait.waitedMs = Math.max(this.wait.waitedMs, Math.floor(command.totalMs));
         return { kind: 'ok' };
       case 'raiseVersion':
         return this.#raiseVersion(command.ledgerVersion);
@@ -211,6 +218,8 @@ export class ReferenceModel extends ModelMoves {
   #raiseVersion(version: number): ModelReply {
     if (version > ledgerVersions.max) return rejected('LEDGER_VERSION');
     if (version <= this.ledgerVersion) return rejected('VERSION_IN_FORCE');
+    if (!this.isOpen && this.wait === null && version >= frozenWaitVersion)
+      this.wait = { byName: new Map(), longestMs: this.longestHoldMs(), waitedMs: 0 };
     this.ledgerVersion = version;
     this.#passTime();
     return { kind: 'ok' };

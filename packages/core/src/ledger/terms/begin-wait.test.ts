@@ -1,0 +1,153 @@
+import { describe, expect, it } from 'vitest';
+import { frozenWaitVersion } from '../contract/ledger-versions.ts';
+import { createLedger } from '../create-ledger.ts';
+import { describeOpeningTimes } from '../queries/opening-text.ts';
+import { anyHash, defaultHoldMs, LedgerFixture, licenseText, type TestFeature } from '../testing/ledger-fixture.ts';
+
+const hourHoldMs = 3_637_000;
+const borrow = { longestSeconds: 86_400, countMax: 2 };
+const quick = { name: 'quick', count: 2, borrow };
+const slow = { name: 'slow', count: 2, leaseSeconds: 3_600, borrow };
+const suiteOf = (...names: string[]) => names.map((name) => ({ name, version: '1.0' }));
+const closed = (leftMs: number) => ({ kind: 'denied', denial: { code: 'NOT_OPEN_YET', leftMs } });
+const granted = { kind: 'granted' };
+
+function recovered(features: readonly TestFeature[], waitedMs = 0): LedgerFixture {
+  const fixture = new LedgerFixture(features);
+  fixture.run({ kind: 'recover' });
+  fixture.run({ kind: 'waited', totalMs: waitedMs });
+  return fixture;
+}
+
+describe('the wait after a recovery', () => {
+  it('ends for each feature after its own hold', () => {
+    const meter = { name: 'pages', count: 9, metered: 'day' } as const;
+    const fixture = recovered([quick, slow, meter], defaultHoldMs - 1);
+    const ada = fixture.client('ada');
+    const ask = (name: string) => [ada.checkout(name), ada.borrow(name)];
+    expect([...ask('quick'), ada.consume('pages')]).toMatchObject([closed(1), closed(1), closed(1)]);
+    fixture.run({ kind: 'waited', totalMs: defaultHoldMs });
+    expect([...ask('quick'), ada.consume('pages')]).toMatchObject([
+      granted,
+      { kind: 'borrowed' },
+      { kind: 'consumed' },
+    ]);
+    const left = closed(hourHoldMs - defaultHoldMs);
+    expect(ask('slow')).toMatchObject([left, left]);
+  });
+
+  it.for<[string, TestFeature]>([
+    ['version', { ...slow, name: 'quick', version: '2.0' }],
+    ['suite', { ...slow, suite: suiteOf('quick') }],
+    ['token pool', { ...slow, tokens: [{ name: 'quick', version: '1.0', tokens: 1 }] }],
+  ])('covers another %s that could serve the feature', ([, other]) => {
+    expect(recovered([quick, other]).client('ada').checkout('quick')).toMatchObject(closed(hourHoldMs));
+  });
+
+  it('includes the lease extension, and keeps it when that ends', () => {
+    const fixture = new LedgerFixture([quick, slow]);
+    fixture.run({ kind: 'extendLeases', byMs: 100_000 });
+    fixture.run({ kind: 'recover' });
+    fixture.run({ kind: 'extendLeases', byMs: 0 });
+    expect(fixture.client('ada').checkout('quick')).toMatchObject(closed(defaultHoldMs + 101_000));
+  });
+
+  it('is shortened by no reload, second recovery, leap of license time or older `waited`', () => {
+    const fixture = recovered([quick, slow], 600_000);
+    fixture.install([quick, { ...slow, leaseSeconds: 10 }, { name: 'added', count: 1 }]);
+    fixture.run({ kind: 'waited', totalMs: 1 });
+    fixture.atMs += 2 * hourHoldMs;
+    const ask = (user: string) => ['slow', 'added'].map((name) => fixture.client(`${user}-${name}`).checkout(name));
+    const left = closed(hourHoldMs - 600_000);
+    expect(ask('ada')).toMatchObject([left, left]);
+    fixture.run({ kind: 'recover' });
+    expect(ask('cy')).toMatchObject([left, left]);
+    expect(fixture.client('bob').checkout('quick')).toMatchObject(closed(defaultHoldMs));
+  });
+
+  it('covers the license that is replaced just before the recovery', () => {
+    const fixture = new LedgerFixture([slow]);
+    const license = licenseText([{ ...slow, leaseSeconds: 10 }]);
+    fixture.run({ kind: 'install', license, licenseHash: anyHash, precedesRecovery: true });
+    fixture.run({ kind: 'recover' });
+    expect(fixture.client('ada').checkout('slow')).toMatchObject(closed(hourHoldMs));
+  });
+
+  it('keeps an open feature out of a closed suite that a reload has added it to', () => {
+    const fixture = recovered([quick, slow], defaultHoldMs);
+    const [ada, bob] = [fixture.client('ada'), fixture.client('bob')];
+    ada.take('quick', { count: 2 });
+    const queued = bob.checkout('quick', { waitMs: 86_400_000 });
+    if (queued.kind !== 'queued') throw new Error('expected a queue entry');
+    fixture.install([quick, { ...slow, suite: suiteOf('quick') }]);
+    const left = closed(hourHoldMs - defaultHoldMs);
+    const pastQueue = { pastQueue: true };
+    expect([ada.checkout('quick', pastQueue), ada.borrow('quick', pastQueue)]).toMatchObject([left, left]);
+    expect(fixture.ledger.closedForMs('quick', defaultHoldMs)).toBe(hourHoldMs - defaultHoldMs);
+    const assign = { kind: 'assign', entry: queued.entry.id, epoch: bob.epoch } as const;
+    expect(fixture.ledger.assignable(() => true)).toEqual([]);
+    expect(fixture.reply(assign)).toMatchObject({ kind: 'rejected' });
+    fixture.run({ kind: 'opened' });
+    expect(fixture.reply(assign)).toMatchObject(granted);
+  });
+
+  it('lets an open feature pass a queued checkout that is still closed', () => {
+    const suite = { name: 'suite', count: 1, suite: suiteOf('slow', 'draw') };
+    const fixture = new LedgerFixture([slow, suite]);
+    const ada = fixture.client('ada');
+    ada.take('slow', { count: 2 });
+    const ofSuite = ada.take('draw');
+    expect(fixture.client('bob').checkout('slow', { waitMs: 86_400_000 })).toMatchObject({ kind: 'queued' });
+    fixture.run({ kind: 'recover' });
+    ada.checkin(ofSuite);
+    fixture.run({ kind: 'waited', totalMs: defaultHoldMs });
+    expect(fixture.ledger.assignable(() => true)).toEqual([]);
+    expect(fixture.client('cy').checkout('draw')).toMatchObject(granted);
+  });
+
+  it('is part of the hash and of a snapshot', async () => {
+    const fixture = recovered([quick, slow], defaultHoldMs);
+    expect(fixture.ledger.hash()).not.toBe(recovered([quick, slow], defaultHoldMs - 1).ledger.hash());
+    const restored = createLedger({ verifyLicense: () => {} });
+    await restored.restore(fixture.ledger.snapshot());
+    expect(restored.openingWait()).toEqual(fixture.ledger.openingWait());
+    expect(restored.hash()).toBe(fixture.ledger.hash());
+  });
+});
+
+it("after forming, no feature opens before the default lease's hold, and a reload shortens nothing", () => {
+  const fixture = new LedgerFixture([{ ...quick, leaseSeconds: 10 }, slow], { isNew: false });
+  fixture.install([quick, { ...slow, leaseSeconds: 10 }]);
+  const answers = ['quick', 'slow'].map((name) => fixture.client(name).checkout(name));
+  expect(answers).toMatchObject([closed(defaultHoldMs), closed(hourHoldMs)]);
+});
+
+it('keeps a single wait before its ledger version, and freezes that when the version rises', () => {
+  const fixture = new LedgerFixture([quick, slow], { ledgerVersion: frozenWaitVersion - 1 });
+  fixture.run({ kind: 'recover' });
+  expect(fixture.reply({ kind: 'waited', totalMs: 1 })).toMatchObject({ code: 'BAD_COMMAND' });
+  expect(fixture.client('ada').checkout('quick')).toMatchObject(closed(hourHoldMs));
+  fixture.run({ kind: 'raiseVersion', ledgerVersion: frozenWaitVersion });
+  fixture.install([quick]);
+  expect(fixture.client('bob').checkout('quick')).toMatchObject(closed(hourHoldMs));
+});
+
+describe('the opening times', () => {
+  it('are the same before a recovery as after it', () => {
+    const fixture = new LedgerFixture([quick, slow, { name: 'merge', count: 1 }]);
+    const previewed = fixture.ledger.openingTimesAfterRecovery();
+    fixture.run({ kind: 'recover' });
+    expect(fixture.ledger.openingTimes(0)).toEqual(previewed);
+    expect(describeOpeningTimes(previewed)).toEqual(['in 62 s: merge, quick', 'in 61 min: all other features']);
+    expect(describeOpeningTimes(fixture.ledger.openingTimes(defaultHoldMs))[0]).toBe('now: merge, quick');
+  });
+
+  it('stay short for a large license', () => {
+    const many = Array.from({ length: 300 }, (_, at) => ({ name: `f${at}`, count: 1, leaseSeconds: 10 + (at % 20) }));
+    const { ledger } = new LedgerFixture([...many, { ...slow, leaseSeconds: 86_400 }]);
+    const lines = describeOpeningTimes(ledger.openingTimesAfterRecovery());
+    expect(lines).toHaveLength(9);
+    expect(lines[0]).toMatch(/^in 12 s: f0, .* and 5 more$/);
+    expect(lines[8]).toBe('in 24 h 15 min at the latest: all other features');
+  });
+});

@@ -1,0 +1,51 @@
+import type { License } from '../../license/license.ts';
+import { unpackFeatures } from '../../license/packages.ts';
+import { frozenWaitVersion } from '../contract/ledger-versions.ts';
+import { waitMsOf } from '../pools/closed-pools.ts';
+import type { LedgerState } from '../state/ledger-state.ts';
+import type { OpeningWait } from '../state/opening-wait.ts';
+import { leaseOf } from './lease-bounds.ts';
+
+/** Closes checkouts, because clients may hold grants that this log lacks. No name waits less than `waitMsMin`. */
+export function beginWait(state: LedgerState, waitMsMin = 0): void {
+  state.openingWait = state.version < frozenWaitVersion ? undefined : waitFromNow(state, waitMsMin);
+  state.isOpen = false;
+}
+
+/**
+ * The wait that would begin now. Each name waits for the longest hold of the pools that could serve it, and at least
+ * for what is left of a running wait, which may stem from a license with longer leases.
+ */
+export function waitFromNow(state: LedgerState, waitMsMin = 0): OpeningWait {
+  const { openingWait: running, leases } = state;
+  const leftMsOf = (name: string): number => (running === undefined ? 0 : waitMsOf(running, name) - running.waitedMs);
+  const longestMs = Math.max(leases.longestHoldMs, running === undefined ? 0 : running.longestMs - running.waitedMs);
+  const shorterMs = new Map<string, number>();
+  for (const name of [...state.features.keys()].sort()) {
+    const { sources } = state.features.get(name)!;
+    // A name that the license has dropped counts as one that is added later.
+    if (sources.length === 0) continue;
+    const holdMs = sources.reduce((most, { pool }) => Math.max(most, pool.holdMs), 0) + leases.extraHoldMs;
+    const waitMs = Math.max(holdMs, leftMsOf(name), waitMsMin);
+    if (waitMs < longestMs) shorterMs.set(name, waitMs);
+  }
+  return { longestMs, shorterMs, waitedMs: 0 };
+}
+
+/**
+ * The wait of the ledger versions before `frozenWaitVersion`: one longest hold for all names. The leases of single
+ * features may have been shortened since it began, so they don't count.
+ */
+export function singleWait({ leases }: LedgerState): OpeningWait {
+  return { longestMs: leases.longestHoldMs, shorterMs: new Map(), waitedMs: 0 };
+}
+
+/** Whether a wait follows the license at this ledger version, and would be shorter under this one. */
+export function shortensSingleWait({ version, settings, leases }: LedgerState, license: License): boolean {
+  if (version >= frozenWaitVersion || settings === null) return false;
+  const longestLeaseMs = unpackFeatures(license.features).reduce(
+    (most, feature) => Math.max(most, leaseOf(feature, settings)),
+    leases.baseLeaseMs,
+  );
+  return longestLeaseMs < leases.longestLeaseMs;
+}

@@ -1,0 +1,11 @@
+import { LicError } from '@lic/interfaces';
+
+/** The refusal of a license that would shorten the wait after forming or a recovery (guarantee M5 Recovery). */
+export function shortenedWait(): LicError {
+  return new LicError(
+    'LICENSE_REFUSED',
+    'This license has shorter leases, so loading it now would end the wait after forming or a recovery too early. ' +
+      'Load it once checkouts are open, or once all servers are upgraded. `lic status` shows when checkouts open.',
+    { details: { reason: 'SHORTENS_WAIT' } },
+  );
+}

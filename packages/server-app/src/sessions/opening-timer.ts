@@ -1,0 +1,118 @@
+import type { Denial } from '@lic/core';
+import { describeOpeningTimes } from '@lic/core/internal';
+import type { Timer } from '@lic/interfaces';
+import { type Notice, notice } from '@lic/protocol';
+import type { MemberContext } from '../cluster/replica/context.ts';
+import { openingIn } from './replies/timed-denial.ts';
+
+export interface OpeningTimerParts extends Pick<MemberContext, 'runtime' | 'logger' | 'ledger' | 'clock' | 'propose'> {
+  readonly onOpened: () => void;
+}
+
+/** How often the time waited is committed, ms. An election or a restart loses at most this much of it. */
+const commitEveryMs = 60_000;
+const retryMs = 200;
+
+/**
+ * Times one leader's share of the wait after forming or a recovery, and opens each feature when its wait is over
+ * (guarantee M5 Recovery). It counts on the monotonic clock, because license time can jump.
+ */
+export class OpeningTimer {
+  readonly #parts: OpeningTimerParts;
+  /** When the wait would have begun if this leader had timed all of it, monotonic ms. */
+  readonly #beganMs: number;
+  /** The length of a wait that the ledger has not frozen, as before ledger version 15. */
+  readonly #singleWaitMs: number;
+  #timer: Timer | undefined;
+  #isStopped = false;
+
+  /** `waitedMs` is the time that has passed for certain. The ledger's committed time counts if it is longer. */
+  constructor(parts: OpeningTimerParts, waitedMs: number) {
+    const { runtime, ledger } = parts;
+    this.#parts = parts;
+    this.#beganMs = runtime.monotonic() - Math.max(waitedMs, ledger.openingWait()?.waitedMs ?? 0);
+    this.#singleWaitMs = ledger.longestHoldMs();
+  }
+
+  /** Whether a feature's wait is over, but the ledger does not know that yet. */
+  get isDue(): boolean {
+    return this.#waitedMs() >= this.#nextOpeningMs();
+  }
+
+  start(): void {
+    const waitMs = Math.max(0, this.#longestMs() - this.#waitedMs());
+    this.#parts.logger.info('checkouts open once no older grant can be in use', { waitMs });
+    this.#schedule();
+  }
+
+  /** Nothing is proposed from now on, so no time of this wait follows a later recovery in the log. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#timer?.cancel();
+  }
+
+  /** Commits the time waited so far, which opens the features whose wait is over. Throws what `Propose` throws. */
+  async commit(): Promise<void> {
+    const { ledger, propose, logger, onOpened } = this.#parts;
+    const waitedMs = this.#waitedMs();
+    if (waitedMs >= this.#longestMs()) {
+      await propose({ kind: 'opened' });
+      logger.info('checkouts are open');
+      onOpened();
+    } else if (ledger.openingWait() !== undefined) await propose({ kind: 'waited', totalMs: waitedMs });
+  }
+
+  /** Corrects the times of `NOT_OPEN_YET`, because the ledger knows only the time that was committed. */
+  withOpeningTime(denial: Denial): Denial {
+    const { ledger, clock } = this.#parts;
+    return openingIn(denial, ledger.closedForMs(denial.feature, this.#waitedMsForLedger()), clock.stampMs());
+  }
+
+  notices(): readonly Notice[] {
+    const { ledger } = this.#parts;
+    const { isOpen, recoveredAtMs } = ledger.summary();
+    if (isOpen) return [];
+    const times = describeOpeningTimes(ledger.openingTimes(this.#waitedMsForLedger()));
+    const cause = recoveredAtMs === null ? 'forming' : 'a recovery';
+    return [notice('CHECKOUTS_CLOSED', `Checkouts are closed after ${cause}. They open ${times.join('; ')}.`)];
+  }
+
+  #waitedMs(): number {
+    return Math.floor(this.#parts.runtime.monotonic() - this.#beganMs);
+  }
+
+  /** The ledger derives a single wait from its current longest hold, which may have changed since this timer started. */
+  #waitedMsForLedger(): number {
+    const { ledger } = this.#parts;
+    const growthMs = ledger.openingWait() === undefined ? ledger.longestHoldMs() - this.#singleWaitMs : 0;
+    return this.#waitedMs() + growthMs;
+  }
+
+  #longestMs(): number {
+    return this.#parts.ledger.openingWait()?.longestMs ?? this.#singleWaitMs;
+  }
+
+  /** The shortest wait of the features that the ledger still has closed, ms. */
+  #nextOpeningMs(): number {
+    const wait = this.#parts.ledger.openingWait();
+    if (wait === undefined) return this.#singleWaitMs;
+    let nextMs = wait.longestMs;
+    for (const waitMs of wait.shorterMs.values()) if (waitMs > wait.waitedMs) nextMs = Math.min(nextMs, waitMs);
+    return nextMs;
+  }
+
+  #schedule(): void {
+    if (this.#parts.ledger.summary().isOpen) return;
+    this.#commitAfter(Math.min(commitEveryMs, Math.max(0, this.#nextOpeningMs() - this.#waitedMs())));
+  }
+
+  #commitAfter(delayMs: number): void {
+    if (this.#isStopped) return;
+    this.#timer = this.#parts.runtime.setTimer(delayMs, () => {
+      this.commit().then(
+        () => this.#schedule(),
+        () => this.#commitAfter(retryMs),
+      );
+    });
+  }
+}
