@@ -51,7 +51,8 @@ export function applyWaited(state: LedgerState, { totalMs }: WaitedCommand): Led
 export function applyRecover(state: LedgerState, { isHosted }: RecoverCommand): LedgerReply {
   if (state.version < recoverVersion)
     return rejected('LEDGER_VERSION', `Recovery needs ledger version ${recoverVersion}: ${state.version} is in force.`);
-  beginWait(state);
+  // A host installs renewals unattended, so the lost entries may well have had a license with the default lease.
+  beginWait(state, isHosted === true ? state.leases.baseHoldMs : 0);
   state.isYielding = false;
   state.recoveredAtMs = state.timeMs;
   // All sign-ins end, because the recovered log may lack their sign-outs.

@@ -65,6 +65,12 @@ describe('the wait after a recovery', () => {
     expect(fixture.client('bob').checkout('quick')).toMatchObject(closed(defaultHoldMs));
   });
 
+  it("lasts at least the default lease's hold on hosted seats", () => {
+    const fixture = new LedgerFixture([{ ...quick, leaseSeconds: 10 }]);
+    fixture.run({ kind: 'recover', isHosted: true });
+    expect(fixture.client('ada').checkout('quick')).toMatchObject(closed(defaultHoldMs));
+  });
+
   it('covers the license that is replaced just before the recovery', () => {
     const fixture = new LedgerFixture([slow]);
     const license = licenseText([{ ...slow, leaseSeconds: 10 }]);

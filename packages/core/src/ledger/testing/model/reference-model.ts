@@ -186,7 +186,7 @@ export class ReferenceModel extends ModelMoves {
         return { kind: 'ok' };
       case 'recover':
         this.isYielding = false;
-        this.beginWait();
+        this.beginWait(command.isHosted === true ? this.baseHoldMs() : 0);
         this.recoveredAtMs = this.timeMs;
         this.administrators.signOutAll();
         if (command.isHosted !== true) for (const entry of this.waiting) entry.credential = undefined;
