@@ -6,6 +6,7 @@ import { withoutScheme } from '@lic/runtime/internal/addresses';
 import { connection } from '../../page/connection.ts';
 import { Badge, Card, type Parent, type Tone } from '../../parts/blocks.tsx';
 import { Moment } from '../../parts/texts.tsx';
+import { mayBeWitness } from './witness.ts';
 
 export type Server = StatusEvent['servers'][number];
 
@@ -34,9 +35,10 @@ function lookOf(state: Server['state']): (typeof states)[Server['state']] {
 export function ServerCard({ server: { name, rank, state, drained }, children }: Parent & { readonly server: Server }) {
   const isKnown = connection.outage.value === undefined;
   const { tone, label } = lookOf(state);
+  const drainTone = mayBeWitness(rank, connection.status.value?.servers ?? []) ? undefined : 'warning';
   const badges = (
     <div class="row">
-      {drained && <Badge tone="warning">Drained</Badge>}
+      {drained && <Badge tone={drainTone}>Drained</Badge>}
       {isKnown ? <Badge tone={tone}>{label}</Badge> : <Badge>Unknown</Badge>}
     </div>
   );
