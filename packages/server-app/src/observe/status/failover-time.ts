@@ -1,8 +1,11 @@
+import { timingProfiles } from '@lic/core/internal';
 import type { ConsensusTiming } from '@lic/interfaces';
-import { type Notice, notice, noticeAt } from '@lic/protocol';
+import { type Notice, notice, noticeAt, noticeCodes } from '@lic/protocol';
 import { failoverBudget } from '../../cluster/replica/failover-budget.ts';
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
+import { pollMsMax } from '../../sessions/holds/active-clock.ts';
 import { type NamedPath, pairNotices } from './path-notices.ts';
+import { starvedShare } from './repeated-pauses.ts';
 
 /** What a server has measured about its own speed. Older servers measure nothing. */
 export interface ServerSpeed extends Pick<ServerFacts, 'writeMs' | 'pauses'> {
@@ -29,8 +32,23 @@ export function slowFailoverNotices(speed: TriadSpeed): readonly Notice[] {
   const writeMsMax = Math.min(failoverBudget.harmless.writeMs, timing.electionTimeoutMaxMs / 2);
   const roundTripMsMax = Math.min(failoverBudget.harmless.roundTripMs, timing.electionTimeoutMaxMs / 2);
   const slowDisks = servers.filter(({ writeMs = 0 }) => writeMs > writeMsMax);
-  const longPaths = paths.filter(({ roundTripMs }) => roundTripMs > roundTripMsMax);
-  return [...slowDisks.map(diskNotice), ...pairNotices(longPaths, pathNotice), ...servers.flatMap(pauseNotices)];
+  const longPaths = paths.filter((path) => path.roundTripMs - cpuWaitMs(path, servers) > roundTripMsMax);
+  const slowLinks = pairNotices(longPaths, (other, path) => pathNotice(other, path, timing));
+  return [...slowDisks.map(diskNotice), ...slowLinks, ...servers.flatMap(pauseNotices)];
+}
+
+/**
+ * How much of a measured round trip the two processes may have spent waiting for a CPU, ms. A starved process can stall
+ * before it reads a message and before it writes one, and a stall may have begun one poll before it was noticed. Rarer
+ * pauses don't count, since the shortest of several round trips is reported.
+ */
+function cpuWaitMs({ from, to }: NamedPath, servers: readonly ServerSpeed[]): number {
+  let waitMs = 0;
+  for (const { name, pauses } of servers) {
+    const isStarved = pauses !== undefined && pauses.share >= starvedShare;
+    if (isStarved && (name === from || name === to)) waitMs += 2 * pauses.lengthMs + pollMsMax;
+  }
+  return waitMs;
 }
 
 function isFastEnough({ timing, servers, paths }: TriadSpeed): boolean {
@@ -55,8 +73,13 @@ function diskNotice({ name, writeMs }: ServerSpeed): Notice {
   return noticeAt(name, notice('DISK_SLOW', `Writes to its disk take ${writeMs} ms on average. ${consequence}`));
 }
 
-function pathNotice(other: string, { roundTripMs }: NamedPath): Notice {
-  return notice('LINK_SLOW', `A round trip to ${other} takes ${roundTripMs} ms. ${consequence}`, { about: other });
+function pathNotice(other: string, { roundTripMs }: NamedPath, timing: ConsensusTiming): Notice {
+  const { advice } = noticeCodes.LINK_SLOW;
+  const wouldWanHelp = timing.electionTimeoutMaxMs < timingProfiles.wan.electionTimeoutMaxMs;
+  return notice('LINK_SLOW', `A round trip to ${other} takes ${roundTripMs} ms. ${consequence}`, {
+    about: other,
+    advice: wouldWanHelp ? `${advice} Distant servers need \`profile: wan\`.` : advice,
+  });
 }
 
 /** Names the servers whose pauses may have caused an election, or a missing answer to a report. */

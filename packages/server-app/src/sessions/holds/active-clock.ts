@@ -5,7 +5,7 @@ import { stalledTimerMs } from '../../cluster/peers/answer-timer.ts';
 
 /** How often the clock checks for a stall of the event loop, ms: a fraction of the margin, within these bounds. */
 const pollMsMin = 10;
-const pollMsMax = 250;
+export const pollMsMax = 250;
 /** How many late checks are remembered. */
 const lateChecksMax = 128;
 
