@@ -68,7 +68,7 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning: 'Round trips between two servers take so long that a failover could outlast the 10 s of a checkout.',
-    advice: 'Relieve the network between the two, or move one of them closer. Distant servers need `profile: wan`.',
+    advice: 'Relieve the network between the two, or move one of them closer.',
   },
   LARGE_MESSAGES_LOST: {
     severity: 'warning',
@@ -82,6 +82,14 @@ export const noticeCodes = {
     isPublic: true,
     meaning: "A server's process stands still again and again, which causes elections and delays a failover.",
     advice: 'Give it more CPU time and memory: check its CPU quota, swapping, and the load of its host.',
+  },
+  FREQUENT_ELECTIONS: {
+    severity: 'warning',
+    isPublic: true,
+    meaning:
+      'Five or more unplanned elections have followed each other for at least a minute, less than 5 minutes apart. Each restarts the reclaim timeout, so vanished clients may keep their seats. The notice ends 5 minutes after the last one.',
+    advice:
+      'Fix the cause that the notice names. Until then, run `lic remove --host HOST` for a client that has vanished: its seats are free after one reclaim timeout, even if the elections continue.',
   },
   CERTIFICATE_REFUSED: {
     severity: 'warning',

@@ -217,6 +217,12 @@ export class SessionService {
     this.#components.receipts.renew();
   }
 
+  /** Called when another server has known for longer that this grant is ending. */
+  endingAged(id: string): void {
+    const grant = this.#parts.ledger.grant(id);
+    if (grant !== undefined) this.#components.holds.continueEnding(grant);
+  }
+
   /** The context of a request for these features at this moment. */
   contextOf(features: readonly string[]): RequestContext {
     return this.#components.proposer.contextOf(features);

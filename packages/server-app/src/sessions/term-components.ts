@@ -8,6 +8,7 @@ import type { ActiveClock } from './holds/active-clock.ts';
 import { ClientActivity } from './holds/client-activity.ts';
 import { DeadlineScheduler } from './holds/deadline-scheduler.ts';
 import { releaseIfClosed } from './holds/disconnects.ts';
+import type { EndingAges } from './holds/ending-ages.ts';
 import { EndingGrants } from './holds/ending-grants.ts';
 import { HoldTimers } from './holds/hold-timers.ts';
 import { IdleMonitor } from './holds/idle-monitor.ts';
@@ -44,6 +45,7 @@ export interface SessionServiceParts
   > {
   readonly hooks: SessionHooks;
   readonly activeClock: ActiveClock;
+  readonly endingAges: EndingAges;
   readonly borrows: BorrowService;
   /** Gives `NOT_OPEN_YET` the time at which this leader enables checkouts. */
   readonly withOpeningTime: (denial: Denial) => Denial;

@@ -278,7 +278,7 @@ function doubleGrantText({ noticeDetails = [] }: StatusReport): string | undefin
 }
 
 function headline(report: StatusReport): string {
-  const { quorum, degraded, inControl, servers, term, asOf, open } = report;
+  const { quorum, inControl, servers, term, asOf, open } = report;
   const who = servers.find(({ rank }) => rank === inControl);
   if (isNoneReached(report)) return `${style('red', 'No server could be reached')}: seats and grants are unknown.`;
   const forming = describeForming(report);
@@ -295,15 +295,17 @@ function headline(report: StatusReport): string {
     const which = danger === 'More than one instance' ? ' of this one' : '';
     return `${style('red', danger)}: ${who?.name ?? 'a server'} is in control${which}, term ${term}.`;
   }
-  const isBehind = servers.some((server) => isCatchingUp(server, report));
-  const word = degraded
-    ? style('yellow', 'Degraded')
-    : isBehind
-      ? style('yellow', 'Catching up')
-      : style('green', 'In sync');
   const closed = open ? '' : ' Checkouts are not open yet.';
   const name = who === undefined ? 'a server that is being replaced' : `${who.name} (rank ${who.rank})`;
-  return `${word}: ${name} is in control, term ${term}.${closed}`;
+  return `${healthText(report)}: ${name} is in control, term ${term}.${closed}`;
+}
+
+function healthText(report: StatusReport): string {
+  const { degraded, servers, noticeDetails = [] } = report;
+  if (degraded) return style('yellow', 'Degraded');
+  if (noticeDetails.some(({ code }) => code === 'FREQUENT_ELECTIONS')) return style('yellow', 'Unstable');
+  if (servers.some((server) => isCatchingUp(server, report))) return style('yellow', 'Catching up');
+  return style('green', 'In sync');
 }
 
 /** Whether the pool's licensed period and its grace period are both over. */

@@ -16,6 +16,7 @@ export class ControlHistory {
   /** The remembered changes, newest first. */
   changes: ControlChange[] = [];
   readonly #parts: Pick<MemberContext, 'calls' | 'peers'>;
+  #hasLed = false;
 
   constructor(parts: Pick<MemberContext, 'calls' | 'peers' | 'status' | 'consensus' | 'self'>) {
     this.#parts = parts;
@@ -31,7 +32,9 @@ export class ControlHistory {
 
   /** Records that this server has become the leader. A triad's first election does not count as a change. */
   add(change: ControlChange): void {
-    if (change.reason === 'election' && this.changes.length === 0) return;
+    const isFirst = change.reason === 'election' && this.changes.length === 0 && !this.#hasLed;
+    this.#hasLed = true;
+    if (isFirst) return;
     this.#merge([change]);
     for (const peer of this.#parts.peers.peers()) this.#share(peer);
   }

@@ -70,6 +70,10 @@ export const serverFactsSchema = z.object({
   writeMs: z.number().optional(),
   /** Present if the process pauses again and again: the usual length of a pause, and the pauses' share of the time. */
   pauses: z.object({ lengthMs: z.number(), share: z.number() }).optional(),
+  /** The longest pause of the process in the last minutes, ms. */
+  longestPauseMs: z.number().optional(),
+  /** For how long the server has been running, ms. */
+  uptimeMs: z.number().optional(),
   /** False while the server waits for its rollback check. */
   isConfirmed: z.boolean().optional(),
   /** Whether an invalid certificate would keep the server out of the triad after a restart. */

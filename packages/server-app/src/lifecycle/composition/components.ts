@@ -32,6 +32,7 @@ import type { RollbackDetector } from '../../observe/watchers/rollback-detector.
 import type { SlowestDisk } from '../../observe/watchers/slowest-disk.ts';
 import type { ServerOptions } from '../../options/server-options.ts';
 import type { ActiveClock } from '../../sessions/holds/active-clock.ts';
+import type { EndingAges } from '../../sessions/holds/ending-ages.ts';
 import type { LeadershipTerm } from '../../sessions/leadership-term.ts';
 import type { UsageRecorder } from '../../usage/usage-recorder.ts';
 import type { UsageSigner } from '../../usage/usage-signer.ts';
@@ -57,6 +58,9 @@ export interface ComposedServer extends ServerContext, ObserveComponents, AdminC
   readonly behaviour: Behaviour;
   readonly stateMachine: LedgerStateMachine;
   readonly activeClock: ActiveClock;
+  readonly endingAges: EndingAges;
+  /** When the server started, monotonic ms. */
+  readonly startedMs: number;
   /** The usage recorder; undefined if no usage record is kept. */
   readonly usage: UsageRecorder | undefined;
   /** The components of a member; undefined until the server has joined its triad. */

@@ -10,6 +10,8 @@ import { Readiness } from '../../observe/watchers/readiness.ts';
 import { SlowestDisk } from '../../observe/watchers/slowest-disk.ts';
 import { BorrowService } from '../../sessions/borrows/borrow-service.ts';
 import { ActiveClock } from '../../sessions/holds/active-clock.ts';
+import { EndingAgeExchange } from '../../sessions/holds/ending-age-exchange.ts';
+import { EndingAges } from '../../sessions/holds/ending-ages.ts';
 import type { LeadershipTerm } from '../../sessions/leadership-term.ts';
 import { UsageRecorder } from '../../usage/usage-recorder.ts';
 import { UsageSigner } from '../../usage/usage-signer.ts';
@@ -35,6 +37,8 @@ export function composeServer(parts: ServerParts): ComposedServer {
   const observe = composeObserve(layerParts);
   const admin = composeAdmin(layerParts);
   const edge = composeEdge(layerParts, observe, admin);
+  const { runtime, settings } = options;
+  const activeClock = new ActiveClock(runtime, settings.marginMs, context.isOverloaded, behaviour.stallPollMs);
   const server: ComposedServer = {
     ...context,
     ...observe,
@@ -44,12 +48,9 @@ export function composeServer(parts: ServerParts): ComposedServer {
     behaviour,
     usage,
     stateMachine: composeStateMachine(layerParts),
-    activeClock: new ActiveClock(
-      options.runtime,
-      options.settings.marginMs,
-      context.isOverloaded,
-      behaviour.stallPollMs,
-    ),
+    activeClock,
+    endingAges: new EndingAges(activeClock),
+    startedMs: runtime.monotonic(),
     member: undefined,
   };
   return server;
@@ -57,7 +58,7 @@ export function composeServer(parts: ServerParts): ComposedServer {
 
 /** Creates the components that a server has as a member of its triad. It takes no part before `consensus.start`. */
 export function composeMember(server: ComposedServer, joined: JoinedLog, parts: ServerParts): Member {
-  const { behaviour, activeClock, localActions, rollbacks, usage, reports, demand } = server;
+  const { behaviour, activeClock, endingAges, localActions, rollbacks, usage, reports, demand } = server;
   const { consensus, gate, propose } = composeConsensus(server, joined);
   const isHalted = (): boolean => states.isHalted || rivals.isHalted;
   const context: MemberContext = { consensus, propose, isHalted, ...server.context };
@@ -77,6 +78,7 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
     : undefined;
   const term: LeadershipTerm = composeTerm(context, {
     activeClock,
+    endingAges,
     borrows,
     rivals,
     versions,
@@ -118,6 +120,7 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
       readiness,
       sweeper,
       new IncidentRecorder(context),
+      new EndingAgeExchange({ endingAges, onOlder: (grant) => term.sessions?.endingAged(grant), ...context }),
       rollbacks,
       ...detectors,
       ...(losses ? [losses] : []),

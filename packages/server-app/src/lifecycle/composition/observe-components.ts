@@ -2,6 +2,7 @@ import type { SupervisorHandle } from '../../cluster/replica/restart-request.ts'
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
 import { AlertService } from '../../observe/alerts/alert-service.ts';
 import { DemandWatch } from '../../observe/alerts/demand-watch.ts';
+import { calmMs } from '../../observe/status/frequent-elections.ts';
 import { ownFacts } from '../../observe/status/own-facts.ts';
 import { repeatedPauses } from '../../observe/status/repeated-pauses.ts';
 import { StatusService } from '../../observe/status/status-service.ts';
@@ -70,6 +71,8 @@ export function factsOf(server: ComposedServer, supervisor: SupervisorHandle): P
     writeMs: member?.disk.meanWriteMs,
     // Pauses matter only for elections, and a single server has none.
     pauses: peers.peers().length > 0 ? repeatedPauses(server.activeClock) : undefined,
+    longestPauseMs: Math.round(Math.max(0, ...server.activeClock.stallsMs(calmMs))),
+    uptimeMs: Math.round(server.runtime.monotonic() - server.startedMs),
   };
   return ownFacts(server, server.stateMachine, { notices, counts, plainPeers, measured });
 }

@@ -28,11 +28,12 @@ export function composeStateMachine({ behaviour, context, usage, server }: Layer
   };
   return createLedgerStateMachine(ledger, logger, {
     onApplied: (result, index) => {
-      const { demand, rollbacks, queries, member } = server();
+      const { demand, rollbacks, queries, endingAges, member } = server();
       const { events, lines } = result;
       usage?.add(lines);
       for (const event of events) {
         const { kind } = event;
+        endingAges.applied(event, index);
         if (kind === 'denied') demand.denied(event);
         if (kind === 'licenseInstalled') followLicense();
         if (kind === 'drainChanged' || kind === 'yieldChanged') status.changed();
@@ -45,6 +46,7 @@ export function composeStateMachine({ behaviour, context, usage, server }: Layer
       behaviour.onChange();
     },
     onRestored: () => {
+      server().endingAges.restored(ledger.endingGrants());
       usage?.restored();
       behaviour.counter?.restored();
       followLicense();

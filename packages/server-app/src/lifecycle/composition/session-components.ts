@@ -1,6 +1,7 @@
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import type { BorrowService } from '../../sessions/borrows/borrow-service.ts';
 import type { ActiveClock } from '../../sessions/holds/active-clock.ts';
+import type { EndingAges } from '../../sessions/holds/ending-ages.ts';
 import { LeadershipTerm, type LeadershipTermParts } from '../../sessions/leadership-term.ts';
 import type { SessionHooks } from '../../sessions/session-hooks.ts';
 import { SessionService } from '../../sessions/session-service.ts';
@@ -10,6 +11,7 @@ interface TermParts
   extends Pick<LeadershipTermParts, 'isNew' | 'recovery' | 'losses' | 'rivals' | 'hooks'>,
     Pick<Member, 'versions'> {
   readonly activeClock: ActiveClock;
+  readonly endingAges: EndingAges;
   readonly sessionHooks: SessionHooks;
   readonly borrows: BorrowService;
 }
@@ -17,11 +19,12 @@ interface TermParts
 /** Creates the component that serves sessions, with a new `SessionService` in each of this server's terms as leader. */
 export function composeTerm(
   context: MemberContext,
-  { activeClock, borrows, rivals, versions, isNew, recovery, losses, hooks, sessionHooks }: TermParts,
+  { activeClock, endingAges, borrows, rivals, versions, isNew, recovery, losses, hooks, sessionHooks }: TermParts,
 ): LeadershipTerm {
   const createSessions = (): SessionService =>
     new SessionService({
       activeClock,
+      endingAges,
       borrows,
       hooks: sessionHooks,
       withOpeningTime: (denial) => term.withOpeningTime(denial),

@@ -10,6 +10,7 @@ export interface NoticeSource {
 const measured: ReadonlySet<string> = new Set<NoticeCode>([
   'CLIENTS_RELAYED',
   'DISK_LOW',
+  'FREQUENT_ELECTIONS',
   'LOG_LINES_DROPPED',
   'MANY_DENIALS',
   'TIME_LEAP',

@@ -14,7 +14,7 @@ export interface ComponentFacts {
   readonly counts: Pick<ConnectionCounts, 'all' | 'plain' | 'origins'>;
   /** Servers whose link has no TLS. */
   readonly plainPeers: readonly PeerId[];
-  readonly measured: Pick<ServerFacts, 'paths' | 'writeMs' | 'pauses'>;
+  readonly measured: Pick<ServerFacts, 'paths' | 'writeMs' | 'pauses' | 'longestPauseMs' | 'uptimeMs'>;
 }
 
 type OwnFactsParts = Pick<ServerContext, 'options' | 'ledger' | 'license' | 'roster' | 'peers' | 'clock' | 'status'>;

@@ -22,6 +22,7 @@ import type { PeerRoster } from '../../cluster/roster/peer-roster.ts';
 import type { AdminHooks } from '../../options/admin-hooks.ts';
 import type { AddressCheck } from '../watchers/address-check.ts';
 import { withAcknowledgements } from './acknowledgements.ts';
+import { frequentElectionNotices } from './frequent-elections.ts';
 import { historyNotice } from './histories.ts';
 import { lostNotice } from './link-notices.ts';
 import { pathsOf, withMtuAdvice } from './path-notices.ts';
@@ -283,6 +284,7 @@ export class StatusService {
       ...reservationNotices(ledger),
       ...this.#parts.notices(),
       ...redundancy.notices,
+      ...this.#electionNotices(controlChanges, gathered),
       ...servers.flatMap(({ id, name }) => {
         const known = gathered.get(id);
         const own = known === undefined ? [] : noticesOfServer(known, isFresh ? summary.licenseHash : null);
@@ -317,6 +319,17 @@ export class StatusService {
       notices: notices.map(noticeLine),
       noticeDetails: withAcknowledgements(details, ledger.acknowledgements()),
     };
+  }
+
+  #electionNotices(changes: readonly ControlChange[], gathered: ReadonlyMap<PeerId, KnownServer>): readonly Notice[] {
+    const { runtime, roster, status, timing } = this.#parts;
+    const servers = new Map<string, KnownServer>();
+    for (const { id, name } of roster.servers) {
+      const known = gathered.get(id);
+      if (known !== undefined) servers.set(name, known);
+    }
+    const isLogShared = status.consensus?.status().localLog === undefined;
+    return frequentElectionNotices({ changes, nowMs: runtime.now(), timing, servers, isLogShared });
   }
 
   /** Logs a difference once for each index, in case the status is not watched. */

@@ -1,10 +1,12 @@
-import { ledgerLimits } from '@lic/core';
+import { type GrantView, ledgerLimits } from '@lic/core';
 import { errorCode, type HeapItem, IndexedHeap, type Timer } from '@lic/interfaces';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import type { ActiveClock } from './active-clock.ts';
+import type { EndingAges } from './ending-ages.ts';
 
 export interface HoldTimersParts extends Pick<MemberContext, 'runtime' | 'logger' | 'ledger' | 'propose'> {
   readonly activeClock: ActiveClock;
+  readonly endingAges: Pick<EndingAges, 'ageMs'>;
   /**
    * Called before a reclaim of the session is proposed. Until the outcome is known, none of the session's heartbeats
    * may be answered, not even one that is being confirmed (guarantee L2 Confirmed heartbeats).
@@ -50,8 +52,8 @@ interface EndingWatch extends Due {
 
 /**
  * Measures, for one term, how long each session has sent no message, and reclaims the session once its hold has passed
- * (guarantee L3 Hold). All holds begin with the term. *Ending* grants are settled when their own
- * hold has passed.
+ * (guarantee L3 Hold). The holds of all sessions begin with the term. *Ending* grants are settled when their own
+ * hold has passed, which may have begun in an earlier term.
  */
 export class HoldTimers {
   readonly #parts: HoldTimersParts;
@@ -77,7 +79,7 @@ export class HoldTimers {
     this.#startedMs = activeClock.now();
     this.#inherited = ledger.summary().sessions > 0 ? ledger.sessionIds() : undefined;
     this.#inheritedDueMs = this.#startedMs + ledger.shortestHoldMs();
-    for (const grant of ledger.endingGrants()) this.watchEnding(grant.id, ledger.endingHoldMs(grant));
+    for (const grant of ledger.endingGrants()) this.continueEnding(grant);
     this.#arm();
   }
 
@@ -138,6 +140,12 @@ export class HoldTimers {
     this.#endings.set(grant, watch);
     schedule(this.#endingDue, watch, this.#parts.activeClock.now() + holdMs);
     this.#arm();
+  }
+
+  /** Sets the timer of a grant that has been *ending* for a while to the rest of its hold. */
+  continueEnding(grant: GrantView): void {
+    const { ledger, endingAges } = this.#parts;
+    this.watchEnding(grant.id, ledger.endingHoldMs(grant) - endingAges.ageMs(grant.id));
   }
 
   /** The rest of an *ending* grant's hold, ms. */

@@ -18,6 +18,7 @@ const effects: ReadonlySet<string> = new Set([
   'SERVER_BEHIND',
   'SERVER_TROUBLE',
   'LINK_DOWN',
+  'FREQUENT_ELECTIONS',
 ]);
 
 function serversOf(condition: Condition): readonly string[] {

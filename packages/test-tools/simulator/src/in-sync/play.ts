@@ -20,6 +20,8 @@ const rushMs = { before: 3_000, after: 8_000 };
 const watchedMs = 80_000;
 /** How long a notice may outlast its condition, ms. */
 const noticeEndMs = 60_000;
+/** How long after the last election a triad counts as calm, ms. */
+const calmMs = 300_000;
 
 /** What `lic status` shows. */
 interface Verdict {
@@ -62,6 +64,12 @@ export async function playInSync(scenario: Scenario, traceLines = 0): Promise<Se
 function violationOf(error: unknown): SeedResult['violation'] {
   const { promise, message } = error instanceof Violation ? error : new Violation('bug', errorMessage(error));
   return { promise, message };
+}
+
+function expectHealthy({ isInSync, notices }: Verdict, mayLast: readonly string[]): void {
+  const lasting = notices.find(({ code }) => !mayLast.includes(code));
+  if (lasting !== undefined) throw new Violation('F8', `${lasting.code} has outlasted the conditions`);
+  if (!isInSync) throw new Violation('F8', 'the conditions have ended, but the status is not In sync');
 }
 
 class InSyncRun {
@@ -198,10 +206,11 @@ class InSyncRun {
 
   async #expectNoticesToEnd(): Promise<void> {
     await this.#cluster.run(noticeEndMs);
-    const { isInSync, notices } = await this.#readStatus();
-    // That notice reports a past event, for an hour.
-    const lasting = notices.find(({ code }) => code !== 'CONTROL_GIVEN_UP');
-    if (lasting !== undefined) throw new Violation('F8', `${lasting.code} has outlasted the conditions`);
-    if (!isInSync) throw new Violation('F8', 'the conditions have ended, but the status is not In sync');
+    const verdict = await this.#readStatus();
+    // These notices report past events: the first for an hour, and the second until the triad is calm.
+    expectHealthy(verdict, ['CONTROL_GIVEN_UP', 'FREQUENT_ELECTIONS']);
+    if (verdict.notices.every(({ code }) => code !== 'FREQUENT_ELECTIONS')) return;
+    await this.#cluster.run(calmMs);
+    expectHealthy(await this.#readStatus(), ['CONTROL_GIVEN_UP']);
   }
 }
