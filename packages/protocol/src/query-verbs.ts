@@ -122,6 +122,10 @@ export const querySchema = z.discriminatedUnion('verb', [
     .describe('The signed files of the licenses in force')
     .meta({ role: 'viewer' }),
   z
+    .strictObject({ verb: z.literal('recoveryPreview') })
+    .describe('When each feature would open after a recovery of the asked server')
+    .meta({ role: 'viewer' }),
+  z
     .strictObject({
       verb: z.literal('grants'),
       ...requests,

@@ -38,7 +38,7 @@ export const recoveryRequestSchema = /* @__PURE__ */ ifUsed(() =>
       result: () => z.object({ absent: facts.texts().describe('names of servers') }),
     }),
     verb('recover', {
-      help: 'Lets a server continue alone after the others are lost for good; with `keep` nothing is recovered',
+      help: 'Lets a server continue alone while the others are lost or stopped; with `keep` nothing is recovered',
       role: 'admin',
       fields: {
         server: serverName.optional(),

@@ -34,6 +34,8 @@ export type StatusAnswer =
       readonly isFull: boolean;
       /** The texts of the server's licenses, if it has sent them. */
       readonly license?: string | undefined;
+      /** The server that has answered, according to its welcome. An address alone does not tell. */
+      readonly from?: { readonly name: string; readonly rank: number };
     }
   | { readonly server: KnownServer; readonly error: unknown };
 
@@ -43,7 +45,8 @@ export function askStatus(servers: readonly KnownServer[], access: Access): Prom
     servers.map(async (server): Promise<StatusAnswer> => {
       try {
         await using connection = await connect(server, access);
-        return { server, license: connection.welcome.license, ...(await reportOf(connection, server.token)) };
+        const { license, server: from } = connection.welcome;
+        return { server, license, from, ...(await reportOf(connection, server.token)) };
       } catch (error) {
         return { server, error };
       }

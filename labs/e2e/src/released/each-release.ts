@@ -73,6 +73,11 @@ export function describeLastWithoutOrderedReservations(define: DefineTests): voi
   describeReleases(between('0.8.0', '0.8.0'), define);
 }
 
+/** Defines tests of 0.9.0, whose servers can't preview a recovery. */
+export function describeLastWithoutRecoveryPreview(define: DefineTests): void {
+  describeReleases(between('0.9.0', '0.9.0'), define);
+}
+
 /** Defines tests of the releases whose clients activate with a license key. */
 export function describeActivatingReleases(define: DefineTests): void {
   describeReleases(between('0.5.0'), define);

@@ -46,6 +46,18 @@ export const licenseFilesSchema = z.object({
   files: z.array(z.object({ id: z.string(), text: z.string().describe('the signed file') })),
 });
 
+export const recoveryPreviewSchema = z.object({
+  isLogShared: z.boolean().describe('the log is in a service such as etcd'),
+  unappliedEntries: z.int().describe('log entries that the recovery would commit, and that `opening` does not reflect'),
+  opening: z
+    .object({
+      earlier: z.array(z.object({ inMs: z.number(), features: z.array(z.string()) })),
+      othersInMs: z.number(),
+    })
+    .optional()
+    .describe("absent if the server can't tell before the recovery"),
+});
+
 export const policySeatsSchema = z.object({
   clients: z.array(
     z.object({

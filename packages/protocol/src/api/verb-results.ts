@@ -15,6 +15,7 @@ import {
   licensesSchema,
   policySeatsSchema,
   queuePageSchema,
+  recoveryPreviewSchema,
   userPageSchema,
 } from './rows.ts';
 import { siteSchema } from './site.ts';
@@ -41,6 +42,7 @@ export const verbResults = {
   site: siteSchema,
   licenses: licensesSchema,
   licenseFiles: licenseFilesSchema,
+  recoveryPreview: recoveryPreviewSchema,
   grants: grantPageSchema,
   queue: queuePageSchema,
   denials: denialPageSchema,

@@ -1,10 +1,15 @@
+import type { AdminResult } from '@lic/client';
 import { type AdminRequest, type StatusReport, soleSurvivor } from '@lic/protocol';
-import { print, printError, style } from '../../output/print.ts';
+import { verbResults } from '@lic/protocol/api';
+import { plain, print, printError, style } from '../../output/print.ts';
 import { askStatus, bestReport, describeFailure, type StatusAnswer } from '../../remote/requests.ts';
 import { type KnownServer, resolveAccess, resolveServers } from '../../remote/server-list.ts';
 import { usageError } from '../../system/usage-error.ts';
-import { type AdminOptions, admin, administer } from './admin.ts';
+import { type AdminOptions, type Ask, admin, administer, administering, printAnswer } from './admin.ts';
+import { previewRecovery, previewRollback, type RecoveryPreview, silentServersOf } from './recovery-preview.ts';
+import { type RecoverySurvey, surveyServer } from './recovery-survey.ts';
 import { type RepairOptions, rejoin } from './rejoin.ts';
+import { printWarning, type SilentServers, stayStoppedWarning } from './stay-stopped.ts';
 
 /** Options of `lic recover`. */
 export interface RecoverOptions extends AdminOptions {
@@ -24,7 +29,12 @@ export async function repair(server: string | undefined, options: RepairOptions)
 
 /** `lic form`. */
 export function form(options: AdminOptions): Promise<number> {
-  return send({ verb: 'form' }, undefined, options);
+  return administering(options, async (ask) => {
+    const answer = await ask({ verb: 'form' });
+    const { absent } = verbResults.form.parse(answer.result);
+    const founder = serverStates(await askServers(options)).find(({ name }) => !absent.includes(name));
+    return printWithWarning(answer, { silent: absent, survivor: founder?.name ?? 'SERVER' }, options);
+  });
 }
 
 /** `lic recover [SERVER]`: without `--yes` it only prints the consequences. */
@@ -34,57 +44,63 @@ export async function recover(server: string | undefined, options: RecoverOption
     if ((server ?? keep) !== undefined)
       throw usageError('--rolled-back is for all servers: omit the server name and --keep.');
     if (yes === true) return admin({ verb: 'rollbackAccept' }, options);
-    return notConfirmed(
-      'The servers would continue from their older data:',
-      { consequences: rollbackConsequences },
-      options,
-    );
+    return notConfirmed(previewRollback(await surveyLeader(options)), options);
   }
   if (keep !== undefined)
     return send({ verb: 'recover', keep }, server ?? (await duplicatedServer(keep, options)), options);
-  const target = server ?? (await serverToRecover(options));
-  if (yes === true) return send({ verb: 'recover' }, target, options);
-  return notConfirmed(`${target} would continue alone:`, { server: target, consequences }, options);
+  const answers = await (server === undefined ? askServers(options) : askServersIfKnown(options));
+  const target = server ?? serverToRecover(answers);
+  const survey = await surveyServer(target, answers, options);
+  if (yes !== true) return notConfirmed({ server: target, ...previewRecovery(survey) }, options);
+  const run = async (ask: Ask): Promise<number> =>
+    printWithWarning(await ask({ verb: 'recover', server: target }), silentServersOf(survey), options);
+  return administering(options, run, await targetFirst(target, options));
+}
+
+/** Undefined if no leader is found. */
+async function surveyLeader(options: AdminOptions): Promise<RecoverySurvey | undefined> {
+  const answers = await askServersIfKnown(options);
+  const leader = bestReport(answers)?.servers.find(({ state }) => state === 'in-control');
+  return leader && surveyServer(leader.name, answers, options);
 }
 
 function notConfirmed(
-  heading: string,
-  facts: { readonly server?: string; readonly consequences: readonly string[] },
+  { heading, details, ...facts }: RecoveryPreview & { readonly server?: string },
   { json }: AdminOptions,
 ): number {
   if (json === true) print(JSON.stringify({ ok: false, code: 'NOT_CONFIRMED', ...facts }));
-  printError(style('bold', heading, process.stderr));
-  for (const consequence of facts.consequences) printError(`  - ${consequence}`);
-  printError('To do this, repeat the command with --yes.');
+  printError(style('bold', plain(heading), process.stderr));
+  for (const consequence of facts.consequences) printError(`  - ${plain(consequence)}`);
+  if (details.length > 0) printError('');
+  for (const line of details) printError(plain(line));
+  printWarning(facts.warning);
+  printError('\nNothing has changed. To do this, repeat the command with --yes.');
   return 2;
 }
 
-const consequences = [
-  'Data that only the other servers have is lost: seats granted by them may be in use, and their sessions end (reason recovered).',
-  'Nothing is granted until the longest hold time has passed, so that no seat is granted twice.',
-  'If the data directory is damaged, the log after the damage is lost.',
-  'Running servers with an older copy or another history keep a copy of their log, and are resynced. Any other server must return with an empty data directory.',
-  'With a shared log, as in etcd: entries lost there are lost as above, and the other servers return after `lic repair`.',
-] as const;
+function printWithWarning({ message, result }: AdminResult, servers: SilentServers, options: AdminOptions): number {
+  const warning = stayStoppedWarning(servers);
+  printAnswer({ message, result: { ...result, warning } }, options, () => {});
+  printWarning(warning);
+  return 0;
+}
 
-const rollbackConsequences = [
-  'Nothing is granted until the longest hold time has passed, so that no seat is granted twice. Grants that the servers know about are kept.',
-  'Seats borrowed since the copy count again once their users run `lic borrow FEATURE --present`.',
-  'License, policy, administrators, named users and metered units revert to their state in the copy. Repeat any later changes.',
-  'The usage record gets a record of the kind "recovered", and the notice ROLLED_BACK ends.',
-] as const;
-
-/** Tries the named server first, since the other servers may be unable to reach it. */
 async function send(
-  request: Extract<AdminRequest, { verb: 'repair' | 'form' | 'recover' }>,
+  request: Extract<AdminRequest, { verb: 'repair' | 'recover' }>,
   server: string | undefined,
   options: AdminOptions,
 ): Promise<number> {
-  const servers = await resolveServers(options);
+  return administer(
+    await targetFirst(server, options),
+    server === undefined ? request : { ...request, server },
+    options,
+  );
+}
+
+/** The named server is tried first, since the other servers may be unable to reach it. */
+async function targetFirst(server: string | undefined, options: AdminOptions): Promise<readonly KnownServer[]> {
   const isTarget = ({ name, rank }: KnownServer): boolean => server === name || server === String(rank);
-  const ordered = [...servers].sort((a, b) => Number(isTarget(b)) - Number(isTarget(a)));
-  const complete = request.verb === 'form' || server === undefined ? request : { ...request, server };
-  return administer(ordered, complete, options);
+  return [...(await resolveServers(options))].sort((a, b) => Number(isTarget(b)) - Number(isTarget(a)));
 }
 
 async function troubledServer(options: AdminOptions): Promise<string | undefined> {
@@ -105,8 +121,7 @@ async function duplicatedServer(keep: true | string, options: AdminOptions): Pro
 }
 
 /** The only reachable server, not counting empty ones. If several may have data, the user must name one. */
-async function serverToRecover(options: AdminOptions): Promise<string> {
-  const answers = await askServers(options);
+function serverToRecover(answers: readonly StatusAnswer[]): string {
   const reachable = serverStates(answers).filter(({ state }) => state !== 'unreachable');
   const [first, ...more] = reachable;
   if (first === undefined) {
@@ -134,6 +149,11 @@ function serverStates(answers: readonly StatusAnswer[]): StatusReport['servers']
 
 async function askServers(options: AdminOptions): Promise<readonly StatusAnswer[]> {
   return askStatus(await resolveServers(options), await resolveAccess(options));
+}
+
+/** A preview needs no server. With `--yes`, sending the request reports what is wrong with the options. */
+function askServersIfKnown(options: AdminOptions): Promise<readonly StatusAnswer[]> {
+  return askServers(options).catch(() => []);
 }
 
 function listed(servers: StatusReport['servers']): string {

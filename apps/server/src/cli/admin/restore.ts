@@ -7,8 +7,9 @@ import { fillDataDirectory } from '../../site/backup/fill-data-directory.ts';
 import { planRestore } from '../../site/backup/plan-restore.ts';
 import { backupFacts, outcomeOf, printBackup, readBackup, warnOfDamage } from '../../site/backup/read-backup.ts';
 import { withOtherMachineAdvice } from '../../site/by-key/other-machine.ts';
-import { startCommand } from '../../site/setup/start-command.ts';
+import { startCommand, unitOf } from '../../site/setup/start-command.ts';
 import { usageError } from '../../system/usage-error.ts';
+import { printWarning, stayStoppedWarning } from './stay-stopped.ts';
 
 /** Options of `lic restore`. */
 export interface RestoreOptions {
@@ -38,9 +39,10 @@ export async function restore(file: string, options: RestoreOptions): Promise<nu
   const { setAside } = yes ? await fillDataDirectory(config.data, { file, backup, plan }) : { setAside: [] };
 
   const next = startCommand(options.config);
+  const warning = stayStoppedWarning({ silent: plan.silent, survivor: plan.name, unit: unitOf(options.config) });
   if (json) {
     const outcome = yes ? { ok: true, next, setAside } : { ok: false, code: 'NOT_CONFIRMED' };
-    print(JSON.stringify({ ...outcome, server: plan.name, ...facts, consequences }));
+    print(JSON.stringify({ ...outcome, server: plan.name, ...facts, consequences, warning }));
   } else {
     print(`${plan.name} ${yes ? 'begins' : 'would begin'} a new triad instance from ${file}:`);
     printBackup(facts);
@@ -51,10 +53,11 @@ export async function restore(file: string, options: RestoreOptions): Promise<nu
     for (const name of setAside) print(`  ${plain(name)}`);
     if (yes)
       print(
-        `\nRestore no other server: two would grant the same seats. Start this one, and then the others with empty data directories:\n\n  ${next}`,
+        `\nRestore no other server: two would grant the same seats. Start this one, and then the others that have no data:\n\n  ${next}`,
       );
-    else printError('\nNothing has changed. To do this, repeat the command with --yes.');
   }
+  printWarning(warning);
+  if (!yes && !json) printError('\nNothing has changed. To do this, repeat the command with --yes.');
   warnOfDamage(facts);
   return yes ? 0 : 2;
 }

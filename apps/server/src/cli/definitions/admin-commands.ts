@@ -197,7 +197,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     .option('--yes', 'confirm --join; without this option, only the consequences are printed')
     .action(runs(loadRecovery, 'repair'));
   admin('form', 'form a triad with two of three servers; the third can join later').action(runs(loadRecovery, 'form'));
-  admin('recover [server]', 'let one server continue alone if the disks of the other servers are permanently lost')
+  admin('recover [server]', 'let one server continue alone while the other servers are lost or stopped')
     .option('--yes', 'confirm the action; without this option, only the consequences are printed')
     .option(
       '--keep [boot]',

@@ -30,7 +30,7 @@ const timeVerbs = { show: 'time', accept: 'timeAccept', reset: 'timeReset' } as 
 const recoveryConsequences = [
   "The customer's connections are closed, and its log is cut off where it is damaged.",
   'Grants, borrows, used units and changes of policy or administrators after that point are lost.',
-  'New checkouts open after the longest hold, so that no seat is granted twice.',
+  'New checkouts of each feature wait for its longest hold, since clients may still use lost grants.',
 ];
 const erasureConsequences = [
   "The customer's log, documents and usage record are removed for good.",

@@ -15,6 +15,7 @@ const at = (name: string): string => site.folder.at(name);
 const ask = (...args: string[]) => lic(...args, '--servers', site.addresses.join(), '--vendor-key', site.vendorKey);
 const as = (name: string, ...args: string[]) => ask(...args, '--token-file', at(name));
 const borrow = (name: string, ...args: string[]) => ask('borrow', 'compare', '--file', at(name), ...args);
+const stayStopped = expect.stringMatching(/Warning: \S+ and \S+ must be stopped, and stay stopped/);
 const restore = (...more: string[]) => lic('restore', file, '-c', site.at(2, 'config.yaml'), ...more);
 /** Leadership stays where it is, even on a busy machine. */
 const settings = 'failback: sticky\nprofile: { round: 100ms, electionTimeoutMin: 2s, electionTimeoutMax: 3s }\n';
@@ -131,12 +132,13 @@ describe('lic restore', () => {
   it('needs only the backup and the identity keys, and says what is lost before it writes', async () => {
     await lose('data', 'license.lic');
     await initAll('--license', file);
-    expect(await restore()).toMatchObject({ code: 2, stdout: expect.stringContaining('checkouts open 73 s after') });
+    const stdout = expect.stringContaining('checkouts open 73 s after');
+    expect(await restore()).toMatchObject({ code: 2, stdout, stderr: stayStopped });
     expect(await readdir(site.at(2))).not.toContain('data');
   });
 
   it('starts a triad that the others join, which delays checkouts and adopts borrows made after the backup', async () => {
-    expect(await restore('--yes')).toMatchObject({ code: 0 });
+    expect(await restore('--yes')).toMatchObject({ code: 0, stderr: stayStopped });
     // As after an interruption.
     await rm(site.at(2, 'data/log/owner.rec'));
     expect(await restore('--yes')).toMatchObject({ code: 0 });

@@ -18,9 +18,11 @@ export function consequencesOf(
   const laterBorrows = license.servers.some(({ key }) => keysBefore.has(key))
     ? 'count as free until their users run lic borrow FEATURE --present'
     : "count as free, and can't be presented to servers with new keys";
-  const hold = hash === licenseHash ? `${Math.ceil(ledger.longestHoldMs() / 1000)} s` : 'one longest hold';
+  const { earlier, othersInMs } = ledger.openingTimesAfterRecovery();
+  const hold = hash === licenseHash ? `${Math.ceil(othersInMs / 1000)} s` : 'one longest hold';
+  const sooner = earlier.length > 0 ? ', or sooner for features with shorter leases' : '';
   return [
-    `Seats granted since then may be in use, so checkouts open ${hold} after the start. Their clients are told that the grants have ended.`,
+    `Seats granted since then may be in use, so checkouts open ${hold} after the start${sooner}. Their clients are told that the grants have ended.`,
     has('borrow') && `Seats borrowed since then stay usable, but ${laterBorrows}.`,
     has('borrow') &&
       'Borrows returned since then take their seats again, until they expire or an operator returns them.',

@@ -18,10 +18,16 @@ export interface RestorePlan {
   readonly license: VerifiedLicenses;
 }
 
+/** A plan that the other servers of the license allow. */
+export interface CheckedRestorePlan extends RestorePlan {
+  /** The other servers that did not answer. They may still run, behind a network failure. */
+  readonly silent: readonly string[];
+}
+
 const notPossible = (why: string): LicError => new LicError('RESTORE_NOT_POSSIBLE', why);
 
 /** Changes nothing. Throws `RESTORE_NOT_POSSIBLE`, and the errors of licenses and keys. */
-export async function planRestore({ ledger }: Backup, config: ServerConfig): Promise<RestorePlan> {
+export async function planRestore({ ledger }: Backup, config: ServerConfig): Promise<CheckedRestorePlan> {
   const { kind } = config.consensus;
   if (hasSharedLog(config))
     throw notPossible(
@@ -42,8 +48,8 @@ export async function planRestore({ ledger }: Backup, config: ServerConfig): Pro
   const plan = newerOf(inBackup, inFile);
   const limit = needsSharedLog(plan.license.license);
   if (limit !== null) throw new LicError('SERVERS_NEED_SHARED_LOG', limit);
-  await checkAllGone(plan, config, vendorKey);
-  return plan;
+  const silent = await checkAllGone(plan, config, vendorKey);
+  return { ...plan, silent: silent.filter((name) => name !== plan.name) };
 }
 
 /** The vendor may have signed another license since the backup, for example for new identity keys. */
@@ -69,22 +75,29 @@ async function checkOwner(data: string): Promise<void> {
     );
 }
 
-/** A server that still belongs to a triad has newer data than the backup, and would grant the same seats. */
+/**
+ * A server that still belongs to a triad has newer data than the backup, and would grant the same seats. Returns the
+ * names of the servers that did not answer.
+ */
 async function checkAllGone(
   { license }: RestorePlan,
   config: ServerConfig,
   vendorKey: readonly string[],
-): Promise<void> {
+): Promise<readonly string[]> {
   const asked = configuredServers(config, license.license).map(async ({ name, rank, addresses: [address = ''] }) => {
     const access = { vendorKey, transports: transportsWith() };
     const connection = await connect({ address, name, rank, token: undefined }, access).catch(() => undefined);
     connection?.close();
-    return connection === undefined || connection.welcome.instance === null ? [] : [name];
+    return { name, welcome: connection?.welcome };
   });
-  const running = (await Promise.all(asked)).flat();
+  const answers = await Promise.all(asked);
+  const running = answers.flatMap(({ name, welcome }) =>
+    welcome === undefined || welcome.instance === null ? [] : [name],
+  );
   if (running.length > 0)
     throw notPossible(
       `These servers are running and have data: ${running.join(', ')}. Two servers resync an empty one automatically, and a single server can continue with lic recover. ` +
-        'To return to the backup anyway, stop them and empty their data directories.',
+        'To return to the backup anyway, stop them and move their data directories aside.',
     );
+  return answers.flatMap(({ name, welcome }) => (welcome === undefined ? [name] : []));
 }

@@ -3,13 +3,14 @@ import { errorMessage, isLicError } from '@lic/interfaces';
 import type { BackupHead } from '@lic/protocol/api';
 import { markOf } from '@lic/server-app';
 import { plain, print, printError } from '../../output/print.ts';
+import type { OpeningViews } from '@lic/core/internal';
 import { invalidBackup, ledgerChunksIn, readBackupHead, usageRecordIn } from './backup-file.ts';
 import { goneRecordsLine } from './copy-usage.ts';
 
 /** A backup that has been read completely, and whose ledger is intact. */
 export interface Backup {
   readonly head: BackupHead;
-  readonly ledger: Ledger;
+  readonly ledger: Ledger & OpeningViews;
   /** Less than the ledger's count if old records were deleted or lost. */
   readonly usageRecords: number;
   /** The sizes of the ledger's snapshot and of the usage record, when they are restored. */

@@ -2,7 +2,7 @@ import { hasPermission, type LedgerResult, licenseFileText, summarizeLicenses } 
 import { tooManyRequests } from '@lic/interfaces';
 import { type Clock, type Concurrency, ConcurrencyLimiter, LowPriorityScheduler, limits } from '@lic/overload';
 import type { QueryRequest } from '@lic/protocol';
-import { type Caller, describeActions, type LicenseFiles, type Licenses } from '@lic/protocol/api';
+import { type Caller, describeActions, type LicenseFiles, type Licenses, type VerbResult } from '@lic/protocol/api';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { inQuerySlices } from '../../options/query-slices.ts';
 import type { Administrators } from '../access/administrators.ts';
@@ -49,7 +49,7 @@ export interface QueryServiceParts
   extends RecordQueriesParts,
     StatementParts,
     LeaderActivityParts,
-    Pick<ServerContext, 'roster' | 'limitKeyOf'> {
+    Pick<ServerContext, 'roster' | 'limitKeyOf' | 'logRules' | 'status'> {
   readonly administrators: Pick<Administrators, 'find'>;
 }
 
@@ -122,6 +122,8 @@ export class QueryService {
         return this.#licensesInForce();
       case 'licenseFiles':
         return this.#licenseFiles();
+      case 'recoveryPreview':
+        return this.#recoveryPreview();
       case 'grants':
         return sliced(grantPage({ ledger, activity: await this.#activity() }, query, caller));
       case 'queue':
@@ -159,6 +161,17 @@ export class QueryService {
         return { rows, total };
       }
     }
+  }
+
+  #recoveryPreview(): VerbResult<'recoveryPreview'> {
+    const { ledger, logRules, status } = this.#parts;
+    const { isLogShared } = logRules;
+    const { lastIndex = 0, appliedIndex = 0 } = status.consensus?.status() ?? {};
+    const facts = { isLogShared, unappliedEntries: Math.max(0, lastIndex - appliedIndex) };
+    // Such a server continues from the restored log, which it has not read yet.
+    const willReread = isLogShared && status.view().state === 'fenced';
+    if (willReread || ledger.summary().licenseHash === null) return facts;
+    return { ...facts, opening: ledger.openingTimesAfterRecovery() };
   }
 
   #licenseFiles(): LicenseFiles {

@@ -8,6 +8,8 @@ import type { RemovalFacts } from '../roster/removal.ts';
  * implements them, so that no other component has to know which backend is in use.
  */
 export interface LogRules {
+  /** Whether all servers use one log in a service such as etcd, so that none can grant seats from a copy of its own. */
+  readonly isLogShared: boolean;
   /** The state that a server reports until it has joined its triad. */
   readonly stateBeforeJoining: ServerState;
   /** Whether a server that reaches no peer may take license time from its own clock. */

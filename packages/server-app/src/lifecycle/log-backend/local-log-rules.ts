@@ -4,6 +4,7 @@ import { removalOf } from '../../cluster/roster/removal.ts';
 
 /** The rules of a log on the servers' own disks. Every server has a vote, so none can be left out. */
 export const localLogRules: LogRules = {
+  isLogShared: false,
   stateBeforeJoining: 'forming',
   isOwnClockEnough: false,
   canReplayState: false,

@@ -105,19 +105,22 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     const { restart, store, runtime, self, license } = this.#parts;
     const condition = this.#condition();
     const { damage } = condition;
-    checkRecovery(condition, server, await others());
+    const peers = await others();
+    checkRecovery(condition, server, peers);
     await this.#checkRoom('recovery', server);
     // The others go first, because the new instance has no links to them. After a crash the command can be repeated.
     const superseded = await supersedeOthers({ refusesLeader: refusesLeader(condition) });
     const why = `${server} was recovered by an operator. It continues alone as a new triad instance.`;
     restart(restartRecovered({ store, runtime, self, licenseHash: license.initial.hash, why }));
     const lost = damage === undefined ? '' : ` The log entries after the damage in ${damage.file} are lost.`;
-    const rest =
+    const resynced =
       superseded.length === 0
-        ? 'The other servers join with empty data directories.'
-        : `The data of ${superseded.join(' and ')} is copied to log-aside-…, and then resynced from ${server}.`;
+        ? ''
+        : ` The data of ${superseded.join(' and ')} is copied to log-aside-…, and then resynced from ${server}.`;
+    const rest =
+      superseded.length === peers.length ? '' : ' Any other server that has data must stay stopped until it rejoins.';
     return {
-      message: `${server} continues alone as a new triad instance.${lost} Checkouts open after the longest hold time. Sessions that are not in the log have ended. ${rest}`,
+      message: `${server} continues alone as a new triad instance.${lost} Sessions that are not in the log have ended. \`lic status\` shows when each feature opens.${resynced}${rest}`,
       result: { server, damage: damage === undefined ? null : { ...damage } },
     };
   }
@@ -174,7 +177,7 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     const tail =
       missing.length === 0
         ? ''
-        : ` ${missing.join(' and ')} was not reachable, and can join later with an empty data directory. Checkouts open after the longest hold time.`;
+        : ` ${missing.join(' and ')} was not reachable, and can join later. \`lic status\` shows when each feature opens.`;
     return { message: `The triad has formed.${tail}`, result: { absent: missing } };
   }
 

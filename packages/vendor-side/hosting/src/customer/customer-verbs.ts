@@ -51,7 +51,14 @@ export const customerVerbs: readonly Verb[] = [
 export const withheldVerbs: Readonly<Record<string, readonly Verb[]>> = {
   'the vendor manages the license': ['reload', 'licenseAdd', 'licenseRemove', 'licenseFiles'],
   'the vendor manages the clock': ['time', 'timeAccept'],
-  'the vendor backs up and recovers the data': ['backup', 'repair', 'rejoin', 'recover', 'rollbackAccept'],
+  'the vendor backs up and recovers the data': [
+    'backup',
+    'repair',
+    'rejoin',
+    'recover',
+    'recoveryPreview',
+    'rollbackAccept',
+  ],
   'the vendor manages the servers': ['drain', 'undrain', 'transfer', 'form', 'site'],
   'the server connects to no directory, identity provider or receiver of alerts': [
     'directoryShow',

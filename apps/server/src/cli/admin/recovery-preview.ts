@@ -1,0 +1,131 @@
+import { describeOpeningTimes, type OpeningTimes } from '@lic/core/internal';
+import { commandWord } from '@lic/protocol';
+import type { RecoverySurvey } from './recovery-survey.ts';
+import { type SilentServers, stayStoppedWarning } from './stay-stopped.ts';
+
+/** What `lic recover` prints without `--yes`. `--json` has all but `heading` and `details`. */
+export interface RecoveryPreview {
+  readonly heading: string;
+  readonly consequences: readonly string[];
+  /** `licenses` and `opening` as lines. */
+  readonly details: readonly string[];
+  readonly licenses?: RecoverySurvey['licenses'];
+  readonly opening?: OpeningTimes | undefined;
+  readonly warning: readonly string[];
+}
+
+const wait = 'Each feature stays closed for its longest hold, since clients may still use seats that the log lacks.';
+const borrows = 'Borrows that the log lacks count as free until their users run `lic borrow FEATURE --present`.';
+const damage = 'If the data directory is damaged, the log after the damage is lost.';
+
+/** The preview of `lic recover SERVER`. */
+export function previewRecovery(survey: RecoverySurvey): RecoveryPreview {
+  const { name, others } = survey;
+  const warning = stayStoppedWarning(silentServersOf(survey));
+  const facts = { ...ledgerFacts(survey), warning };
+  if (isLogShared(survey) === true)
+    return { heading: `${name} would continue from the shared log:`, consequences: sharedConsequences, ...facts };
+  if (others?.length === 0)
+    return { heading: `${name} would continue from its log:`, consequences: singleConsequences, ...facts };
+  return { heading: `${name} would continue alone:`, consequences: triadConsequences(survey), ...facts };
+}
+
+/** The preview of `lic recover --rolled-back`, with the survey of the leader if there is one. */
+export function previewRollback(leader: RecoverySurvey | undefined): RecoveryPreview {
+  const silent = unreachable(leader?.others).join(' and ');
+  // All servers stay members, so a silent one need not stay stopped. With a shared log it has no data of its own.
+  const mayHaveNewerData = leader !== undefined && silent !== '' && isLogShared(leader) !== true;
+  return {
+    heading: 'The servers would continue from their older data:',
+    consequences: rollbackConsequences,
+    ...(leader === undefined ? { details: [] } : ledgerFacts(leader)),
+    warning: mayHaveNewerData
+      ? [`Warning: no answer from ${silent}, which may have the newer data.`, '  Hint: start it first.']
+      : [],
+  };
+}
+
+/** The servers that must stay stopped after this recovery. */
+export function silentServersOf(survey: RecoverySurvey): SilentServers {
+  const { name, others, answered } = survey;
+  const isHarmless = isLogShared(survey) === true || hasQuorum(survey);
+  const silent = isHarmless ? [] : unreachable(others);
+  return { survivor: name, silent, running: silent.filter((other) => answered.includes(other)) };
+}
+
+function triadConsequences(survey: RecoverySurvey): readonly string[] {
+  const { name } = survey;
+  const mayBeShared = isLogShared(survey) === undefined;
+  return [
+    !mayBeShared && hasQuorum(survey) && `${name} has a quorum, so the recovery would be refused.`,
+    'Data that only the other servers have is lost: seats granted by them may be in use, and their sessions end (reason recovered).',
+    wait,
+    borrows,
+    damage,
+    'Running servers with an older copy or another history keep a copy of their log, and are resynced.',
+    `Any other server that has data must stay stopped until it rejoins with \`lic repair SERVER --join ${commandWord(name)}\`.`,
+    mayBeShared &&
+      'With a shared log, as in etcd: entries lost there are lost as above, and the other servers return after `lic repair SERVER`.',
+  ].filter((text) => text !== false);
+}
+
+const singleConsequences = [`${damage} Sessions from that part end (reason recovered).`, wait, borrows];
+
+const sharedConsequences = [
+  'Entries that the log has lost stay lost: seats granted by them may be in use, and their sessions end (reason recovered).',
+  wait,
+  borrows,
+  'Other servers that are fenced return after `lic repair SERVER`.',
+  'If the log was restored into another cluster, the old cluster must stay stopped. Servers that use it can grant the same seats.',
+];
+
+const rollbackConsequences = [
+  `${wait} Grants that the servers know about are kept.`,
+  'Seats borrowed since the copy count again once their users run `lic borrow FEATURE --present`.',
+  'License, policy, administrators, named users and metered units revert to their state in the copy. Repeat any later changes.',
+  'The usage record gets a record of the kind "recovered", and the notice ROLLED_BACK ends.',
+];
+
+function ledgerFacts(survey: RecoverySurvey): Pick<RecoveryPreview, 'details' | 'licenses' | 'opening'> {
+  const { licenses, preview } = survey;
+  const opening = 'whyUnknown' in preview ? undefined : preview.opening;
+  return { details: [...licenseLines(survey), ...openingLines(survey)], licenses, opening };
+}
+
+function licenseLines({ name, licenses }: RecoverySurvey): readonly string[] {
+  if (licenses === undefined) return [];
+  return [
+    `${licenses.length === 1 ? 'License' : 'Licenses'} on ${name}:`,
+    ...licenses.map(({ id, issuedAt }) => `  ${id}, issued ${issuedAt.slice(0, 10)}`),
+    '  If a newer license with longer leases was lost with the log, its seats can stay in use after the features open.',
+  ];
+}
+
+function openingLines({ name, preview }: RecoverySurvey): readonly string[] {
+  if ('whyUnknown' in preview) return [`Opening times: unknown, because ${preview.whyUnknown}.`];
+  const { opening, unappliedEntries } = preview;
+  if (opening === undefined)
+    return [`Opening times: unknown until ${name} has applied its log. After the recovery, \`lic status\` shows them.`];
+  const lines = [
+    'Features open, counted from the recovery:',
+    ...describeOpeningTimes(opening).map((line) => `  ${line}`),
+  ];
+  if (unappliedEntries === 0) return lines;
+  return [
+    ...lines,
+    `Log entries that ${name} has not applied yet: ${unappliedEntries}. They may change the license and these times.`,
+  ];
+}
+
+/** Undefined if the server has not said. */
+function isLogShared({ preview }: RecoverySurvey): boolean | undefined {
+  return 'whyUnknown' in preview ? undefined : preview.isLogShared;
+}
+
+function hasQuorum({ state }: RecoverySurvey): boolean {
+  return state === 'in-control' || state === 'standby';
+}
+
+function unreachable(servers: RecoverySurvey['others'] = []): readonly string[] {
+  return servers.filter(({ state }) => state === 'unreachable').map(({ name }) => name);
+}
