@@ -30,6 +30,8 @@ type ServerId = number | string;
 
 /** Where and how the processes of servers run. */
 export interface Placement {
+  /** The names of the servers, in the order of rank. Default: {@link serverNames}. */
+  readonly names?: readonly [string, string, string];
   /** A network lab with a host for each server, named like the server. Default: loopback, which needs no root. */
   readonly lab?: NetworkLab;
   /** The data directory of a server. Default: beside its configuration. */
@@ -146,7 +148,7 @@ export class TriadUnderTest implements AsyncDisposable {
     triad.#placement = placement;
     try {
       await triad.#configure({ features, settings, scheme, hiddenScheme });
-      for (const name of serverNames) triad.startServer(name, [], ['--new']);
+      for (const name of triad.#names) triad.startServer(name, [], ['--new']);
       await triad.until('the triad has formed', ({ open, degraded }) => open && !degraded, formedMsMax);
       return triad;
     } catch (cause) {
@@ -171,6 +173,10 @@ export class TriadUnderTest implements AsyncDisposable {
     const servers = serverNames.map((name, index) => ({ rank: index + 1, name }));
     await writeFile(triad.#termsPath, JSON.stringify({ vendor: 'acme', licensee: 'Test', servers, features }));
     return triad;
+  }
+
+  get #names(): readonly string[] {
+    return this.#placement.names ?? serverNames;
   }
 
   get #termsPath(): string {
@@ -315,7 +321,7 @@ export class TriadUnderTest implements AsyncDisposable {
     const configPaths = this.servers.map(({ config }) => config);
     if (this.#placement.lab === undefined)
       return triadStatus(configPaths, join(this.triadPath, 'vendor', 'vendor.pub'));
-    const asked = this.run('secondary-2', 'status', '--json');
+    const asked = this.run(this.#server(3).name, 'status', '--json');
     await asked.ended();
     return JSON.parse(await asked.line('"quorum"')) as StatusReport;
   }
@@ -350,7 +356,7 @@ export class TriadUnderTest implements AsyncDisposable {
 
   /** The last lines of all logs. */
   async logs(): Promise<string> {
-    const paths = [join(this.directory, 'triad.log'), ...serverNames.map((name) => this.#logPath(name))];
+    const paths = [join(this.directory, 'triad.log'), ...this.#names.map((name) => this.#logPath(name))];
     const texts = paths.map(async (path) => {
       const log = await readFile(path, 'utf8').catch(() => '(none)');
       return `--- ${path}\n${log.split('\n').slice(-15).join('\n')}`;
@@ -370,7 +376,7 @@ export class TriadUnderTest implements AsyncDisposable {
 
   /** Writes the directory that `lic triad` would, with the addresses and data directories of the placement. */
   async #configure({ features, settings, scheme, hiddenScheme }: ServersOptions & { scheme: Scheme }): Promise<void> {
-    const servers = serverNames.map((name, at) => ({ rank: at + 1, name, address: this.#addressOf(scheme, at + 1) }));
+    const servers = this.#names.map((name, at) => ({ rank: at + 1, name, address: this.#addressOf(scheme, at + 1) }));
     this.vendorKey = await writeTriadLicense(this.triadPath, servers, features);
     const files = { license: 'license.json', vendorKey: '../vendor/vendor.pub', identity: 'identity.key' };
     const defaults = { allowShortLeases: true, logLevel: 'warn', profile: patientProfile };
@@ -390,7 +396,7 @@ export class TriadUnderTest implements AsyncDisposable {
   }
 
   #addressOf(scheme: Scheme, rank: number): string {
-    const host = this.#placement.lab?.host(serverNames[rank - 1] ?? '').address ?? '127.0.0.1';
+    const host = this.#placement.lab?.host(this.#names[rank - 1] ?? '').address ?? '127.0.0.1';
     return `${scheme}://${host}:${this.basePort + 10 * (rank - 1) + (scheme.startsWith('ws') ? 1 : 0)}`;
   }
 

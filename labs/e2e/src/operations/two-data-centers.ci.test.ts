@@ -1,0 +1,133 @@
+// The runbooks of docs/operations/two-data-centers.md, on real servers whose users compete for all seats.
+import { TriadUnderTest } from '@lic/support/triad-under-test';
+import { until } from '@lic/support/waiting';
+import { type ExpectStatic, it } from 'vitest';
+import { CompetingUsers } from './competing-users.ts';
+import { block, named } from './page.ts';
+import { ServerShell } from './server-shell.ts';
+
+const seats = 4;
+const features = [{ name: 'compare', version: '1.0', count: seats, leaseSeconds: 10 }];
+const timeout = 240_000;
+
+type TwoPlusOne = Readonly<Record<'ash' | 'birch' | 'cedar', ServerShell>>;
+
+const startTwoPlusOne = (): Promise<TriadUnderTest> =>
+  TriadUnderTest.startServers({ features, names: ['ash', 'birch', 'cedar'] });
+
+async function shellOn(triad: TriadUnderTest, name: string): Promise<ServerShell> {
+  const shell = new ServerShell(triad, name);
+  await shell.run('on-a-server');
+  return shell;
+}
+
+async function shellsOn(triad: TriadUnderTest): Promise<TwoPlusOne> {
+  return {
+    ash: await shellOn(triad, 'ash'),
+    birch: await shellOn(triad, 'birch'),
+    cedar: await shellOn(triad, 'cedar'),
+  };
+}
+
+/** The commands that a warning prints on lines of their own. */
+const commandsIn = (warning: string): readonly string[] => warning.match(/(?<=^ {4})(sudo|lic) .*/gm) ?? [];
+
+const untilHeld = (users: CompetingUsers, count: number): Promise<unknown> =>
+  until(`${count} held seats`, () => users.held >= count, { seen: () => users.grants.map(({ state }) => state) });
+
+/** "Site A returns". For birch, it types the command that the recovery has printed. */
+async function bringBackSiteA({ ash, birch, cedar }: TwoPlusOne, warning: string, expect: ExpectStatic): Promise<void> {
+  const [, rejoinAsh, rejoinBirch = ''] = commandsIn(warning);
+  expect(rejoinAsh).toBe(block('preview-ash').trim());
+
+  await ash.run('start-again');
+  await ash.run('preview-ash', 2);
+  await ash.run('rejoin-ash');
+  await ash.untilStatus(/^Degraded: /);
+
+  await birch.run('start-again');
+  await birch.type(rejoinBirch, 2);
+  await birch.type(`${rejoinBirch} --yes`);
+  await cedar.untilStatus(/^In sync/);
+}
+
+it.concurrent('with a witness, the loss of either site needs no action', { timeout }, async ({ expect }) => {
+  await using triad = await TriadUnderTest.startServers({ features, names: ['ash', 'birch', 'willow'] });
+  const witness = await shellOn(triad, 'willow');
+  await witness.untilStatus(/^In sync/);
+  expect((await witness.run('witness')).stdout).toMatch(/^In sync/m);
+  await using users = new CompetingUsers(triad, 'compare');
+  const addUsers = (count: number): void => users.add(count, () => ['willow']);
+  addUsers(2);
+  await untilHeld(users, 2);
+
+  await triad.stopServer('ash', 'SIGKILL');
+  addUsers(1);
+  await untilHeld(users, 3);
+  triad.startServer('ash');
+  await triad.healthyLeader();
+
+  await triad.stopServer('birch', 'SIGKILL');
+  addUsers(2);
+  await untilHeld(users, seats);
+  expect(users.grants.map(({ ended }) => ended)).toEqual(Array(seats).fill(undefined));
+  expect(users.heldMax).toBe(seats);
+});
+
+it.concurrent('site A is lost with seats that cedar does not know, and returns', { timeout }, async ({ expect }) => {
+  await using triad = await startTwoPlusOne();
+  const shells = await shellsOn(triad);
+  const { ash, birch, cedar } = shells;
+  await using users = new CompetingUsers(triad, 'compare');
+  users.add(1);
+  await untilHeld(users, 1);
+  await triad.agreed();
+
+  // Site A's users take the other seats while cedar is down. They can't reach cedar, so only their leases stop them.
+  await triad.stopServer('cedar');
+  let cutOffFromA = ['cedar'];
+  users.add(seats - 1, () => cutOffFromA);
+  await untilHeld(users, seats);
+  await Promise.all(['ash', 'birch'].map((name) => triad.stopServer(name, 'SIGKILL')));
+  await cedar.run('start-again');
+  users.add(seats);
+
+  for (const server of [ash, birch]) await server.run('keep-stopped');
+  const preview = await cedar.run('preview-recovery', 2);
+  expect(preview.stderr).toContain('License on cedar:\n  lic-test, issued ');
+  const { stderr: warning } = await cedar.run('recover-cedar');
+  expect(warning).toContain('ash and birch must be stopped, and stay stopped');
+  expect(preview.stderr).toContain(warning);
+  expect(commandsIn(warning)[0]).toBe(block('keep-stopped').trim());
+  await until('cedar to grant the seats of site A anew', () => users.grants.length >= 2 * seats - 1);
+
+  cutOffFromA = [];
+  await bringBackSiteA(shells, warning, expect);
+  const [known, ...unknown] = users.grants.slice(0, seats);
+  await until("site A's users to learn of the recovery", () => unknown.every(({ ended }) => ended !== undefined));
+  await untilHeld(users, seats);
+  expect(known?.ended).toBeUndefined();
+  expect(users.heldMax).toBe(seats);
+});
+
+it.concurrent('site A is shut down as planned, and returns', { timeout }, async ({ expect }) => {
+  await using triad = await startTwoPlusOne();
+  const shells = await shellsOn(triad);
+  const { ash, birch, cedar } = shells;
+  await using users = new CompetingUsers(triad, 'compare');
+  users.add(seats - 1);
+  await untilHeld(users, seats - 1);
+
+  await cedar.untilStatus(/^In sync/);
+  await cedar.run('take-control');
+  for (const server of [ash, birch]) await server.type(named('sudo systemctl disable --now lic'));
+  users.add(2);
+  await cedar.untilStatus(/^No quorum/);
+  const { stderr: warning } = await cedar.type(named('lic recover cedar --yes'));
+  await untilHeld(users, seats);
+
+  await bringBackSiteA(shells, warning, expect);
+  await untilHeld(users, seats);
+  expect(users.grants.map(({ ended }) => ended)).toEqual(Array(seats).fill(undefined));
+  expect(users.heldMax).toBe(seats);
+});
