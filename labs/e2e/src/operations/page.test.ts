@@ -19,6 +19,7 @@ const scripts = blocks.filter(({ language }) => !['yaml', 'json', 'text', 'merma
 const quotes = [
   'In sync',
   'standby, catching up',
+  'standby, drained',
   'STATE HASH DIFFERS',
   'the ledger version in force was raised',
   'there is no JSON gateway',

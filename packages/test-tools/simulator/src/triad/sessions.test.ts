@@ -209,23 +209,25 @@ describe('a revoked grant', () => {
     expect(await session.link.next('heartbeatAnswer')).toMatchObject({ ending: [] });
   });
 
-  it('stays ending over a failover, and its hold restarts there', { tags: 'slow' }, async () => {
+  it('stays ending over a failover, and its hold continues there', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ failback: 'sticky' });
     const first = await cluster.leader();
     const session = await cluster.session(first);
     const grant = await session.hold();
     await (await cluster.link(first)).admin(first.adminToken, { verb: 'revoke', grants: [grant.id], reason: 'x' });
-    await cluster.run(9_000);
+    const revokedMs = cluster.world.nowMs;
+    await cluster.run(5_000);
     const leader = await failOver(cluster);
     expect(await session.resume(await cluster.link(leader))).toMatchObject({
       grants: [{ id: grant.id, state: 'ending', ending: { reason: 'revoked' } }],
     });
     session.beat();
     expect(await session.link.next('heartbeatAnswer')).toMatchObject({ ending: [{ grant: grant.id }] });
-    await cluster.run(9_000);
+    // The hold of a lease of 10 s is 11.1 s.
+    await cluster.run(revokedMs + 11_000 - cluster.world.nowMs);
     expect(inUse(leader)).toBe(1);
     session.beat();
-    await cluster.run(3_000);
+    await cluster.run(500);
     expect(inUse(leader)).toBe(0);
   });
 });
