@@ -142,7 +142,7 @@ describe('an uncounted feature', () => {
 describe('before checkouts open (M1 Forming)', () => {
   it('denies NOT_OPEN_YET with the time left, until `opened`', () => {
     const fixture = new LedgerFixture([{ name: 'compare', count: 1, leaseSeconds: 120 }], { isNew: false });
-    fixture.atMs += 20_000;
+    fixture.run({ kind: 'waited', totalMs: 20_000 });
     const denial = denialOf(fixture, 'compare', { waitMs: 5000 });
     expect(denial).toMatchObject({ code: 'NOT_OPEN_YET', leftMs: fixture.ledger.longestHoldMs() - 20_000 });
     expect(fixture.run({ kind: 'opened' })).toMatchObject({ reply: { kind: 'ok' }, events: [{ kind: 'opened' }] });

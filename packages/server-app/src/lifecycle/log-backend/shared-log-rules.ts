@@ -8,8 +8,8 @@ const foreignText = 'The log may be that of other servers: give each triad a nam
 
 /** The rules of a log in a shared service. No server has a vote on that log, so one server alone can serve. */
 export const sharedLogRules: LogRules = {
-  // The triad may exist already, in a service that can't be reached.
   isLogShared: true,
+  // The triad may exist already, in a service that can't be reached.
   stateBeforeJoining: 'isolated',
   isOwnClockEnough: true,
   canReplayState: true,
