@@ -40,17 +40,16 @@ it('names the silent servers, the license and the opening times, and changes not
   await terminal.untilStatus(/^No quorum/);
 });
 
-it('prints the warning with --yes too, for a server that is named by its rank', async () => {
+it('has the warning in the JSON of --yes, for a server that is named by its rank', async () => {
   const cluster = await withLostSite();
   await using terminal = await ClusterTerminal.withToken(cluster, cluster.server(3));
   const { code, stdout, stderr } = await terminal.lic('recover', '3', '--yes', '--json');
-  expect(code).toBe(0);
-  expect(stderr).toContain('lic repair primary --join secondary-2');
+  expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   expect(JSON.parse(stdout)).toMatchObject({
     ok: true,
     server: 'secondary-2',
     damage: null,
-    warning: expect.arrayContaining([stayStopped]),
+    warning: expect.arrayContaining([stayStopped, '    lic repair primary --join secondary-2']),
   });
 });
 

@@ -80,8 +80,7 @@ function notConfirmed(
 
 function printWithWarning({ message, result }: AdminResult, servers: SilentServers, options: AdminOptions): number {
   const warning = stayStoppedWarning(servers);
-  printAnswer({ message, result: { ...result, warning } }, options, () => {});
-  printWarning(warning);
+  printAnswer({ message, result: { ...result, warning } }, options, () => printWarning(warning));
   return 0;
 }
 

@@ -55,9 +55,9 @@ export async function restore(file: string, options: RestoreOptions): Promise<nu
       print(
         `\nRestore no other server: two would grant the same seats. Start this one, and then the others that have no data:\n\n  ${next}`,
       );
+    printWarning(warning);
+    if (!yes) printError('\nNothing has changed. To do this, repeat the command with --yes.');
   }
-  printWarning(warning);
-  if (!yes && !json) printError('\nNothing has changed. To do this, repeat the command with --yes.');
   warnOfDamage(facts);
   return yes ? 0 : 2;
 }
