@@ -172,7 +172,7 @@ export const noticeCodes = {
     severity: 'critical',
     isPublic: true,
     meaning: 'Servers of one license run as separate instances, as after a restore or `lic recover` on more than one.',
-    advice: 'Keep one instance: stop the servers of the others, empty their data directories, and start them.',
+    advice: 'Choose a server whose data to keep. On each other one, run `lic repair SERVER --join KEPT`.',
   },
   SERVER_REPLACED: {
     severity: 'critical',

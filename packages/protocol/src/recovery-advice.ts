@@ -48,7 +48,7 @@ function resyncAdvice({ name, trouble = '' }: Server, others: readonly Server[])
   const intact = others.find(isWithoutQuorum)?.name;
   if (intact === undefined) return {};
   // The recovery resyncs an older copy, but not a damaged log.
-  const next = trouble.includes('is damaged') ? ", and then empty this server's data directory" : '';
+  const next = trouble.includes('is damaged') ? `, and then ${rejoinCommand(name, intact)} on ${name}` : '';
   return {
     advice: `Only ${intact} has the whole log, so no quorum can form. Run ${command('recover', intact)}${next}.`,
   };
@@ -56,4 +56,8 @@ function resyncAdvice({ name, trouble = '' }: Server, others: readonly Server[])
 
 function command(verb: 'repair' | 'recover', server: string): string {
   return `\`lic ${verb} ${commandWord(server)}\``;
+}
+
+function rejoinCommand(server: string, kept: string): string {
+  return `\`lic repair ${commandWord(server)} --join ${commandWord(kept)}\``;
 }

@@ -6,6 +6,22 @@ import * as facts from './verb-facts.ts';
 
 const serverName = nameSchema.describe('a name or rank, by default the asked server');
 
+/** The first entries of a list, as text, and the length of the whole list. */
+const excerpt = () => z.object({ count: z.int(), first: facts.texts() });
+
+const givenUp = () =>
+  z.object({
+    sharedRecords: z.int().nullable().describe('the last usage record that both sides have; null if it is unknown'),
+    seats: excerpt(),
+    borrows: excerpt(),
+    consumed: excerpt(),
+    licenses: excerpt(),
+    policy: excerpt(),
+    administrators: excerpt(),
+    users: excerpt().describe('named users and personal keys'),
+    unknown: facts.texts().describe('why the lists may be incomplete'),
+  });
+
 /** Verbs that the named server carries out itself, with or without a quorum. */
 export const recoveryRequestSchema = /* @__PURE__ */ ifUsed(() =>
   z.discriminatedUnion('verb', [
@@ -29,6 +45,8 @@ export const recoveryRequestSchema = /* @__PURE__ */ ifUsed(() =>
           join: z.string(),
           instance: z.string().describe('the instance that is joined'),
           copies: facts.texts().optional().describe('the directories of the copies; absent in a dry run'),
+          givenUp: givenUp().optional().describe("in a dry run: what only the asked server's side has"),
+          lines: facts.lines().optional(),
         }),
     }),
     verb('form', {

@@ -13,6 +13,8 @@ export interface Terminal {
 export interface Step {
   /** What the advice says to do before the command, such as replacing a file. */
   readonly before?: () => unknown;
+  /** The terminal of the machine on which the advice says to run the command. */
+  readonly on?: Terminal;
   /** The words for placeholders that no server can know, such as the `FILE` of a new license. */
   readonly values?: Readonly<Record<string, string>>;
   /** The command only prints its consequences, and asks to be repeated with `--yes`. */
@@ -53,7 +55,7 @@ export async function follow(
     notice,
   ).toEqual(keys);
   for (const [at, step] of Object.values(steps).entries())
-    if (step !== notChosen) await carryOut(terminal, advised[at] ?? '', step);
+    if (step !== notChosen) await carryOut(step.on ?? terminal, advised[at] ?? '', step);
   await terminal.until(
     `${code} to clear`,
     async () => (await printedNotices(terminal, code)).length === 0 || undefined,

@@ -248,9 +248,12 @@ describe('two lost disks', () => {
     await cluster.run(15_000);
     const refused = { code: 2, stderr: expect.stringContaining('Name the server to recover') };
     expect(await terminal.lic('recover', '--yes')).toMatchObject(refused);
-    // After the recovery the damaged server belongs to the former instance, and has to be emptied.
-    const after = () => restart(cluster, cluster.server(1), () => cluster.server(1).disk.wipe());
-    await follow(terminal, 'SERVER_TROUBLE', { 'lic recover secondary-2': { asksFirst: true, after } });
+    // After the recovery the damaged server belongs to the former instance.
+    await using onDamaged = await ClusterTerminal.withToken(cluster, cluster.server(1));
+    await follow(terminal, 'SERVER_TROUBLE', {
+      'lic recover secondary-2': { asksFirst: true, after: () => cluster.run(1_000) },
+      'lic repair primary --join secondary-2': { on: onDamaged, asksFirst: true },
+    });
     await terminal.untilStatus(/^In sync/);
   });
 });

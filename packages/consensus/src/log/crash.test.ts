@@ -79,28 +79,34 @@ describe('crashes', () => {
     }
   });
 
-  it('in the middle of a wipe leave an empty store', { tags: 'slow' }, async () => {
-    for (let turns = 0; turns < 120; turns += 2) {
-      const machine = new SimulatedMachine();
-      const store = machine.makeStore();
-      await store.open();
-      await store.write({
-        vote: { term: 4, votedFor: null },
-        entries: [{ index: 1, term: 1, kind: 'command', data: new Uint8Array(8) }],
-      });
-      await store.saveOwner(Uint8Array.of(1));
-      void store.wipe();
-      for (let turn = 0; turn < turns; turn++) await Promise.resolve();
-      const random = seededRandom(turns);
-      machine.cutPower(() => random.chance(0.5));
-      const next = machine.makeStore();
-      const { damage, vote, entries } = await next.open();
-      expect(damage).toBeUndefined();
-      const isThere = (await next.readOwner()) !== undefined;
-      expect([vote.term, entries.length]).toEqual(isThere ? [4, 1] : [0, 0]);
-      await next.close();
-    }
-  });
+  it.for([false, true])(
+    'in the middle of a wipe leave an empty store (keeps owner: %s)',
+    { tags: 'slow' },
+    async (keepsOwner) => {
+      for (let turns = 0; turns < 120; turns += 2) {
+        const machine = new SimulatedMachine();
+        const store = machine.makeStore();
+        await store.open();
+        await store.write({
+          vote: { term: 4, votedFor: null },
+          entries: [{ index: 1, term: 1, kind: 'command', data: new Uint8Array(8) }],
+        });
+        await store.saveOwner(Uint8Array.of(1));
+        void store.wipe({ keepsOwner });
+        for (let turn = 0; turn < turns; turn++) await Promise.resolve();
+        const random = seededRandom(turns);
+        machine.cutPower(() => random.chance(0.5));
+        const next = machine.makeStore();
+        const { damage, vote, entries } = await next.open();
+        expect(damage).toBeUndefined();
+        const hasOwner = (await next.readOwner()) !== undefined;
+        const isThere = entries.length > 0;
+        expect(hasOwner).toBe(isThere || keepsOwner);
+        expect([vote.term, entries.length]).toEqual(isThere ? [4, 1] : [0, 0]);
+        await next.close();
+      }
+    },
+  );
 
   it.each(['log', 'snapshot'] as const)(
     'in the middle of a salvage leave it as damaged, or salvaged (%s)',

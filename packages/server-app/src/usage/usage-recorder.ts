@@ -127,6 +127,13 @@ export class UsageRecorder {
     return this.#isClosed ? 0 : this.#directory.deleteOld(nowMs, keepDays);
   }
 
+  /** Writes the waiting lines, and returns the range of the files, also if no command has been applied in this run. */
+  async open(): Promise<UsagePage> {
+    this.#begin();
+    await this.#work;
+    return this.read(this.#directory.records + 1);
+  }
+
   /** Reads records from this one on. */
   async read(from: number): Promise<UsagePage> {
     if (!this.#isOpen) throw new LicError('NOT_READY', 'The usage record is not open yet.', { retryable: true });

@@ -34,10 +34,7 @@ it('one backup on all three servers leaves one that grants, and lic status fails
 
   for (const address of site.addresses) {
     const { code, stdout } = await ask([address], 'status');
-    expect([code, stdout]).toEqual([
-      1,
-      expect.stringMatching(/^More than one instance.*empty their data directories/s),
-    ]);
+    expect([code, stdout]).toEqual([1, expect.stringMatching(/^More than one instance.*lic repair \S+ --join /s)]);
   }
   const body = { key: randomUUID(), user: 'ann', host: 'desk', feature: 'compare' };
   expect(await askHttp(`http://127.0.0.1:${site.port(rank) + 1}/api/v1/checkout`, { body })).toMatchObject({

@@ -7,12 +7,13 @@ import { findEndpoint } from '../verbs/find-endpoint.ts';
 import { type AdminOutcome, type OutcomeOf, outcomeSchema } from '../verbs/verbs.ts';
 import type { OtherServer, RecoveredPeer } from './recovery-checks.ts';
 import type { RecoveryVerbs } from './recovery-verbs.ts';
-import { findRejoinTarget, type RejoinTargetParts, rejoinRefusal } from './rejoin-target.ts';
+import { findGivenUp, givenUpLines, type RejoinPreviewParts } from './rejoin-preview.ts';
+import { findRejoinTarget, type RejoinTarget, type RejoinTargetParts, rejoinRefusal } from './rejoin-target.ts';
 
 type RejoinRequest = Extract<RecoveryRequest, { verb: 'rejoin' }>;
 type ForwardableRequest = Exclude<RecoveryRequest, RejoinRequest>;
 
-export interface RecoveryServiceParts extends RejoinTargetParts, Pick<ServerContext, 'logger'> {
+export interface RecoveryServiceParts extends RejoinTargetParts, RejoinPreviewParts, Pick<ServerContext, 'logger'> {
   readonly verbs: RecoveryVerbs;
   /** Keeps one of several processes with one identity, by its boot id. Default: this process. */
   keepProcess(peer: PeerId, bootId: string | undefined): Promise<void>;
@@ -78,7 +79,11 @@ export class RecoveryService {
       throw rejoinRefusal(named.name, 'NOT_THIS_SERVER', why);
     }
     const findTarget = () => findRejoinTarget(this.#parts, findEndpoint(roster.servers, join));
-    return verbs.rejoin({ name, isDryRun: dryRun === true, findTarget, record });
+    const preview = async (target: RejoinTarget) => {
+      const givenUp = await findGivenUp(this.#parts, target);
+      return { givenUp, lines: givenUpLines(givenUp, { server: name, join: target.server.name }) };
+    };
+    return verbs.rejoin({ name, isDryRun: dryRun === true, findTarget, preview, record });
   }
 
   #runHere({ verb }: ForwardableRequest): Promise<AdminOutcome> {

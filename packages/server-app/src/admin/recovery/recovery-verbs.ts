@@ -1,4 +1,5 @@
 import type { PeerId } from '@lic/interfaces';
+import type { VerbResult } from '@lic/protocol/api';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { RestartRequest } from '../../cluster/replica/restart-request.ts';
 import type { AdminOutcome } from '../verbs/verbs.ts';
@@ -24,6 +25,8 @@ export interface AskedRejoin {
   readonly isDryRun: boolean;
   /** Throws unless the instance can be joined. */
   findTarget(): Promise<RejoinTarget>;
+  /** The answer to a dry run. */
+  preview(target: RejoinTarget): Promise<Pick<VerbResult<'rejoin'>, 'givenUp' | 'lines'>>;
   /** Keeps the action for the usage record of the joined instance. */
   record(): Promise<void>;
 }

@@ -65,14 +65,13 @@ export async function findRejoinTarget(parts: RejoinTargetParts, server: PeerEnd
 
 function fromMeeting(parts: RejoinTargetParts, server: PeerEndpoint, sinceMs: number): RejoinTarget | undefined {
   const { self, roster, license, sightings } = parts;
-  const offer = sightings.since(server.id, sinceMs)?.offer;
-  // Only a leader makes an offer with a priority.
-  if (offer === undefined || typeof offer === 'string') return undefined;
-  if (offer.vendor !== sha256Hex(license.initial.license.vendor)) {
+  const priority = sightings.since(server.id, sinceMs)?.priority;
+  if (priority === undefined) return undefined;
+  if (priority.vendor !== sha256Hex(license.initial.license.vendor)) {
     const why = `the server that answers as ${server.name} serves another vendor's license. Correct its address in \`servers\`.`;
     throw rejoinRefusal(roster.nameOf(self), 'OTHER_VENDOR', why);
   }
-  return { server, instance: offer.instance, isYielding: offer.isYielding };
+  return { server, instance: priority.instance, isYielding: priority.isYielding };
 }
 
 /** Two servers have a link if they belong to the same instance, or if one of them belongs to none. */

@@ -359,7 +359,7 @@ describe('crashes while forming', () => {
 
 describe('a directory record', () => {
   it.each([
-    ['{"format":3,"incarnation":"x"}', 'FOLDER_FORMAT_UNKNOWN'],
+    ['{"format":4,"incarnation":"x"}', 'FOLDER_FORMAT_UNKNOWN'],
     ['{"incarnation":"x"}', 'FOLDER_RECORD_INVALID'],
     ['{"format":1}', 'FOLDER_RECORD_INVALID'],
     ['{"format":1,"incarnation":"x","more":1}', 'FOLDER_RECORD_INVALID'],

@@ -128,7 +128,7 @@ async function takeStep(options: FormTriadOptions, recordStore: DirectoryRecordS
 async function tryStep(options: FormTriadOptions, recordStore: DirectoryRecordStore): Promise<string> {
   const { self, endpoints, calls } = options;
   if (recordStore.kind === 'data') {
-    return 'the data directory holds a log, but no record of the triad that it belongs to. Empty it: it is then resynced from the other servers.';
+    return 'the data directory holds a log, but no record of the triad that it belongs to. To keep a copy and resync it from another server, run `lic repair SERVER --join OTHER`.';
   }
   if (!endpoints.some(({ id }) => id === self)) return `the license names no server with this server's key, ${self}.`;
 

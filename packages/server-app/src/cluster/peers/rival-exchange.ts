@@ -3,8 +3,29 @@ import * as z from 'zod';
 import { decodeControl, encodeBytes, encodeControl, frameType } from './peer-frames.ts';
 import { type Offer, offerSchema } from './rival-priority.ts';
 
+/** The most records in one question. */
+export const questionRecordsMax = 8;
+const questionSchema = z.object({ numbers: z.array(z.int().min(1)).max(questionRecordsMax) });
+
+/**
+ * What a server has under the number of a usage record: its hash, or `absent` if its record is shorter, `deleted`, or
+ * `later` if it can't tell yet.
+ */
+const recordMarkSchema = z.union([z.string().regex(/^[0-9a-f]{64}$/), z.enum(['absent', 'deleted', 'later'])]);
+export type RecordMark = z.infer<typeof recordMarkSchema>;
+
+export type AskMarks = (numbers: readonly number[]) => Promise<readonly RecordMark[]>;
+
+/** The optional end of a meeting, in which the side that dialled compares usage records. Methods may reject. */
+export interface RecordExchange {
+  ask(peer: PeerId, askMarks: AskMarks): Promise<void>;
+  marksOf(numbers: readonly number[]): Promise<readonly RecordMark[]>;
+}
+
 /** This server's side of a meeting with a server of another instance, which has proved its key. No method rejects. */
 export interface RivalHandler {
+  /** Without it, this server neither asks nor answers questions about usage records. */
+  readonly records?: RecordExchange;
   /** The offer of the side that dialled, which is sent first. */
   open(): Promise<Offer>;
   /** The side that accepted receives the other side's offer, and returns its own offer. */
@@ -54,6 +75,13 @@ export async function meetRival(
     const message = `The peer claims to belong to another triad instance, but has not proved it (${errorCode(cause)}).`;
     throw new LicError('OTHER_INSTANCE', message, { cause, details: { peer } });
   }
+  const { records } = handler;
+  if (records === undefined) return;
+  const questions = isInitiator
+    ? records.ask(peer, (numbers) => askQuestion(connection, numbers))
+    : answerQuestions(connection, records);
+  // Either side may close the connection now. The next meeting continues an unfinished comparison.
+  await questions.catch(() => {});
 }
 
 /** Each offer is signed, since somebody who forwards a handshake can change later frames. */
@@ -62,28 +90,45 @@ async function exchangeOffers(connection: RivalConnection, handler: RivalHandler
   if (connection.isInitiator) {
     const mine = await handler.open();
     await send(connection, mine);
-    const theirs = await receive(connection);
+    const theirs = await receive(connection, offerSchema);
     handler.seen?.(peer, instance, theirs);
     handler.conclude(peer, mine, theirs);
   } else {
-    const theirs = await receive(connection);
+    const theirs = await receive(connection, offerSchema);
     handler.seen?.(peer, instance, theirs);
     await send(connection, await handler.answer(peer, theirs));
   }
 }
 
-async function send(connection: RivalConnection, offer: Offer): Promise<void> {
-  const text = JSON.stringify(offer);
+/** Answers until the other side ends the meeting, which it usually does without a question. */
+async function answerQuestions(connection: RivalConnection, records: RecordExchange): Promise<void> {
+  for (;;) {
+    const { numbers } = await receive(connection, questionSchema);
+    await send(connection, { marks: await records.marksOf(numbers) });
+  }
+}
+
+async function askQuestion(connection: RivalConnection, numbers: readonly number[]): Promise<readonly RecordMark[]> {
+  await send(connection, { numbers });
+  const answerSchema = z.object({ marks: z.array(recordMarkSchema).length(numbers.length) });
+  return (await receive(connection, answerSchema)).marks;
+}
+
+async function send(connection: RivalConnection, message: Offer | object): Promise<void> {
+  const text = JSON.stringify(message);
   const signature = Buffer.from(await connection.sign(Buffer.from(text))).toString('base64url');
   connection.send(encodeControl(frameType.offer, { text, signature }));
 }
 
-async function receive(connection: RivalConnection): Promise<Offer> {
+async function receive<Schema extends z.ZodType>(
+  connection: RivalConnection,
+  schema: Schema,
+): Promise<z.infer<Schema>> {
   const frame = await connection.next();
   if (frame[0] !== frameType.offer) throw new LicError('FRAME_GARBAGE', 'Expected an offer after the proof.');
   const { text, signature } = decodeControl(signedOfferSchema, frame);
   const bytes = Buffer.from(text);
   if (!(await connection.verify(bytes, Buffer.from(signature, 'base64url'))))
     throw new LicError('PROOF_INVALID', 'The offer of another instance has a wrong signature.');
-  return decodeControl(offerSchema, encodeBytes(frameType.offer, bytes));
+  return decodeControl(schema, encodeBytes(frameType.offer, bytes));
 }

@@ -8,6 +8,7 @@ import type { LicenseService } from '../license/license-service.ts';
 import type { SignerGuard } from '../license/signer-guard.ts';
 import type { PeerCalls } from '../peers/peer-calls.ts';
 import type { TriadPeers } from '../peers/triad-peers.ts';
+import type { RecordComparisons } from '../rivals/record-comparisons.ts';
 import type { RivalSightings } from '../rivals/rival-sightings.ts';
 import type { PeerRoster } from '../roster/peer-roster.ts';
 import type { ServerAddresses } from '../roster/server-addresses.ts';
@@ -48,6 +49,7 @@ export interface ServerContext {
   readonly peers: TriadPeers;
   readonly calls: PeerCalls;
   readonly sightings: RivalSightings;
+  readonly comparisons: RecordComparisons;
   /** The clock that the servers agree on. Commands are stamped with it. */
   readonly clock: TriadClock;
   readonly status: ServerStatus;

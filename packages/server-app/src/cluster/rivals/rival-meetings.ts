@@ -3,7 +3,7 @@ import { isLicError, type PeerId } from '@lic/interfaces';
 import * as z from 'zod';
 import type { JsonInput } from '../peers/peer-calls.ts';
 import { peerLimits } from '../peers/peer-frames.ts';
-import type { RivalHandler } from '../peers/rival-exchange.ts';
+import type { RecordExchange, RivalHandler } from '../peers/rival-exchange.ts';
 import { type Offer, offerSchema, prevails, type RivalPriority } from '../peers/rival-priority.ts';
 import type { ServerContext } from '../replica/context.ts';
 import type { RivalWatch } from './rival-watch.ts';
@@ -12,7 +12,17 @@ import { ServiceAge } from './service-age.ts';
 export interface RivalMeetingsParts
   extends Pick<
     ServerContext,
-    'runtime' | 'timing' | 'self' | 'ledger' | 'roster' | 'peers' | 'calls' | 'clock' | 'status' | 'sightings'
+    | 'runtime'
+    | 'timing'
+    | 'self'
+    | 'ledger'
+    | 'roster'
+    | 'peers'
+    | 'calls'
+    | 'clock'
+    | 'status'
+    | 'sightings'
+    | 'comparisons'
   > {
   /** Undefined until the server has joined its triad. */
   readonly watch: () => RivalWatch | undefined;
@@ -32,6 +42,7 @@ const concludeSchema = answerSchema.extend({ mine: offerSchema });
  * need not be ordered.
  */
 export class RivalMeetings implements RivalHandler {
+  readonly records: RecordExchange;
   readonly #parts: RivalMeetingsParts;
   readonly #age: ServiceAge;
   #serial = 0;
@@ -44,6 +55,7 @@ export class RivalMeetings implements RivalHandler {
   constructor(parts: RivalMeetingsParts) {
     const { calls } = parts;
     this.#parts = parts;
+    this.records = parts.comparisons;
     this.#age = new ServiceAge(parts);
     calls.handle('rivals.open', () => this.#open());
     calls.handle('rivals.answer', (params) => this.#answer(answerSchema.parse(params)));

@@ -1,30 +1,43 @@
 import type { PeerId, Runtime } from '@lic/interfaces';
-import type { Offer } from '../peers/rival-priority.ts';
+import type { Offer, RivalPriority } from '../peers/rival-priority.ts';
 
-/** The last meeting with a server of another instance, which has proved its key. */
+/** A server of another instance, which has proved its key. */
 export interface Sighting {
   readonly instance: string;
-  readonly offer: Offer;
-  /** Monotonic ms. */
-  readonly atMs: number;
+  /** Only an instance with a leader has one. */
+  readonly priority: RivalPriority | undefined;
+}
+
+/** Times are monotonic ms. */
+interface Meetings {
+  readonly instance: string;
+  readonly lastMs: number;
+  /** A leader that is busy with another meeting offers no priority, so the last one is kept. */
+  readonly led: { readonly priority: RivalPriority; readonly atMs: number } | undefined;
 }
 
 /** What this server knows of the servers of other instances. It needs neither a leader nor a log. */
 export class RivalSightings {
   readonly #runtime: Runtime;
-  readonly #last = new Map<PeerId, Sighting>();
+  readonly #meetings = new Map<PeerId, Meetings>();
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
   }
 
   note(peer: PeerId, instance: string, offer: Offer): void {
-    this.#last.set(peer, { instance, offer, atMs: this.#runtime.monotonic() });
+    const atMs = this.#runtime.monotonic();
+    const before = this.#meetings.get(peer);
+    const ledBefore = before?.instance === instance ? before.led : undefined;
+    const led = typeof offer === 'string' ? ledBefore : { priority: offer, atMs };
+    this.#meetings.set(peer, { instance, lastMs: atMs, led });
   }
 
-  /** The last meeting with the peer, unless it was before this time, monotonic ms. */
+  /** What the peer has shown since this time, monotonic ms. */
   since(peer: PeerId, sinceMs: number): Sighting | undefined {
-    const sighting = this.#last.get(peer);
-    return sighting !== undefined && sighting.atMs >= sinceMs ? sighting : undefined;
+    const meetings = this.#meetings.get(peer);
+    if (meetings === undefined || meetings.lastMs < sinceMs) return undefined;
+    const { instance, led } = meetings;
+    return { instance, priority: led !== undefined && led.atMs >= sinceMs ? led.priority : undefined };
   }
 }

@@ -35,6 +35,7 @@ export function composeAdmin({ backend, recovery, context, usage, server }: Laye
       recover: async () => server().member?.term.recover(),
       ...context,
     }),
+    usage,
     keepProcess: async (peer, process) => {
       const { member } = server();
       if (member === undefined)

@@ -15,6 +15,7 @@ import type { MemberContext, ServerContext } from '../../cluster/replica/context
 import { prepareInSlices } from '../../cluster/replica/preparation-slices.ts';
 import { restartAsIs } from '../../cluster/replica/restart-request.ts';
 import { identityInUseText, ServerStatus } from '../../cluster/replica/server-status.ts';
+import { RecordComparisons, type RecordComparisonsParts } from '../../cluster/rivals/record-comparisons.ts';
 import { RivalMeetings } from '../../cluster/rivals/rival-meetings.ts';
 import { RivalSightings } from '../../cluster/rivals/rival-sightings.ts';
 import { RivalWatch } from '../../cluster/rivals/rival-watch.ts';
@@ -27,14 +28,16 @@ const resyncedText =
 const keptText = 'Two processes had the same identity, and an operator chose to keep this one.';
 
 /** What the cluster needs from components that are composed after it. */
-interface ClusterCallbacks extends Pick<ServerContext, 'facts' | 'isOverloaded'> {
+interface ClusterCallbacks
+  extends Pick<ServerContext, 'facts' | 'isOverloaded'>,
+    Pick<RecordComparisonsParts, 'usage'> {
   readonly rivalWatch: () => RivalWatch | undefined;
 }
 
 /** Creates the ledger, the links to the peers, the clock and the status: the context of all other components. */
 export function composeCluster(
   { options, behaviour, transports, backend }: ServerParts,
-  { facts, isOverloaded, rivalWatch }: ClusterCallbacks,
+  { facts, isOverloaded, rivalWatch, usage }: ClusterCallbacks,
 ): ServerContext {
   const { runtime, logger, identity, scheme, timing } = options;
   const { rules: logRules } = backend;
@@ -96,6 +99,7 @@ export function composeCluster(
     peers,
     calls,
     sightings: new RivalSightings(runtime),
+    comparisons: new RecordComparisons({ runtime, timing, ledger, status, usage }),
     clock,
     status,
     facts,

@@ -31,6 +31,7 @@ export function composeServer(parts: ServerParts): ComposedServer {
     facts: () => factsOf(server, supervisor),
     isOverloaded: () => isOverloaded(server, supervisor),
     rivalWatch: () => server.member?.rivals,
+    usage: () => server.usage,
   });
   const usage = options.usage && new UsageRecorder({ usage: options.usage, ...context });
   const layerParts: LayerParts = { ...parts, context, usage, server: () => server };

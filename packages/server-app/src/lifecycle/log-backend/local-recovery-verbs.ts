@@ -58,7 +58,7 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     };
   }
 
-  async rejoin({ name: server, isDryRun, findTarget, record }: AskedRejoin): Promise<OutcomeOf<'rejoin'>> {
+  async rejoin({ name: server, isDryRun, findTarget, preview, record }: AskedRejoin): Promise<OutcomeOf<'rejoin'>> {
     const { restart, store, runtime, options } = this.#parts;
     await this.#checkRejoin(server);
     const target = await findTarget();
@@ -68,7 +68,10 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
       server: { name: join },
     } = target;
     const result = { server, join, instance };
-    if (isDryRun) return { message: `${server} would set its data aside, and join the instance of ${join}.`, result };
+    if (isDryRun) {
+      const message = `${server} would set its log and usage files aside as a copy, and join the instance of ${join}.`;
+      return { message, result: { ...result, ...(await preview(target)) } };
+    }
     await record();
     const copyName = asideName(runtime.now());
     const why = `${server} sets its data aside, and joins the instance of ${join}, as an operator has requested.`;

@@ -6,8 +6,10 @@ const unreachableAdvice =
   'Repair the service that holds the shared log, or the access to it. The servers then continue by themselves.';
 
 /** The advice of a notice for servers on a shared log, where one server suffices, if it differs from the usual one. */
-export function sharedLogAdvice({ code, server }: Notice, { quorum, servers }: States): string | undefined {
+export function sharedLogAdvice({ id, code, server }: Notice, { quorum, servers }: States): string | undefined {
   if (code === 'ROLLED_BACK') return 'Run `lic recover --rolled-back`, which accepts the loss.';
+  if (code === 'OTHER_INSTANCE' || id.startsWith('LINK_REFUSED/OTHER_INSTANCE/'))
+    return 'Choose the log to keep. Configure the other servers with that log, and restart them. Their former log stays as it is.';
   if (code !== 'NO_QUORUM' && code !== 'SERVER_TROUBLE') return undefined;
   const concerned = servers.filter(({ name }) => server === undefined || name === server);
   const fenced = concerned.find(({ state }) => state === 'fenced');

@@ -19,7 +19,7 @@ it('names a server that is refused once, however the link was tried, and says ho
     expect(refusalNotices(refusals, roster, linkDown)).toMatchObject([
       {
         text: 'A link with lic3 at 10.0.0.3 was refused: Another triad. (OTHER_INSTANCE)',
-        advice: expect.stringContaining('empty their data directories'),
+        advice: expect.stringContaining('--join'),
       },
     ]);
 });

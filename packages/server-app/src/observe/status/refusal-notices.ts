@@ -1,13 +1,10 @@
-import { type Notice, notice } from '@lic/protocol';
+import { type Notice, notice, noticeCodes } from '@lic/protocol';
 import { withoutScheme } from '@lic/runtime/internal/addresses';
 import type { Refusal } from '../../cluster/peers/refusals.ts';
 import type { TriadPeers } from '../../cluster/peers/triad-peers.ts';
 import type { PeerRoster } from '../../cluster/roster/peer-roster.ts';
 
-const otherInstance = {
-  advice:
-    'Keep the data of one triad only: stop the servers of the other, empty their data directories, and start them.',
-};
+const otherInstance = { advice: noticeCodes.OTHER_INSTANCE.advice };
 
 const stranger = {
   severity: 'info',

@@ -6,6 +6,7 @@ import type { TriadClock } from '../../cluster/clock/triad-clock.ts';
 import type { Json, PeerCalls } from '../../cluster/peers/peer-calls.ts';
 import type { TriadPeers } from '../../cluster/peers/triad-peers.ts';
 import type { LeaderView } from '../../cluster/replica/leader-view.ts';
+import { RivalSightings } from '../../cluster/rivals/rival-sightings.ts';
 import { refuseStaleReport } from '../../hosted/administration.ts';
 import { StatusService, type StatusServiceParts, statusLimits } from './status-service.ts';
 
@@ -47,6 +48,7 @@ function reportsBeside(answer: Json, more: Partial<StatusServiceParts> = {}): St
       voters: ids,
       memberOf: () => undefined,
     },
+    sightings: new RivalSightings(createVirtualWorld({ seed: 1 }).runtime('a')),
     control: () => undefined,
     notices: () => [],
     relayed: () => new Map(),

@@ -24,6 +24,7 @@ import type { AddressCheck } from '../watchers/address-check.ts';
 import { withAcknowledgements } from './acknowledgements.ts';
 import { frequentElectionNotices } from './frequent-elections.ts';
 import { historyNotice } from './histories.ts';
+import { withInstanceAdvice } from './instance-advice.ts';
 import { lostNotice } from './link-notices.ts';
 import { pathsOf, withMtuAdvice } from './path-notices.ts';
 import { redundancyOf } from './redundancy.ts';
@@ -33,7 +34,10 @@ import { grantInReport, poolInReport } from './report-rows.ts';
 import { reservationNotices } from './reservation-notices.ts';
 
 export interface StatusServiceParts
-  extends Pick<ServerContext, 'runtime' | 'logger' | 'ledger' | 'peers' | 'calls' | 'clock' | 'timing' | 'facts'> {
+  extends Pick<
+    ServerContext,
+    'runtime' | 'logger' | 'ledger' | 'peers' | 'calls' | 'clock' | 'timing' | 'facts' | 'sightings'
+  > {
   readonly status: Pick<ServerStatus, 'view' | 'onChange' | 'consensus'>;
   readonly roster: Pick<PeerRoster, 'servers' | 'memberOf' | 'voters'>;
   /** The advice that depends on where the log is stored. Absent if the reader does not run that log. */
@@ -293,7 +297,8 @@ export class StatusService {
       // The newer data is still there, and one notice about histories says how to choose it.
     ].filter(({ code }) => !(code === 'ROLLED_BACK' && isSplit) && !(code === 'NOT_FOLLOWING' && history));
     const states = { quorum: isFresh, servers: rows };
-    const details = withMtuAdvice(withServerNotices(states, [...lost, ...notices]), paths).map((one) => ({
+    const all = withInstanceAdvice(this.#parts, withServerNotices(states, [...lost, ...notices]));
+    const details = withMtuAdvice(all, paths).map((one) => ({
       ...one,
       advice: this.#parts.adviceOnLog?.(one, states) ?? one.advice,
     }));

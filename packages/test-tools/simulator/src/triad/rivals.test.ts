@@ -11,6 +11,7 @@ import {
   incidents,
   quietMs,
   recoveredOnThird,
+  rejoin,
   restoredThrice,
   rivalNotices,
   start,
@@ -45,7 +46,7 @@ describe('of several instances of one license, one grants', () => {
 
     for (const server of cluster.servers) {
       expect(await rivalNotices(cluster, server)).toMatchObject([
-        { severity: 'critical', advice: expect.stringContaining('empty') },
+        { severity: 'critical', advice: expect.stringContaining('`lic repair primary --join secondary-2`') },
       ]);
       // One record for each rival, however often they meet.
       expect(await incidents(server)).toMatchObject([{ code: denied }, { code: denied }]);
@@ -53,11 +54,7 @@ describe('of several instances of one license, one grants', () => {
     expect(await cluster.status(cluster.server(1))).toMatchObject({ open: false });
 
     // The advice of the notice.
-    for (const rank of [1, 2]) {
-      cluster.server(rank).kill();
-      cluster.server(rank).disk.wipe();
-    }
-    await start(cluster, cluster.server(1), cluster.server(2));
+    for (const rank of [1, 2]) await rejoin(cluster, rank, 3);
     await cluster.run(quietMs + 2_000);
     expect(await cluster.status(cluster.server(3))).toMatchObject({ degraded: false, open: true, notices: [] });
   });

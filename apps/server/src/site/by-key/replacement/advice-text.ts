@@ -48,7 +48,8 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
       ];
     case 'emptyDataDirectory':
       return [
-        'The triad was recovered while this server was stopped, so its data no longer fits. If this lasts, stop this server,',
+        'The triad was recovered while this server was stopped, so its data no longer fits. If this lasts, run',
+        'the lic repair --join that lic status prints on this machine, which keeps a copy. If it prints none, stop this server,',
         'move the directories log and usage out of its data directory, and repeat this command.',
       ];
     case 'admit':

@@ -12,7 +12,7 @@ export type Advice =
   | { readonly kind: 'recover'; readonly on: string }
   /** The replaced server can't leave while another voter is down. If that one is lost, stop the replaced one. */
   | { readonly kind: 'exchangeStalled'; readonly leaving: string; readonly down: string }
-  /** This machine's server has missed a recovery, and can join only with an empty data directory. */
+  /** This machine's server has missed a recovery, and has to give up its data. */
   | { readonly kind: 'emptyDataDirectory' }
   /** Run `lic license admit` for each key in this order, on one of these servers. */
   | { readonly kind: 'admit'; readonly keys: readonly string[]; readonly on: readonly string[] }

@@ -1,0 +1,77 @@
+// The advice for servers that return after a recovery, and `lic repair --join`.
+import { Cluster } from '@lic/simulator';
+import { expect, it } from 'vitest';
+import { ClusterTerminal } from './cluster-terminal.ts';
+import { follow, notChosen } from './follow.ts';
+
+/** A triad whose third server was recovered while the others were down, and a terminal on each machine. */
+async function recoveredSite() {
+  const cluster = await Cluster.start({ settings: { leaseMs: 2_000 } });
+  const terminalOn = (rank: number) => ClusterTerminal.withToken(cluster, cluster.server(rank), cluster.servers);
+  const [first, second] = [await terminalOn(1), await terminalOn(2)];
+  const third = await ClusterTerminal.withToken(cluster, cluster.server(3));
+  await cluster.run(500);
+  for (const rank of [1, 2]) cluster.server(rank).kill();
+  await cluster.run(3_000);
+  expect(await third.lic('recover', '--yes')).toMatchObject({ code: 0 });
+  await cluster.run(5_000);
+  return {
+    first,
+    second,
+    third,
+    start: (...ranks: readonly number[]) =>
+      cluster.during(Promise.all(ranks.map((rank) => cluster.server(rank).start()))).then(() => cluster.run(3_000)),
+    async [Symbol.asyncDispose]() {
+      for (const terminal of [first, second, third]) await terminal[Symbol.asyncDispose]();
+    },
+  };
+}
+
+it('servers that have missed a recovery are started and rejoin, one at a time', async () => {
+  await using site = await recoveredSite();
+  const { first, second, third, start } = site;
+  expect((await third.lic('status')).stdout).not.toContain('catches up');
+  const notRunning = { code: 1, stderr: expect.stringContaining('No server called primary answers') };
+  expect(await first.lic('repair', 'primary', '--join', 'secondary-2')).toMatchObject(notRunning);
+
+  await start(1);
+  await follow(third, 'LINK_REFUSED', {
+    'lic repair primary --join secondary-2': { on: first, asksFirst: true, shows: /log-aside-.*records-aside-/ },
+  });
+  await follow(third, 'SERVER_LOST', {
+    'lic repair secondary-1 --join': { on: second, before: () => start(2), asksFirst: true },
+  });
+  await third.untilStatus(/^In sync/);
+});
+
+it('a second instance gives way to the recovered one', async () => {
+  await using site = await recoveredSite();
+  const { first, second, third, start } = site;
+  await start(1, 2);
+  await third.untilStatus(/^More than one instance/);
+  const preview = await first.lic('repair', '1', '--join', '3', '--json');
+  expect(preview).toMatchObject({ code: 2, stderr: expect.stringContaining('on primary that secondary-2 lacks') });
+  expect(JSON.parse(preview.stdout)).toMatchObject({ code: 'NOT_CONFIRMED', givenUp: { unknown: [] } });
+  const withoutItsToken = await second.lic('repair', 'primary', '--join', 'secondary-2', '--yes');
+  expect(withoutItsToken).toMatchObject({ code: 1, stderr: expect.stringContaining('UNAUTHORIZED') });
+  expect(await first.lic('repair', '--join', 'secondary-2')).toMatchObject({ code: 2 });
+
+  await follow(third, 'OTHER_INSTANCE', {
+    'lic repair primary --join secondary-2': { on: first, asksFirst: true },
+    'lic repair secondary-1 --join secondary-2': { on: second, asksFirst: true },
+    'lic repair secondary-2 --join primary': notChosen,
+  });
+  await third.untilStatus(/^In sync/);
+});
+
+it('the recovered server gives way to the second instance', async () => {
+  await using site = await recoveredSite();
+  const { first, third, start } = site;
+  await start(1, 2);
+  await follow(first, 'OTHER_INSTANCE', {
+    'lic repair primary --join secondary-2': notChosen,
+    'lic repair secondary-1 --join secondary-2': notChosen,
+    'lic repair secondary-2 --join primary': { on: third, asksFirst: true, shows: 'That instance yields' },
+  });
+  await first.untilStatus(/^In sync/);
+});

@@ -1,0 +1,122 @@
+import { parseUsageLine } from '@lic/core';
+import { errorMessage } from '@lic/interfaces';
+import type { VerbResult } from '@lic/protocol/api';
+import type { ServerContext } from '../../cluster/replica/context.ts';
+import type { UsageRecorder } from '../../usage/usage-recorder.ts';
+import type { RejoinTarget } from './rejoin-target.ts';
+import { type Excerpt, seatsText, shownMax, UnsharedRecords } from './unshared-records.ts';
+
+export interface RejoinPreviewParts
+  extends Pick<ServerContext, 'self' | 'ledger' | 'license' | 'roster' | 'status' | 'comparisons'> {
+  readonly usage: Pick<UsageRecorder, 'read'> | undefined;
+}
+
+type GivenUp = NonNullable<VerbResult<'rejoin'>['givenUp']>;
+
+/** The most records that a preview reads, so that it answers within the command's timeout. */
+const readRecordsMax = 250_000;
+/** The most grants that a preview counts, since the server does nothing else meanwhile. */
+const countedGrantsMax = 50_000;
+
+/** Finds what a server would give up by joining the target's instance. Changes nothing. */
+export async function findGivenUp(parts: RejoinPreviewParts, { server: other }: RejoinTarget): Promise<GivenUp> {
+  const { self, license, roster, status, comparisons } = parts;
+  const own = roster.nameOf(self);
+  const unshared = new UnsharedRecords((file) => license.readLicense(file).id);
+  const unknown: string[] = [];
+  const fork = await comparisons.compareWith(other.id);
+  if (fork === undefined) {
+    unknown.push(
+      `The usage records of ${own} and ${other.name} could not be compared, so only held seats are listed. That needs usage files on both, a connection from ${own} to ${other.name}, and a version with --join on both.`,
+    );
+  } else {
+    if (!fork.isShared)
+      unknown.push(`One side has deleted the usage records up to ${fork.low}, so only later ones were compared.`);
+    unknown.push(...(await readUnshared(parts, fork.low + 1, unshared)));
+  }
+  const { state } = status.view();
+  if (state !== 'in-control' && state !== 'standby')
+    unknown.push(
+      `${own} has no quorum, so it may not know the last changes on its side. Read this list for each of that side's servers.`,
+    );
+  const seats = heldSeats(parts);
+  if (seats.count === countedGrantsMax) unknown.push(`Only the first ${countedGrantsMax} held seats were counted.`);
+  const sharedRecords = fork?.isShared === true ? fork.low : null;
+  return { sharedRecords, seats, ...unshared.lists(), unknown };
+}
+
+/** Returns a sentence if records are left unread. */
+async function readUnshared(
+  { usage }: RejoinPreviewParts,
+  from: number,
+  unshared: UnsharedRecords,
+): Promise<readonly string[]> {
+  let next = from;
+  try {
+    for (;;) {
+      const page = await usage?.read(next);
+      if (page === undefined || next > page.records) return [];
+      if (page.lines.length === 0 || next - from >= readRecordsMax)
+        return [`Usage records ${next} to ${page.records} were not read. They will be in the copy.`];
+      for (const line of page.lines) {
+        const record = parseUsageLine(line);
+        if (record !== undefined) unshared.add(record);
+      }
+      next += page.lines.length;
+    }
+  } catch (error) {
+    return [`The usage records from ${next} on can't be read: ${errorMessage(error)}`];
+  }
+}
+
+function heldSeats({ ledger }: RejoinPreviewParts): Excerpt {
+  const first: string[] = [];
+  let count = 0;
+  for (const grant of ledger.grants()) {
+    // The grants of sessions come first.
+    if (grant.state === 'lingering' || grant.state === 'borrowed' || count === countedGrantsMax) break;
+    if (++count <= shownMax) first.push(seatsText(grant));
+  }
+  return { count, first };
+}
+
+const sections = [
+  [
+    'seats',
+    'Held seats',
+    'They end, unless the other side knows their sessions too. Tell these users to save their work, and to check out again.',
+  ],
+  ['borrows', 'Borrows', 'They stay usable, but count as free until each user runs `lic borrow FEATURE --present`.'],
+  [
+    'consumed',
+    'Consumed units',
+    'They count as unused again. Keep the copy of the usage files for your vendor, or charge them again with `lic consume`.',
+  ],
+  ['licenses', 'Changes to licenses', 'Repeat them afterwards with `lic license add` or `lic reload`.'],
+  [
+    'policy',
+    'Changes to the policy',
+    'Repeat the last one afterwards with `lic policy apply`. Its record has the text.',
+  ],
+  [
+    'administrators',
+    'Changes to administrators',
+    'Repeat them afterwards with `lic admin add` and `lic admin remove`. Until then, a removed administrator has access again.',
+  ],
+  ['users', 'Changes to named users and personal keys', 'Repeat them afterwards with `lic name` and `lic user`.'],
+] as const;
+
+/** The lists for people, each with what to do about it. */
+export function givenUpLines(givenUp: GivenUp, { server, join }: Record<'server' | 'join', string>): string[] {
+  const lists = sections.flatMap(([key, title, advice]) => {
+    const { count, first } = givenUp[key];
+    if (count === 0) return [];
+    const more = count > first.length ? [`and ${count - first.length} more`] : [];
+    return [`${title} (${count}):`, ...[...first, ...more].map((entry) => `  - ${entry}`), `  ${advice}`];
+  });
+  const heading =
+    lists.length > 0
+      ? `Nothing is merged. This is what the side of ${server} gives up:`
+      : `No seats, borrows, consumed units or changes were found on ${server} that ${join} lacks.`;
+  return [heading, ...lists, ...givenUp.unknown.map((sentence) => `Note: ${sentence}`)];
+}

@@ -1,0 +1,36 @@
+import type { UsageLine } from '@lic/core';
+import { expect, it } from 'vitest';
+import { shownMax, UnsharedRecords } from './unshared-records.ts';
+
+function listsOf(...records: readonly object[]) {
+  const unshared = new UnsharedRecords((file) => file);
+  for (const [at, record] of records.entries()) unshared.add({ n: at + 1, at: 'noon', ...record } as UsageLine);
+  return unshared.lists();
+}
+
+const seats = { user: 'ann', host: 'desk', feature: 'cad', version: '1.0', count: 2 };
+
+it('leaves out borrows that have ended, and units that were given back', () => {
+  const { borrows, consumed } = listsOf(
+    { kind: 'borrowed', grant: 'b1', until: 'Monday', ...seats },
+    { kind: 'borrowed', grant: 'b2', until: 'Friday', ...seats },
+    { kind: 'borrowEnded', grant: 'b1', ...seats },
+    { kind: 'consumed', ...seats, count: 7 },
+    { kind: 'unconsumed', ...seats },
+  );
+  expect(borrows).toEqual({ count: 1, first: ['ann on desk: 2 of cad 1.0, until Friday'] });
+  expect(consumed).toEqual({ count: 1, first: ['cad 1.0: 5'] });
+});
+
+it('counts all entries, and shows only the first', () => {
+  const many = Array.from({ length: 1_000 }, (_, at) => [
+    { kind: 'borrowed', grant: `b${at}`, until: 'Monday', ...seats },
+    { kind: 'consumed', ...seats, feature: `f${at}` },
+    { kind: 'license', files: ['one'] },
+    { kind: 'policy' },
+    { kind: 'administrator', name: `a${at}` },
+    { kind: 'personalKey', user: `u${at}`, change: 'added' },
+  ]);
+  for (const { count, first } of Object.values(listsOf(...many.flat())))
+    expect([count, first.length]).toEqual([1_000, shownMax]);
+});

@@ -1,0 +1,96 @@
+import type { UsageLine } from '@lic/core';
+
+/** The most entries that a list shows. */
+export const shownMax = 20;
+
+/** The first entries of a list, and its length. */
+export interface Excerpt {
+  count: number;
+  first: string[];
+}
+
+type ChangeList = 'licenses' | 'policy' | 'administrators' | 'users';
+
+/** Sums up the usage records that only one of two instances has. */
+export class UnsharedRecords {
+  readonly #licenseIdOf: (file: string) => string;
+  /** By the borrow's id. */
+  readonly #borrows = new Map<string, string>();
+  /** By feature and version. */
+  readonly #units = new Map<string, number>();
+  readonly #changes: Record<ChangeList, Excerpt> = {
+    licenses: { count: 0, first: [] },
+    policy: { count: 0, first: [] },
+    administrators: { count: 0, first: [] },
+    users: { count: 0, first: [] },
+  };
+
+  constructor(licenseIdOf: (file: string) => string) {
+    this.#licenseIdOf = licenseIdOf;
+  }
+
+  /** Takes the next record. */
+  add(record: UsageLine): void {
+    switch (record.kind) {
+      case 'borrowed':
+        this.#borrows.set(record.grant, `${seatsText(record)}, until ${record.until}`);
+        return;
+      case 'borrowEnded':
+        this.#borrows.delete(record.grant);
+        return;
+      case 'consumed':
+      case 'unconsumed': {
+        const pool = `${record.feature} ${record.version}`;
+        const units = record.kind === 'consumed' ? record.count : -record.count;
+        this.#units.set(pool, (this.#units.get(pool) ?? 0) + units);
+        return;
+      }
+      case 'license': {
+        const more = record.files.length > shownMax ? ` and ${record.files.length - shownMax} more` : '';
+        const ids = record.files.slice(0, shownMax).map(this.#licenseIdOf);
+        this.#change('licenses', record, `the active licenses became ${ids.join(', ')}${more}`);
+        return;
+      }
+      case 'policy':
+        this.#change('policy', record, 'a policy was applied');
+        return;
+      case 'administrator': {
+        const what = record.role === undefined ? 'was removed' : `got the role ${record.role}`;
+        this.#change('administrators', record, `${record.name} ${what}`);
+        return;
+      }
+      case 'seatNamed':
+        this.#change('users', record, `${record.user} got a named seat of ${record.feature}`);
+        return;
+      case 'seatFreed':
+        this.#change('users', record, `${record.user} lost a named seat of ${record.feature}`);
+        return;
+      case 'personalKey':
+        this.#change('users', record, `the personal key of ${record.user} was ${record.change}`);
+        return;
+      default:
+        return;
+    }
+  }
+
+  lists(): Record<ChangeList | 'borrows' | 'consumed', Excerpt> {
+    const consumed = [...this.#units].flatMap(([pool, units]) => (units > 0 ? `${pool}: ${units}` : []));
+    return { borrows: excerptOf([...this.#borrows.values()]), consumed: excerptOf(consumed), ...this.#changes };
+  }
+
+  #change(list: ChangeList, { n, at }: UsageLine, text: string): void {
+    const excerpt = this.#changes[list];
+    if (++excerpt.count <= shownMax) excerpt.first.push(`${text} (record ${n}, ${at})`);
+  }
+}
+
+/** The seats of a grant or borrow, with their holder. */
+export function seatsText(
+  seats: Readonly<Record<'user' | 'host' | 'feature' | 'version', string> & { count: number }>,
+): string {
+  return `${seats.user} on ${seats.host}: ${seats.count} of ${seats.feature} ${seats.version}`;
+}
+
+function excerptOf(texts: readonly string[]): Excerpt {
+  return { count: texts.length, first: texts.slice(0, shownMax) };
+}

@@ -1,0 +1,73 @@
+import type { PeerId } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
+import { markOf } from '../../usage/usage-mark.ts';
+import type { UsageRecorder } from '../../usage/usage-recorder.ts';
+import type { AskMarks, RecordExchange, RecordMark } from '../peers/rival-exchange.ts';
+import type { ServerContext } from '../replica/context.ts';
+import { beginSearch, type ForkSearch, narrowed, nextNumbers } from './fork-search.ts';
+
+export interface RecordComparisonsParts extends Pick<ServerContext, 'runtime' | 'timing' | 'ledger' | 'status'> {
+  readonly usage: () => Pick<UsageRecorder, 'read' | 'hashOf' | 'open'> | undefined;
+}
+
+/** The longest time for a comparison, ms. It includes the wait for the next dial. */
+const compareMsMax = 5_000;
+
+/** Compares this server's usage record with that of another instance, in their meetings. Only hashes are exchanged. */
+export class RecordComparisons implements RecordExchange {
+  readonly #parts: RecordComparisonsParts;
+  readonly #running = new Set<{ readonly peer: PeerId; search: ForkSearch }>();
+
+  constructor(parts: RecordComparisonsParts) {
+    this.#parts = parts;
+  }
+
+  /** The finished search; undefined if this server has no usage files to read, or the peer has not answered in time. */
+  async compareWith(peer: PeerId): Promise<ForkSearch | undefined> {
+    const { runtime, timing, usage } = this.#parts;
+    const own = await usage()
+      ?.open()
+      .catch(() => undefined);
+    if (own === undefined) return undefined;
+    const comparison = { peer, search: beginSearch(own) };
+    const isFinished = (): boolean => nextNumbers(comparison.search).length === 0;
+    const untilMs = runtime.monotonic() + compareMsMax;
+    this.#running.add(comparison);
+    while (!isFinished() && runtime.monotonic() < untilMs) await sleep(runtime, timing.roundMs);
+    this.#running.delete(comparison);
+    return isFinished() ? comparison.search : undefined;
+  }
+
+  async ask(peer: PeerId, askMarks: AskMarks): Promise<void> {
+    for (const comparison of this.#running) {
+      while (comparison.peer === peer) {
+        const { search } = comparison;
+        const numbers = nextNumbers(search);
+        if (numbers.length === 0) break;
+        const theirs = await askMarks(numbers);
+        const compared = numbers.map(async (n, at) => ({ n, mine: await this.#markInFiles(n), theirs: theirs[at]! }));
+        comparison.search = narrowed(search, await Promise.all(compared));
+        if (comparison.search === search) return;
+      }
+    }
+  }
+
+  /** A server that is catching up would report records as absent that its instance has. */
+  marksOf(numbers: readonly number[]): Promise<readonly RecordMark[]> {
+    const { ledger, status, usage } = this.#parts;
+    const { state } = status.view();
+    const markOfInstance = async (n: number): Promise<RecordMark> => {
+      if (state !== 'in-control' && state !== 'standby') return 'later';
+      if (n > ledger.usage().records) return 'absent';
+      const hash = await usage()?.hashOf(n);
+      return hash === null ? 'deleted' : (hash ?? 'later');
+    };
+    return Promise.all(numbers.map(markOfInstance));
+  }
+
+  /** Without a quorum, the files may be ahead of the ledger. */
+  async #markInFiles(n: number): Promise<RecordMark> {
+    const mark = markOf((await this.#parts.usage()?.read(n))?.lines[0] ?? '');
+    return mark?.records === n ? mark.hash : 'deleted';
+  }
+}
