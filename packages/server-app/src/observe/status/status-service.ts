@@ -302,6 +302,8 @@ export class StatusService {
       ...one,
       advice: this.#parts.adviceOnLog?.(one, states) ?? one.advice,
     }));
+    // The public report finds the details of a sentence by its words.
+    const adviceById = new Map(details.map(({ id, advice }) => [id, advice]));
     return {
       quorum: isFresh,
       stale: !isFresh,
@@ -321,7 +323,7 @@ export class StatusService {
       grants,
       grantsCut: summary.grants > grants.length,
       sessions: summary.sessions,
-      notices: notices.map(noticeLine),
+      notices: notices.map((one) => noticeLine({ ...one, advice: adviceById.get(one.id) ?? one.advice })),
       noticeDetails: withAcknowledgements(details, ledger.acknowledgements()),
     };
   }
