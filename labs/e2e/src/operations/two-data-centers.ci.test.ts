@@ -54,8 +54,8 @@ async function bringBackSiteA({ ash, birch, cedar }: TwoPlusOne, warning: string
 it.concurrent('with a witness, the loss of either site needs no action', { timeout }, async ({ expect }) => {
   await using triad = await TriadUnderTest.startServers({ features, names: ['ash', 'birch', 'willow'] });
   const witness = await shellOn(triad, 'willow');
+  await witness.run('witness');
   await witness.untilStatus(/^In sync/);
-  expect((await witness.run('witness')).stdout).toMatch(/^In sync/m);
   await using users = new CompetingUsers(triad, 'compare');
   const addUsers = (count: number): void => users.add(count, () => ['willow']);
   addUsers(2);
