@@ -48,10 +48,10 @@ export class ServerShell {
     return { code: 0, stdout: '', stderr: '' };
   }
 
-  /** `systemctl` returns when the server is ready. */
+  /** `systemctl` returns when the server is ready. Until it answers, the status has its address in place of its name. */
   async #startService(): Promise<void> {
     this.#triad.startServer(this.#name);
-    await this.untilStatus(/^RANK /m);
+    await this.untilStatus(new RegExp(`^\\d +${this.#name} `, 'm'));
   }
 
   /** The variables that the commands export are saved in a file, for the next commands. */

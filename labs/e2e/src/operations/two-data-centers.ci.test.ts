@@ -7,13 +7,18 @@ import { block, named } from './page.ts';
 import { ServerShell } from './server-shell.ts';
 
 const seats = 4;
-const features = [{ name: 'compare', version: '1.0', count: seats, leaseSeconds: 10 }];
+const terms = { version: '1.0', leaseSeconds: 10 };
+const features = [
+  { name: 'compare', ...terms, count: seats },
+  { name: 'merge', ...terms, count: 1, borrow: { longestSeconds: 7200, countMax: 1 } },
+  { name: 'pages', version: '1.0', count: 100, metered: 'once' },
+];
 const timeout = 240_000;
 
 type TwoPlusOne = Readonly<Record<'ash' | 'birch' | 'cedar', ServerShell>>;
 
 const startTwoPlusOne = (): Promise<TriadUnderTest> =>
-  TriadUnderTest.startServers({ features, names: ['ash', 'birch', 'cedar'] });
+  TriadUnderTest.startServers({ features, names: ['ash', 'birch', 'cedar'], settings: { lease: '10s' } });
 
 async function shellOn(triad: TriadUnderTest, name: string): Promise<ServerShell> {
   const shell = new ServerShell(triad, name);
@@ -35,20 +40,25 @@ const commandsIn = (warning: string): readonly string[] => warning.match(/(?<=^ 
 const untilHeld = (users: CompetingUsers, count: number): Promise<unknown> =>
   until(`${count} held seats`, () => users.held >= count, { seen: () => users.grants.map(({ state }) => state) });
 
-/** "Site A returns". For birch, it types the command that the recovery has printed. */
-async function bringBackSiteA({ ash, birch, cedar }: TwoPlusOne, warning: string, expect: ExpectStatic): Promise<void> {
+/** "Site A returns". For birch, it types the command that the recovery has printed. Returns ash's preview. */
+async function bringBackSiteA(
+  { ash, birch, cedar }: TwoPlusOne,
+  warning: string,
+  expect: ExpectStatic,
+): Promise<string> {
   const [, rejoinAsh, rejoinBirch = ''] = commandsIn(warning);
   expect(rejoinAsh).toBe(block('preview-ash').trim());
 
   await ash.run('start-again');
-  await ash.run('preview-ash', 2);
+  const preview = await ash.run('preview-ash', 2);
   await ash.run('rejoin-ash');
   await ash.untilStatus(/^Degraded: /);
 
   await birch.run('start-again');
-  await birch.type(rejoinBirch, 2);
+  await birch.type(named('lic repair SERVER --join OTHER', { SERVER: 'birch', OTHER: 'cedar' }), 2);
   await birch.type(`${rejoinBirch} --yes`);
   await cedar.untilStatus(/^In sync/);
+  return preview.stderr;
 }
 
 it.concurrent('with a witness, the loss of either site needs no action', { timeout }, async ({ expect }) => {
@@ -83,8 +93,9 @@ it.concurrent('site A is lost with seats that cedar does not know, and returns',
   await untilHeld(users, 1);
   await triad.agreed();
 
-  // Site A's users take the other seats while cedar is down. They can't reach cedar, so only their leases stop them.
   await triad.stopServer('cedar');
+  await ash.type('lic borrow merge --for 1h; lic consume pages');
+  // Site A's users take the other seats. They can't reach cedar, so only their leases stop them.
   let cutOffFromA = ['cedar'];
   users.add(seats - 1, () => cutOffFromA);
   await untilHeld(users, seats);
@@ -102,7 +113,10 @@ it.concurrent('site A is lost with seats that cedar does not know, and returns',
   await until('cedar to grant the seats of site A anew', () => users.grants.length >= 2 * seats - 1);
 
   cutOffFromA = [];
-  await bringBackSiteA(shells, warning, expect);
+  const givenUp = await bringBackSiteA(shells, warning, expect);
+  expect(givenUp).toMatch(/^Borrows \(1\):.*`lic borrow FEATURE --present`.*^Consumed units \(1\):.*`lic consume`/ms);
+  await ash.type(`lic borrow merge --present; ${named('lic consume')} pages`);
+  expect((await triad.status()).pools).toMatchObject([{ feature: 'compare' }, { borrowed: 1 }, { inUse: 1 }]);
   const [known, ...unknown] = users.grants.slice(0, seats);
   await until("site A's users to learn of the recovery", () => unknown.every(({ ended }) => ended !== undefined));
   await untilHeld(users, seats);
@@ -118,7 +132,7 @@ it.concurrent('site A is shut down as planned, and returns', { timeout }, async 
   users.add(seats - 1);
   await untilHeld(users, seats - 1);
 
-  await cedar.untilStatus(/^In sync/);
+  await cedar.untilStatus(/^In sync: ash /);
   await cedar.run('take-control');
   for (const server of [ash, birch]) await server.type(named('sudo systemctl disable --now lic'));
   users.add(2);
