@@ -308,6 +308,8 @@ export class UsageRecorder {
     const fetched = await fetchMissing(this.#directory, this.#peers);
     const isAlone = this.#peers.others().length === 0;
     if (fetched === 'changed') {
+      // The log can't replay these records, and the peers may be lost before the next snapshot syncs them.
+      this.#toSync = Math.max(this.#toSync, wanted - 1);
       this.#asked = 0;
       return true;
     }

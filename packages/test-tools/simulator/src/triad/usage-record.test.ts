@@ -76,6 +76,22 @@ describe('the usage record of a triad', () => {
     expect(after).toEqual(await usageFilesOf(cluster.server(1)));
   });
 
+  it('keeps fetched records through a power cut, because the others may be lost by then', {
+    tags: 'slow',
+  }, async () => {
+    const cluster = await Cluster.start({ raft });
+    await work(cluster, 15);
+    const emptied = cluster.server(3);
+    emptied.kill();
+    emptied.disk.wipe();
+    await cluster.during(emptied.start());
+    const record = await whole(cluster);
+    for (const server of cluster.servers) server.kill({ lose: 'all-unsynced' });
+    await cluster.during(emptied.start());
+    // Its log replays the later records, but begins after this one.
+    expect(linesOf(await recordOf(emptied))[0]).toEqual(linesOf(record)[0]);
+  });
+
   it('has each grant and its end once, whichever server dies', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ raft });
     for (let times = 0; times < 2; times++) {
