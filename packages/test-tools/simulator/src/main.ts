@@ -4,13 +4,14 @@ import { join } from 'node:path';
 import { runtime } from '@lic/runtime';
 import { historyText } from './history/history-record.ts';
 import { type Command, parseCommand, usage } from './seeds/command-line.ts';
-import { failureLines, inSyncLines, isWorkloadTooWeak, summaryLines, workloadLines } from './seeds/report.ts';
+import { failureLines, familyLines, isWorkloadTooWeak, summaryLines, workloadLines } from './seeds/report.ts';
 import { type SearchResult, search } from './seeds/search.ts';
 import { seedPool } from './seeds/seed-pool.ts';
-import { work, workerArgument } from './seeds/seed-worker.ts';
+import { type Family, work, workerArgument } from './seeds/seed-worker.ts';
 import { addResult, noSeeds, runSchedule, type SeedResult } from './seeds/seeds.ts';
 import { shrink } from './seeds/shrink.ts';
 import { generateSchedule, parseSchedule, type Schedule } from './simulation/schedule.ts';
+import { missedSiteLossPaths } from './site-loss/paths.ts';
 
 /** The directory for shrunk schedules, relative to the working directory. */
 const failuresDirectory = 'sim-failures';
@@ -26,7 +27,7 @@ const jobsOf = ({ jobs }: Command): number => jobs ?? availableParallelism();
 
 /** Runs seeds until one fails. */
 async function simulate(command: Command): Promise<number> {
-  const { json, seeds, inSync } = command;
+  const { json, seeds, family } = command;
   const firstSeed = command.firstSeed ?? generateSeed();
   const jobs = Math.min(jobsOf(command), seeds);
   if (!json) print(`seeds from ${firstSeed} on, ${jobs === 1 ? 'one process' : `${jobs} processes`}`);
@@ -35,10 +36,11 @@ async function simulate(command: Command): Promise<number> {
   try {
     const { outcome, failure } = await search(pool, { ...command, firstSeed, jobs });
     if (json) print(JSON.stringify({ firstSeed, ...outcome }));
-    else if (inSync) printInSync({ outcome, failure }, runtime.monotonic() - beganMs);
+    else if (family !== undefined) printFamily(family, { outcome, failure }, runtime.monotonic() - beganMs);
     else printSearch({ outcome, failure }, runtime.monotonic() - beganMs);
     if (failure !== undefined) return 1;
-    return !inSync && isWorkloadTooWeak(outcome) ? 1 : 0;
+    if (family === 'site-loss') return missedSiteLossPaths(outcome).length > 0 ? 1 : 0;
+    return family === undefined && isWorkloadTooWeak(outcome) ? 1 : 0;
   } finally {
     pool.close();
   }
@@ -52,9 +54,10 @@ function printSearch({ outcome, failure }: SearchResult, wallMs: number): void {
   print(...summaryLines(outcome, wallMs), ...workloadLines(outcome));
 }
 
-function printInSync({ outcome, failure }: SearchResult, wallMs: number): void {
-  if (failure !== undefined) print(...failureLines(failure, `npm run sim -- --in-sync --seed ${failure.seed}`), '');
-  print(...inSyncLines(outcome, wallMs));
+function printFamily(family: Family, { outcome, failure }: SearchResult, wallMs: number): void {
+  if (failure !== undefined) print(...failureLines(failure, `npm run sim -- --${family} --seed ${failure.seed}`), '');
+  print(...familyLines(outcome, wallMs));
+  if (family === 'site-loss') for (const path of missedSiteLossPaths(outcome)) print(`NEVER REACHED: ${path}`);
 }
 
 /** Runs one schedule, and shrinks it on request. */
@@ -122,7 +125,7 @@ async function main(): Promise<number> {
     return 2;
   }
   if (command.plantedBugs) return plant(command);
-  if (command.inSync) return simulate(command);
+  if (command.family !== undefined) return simulate(command);
   if (command.schedule !== undefined)
     return simulateOne(command, parseSchedule(readFileSync(command.schedule, 'utf8')));
   if (command.firstSeed !== undefined && command.seeds === 1)

@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto';
 import { runtime } from '@lic/runtime';
 import { generatedInput } from '@lic/testkit';
 import { afterAll, expect, it } from 'vitest';
-import { inSyncLines } from '../seeds/report.ts';
+import { familyLines } from '../seeds/report.ts';
 import { addResult, noSeeds } from '../seeds/seeds.ts';
 import { playInSync } from './play.ts';
 import { generateScenario } from './scenario.ts';
@@ -12,7 +12,7 @@ const { seed: first, numRuns } = generatedInput({ ...defaults, ...process.env },
 const beganMs = runtime.monotonic();
 let outcome = noSeeds;
 
-afterAll(() => void process.stdout.write(`${inSyncLines(outcome, runtime.monotonic() - beganMs).join('\n')}\n`));
+afterAll(() => void process.stdout.write(`${familyLines(outcome, runtime.monotonic() - beganMs).join('\n')}\n`));
 
 it.for(Array.from({ length: numRuns }, (_, at) => first + at))('the status keeps its word, seed %i', async (seed) => {
   const result = await playInSync(generateScenario(seed), 80);

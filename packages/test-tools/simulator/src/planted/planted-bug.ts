@@ -1,4 +1,5 @@
 import type { BrokenPromise } from '../checks/violation.ts';
+import type { Family } from '../seeds/seed-worker.ts';
 import type { Focus } from './focus.ts';
 
 /** A change of one source file: `find` must occur in it exactly once. */
@@ -19,6 +20,8 @@ export interface PlantedBug {
   readonly what: string;
   /** The bug counts as found only if one of these checks fails. */
   readonly breaks: readonly BrokenPromise[];
+  /** The search that finds it. Default: the one whose seeds generate schedules. */
+  readonly family?: Family;
   /** Default: whatever the seed has generated. */
   readonly focus?: Focus;
   readonly patches: readonly SourcePatch[];

@@ -4,6 +4,7 @@ import { electionBugs } from './bugs/election-bugs.ts';
 import { ledgerBugs } from './bugs/ledger-bugs.ts';
 import { meterBugs } from './bugs/meter-bugs.ts';
 import { policyBugs } from './bugs/policy-bugs.ts';
+import { recoveryBugs } from './bugs/recovery-bugs.ts';
 import { replicationBugs } from './bugs/replication-bugs.ts';
 import { sessionBugs } from './bugs/session-bugs.ts';
 import { storageBugs } from './bugs/storage-bugs.ts';
@@ -20,4 +21,5 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...meterBugs,
   ...policyBugs,
   ...coverageBugs,
+  ...recoveryBugs,
 ];

@@ -2,6 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type SeedPool, seedPool } from '../seeds/seed-pool.ts';
+import type { WorkerTask } from '../seeds/seed-worker.ts';
 import { focusedSchedule } from './focus.ts';
 import { noBug, type PlantedBug } from './planted-bug.ts';
 import { bundleWith } from './planted-bundle.ts';
@@ -45,7 +46,7 @@ export async function searchFor(
     pool = seedPool(1, await bundleWith(bug, directory));
     for (let tried = 1; tried <= seeds; tried++) {
       const seed = firstSeed + tried - 1;
-      const task = { seed, seconds, traceLines: 0, schedule: focusedSchedule(seed, seconds, bug.focus ?? {}) };
+      const task = taskOf(bug, seed, seconds);
       const { violation } = await pool.run(task);
       if (violation === undefined) continue;
       const without = (await healthy?.run(task))?.violation;
@@ -59,6 +60,11 @@ export async function searchFor(
     pool?.close();
     await rm(directory, { recursive: true });
   }
+}
+
+function taskOf({ family, focus = {} }: PlantedBug, seed: number, seconds: number): WorkerTask {
+  const task = { seed, seconds, traceLines: 0 };
+  return family === undefined ? { ...task, schedule: focusedSchedule(seed, seconds, focus) } : { ...task, family };
 }
 
 /** Searches for several bugs in parallel, and calls `onOutcome` with each result. */

@@ -72,4 +72,8 @@ export const plantedSeeds: Readonly<Record<string, RecordedSeed>> = {
   'policy-widens': { seed: 1, seconds: 8, seeds: 1, promise: 'rules' },
   'license-not-fetched': { seed: 1, seconds: 8, seeds: 1, promise: 'C1' },
   'clock-without-tolerance': { seed: 1, seconds: 8, seeds: 1, promise: 'C1' },
+  'wait-follows-license': { seed: 7, seconds: 20, seeds: 1, promise: 'I3' },
+  'single-wait-shortened': { seed: 119, seconds: 20, seeds: 1, promise: 'I3' },
+  'closed-suite-ignored': { seed: 10, seconds: 20, seeds: 1, promise: 'I3' },
+  'running-wait-forgotten': { seed: 60, seconds: 20, seeds: 1, promise: 'I3' },
 };

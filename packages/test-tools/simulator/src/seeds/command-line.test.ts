@@ -16,6 +16,7 @@ it.each([
   [['--jobs', 'many'], '--jobs must be a whole number from 1, got "many"'],
   [['--for', '110'], '--for must be a time such as 110s or 2m, got "110"'],
   [['--in-sync', '--seed', '1', '--shrink'], "--in-sync can't be combined with --shrink"],
+  [['--in-sync', '--site-loss'], "--in-sync can't be combined with --site-loss"],
   [['--shrink'], '--history and --shrink are about one run'],
   [['--seed', '1', '--seeds', '2', '--history', 'file'], '--history and --shrink are about one run'],
 ] as const)('refuses %j', (args, message) => {

@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util';
+import { type Family, families } from './seed-worker.ts';
 
 /** The options of the command line. */
 export interface Command {
@@ -18,8 +19,8 @@ export interface Command {
   readonly shrink: boolean;
   /** The file for the clients' history. */
   readonly history: string | undefined;
-  /** Search for a false `In sync`. */
-  readonly inSync: boolean;
+  /** Undefined: the seeds generate schedules. */
+  readonly family: Family | undefined;
   readonly plantedBugs: boolean;
   /** Searches only for this planted bug. */
   readonly bug: string | undefined;
@@ -32,7 +33,8 @@ export interface Command {
 }
 
 export const usage = `npm run sim -- [--seeds N] [--seed S] [--seconds V] [--for T] [--jobs N] [--trace LINES] [--json]
-               [--schedule FILE] [--shrink] [--history FILE] [--in-sync] [--planted-bugs [--bug NAME] [--record]]
+               [--schedule FILE] [--shrink] [--history FILE] [--in-sync | --site-loss]
+               [--planted-bugs [--bug NAME] [--record]]
 
   --seeds N        run N seeds, from S on (default 50; 1 with --seed)
   --seed S         the first seed (default: drawn, and printed)
@@ -45,6 +47,7 @@ export const usage = `npm run sim -- [--seeds N] [--seed S] [--seconds V] [--for
   --shrink         if the run fails, look for the smallest schedule that breaks the same promise, and write it to a file
   --history FILE   for one seed or schedule: write the clients' calls and outcomes as JSON Lines
   --in-sync        search for a false "In sync": lasting conditions, then the loss of a server
+  --site-loss      search for a doubled seat: the loss of two servers, a recovery, and their rejoin
   --planted-bugs   put known bugs into the sources, one by one, and require that each is found within N seeds (default 400)
   --bug NAME       with it: only this one
   --record         with --planted-bugs: record for the tests which seeds found them`;
@@ -70,13 +73,15 @@ export function parseCommand(args: readonly string[]): Command {
       bug: { type: 'string' },
       record: { type: 'boolean', default: false },
       'in-sync': { type: 'boolean', default: false },
+      'site-loss': { type: 'boolean', default: false },
       'planted-bugs': { type: 'boolean', default: false },
     },
   });
   const plantedBugs = values['planted-bugs'];
-  const inSync = values['in-sync'];
-  const unfit = scheduleOptions.find((name) => Boolean(values[name]));
-  if (inSync && unfit !== undefined) throw new RangeError(`--in-sync can't be combined with --${unfit}.`);
+  const [family, otherFamily] = families.filter((name) => values[name]);
+  const unfit = otherFamily ?? scheduleOptions.find((name) => Boolean(values[name]));
+  if (family !== undefined && unfit !== undefined)
+    throw new RangeError(`--${family} can't be combined with --${unfit}.`);
   const one = values.schedule !== undefined || (values.seed !== undefined && values.seeds === undefined);
   if (!one && (values.history !== undefined || values.shrink))
     throw new RangeError('--history and --shrink are about one run: name it with --seed or --schedule.');
@@ -93,7 +98,7 @@ export function parseCommand(args: readonly string[]): Command {
     schedule: values.schedule,
     shrink: values.shrink,
     history: values.history,
-    inSync,
+    family,
     plantedBugs,
     bug: values.bug,
     record: values.record,

@@ -21,12 +21,12 @@ export function summaryLines(outcome: SeedsOutcome, wallMs: number): readonly st
   ];
 }
 
-/** The summary of the search for a false `In sync`: the conditions, and how many seeds took each branch. */
-export function inSyncLines({ seeds, faults, rarePaths: branches }: SeedsOutcome, wallMs: number): readonly string[] {
+/** The summary of a family's seeds: what they imposed, and how often they took each branch. */
+export function familyLines({ seeds, faults, rarePaths: branches }: SeedsOutcome, wallMs: number): readonly string[] {
   const rows = Object.entries(branches).sort(([a], [b]) => (a < b ? -1 : 1));
   return [
     `${seeds} seeds in ${Math.round(wallMs / 1_000)} s`,
-    `conditions: ${countsLine(faults)}`,
+    `imposed: ${countsLine(faults)}`,
     ...rows.map(([branch, count]) => `${String(count).padStart(6)}  ${branch}`),
   ];
 }

@@ -1,5 +1,6 @@
 import { runtime } from '@lic/runtime';
 import type { SeedPool } from './seed-pool.ts';
+import type { Family } from './seed-worker.ts';
 import { addResult, noSeeds, type SeedResult, type SeedsOutcome } from './seeds.ts';
 
 /** Which seeds to run. */
@@ -12,8 +13,7 @@ export interface SearchOptions {
   readonly forMs: number | undefined;
   readonly jobs: number;
   readonly traceLines: number;
-  /** Whether to search for a false `In sync`. */
-  readonly inSync?: boolean;
+  readonly family?: Family | undefined;
 }
 
 /** The outcome of a search, with the result of the lowest seed that failed. */
@@ -27,7 +27,7 @@ export interface SearchResult {
  * the lowest one that failed don't count.
  */
 export async function search(pool: SeedPool, options: SearchOptions): Promise<SearchResult> {
-  const { firstSeed, seeds, seconds, forMs = Infinity, jobs, traceLines, inSync } = options;
+  const { firstSeed, seeds, seconds, forMs = Infinity, jobs, traceLines, family } = options;
   const beganMs = runtime.monotonic();
   const results = new Map<number, SeedResult>();
   let endSeed = firstSeed + seeds;
@@ -35,7 +35,7 @@ export async function search(pool: SeedPool, options: SearchOptions): Promise<Se
   const work = async (): Promise<void> => {
     while (nextSeed < endSeed && runtime.monotonic() - beganMs < forMs) {
       const seed = nextSeed++;
-      const result = await pool.run({ seed, seconds, traceLines, inSync });
+      const result = await pool.run({ seed, seconds, traceLines, family });
       results.set(seed, result);
       if (result.violation !== undefined) endSeed = Math.min(endSeed, seed + 1);
     }

@@ -1,15 +1,21 @@
 import { playInSync } from '../in-sync/play.ts';
 import { generateScenario } from '../in-sync/scenario.ts';
 import { generateSchedule, type Schedule } from '../simulation/schedule.ts';
+import { playSiteLoss } from '../site-loss/play.ts';
+import { generateScenario as generateSiteLoss } from '../site-loss/scenario.ts';
 import { runSchedule, type SeedResult } from './seeds.ts';
+
+/** The searches whose seeds generate a scenario of their own instead of a schedule. Each is an option of that name. */
+export const families = ['in-sync', 'site-loss'] as const;
+
+export type Family = (typeof families)[number];
 
 /** The task of a pool process: a seed, or a schedule. */
 export interface WorkerTask {
   readonly seed: number;
   readonly seconds: number;
   readonly traceLines: number;
-  /** Whether the seed belongs to the search for a false `In sync`. */
-  readonly inSync?: boolean | undefined;
+  readonly family?: Family | undefined;
   /** Replaces the schedule that the seed would generate. */
   readonly schedule?: Schedule;
 }
@@ -17,8 +23,9 @@ export interface WorkerTask {
 /** The argument that starts the program as a process of the pool. */
 export const workerArgument = '--worker';
 
-export function runTask({ seed, seconds, traceLines, inSync, schedule }: WorkerTask): Promise<SeedResult> {
-  if (inSync === true) return playInSync(generateScenario(seed), traceLines);
+export function runTask({ seed, seconds, traceLines, family, schedule }: WorkerTask): Promise<SeedResult> {
+  if (family === 'in-sync') return playInSync(generateScenario(seed), traceLines);
+  if (family === 'site-loss') return playSiteLoss(generateSiteLoss(seed), traceLines);
   return runSchedule(schedule ?? generateSchedule(seed, seconds), { traceLines });
 }
 

@@ -166,7 +166,8 @@ async function takeEverything(parts: RecoveryParts, client: Client, host: string
   return true;
 }
 
-function isOneState({ servers, newestIndex }: RecoveryParts): boolean {
+/** Whether all servers vote, have applied the newest entry, and have the same state. */
+export function isOneState({ servers, newestIndex }: Pick<RecoveryParts, 'servers' | 'newestIndex'>): boolean {
   // The newest entry may be internal to consensus.
   const places = new Set<string>();
   for (const server of servers) {

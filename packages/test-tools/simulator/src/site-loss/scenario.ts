@@ -1,0 +1,100 @@
+import { type SeededRandom, seededRandom } from '@lic/testkit';
+import type { Feature } from '../cluster/cluster-license.ts';
+import { generateFeatures, type LicenseChange, licenseChanges } from './licenses.ts';
+
+/** All servers of the instance but one stop, and that one is recovered. */
+export interface SiteLoss {
+  readonly kind: 'loss';
+  /** Whether the survivor is cut off first, so that it lacks what the others grant meanwhile. */
+  readonly isPartitioned: boolean;
+  /** A reload during the partition. */
+  readonly lostChange: LicenseChange | undefined;
+  /** Whether the lost site's users have a session that the survivor knows. */
+  readonly hasKnownSessions: boolean;
+}
+
+export type Step =
+  | SiteLoss
+  | { readonly kind: 'reload'; readonly change: LicenseChange }
+  | { readonly kind: 'restart' | 'election' | 'rejoin' | 'clockLeap' | 'upgrade' };
+
+/** What a seed decides before the run. The details of a step, such as its server, are generated when it is played. */
+export interface Scenario {
+  readonly seed: number;
+  readonly profile: 'lan' | 'wan';
+  readonly features: readonly Feature[];
+  readonly longLeaseSeconds: number;
+  /** Whether the servers begin with the last ledger version that has one wait for all features. */
+  readonly hasSingleWait: boolean;
+  /** The estimated time of one client's reconnect. A long one extends all leases. */
+  readonly returnMsOfClient: number | undefined;
+  /** The first is a loss. The servers that are still out after the last one rejoin then. */
+  readonly steps: readonly Step[];
+  readonly lastRejoins: 'during the wait' | 'after the wait';
+}
+
+/** `longWait`: a wait of over a minute, so that the leader commits how much of it has passed. */
+const shares = {
+  longWait: 0.2,
+  lan: 0.25,
+  singleWait: 0.3,
+  extension: 0.2,
+  partition: 0.85,
+  lostChange: 0.3,
+} as const;
+
+const servers = 3;
+
+export function generateScenario(seed: number): Scenario {
+  const random = seededRandom(seed).fork('site loss');
+  const isLong = random.chance(shares.longWait);
+  // The slower rounds of `wan` need fewer events, but its steps take longer.
+  const profile = !isLong && random.chance(shares.lan) ? 'lan' : 'wan';
+  const usualSeconds = profile === 'lan' ? random.between(20, 35) : random.between(35, 60);
+  const longLeaseSeconds = isLong ? random.between(100, 150) : usualSeconds;
+  const hasSingleWait = random.chance(shares.singleWait);
+  return {
+    seed,
+    profile,
+    features: generateFeatures(random.fork('features'), longLeaseSeconds),
+    longLeaseSeconds,
+    hasSingleWait,
+    returnMsOfClient: random.chance(shares.extension) ? random.between(200, 600) : undefined,
+    steps: generateSteps(random.fork('steps'), hasSingleWait),
+    lastRejoins: random.pick(['during the wait', 'after the wait'] as const),
+  };
+}
+
+function generateSteps(random: SeededRandom, hasSingleWait: boolean): readonly Step[] {
+  const steps: Step[] = [generateLoss(random)];
+  let members = 1;
+  for (let left = random.between(3, 8); left > 0; left--) {
+    const kinds: Step['kind'][] = ['reload', 'reload', 'reload', 'restart', 'restart', 'clockLeap'];
+    if (members < servers) kinds.push('rejoin', 'rejoin', 'rejoin');
+    if (members > 1) kinds.push('election', 'loss');
+    // Only the loss of two servers out of three can lose grants again.
+    if (members === servers) kinds.push('election', 'loss', 'loss', 'loss');
+    if (hasSingleWait && !steps.some(({ kind }) => kind === 'upgrade')) kinds.push('upgrade', 'upgrade', 'upgrade');
+    const kind = random.pick(kinds);
+    if (kind === 'loss') {
+      steps.push(generateLoss(random));
+      members = 1;
+    } else if (kind === 'reload') steps.push(...generateReload(random));
+    else steps.push({ kind });
+    if (kind === 'rejoin') members++;
+  }
+  return steps;
+}
+
+/** Shorter leases are the most dangerous change, above all if the next leader computes the wait anew. */
+function generateReload(random: SeededRandom): readonly Step[] {
+  const change = random.pick([...licenseChanges, 'shorter leases'] as const);
+  const reload: Step = { kind: 'reload', change };
+  return change === 'shorter leases' && random.chance(0.5) ? [reload, { kind: 'restart' }] : [reload];
+}
+
+function generateLoss(random: SeededRandom): SiteLoss {
+  const isPartitioned = random.chance(shares.partition);
+  const lostChange = isPartitioned && random.chance(shares.lostChange) ? random.pick(licenseChanges) : undefined;
+  return { kind: 'loss', isPartitioned, lostChange, hasKnownSessions: random.chance(0.5) };
+}
