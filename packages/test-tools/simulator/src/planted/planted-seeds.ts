@@ -74,6 +74,6 @@ export const plantedSeeds: Readonly<Record<string, RecordedSeed>> = {
   'clock-without-tolerance': { seed: 1, seconds: 8, seeds: 1, promise: 'C1' },
   'wait-follows-license': { seed: 7, seconds: 20, seeds: 1, promise: 'I3' },
   'single-wait-shortened': { seed: 119, seconds: 20, seeds: 1, promise: 'I3' },
-  'closed-suite-ignored': { seed: 10, seconds: 20, seeds: 1, promise: 'I3' },
+  'closed-suite-ignored': { seed: 19, seconds: 20, seeds: 1, promise: 'I3' },
   'running-wait-forgotten': { seed: 60, seconds: 20, seeds: 1, promise: 'I3' },
 };
