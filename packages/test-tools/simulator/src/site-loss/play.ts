@@ -240,12 +240,10 @@ class SiteLossRun {
       await this.#load(leaderOfSite() as ClusterServer, loss.lostChange);
     }
     const names = productNames(this.#features);
-    const endMs = cluster.world.nowMs + partitionMs[this.#scenario.profile];
     if (loss.isPartitioned) cluster.network.partition([survivor.name], names.map(hostOf));
-    if (this.#random.fork(hostOf('laptop')).chance(0.2)) {
-      void this.#users.borrow(hostOf('laptop'), names[0] as string);
-      await cluster.run(100);
-    }
+    if (this.#random.fork(hostOf('laptop')).chance(0.2))
+      await cluster.during(this.#users.borrow(hostOf('laptop'), view.name));
+    const endMs = cluster.world.nowMs + partitionMs[this.#scenario.profile];
     for (const name of names) void this.#users.takeAll(hostOf(name), name, () => cluster.world.nowMs < endMs);
     await cluster.world.run({ untilMs: endMs });
     return names.map(hostOf);
