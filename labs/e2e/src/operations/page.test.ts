@@ -13,7 +13,9 @@ const tests = [
   .map((file) => readFileSync(new URL(file, import.meta.url), 'utf8'))
   .join();
 const proxies = ['nginx', 'haproxy'];
-const scripts = blocks.filter(({ language }) => !['yaml', 'json', 'text', 'mermaid', ...proxies].includes(language ?? ''));
+const scripts = blocks.filter(
+  ({ language }) => !['yaml', 'json', 'text', 'mermaid', ...proxies].includes(language ?? ''),
+);
 
 /** Output of programs that the page quotes. All other code of several words is a setting or a command. */
 const quotes = [

@@ -114,6 +114,7 @@ it.concurrent('site A is lost with seats that cedar does not know, and returns',
 
   cutOffFromA = [];
   const givenUp = await bringBackSiteA(shells, warning, expect);
+  expect(givenUp).toContain(`Held seats (${seats - 1}):`);
   expect(givenUp).toMatch(/^Borrows \(1\):.*`lic borrow FEATURE --present`.*^Consumed units \(1\):.*`lic consume`/ms);
   await ash.type(`lic borrow merge --present; ${named('lic consume')} pages`);
   expect((await triad.status()).pools).toMatchObject([{ feature: 'compare' }, { borrowed: 1 }, { inUse: 1 }]);

@@ -1,9 +1,9 @@
 import { checkUsage, createLedger, type Ledger, type UsageBreak, type UsageVerdict } from '@lic/core';
+import type { OpeningViews } from '@lic/core/internal';
 import { errorMessage, isLicError } from '@lic/interfaces';
 import type { BackupHead } from '@lic/protocol/api';
 import { markOf } from '@lic/server-app';
 import { plain, print, printError } from '../../output/print.ts';
-import type { OpeningViews } from '@lic/core/internal';
 import { invalidBackup, ledgerChunksIn, readBackupHead, usageRecordIn } from './backup-file.ts';
 import { goneRecordsLine } from './copy-usage.ts';
 

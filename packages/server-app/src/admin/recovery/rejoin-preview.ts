@@ -35,11 +35,13 @@ export async function findGivenUp(parts: RejoinPreviewParts, { server: other }: 
     unknown.push(...(await readUnshared(parts, fork.low + 1, unshared)));
   }
   const { state } = status.view();
-  if (state !== 'in-control' && state !== 'standby')
+  const hasQuorum = state === 'in-control' || state === 'standby';
+  if (!hasQuorum)
     unknown.push(
       `${own} has no quorum, so it may not know the last changes on its side. Read this list for each of that side's servers.`,
     );
-  const seats = heldSeats(parts);
+  // A server that has started without a quorum has not applied its log, but its usage files have the grants.
+  const seats = hasQuorum || fork === undefined ? heldSeats(parts) : unshared.seats();
   if (seats.count === countedGrantsMax) unknown.push(`Only the first ${countedGrantsMax} held seats were counted.`);
   const sharedRecords = fork?.isShared === true ? fork.low : null;
   return { sharedRecords, seats, ...unshared.lists(), unknown };

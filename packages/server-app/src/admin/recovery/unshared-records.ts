@@ -14,6 +14,8 @@ type ChangeList = 'licenses' | 'policy' | 'administrators' | 'users';
 /** Sums up the usage records that only one of two instances has. */
 export class UnsharedRecords {
   readonly #licenseIdOf: (file: string) => string;
+  /** The grants that have not ended, by id. */
+  readonly #seats = new Map<string, string>();
   /** By the borrow's id. */
   readonly #borrows = new Map<string, string>();
   /** By feature and version. */
@@ -32,6 +34,12 @@ export class UnsharedRecords {
   /** Takes the next record. */
   add(record: UsageLine): void {
     switch (record.kind) {
+      case 'granted':
+        this.#seats.set(record.grant, seatsText(record));
+        return;
+      case 'ended':
+        this.#seats.delete(record.grant);
+        return;
       case 'borrowed':
         this.#borrows.set(record.grant, `${seatsText(record)}, until ${record.until}`);
         return;
@@ -71,6 +79,11 @@ export class UnsharedRecords {
       default:
         return;
     }
+  }
+
+  /** The seats that were granted in these records, and are still held. */
+  seats(): Excerpt {
+    return excerptOf([...this.#seats.values()]);
   }
 
   lists(): Record<ChangeList | 'borrows' | 'consumed', Excerpt> {

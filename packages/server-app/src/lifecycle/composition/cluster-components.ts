@@ -10,14 +10,14 @@ import { LedgerVersionUpgrader } from '../../cluster/members/ledger-version-upgr
 import { MembershipReconciler } from '../../cluster/members/membership-reconciler.ts';
 import { StateHashMonitor } from '../../cluster/members/state-hash-monitor.ts';
 import { createPeerCalls } from '../../cluster/peers/peer-calls.ts';
+import { RecordComparisons, type RecordComparisonsParts } from '../../cluster/peers/record-comparisons.ts';
+import { RivalSightings } from '../../cluster/peers/rival-sightings.ts';
 import { createTriadPeers } from '../../cluster/peers/triad-peers.ts';
 import type { MemberContext, ServerContext } from '../../cluster/replica/context.ts';
 import { prepareInSlices } from '../../cluster/replica/preparation-slices.ts';
 import { restartAsIs } from '../../cluster/replica/restart-request.ts';
 import { identityInUseText, ServerStatus } from '../../cluster/replica/server-status.ts';
-import { RecordComparisons, type RecordComparisonsParts } from '../../cluster/rivals/record-comparisons.ts';
 import { RivalMeetings } from '../../cluster/rivals/rival-meetings.ts';
-import { RivalSightings } from '../../cluster/rivals/rival-sightings.ts';
 import { RivalWatch } from '../../cluster/rivals/rival-watch.ts';
 import { PeerRoster } from '../../cluster/roster/peer-roster.ts';
 import { ServerAddresses } from '../../cluster/roster/server-addresses.ts';

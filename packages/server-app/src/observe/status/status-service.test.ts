@@ -4,9 +4,9 @@ import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
 import type { TriadClock } from '../../cluster/clock/triad-clock.ts';
 import type { Json, PeerCalls } from '../../cluster/peers/peer-calls.ts';
+import { RivalSightings } from '../../cluster/peers/rival-sightings.ts';
 import type { TriadPeers } from '../../cluster/peers/triad-peers.ts';
 import type { LeaderView } from '../../cluster/replica/leader-view.ts';
-import { RivalSightings } from '../../cluster/rivals/rival-sightings.ts';
 import { refuseStaleReport } from '../../hosted/administration.ts';
 import { StatusService, type StatusServiceParts, statusLimits } from './status-service.ts';
 

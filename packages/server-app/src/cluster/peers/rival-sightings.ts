@@ -1,5 +1,5 @@
 import type { PeerId, Runtime } from '@lic/interfaces';
-import type { Offer, RivalPriority } from '../peers/rival-priority.ts';
+import type { Offer, RivalPriority } from './rival-priority.ts';
 
 /** A server of another instance, which has proved its key. */
 export interface Sighting {

@@ -1,4 +1,4 @@
-import { questionRecordsMax, type RecordMark } from '../peers/rival-exchange.ts';
+import { questionRecordsMax, type RecordMark } from './rival-exchange.ts';
 
 /**
  * A search for the last usage record that two instances share. A record's hash covers all records before it, so the

@@ -1,13 +1,25 @@
-import type { PeerId } from '@lic/interfaces';
+import { type Ledger, parseUsageLine } from '@lic/core';
+import type { ConsensusTiming, PeerId, Runtime } from '@lic/interfaces';
+import type { ServerState } from '@lic/protocol';
 import { sleep } from '@lic/runtime/internal/async';
-import { markOf } from '../../usage/usage-mark.ts';
-import type { UsageRecorder } from '../../usage/usage-recorder.ts';
-import type { AskMarks, RecordExchange, RecordMark } from '../peers/rival-exchange.ts';
-import type { ServerContext } from '../replica/context.ts';
 import { beginSearch, type ForkSearch, narrowed, nextNumbers } from './fork-search.ts';
+import type { AskMarks, RecordExchange, RecordMark } from './rival-exchange.ts';
 
-export interface RecordComparisonsParts extends Pick<ServerContext, 'runtime' | 'timing' | 'ledger' | 'status'> {
-  readonly usage: () => Pick<UsageRecorder, 'read' | 'hashOf' | 'open'> | undefined;
+/** This server's usage files. */
+interface ComparedFiles {
+  /** Resolves to the numbers of the first and the last record. */
+  open(): Promise<{ readonly first: number; readonly records: number }>;
+  read(from: number): Promise<{ readonly lines: readonly string[] }>;
+  /** Null if the record was deleted, and undefined if it is not written yet. */
+  hashOf(n: number): Promise<string | null | undefined>;
+}
+
+export interface RecordComparisonsParts {
+  readonly runtime: Runtime;
+  readonly timing: ConsensusTiming;
+  readonly ledger: Pick<Ledger, 'usage'>;
+  readonly status: { view(): { readonly state: ServerState } };
+  readonly usage: () => ComparedFiles | undefined;
 }
 
 /** The longest time for a comparison, ms. It includes the wait for the next dial. */
@@ -67,7 +79,7 @@ export class RecordComparisons implements RecordExchange {
 
   /** Without a quorum, the files may be ahead of the ledger. */
   async #markInFiles(n: number): Promise<RecordMark> {
-    const mark = markOf((await this.#parts.usage()?.read(n))?.lines[0] ?? '');
-    return mark?.records === n ? mark.hash : 'deleted';
+    const record = parseUsageLine((await this.#parts.usage()?.read(n))?.lines[0] ?? '');
+    return record?.n === n ? record.hash : 'deleted';
   }
 }
