@@ -1,4 +1,6 @@
 // The runbooks of docs/operations/two-data-centers.md, on real servers whose users compete for all seats.
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';
 import { type ExpectStatic, it } from 'vitest';
@@ -39,6 +41,12 @@ const commandsIn = (warning: string): readonly string[] => warning.match(/(?<=^ 
 
 const untilHeld = (users: CompetingUsers, count: number): Promise<unknown> =>
   until(`${count} held seats`, () => users.held >= count, { seen: () => users.grants.map(({ state }) => state) });
+
+function recordedGrants(triad: TriadUnderTest, name: string): number {
+  const directory = join(triad.dataOf(name), 'usage');
+  const files = readdirSync(directory).filter((file) => file.endsWith('.jsonl'));
+  return files.flatMap((file) => readFileSync(join(directory, file), 'utf8').match(/"kind":"granted"/g) ?? []).length;
+}
 
 /** "Site A returns". For birch, it types the command that the recovery has printed. Returns ash's preview. */
 async function bringBackSiteA(
@@ -99,6 +107,7 @@ it.concurrent('site A is lost with seats that cedar does not know, and returns',
   let cutOffFromA = ['cedar'];
   users.add(seats - 1, () => cutOffFromA);
   await untilHeld(users, seats);
+  await until('ash to write the usage records of these grants', () => recordedGrants(triad, 'ash') === seats);
   await Promise.all(['ash', 'birch'].map((name) => triad.stopServer(name, 'SIGKILL')));
   await cedar.run('start-again');
   users.add(seats);
