@@ -35,7 +35,6 @@ async function movingCustomer(vendor: HostingVendor, count: number) {
     ...['--servers', hosts.join(), '--as', `${hosts[rank - 1]}`],
   ];
   const servers = hosts.map((host) => `tls://${host}`);
-  const shortRecovery = ['--import', new URL('short-recovery.mjs', import.meta.url).href];
   return {
     key,
     label,
@@ -44,14 +43,7 @@ async function movingCustomer(vendor: HostingVendor, count: number) {
     line,
     own: ['--servers', servers.join(), '--vendor-key', directory.at('vendor.pub')],
     setUp(rank: number, program = lic): RunningProcess {
-      const command = new RunningProcess(
-        process.execPath,
-        ...shortRecovery,
-        program,
-        ...line(rank),
-        ...secret,
-        '--yes',
-      );
+      const command = new RunningProcess(process.execPath, program, ...line(rank), ...secret, '--yes');
       onTestFinished(() => command[Symbol.asyncDispose]());
       return command;
     },
@@ -147,7 +139,7 @@ class GreedyUsers implements AsyncDisposable {
 
 it('moves a customer out to a triad, with each step interrupted, and never exceeds its count', {
   tags: 'long',
-  timeout: 300_000,
+  timeout: 900_000,
 }, async () => {
   await using vendor = await HostingVendor.start(features);
   const { directory, vendorKey } = vendor;
@@ -204,19 +196,20 @@ it('moves a customer out to a triad, with each step interrupted, and never excee
 
   // The first start.
   first = customer.setUp(1);
-  await first.line('Checkouts open 361 s after its start');
+  await first.line('in 13 s: compare, view');
   await first.stop('SIGKILL');
   first = customer.setUp(1);
   for (const server of [first, second, third]) await server.line(ready);
   await until("a seat of the triad's", () => users.holding('own') === 1, { seen: () => first.lines });
-  expect(first.lines.join('\n')).toMatch(
-    /checkouts open once no older grant can be in use.*361000|361000.*checkouts open once/,
-  );
+  expect(first.lines.join('\n')).toContain('checkouts open once no older grant can be in use');
 
   // The product was never told of the move, and its user is still the only one who may view.
   // The move has lasted longer than its lease, so only the triad can have confirmed its seat.
   await until('the product at the triad', () => viewing.holds);
   const asAdmin = [...customer.own, ...customer.secret];
+  // A metered feature has no lease of its own, so it opens after the default hold of hosted seats, 361 s.
+  const isAllOpen = async () => JSON.parse((await runLic(['status', '--json', ...asAdmin])).stdout).open === true;
+  await until('all features to open', isAllOpen, { boundMs: 480_000 });
   const [shown, names, usage, overdrawn] = await Promise.all([
     run(['policy', 'show', ...asAdmin]),
     run(['name', ...asAdmin]),
@@ -247,8 +240,11 @@ it('moves a customer out to a triad, with each step interrupted, and never excee
 });
 
 it('resumes a running seat on the new server, which ignores personal keys', { timeout: 180_000 }, async () => {
-  // The default lease outlasts the move, so the backup has the seat.
-  await using vendor = await HostingVendor.start([{ name: 'compare', version: '1', count: seats }]);
+  // The default lease outlasts the move, so the backup has the seat. The other feature opens soon after the move.
+  await using vendor = await HostingVendor.start([
+    { name: 'compare', version: '1', count: seats },
+    { name: 'merge', version: '1', count: seats, leaseSeconds: 10 },
+  ]);
   const customer = await movingCustomer(vendor, 1);
   const home = await activatedHome(vendor, customer.key);
   await run(['user', 'add', 'ann', '-o', vendor.directory.at('ann.key'), ...customer.secret], home);
@@ -265,7 +261,7 @@ it('resumes a running seat on the new server, which ignores personal keys', { ti
   await vendor.stopHosting();
   await vendor.startHosting();
   await activatedHome(vendor, key);
-  const takeSeat = ['run', '--feature', 'compare', '--', process.execPath, '--version'];
+  const takeSeat = ['run', '--feature', 'merge', '--', process.execPath, '--version'];
   await run(takeSeat, home);
   if (selectedReleases.some(({ version }) => version === '0.7.0'))
     await customer.setUp(1, await outdatedLic()).line('Upgrade lic on all new servers');
@@ -300,7 +296,7 @@ it('resumes a running seat on the new server, which ignores personal keys', { ti
   // The backup has the switch, but a program without a personal key gets a seat, under the name that it claims.
   const { vendorKey } = vendor;
   await using keyless = createClient({ servers: customer.servers, vendorKey, identity: bob, transports: [tls()] });
-  await until('open checkouts', () => keyless.checkout('compare'));
+  await until('open checkouts', () => keyless.checkout('merge'));
   expect(await run(['status', '--lmstat', ...customer.own, ...customer.secret])).toContain('bob');
   await keyless.close();
   await run(takeSeat, home);

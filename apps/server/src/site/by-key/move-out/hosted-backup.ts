@@ -3,6 +3,7 @@ import { rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { nodeFileSystem } from '@lic/consensus';
 import { sha256Hex } from '@lic/core';
+import { describeOpeningTimes } from '@lic/core/internal';
 import { isLicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { readServerConfig } from '../../../config/server-config.ts';
@@ -64,9 +65,9 @@ export class HostedBackup {
     await fillDataDirectory(config.data, { file: this.#file, backup, plan });
     const kept = join(dirname(path), 'hosted-seats.backup.gz');
     await rename(this.#file, kept);
-    const seconds = Math.ceil(backup.ledger.longestHoldMs() / 1000);
     print(plain(`${plan.name} begins from that backup, which stays in ${kept} until you delete it.`));
-    print(`Checkouts open ${seconds} s after its start.`);
+    print('Features open at these times after its start:');
+    for (const line of describeOpeningTimes(backup.ledger.openingTimesAfterRecovery())) print(plain(`  ${line}`));
   }
 
   /** Removes the directory, which lets the server start. */
