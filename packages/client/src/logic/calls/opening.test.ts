@@ -27,7 +27,9 @@ describe('before checkouts open', () => {
     world.run(1_000);
     world.triad.kill(1);
     world.triad.setLeader(2);
-    world.run(holdMs + 20_000);
+    world.run(holdMs - 2_000);
+    world.triad.apply({ kind: 'waited', totalMs: holdMs - 1 });
+    world.run(22_000);
     world.triad.apply({ kind: 'opened' });
     world.run(1_100);
     expect(client.outcomes.get(call)?.kind).toBe('granted');
