@@ -1,7 +1,11 @@
 import type { GrantView, Ledger } from '@lic/core';
+import { minuteMs } from '@lic/interfaces';
 import { Beliefs, type Believed } from '../checks/beliefs.ts';
 import { countedSeats, type Feature } from '../cluster/cluster-license.ts';
-import type { Stage } from './stage.ts';
+import { ledgerOf, type Stage } from './stage.ts';
+
+/** A smaller gain of license time is no leap: it only catches up after a pause between commands. */
+const leapMsMin = 10 * minuteMs;
 
 type Seats = Believed & { readonly version: string };
 
@@ -15,6 +19,8 @@ export class HeldSeats {
   readonly #licensed = new Map<string, number>();
   /** Keyed by a number of their own, since two instances may give the same id to different grants. */
   readonly #seats = new Map<string, { readonly host: string; readonly id: string; readonly isBorrow: boolean }>();
+  /** The largest difference between license time and the world's time so far, ms. Undefined until the clocks leap. */
+  #leadMs: number | undefined;
 
   constructor(stage: Stage) {
     this.#stage = stage;
@@ -47,6 +53,7 @@ export class HeldSeats {
 
   /** Called after every event. */
   check(): void {
+    this.#followLicenseTime();
     this.#beliefs.check();
   }
 
@@ -68,6 +75,25 @@ export class HeldSeats {
 
   /** A borrow ends by license time, so I3 does not cover it if all servers' clocks leap ahead. */
   clocksLeapt(): void {
+    this.#leadMs ??= this.#presentLeadMs();
+    this.#releaseBorrows();
+  }
+
+  /** License time may follow the clocks later, if their leaps add up to an hour (guarantee T2 No leaps). */
+  #followLicenseTime(): void {
+    if (this.#leadMs === undefined) return;
+    const leadMs = this.#presentLeadMs() ?? this.#leadMs;
+    if (leadMs - this.#leadMs >= leapMsMin) this.#releaseBorrows();
+    this.#leadMs = Math.max(this.#leadMs, leadMs);
+  }
+
+  #presentLeadMs(): number | undefined {
+    const { cluster } = this.#stage;
+    const [leader] = cluster.leaders();
+    return leader && ledgerOf(leader).summary().licenseTimeMs - cluster.world.nowMs;
+  }
+
+  #releaseBorrows(): void {
     for (const [key, { isBorrow }] of this.#seats) if (isBorrow) this.#beliefs.release(key);
   }
 
