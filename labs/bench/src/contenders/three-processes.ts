@@ -5,7 +5,6 @@ import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { exitCodeOf, fromChild } from '@lic/support/children';
-import { asDaemon } from '@lic/support/daemon';
 import { labProgram } from '@lic/support/repository';
 
 /** Three processes of one script, each with its own file. Clients connect to the first. */
@@ -36,15 +35,15 @@ export class ThreeProcesses implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const child of this.#processes) child.kill('SIGKILL');
+    for (const child of this.#processes) child.stdin?.end();
     await Promise.all(this.#processes.map((child) => exitCodeOf(child)));
     await rm(this.#directory, { recursive: true, force: true });
   }
 
   async #spawn(name: string, ...ports: readonly number[]): Promise<number> {
-    const file = join(this.#directory, name);
-    const [command, ...args] = asDaemon([process.execPath, this.#script, file, ...ports.map(String)]);
-    const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+    const child = spawn(process.execPath, [this.#script, join(this.#directory, name), ...ports.map(String)], {
+      stdio: ['pipe', 'pipe', 'inherit'],
+    });
     this.#processes.push(child);
     const [port] = (await fromChild(child, 'the port', once(child.stdout, 'data'))) as [Buffer];
     return Number(String(port));

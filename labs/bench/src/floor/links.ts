@@ -12,7 +12,7 @@ export function othersAt(ports: readonly string[]): Promise<readonly Socket[]> {
   );
 }
 
-/** Accepts clients and prints the port. */
+/** Accepts clients and prints the port. The process exits with its parent. */
 export function listen(readerFor: (client: Socket) => (chunk: Buffer) => void): void {
   const server = createServer({ noDelay: true }, (client) => {
     client.on('error', () => {});
@@ -22,6 +22,7 @@ export function listen(readerFor: (client: Socket) => (chunk: Buffer) => void): 
     const address = server.address();
     console.log(typeof address === 'object' ? address?.port : undefined);
   });
+  process.stdin.resume().on('end', () => process.exit());
 }
 
 /** Acknowledges a number of newly durable commands. */

@@ -14,7 +14,7 @@ export function hostedTermHooks(host: ServerHost, parts: TermHookParts): TermHoo
   return {
     catchUp: () => waking.catchUp(),
     recoverCommand: () => ({ kind: 'recover', isHosted: true }),
-    openingWaitMs: (longestHoldMs) => host.openingWaitMs(longestHoldMs),
+    openingWaitMs: (longestWaitMs) => host.openingWaitMs(longestWaitMs),
     // No other server can take over, and a client waits: the host decides when to try again.
     onFailed: (error) => host.onFailed(error),
     onOpened: () => waking.installPostponed(),

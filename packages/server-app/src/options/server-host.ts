@@ -10,7 +10,7 @@ export interface ServerHost {
   /** Whether the log may have lost entries. If so, the server records a recovery before it serves. */
   readonly recovery: { isDue(): boolean; done(): Promise<void> };
   /** How long checkouts have to stay closed from now on, if the log says that they are closed, ms. */
-  openingWaitMs(longestHoldMs: number): number;
+  openingWaitMs(longestWaitMs: number): number;
   /** For how long no client of the log's sessions can have reached a server, ms; 0 if that is not known. */
   silentForMs(): number;
   /** Whether the process is too busy to receive all heartbeats in time (guarantee B3 Seats outlast overload). */

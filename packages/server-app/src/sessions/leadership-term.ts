@@ -30,7 +30,7 @@ export interface TermHooks {
   /** The command that records a recovery. */
   recoverCommand(): Extract<Unstamped, { kind: 'recover' }>;
   /** How long checkouts have to stay closed from now on, if the log says that they are closed, ms. */
-  openingWaitMs(longestHoldMs: number): number;
+  openingWaitMs(longestWaitMs: number): number;
   /** Called if the term could not begin. `retry` makes another attempt after a pause. */
   onFailed(error: unknown, retry: () => void): void;
   onServing?(): void;

@@ -9,8 +9,11 @@ export interface OpeningTimerParts extends Pick<MemberContext, 'runtime' | 'logg
   readonly onOpened: () => void;
 }
 
-/** How often the time waited is committed, ms. An election or a restart loses at most this much of it. */
-const commitEveryMs = 60_000;
+/**
+ * The interval between commits of the time waited, ms. An election or a restart loses the time since the last commit.
+ * The interval starts short and doubles, so that the wait also ends if every leader lasts only a few seconds.
+ */
+const commitIntervalMs = { min: 2_000, max: 60_000 };
 const retryMs = 200;
 
 /**
@@ -23,6 +26,7 @@ export class OpeningTimer {
   readonly #beganMs: number;
   /** The length of a wait that the ledger has not frozen, as before ledger version 15. */
   readonly #singleWaitMs: number;
+  #intervalMs = commitIntervalMs.min;
   #timer: Timer | undefined;
   #isStopped = false;
 
@@ -103,7 +107,8 @@ export class OpeningTimer {
 
   #schedule(): void {
     if (this.#parts.ledger.summary().isOpen) return;
-    this.#commitAfter(Math.min(commitEveryMs, Math.max(0, this.#nextOpeningMs() - this.#waitedMs())));
+    this.#commitAfter(Math.min(this.#intervalMs, Math.max(0, this.#nextOpeningMs() - this.#waitedMs())));
+    this.#intervalMs = Math.min(2 * this.#intervalMs, commitIntervalMs.max);
   }
 
   #commitAfter(delayMs: number): void {

@@ -66,6 +66,7 @@ export function decideCheckout(
 ): Decision {
   const need = needOf(command);
   const decision = decide(state, session, command, need, mustWait);
+  // The checkout does not fall back to a later source, which may cost more, only because its first choice is still closed.
   if (decision.kind === 'take' && isSourceClosed(state, decision.source))
     return denied(withRule(state, denyClosed(state, command, decision.source.pool.featureName), need));
   return decision.kind === 'deny' ? denied(withRule(state, decision.denial, need)) : decision;

@@ -23,7 +23,7 @@ export const ownBehaviour = {
   createClock: createTriadClock,
   termHooks: () => ({
     recoverCommand: () => ({ kind: 'recover' }),
-    openingWaitMs: (longestHoldMs) => longestHoldMs,
+    openingWaitMs: (longestWaitMs) => longestWaitMs,
     onFailed: (_error, retry) => retry(),
   }),
   sessionHooks: () => ({

@@ -20,8 +20,8 @@ export interface Opening extends Pick<ServerHost, 'recovery' | 'openingWaitMs'> 
 }
 
 /**
- * Makes a customer that is not running recover at its next start, as after entries of its log were lost. It grants
- * nothing new until one longest hold after `noticedAtMs`.
+ * Makes a customer that is not running recover at its next start, as after entries of its log were lost. The wait
+ * before it grants new checkouts counts from `noticedAtMs`.
  */
 export function requireRecovery(storage: Pick<CustomerStorage, 'write'>, noticedAtMs: number): Promise<void> {
   const record: OpeningRecord = { recoveredFromMs: null, ownLossAtMs: noticedAtMs };
@@ -58,6 +58,6 @@ export async function decideOpening(
   return {
     isNew,
     recovery: { isDue: () => isDue, done },
-    openingWaitMs: (longestHoldMs) => Math.max(0, waitsSinceMs + longestHoldMs - runtime.now()),
+    openingWaitMs: (longestWaitMs) => Math.max(0, waitsSinceMs + longestWaitMs - runtime.now()),
   };
 }
