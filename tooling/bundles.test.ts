@@ -97,6 +97,21 @@ describe('a product that imports the client and both transports under Node', { t
     expect(files.join()).not.toMatch(/node_modules|\/open-license/);
   });
 
+  it("does not load Node's HTTP client to find the proxy for hosted seats", async () => {
+    const { metafile } = await build({
+      entryPoints: [join(root, 'packages/client/src/node/activation/site-proxy.ts')],
+      bundle: true,
+      write: false,
+      metafile: true,
+      platform: 'node',
+      format: 'esm',
+    });
+    const imports = Object.values(metafile.inputs).flatMap((input) => input.imports);
+    const loaded = imports.filter(({ kind }) => kind === 'import-statement').map(({ path }) => path);
+    expect(loaded.length).toBeGreaterThan(0);
+    expect(loaded).not.toContain('node:http');
+  });
+
   it('loads ws and the ledger at their first use', () => {
     const files = loadedBy(`
       const context = { runtime: (await import('../../packages/shared/runtime/dist/node.js')).runtime };

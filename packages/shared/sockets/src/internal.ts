@@ -1,3 +1,2 @@
 // Code for Node that only lic's own packages use. It may change in any version.
 export { connectTo, readBody, sendRequest } from './node/http-client.ts';
-export { parseProxyUrl } from './node/proxies/proxy-url.ts';

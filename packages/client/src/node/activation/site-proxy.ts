@@ -1,5 +1,5 @@
 import { isLoopbackUrl } from '@lic/runtime/internal/addresses';
-import { parseProxyUrl } from '@lic/sockets/internal';
+import { parseProxyUrl } from '@lic/sockets/internal/proxy-url';
 import { httpProxy } from '@lic/sockets/node';
 import { type Environment, trustedEnvironment } from './trusted-environment.ts';
 import type { VendorProxy } from './vendor-request.ts';

@@ -1,4 +1,4 @@
-import { parseProxyUrl } from '@lic/sockets/internal';
+import { parseProxyUrl } from '@lic/sockets/internal/proxy-url';
 import { siteProxy } from '../../node/activation/site-proxy.ts';
 
 const [proxy, other] = ['http://proxy.example.net:3128', 'http://ann:p%40ss@other.example.net:8080/'];
