@@ -30,14 +30,15 @@ export interface GrantEvents {
    * them. `note` may have an explanation for the user, and `code` is the reason:
    *
    * - `checkedIn`: the product checked the grant in, or closed the client.
-   * - `reclaimed`: the servers received nothing from the client for longer than the lease.
+   * - `reclaimed`: the servers received nothing from the client for longer than the lease, or lost the grant in a
+   *   recovery.
    * - `disconnected`: the connection was closed, and the license says `reclaim: "disconnect"`.
    * - `revoked`, `removed`, `idle`: an administrator or the policy ended the grant. The code is also `removed` if a new
    *   license lacks the feature.
    * - `expired`: the license expired by the servers' time, or more than two days ago by this machine's clock.
    * - `sessionEnded`: the session ended, with all its grants.
    * - `superseded`: a copy of this process took over the session, for example in a cloned virtual machine.
-   * - `recovered`: the servers were recovered, and do not know the grant.
+   * - `recovered`: the servers were recovered, and do not know the session.
    */
   readonly ended: { readonly type: 'ended'; readonly code: EndReason; readonly note?: string };
 }
