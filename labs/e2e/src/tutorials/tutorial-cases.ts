@@ -26,7 +26,10 @@ export async function followTutorials(download: Download): Promise<void> {
   await trialOfReadme(stage);
 }
 
-/** The reader has an empty home, no other `lic`, and the oldest Node of this machine, which in CI is Node 20. */
+/**
+ * The reader has no other `lic`, and the oldest Node of this machine, which in CI is Node 20. The installation uses this
+ * machine's registry settings; all later steps have an empty home.
+ */
 async function install(stage: GuideStage, download: Download): Promise<void> {
   const { env, folder } = stage;
   const oldest =
