@@ -131,7 +131,7 @@ function denyMoreBookings(state: LedgerState, command: CheckoutCommand): Denial 
 }
 
 /** Stage 2: the policy's `include`, `exclude` and `max` rules decide which sources the client may use. */
-function narrowByPolicy(
+export function narrowByPolicy(
   state: LedgerState,
   session: Session,
   command: CheckoutCommand,
