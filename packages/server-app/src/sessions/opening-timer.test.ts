@@ -35,17 +35,14 @@ async function timeWait(longestMs: number, termMs: number, termsMax: number) {
   return { openedAfterMs, commits };
 }
 
-it.each([5_000, 30_000, 59_000])(
-  'opens within three times the wait if every leader lasts only %d ms',
-  async (termMs) => {
-    const { openedAfterMs } = await timeWait(73_000, termMs, 100);
-    expect(openedAfterMs).toBeGreaterThanOrEqual(73_000);
-    expect(openedAfterMs).toBeLessThanOrEqual(3 * 73_000);
-  },
-);
+it.each([9_000, 30_000, 59_000])('opens within twice the wait if every leader lasts only %d ms', async (termMs) => {
+  const { openedAfterMs } = await timeWait(73_000, termMs, 100);
+  expect(openedAfterMs).toBeGreaterThanOrEqual(73_000);
+  expect(openedAfterMs).toBeLessThanOrEqual(2 * 73_000);
+});
 
 it('commits about once a minute under a stable leader', async () => {
   const { openedAfterMs, commits } = await timeWait(3_600_000, 3_700_000, 1);
   expect(openedAfterMs).toBe(3_600_000);
-  expect(commits).toBeLessThan(70);
+  expect(commits).toBeLessThan(75);
 });

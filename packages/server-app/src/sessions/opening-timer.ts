@@ -11,9 +11,10 @@ export interface OpeningTimerParts extends Pick<MemberContext, 'runtime' | 'logg
 
 /**
  * The interval between commits of the time waited, ms. An election or a restart loses the time since the last commit.
- * The interval starts short and doubles, so that the wait also ends if every leader lasts only a few seconds.
  */
-const commitIntervalMs = { min: 2_000, max: 60_000 };
+const commitIntervalMs = 60_000;
+/** The interval in a leader's first minute, so that the wait also ends if no leader lasts a minute. */
+const earlyCommitIntervalMs = 5_000;
 const retryMs = 200;
 
 /**
@@ -26,7 +27,8 @@ export class OpeningTimer {
   readonly #beganMs: number;
   /** The length of a wait that the ledger has not frozen, as before ledger version 15. */
   readonly #singleWaitMs: number;
-  #intervalMs = commitIntervalMs.min;
+  /** When this leader began to time the wait, monotonic ms. */
+  readonly #startedMs: number;
   #timer: Timer | undefined;
   #isStopped = false;
 
@@ -34,7 +36,8 @@ export class OpeningTimer {
   constructor(parts: OpeningTimerParts, waitedMs: number) {
     const { runtime, ledger } = parts;
     this.#parts = parts;
-    this.#beganMs = runtime.monotonic() - Math.max(waitedMs, ledger.openingWait()?.waitedMs ?? 0);
+    this.#startedMs = runtime.monotonic();
+    this.#beganMs = this.#startedMs - Math.max(waitedMs, ledger.openingWait()?.waitedMs ?? 0);
     this.#singleWaitMs = ledger.longestHoldMs();
   }
 
@@ -106,9 +109,11 @@ export class OpeningTimer {
   }
 
   #schedule(): void {
-    if (this.#parts.ledger.summary().isOpen) return;
-    this.#commitAfter(Math.min(this.#intervalMs, Math.max(0, this.#nextOpeningMs() - this.#waitedMs())));
-    this.#intervalMs = Math.min(2 * this.#intervalMs, commitIntervalMs.max);
+    const { ledger, runtime } = this.#parts;
+    if (ledger.summary().isOpen) return;
+    const isEarly = runtime.monotonic() - this.#startedMs < commitIntervalMs;
+    const intervalMs = isEarly ? earlyCommitIntervalMs : commitIntervalMs;
+    this.#commitAfter(Math.min(intervalMs, Math.max(0, this.#nextOpeningMs() - this.#waitedMs())));
   }
 
   #commitAfter(delayMs: number): void {

@@ -320,17 +320,17 @@ describe('a server that was formed without --new', () => {
     expect(await session.checkout()).toMatchObject({ t: 'granted' });
   });
 
-  it('restarts the wait if the leader changes', { tags: 'slow' }, async () => {
+  it('continues the wait from the committed 5 s if the leader changes', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ isNew: false, failback: 'sticky', settings: { leaseMs: 10_000 } });
     await cluster.run(9_000);
     (await cluster.leader()).kill();
     const leader = await cluster.leader();
-    await cluster.run(9_000);
+    await cluster.run(4_000);
     expect(leader.server.inspect().ledger.summary().isOpen).toBe(false);
     await cluster.until('the opening', () => leader.server.inspect().ledger.summary().isOpen, 3_000);
   });
 
-  it('names the time of the restarted wait, in a denial and in an explanation', { tags: 'slow' }, async () => {
+  it('names the time of the continued wait, in a denial and in an explanation', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ isNew: false, failback: 'sticky', settings: { leaseMs: 10_000 } });
     await cluster.run(9_000);
     (await cluster.leader()).kill();
@@ -344,7 +344,7 @@ describe('a server that was formed without --new', () => {
     await cluster.until('the opening', () => leader.server.inspect().ledger.summary().isOpen);
 
     const times = {
-      message: expect.stringContaining('Checkouts open in about 8 s.'),
+      message: expect.stringContaining('Checkouts open in about 3 s.'),
       leftMs: expect.closeTo(cluster.world.nowMs - deniedMs, -3),
       earliestMs: expect.closeTo(virtualEpochMs + cluster.world.nowMs, -3),
     };

@@ -92,8 +92,8 @@ describe('the wait before checkouts open', () => {
     }
     expect(await checkout(cluster, 'merge')).toBe('granted');
     expect(await checkout(cluster, 'compare')).toBe('NOT_OPEN_YET');
-    expect(await noticeText()).toMatch(/now: merge; in 5\d s: all other features/);
-    await cluster.run(minuteMs);
+    expect(await noticeText()).toMatch(/now: merge; in 6\d s: all other features/);
+    await cluster.run(70_000);
     expect(await checkout(cluster, 'compare')).toBe('granted');
     expect(await noticeText()).toBeUndefined();
   });
