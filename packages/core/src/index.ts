@@ -69,8 +69,10 @@ export type { LedgerReply, LedgerResult, RefusalCode } from './ledger/contract/r
 export type * from './ledger/contract/views.ts';
 export { createLedger, type LedgerOptions } from './ledger/create-ledger.ts';
 export type { DirectoryViews, Ledger, LedgerSummary } from './ledger/ledger.ts';
+export type { ClientLocation, LocationDependency } from './ledger/queries/client-location.ts';
 export type { Forecast, ForeseenSeats, SupposedCheckout } from './ledger/queries/forecast.ts';
-export type { PolicyDenial, PolicyExplanation, PolicyPreview } from './ledger/queries/policy-report.ts';
+export type { MatchingRules, PolicyExplanation, ServingPool } from './ledger/queries/policy-explanation.ts';
+export type { PolicyDenial, PolicyPreview } from './ledger/queries/policy-report.ts';
 export type { DeniedAttempt } from './ledger/queries/shown-denial.ts';
 export { versionNeededBy } from './ledger/terms/required-ledger-version.ts';
 export { supersededText } from './ledger/terms/superseded-licenses.ts';

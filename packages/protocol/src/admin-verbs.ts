@@ -130,16 +130,15 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
           allowed: z.boolean(),
           code: z.string().optional(),
           rule: facts.rule().optional(),
-          limits: z.array(facts.rule().extend({ has: z.number(), max: z.number() })),
-          reserved: z.array(facts.rule().extend({ unused: z.number() })),
-          keptForOthers: z.number(),
+          checkoutCode: z
+            .string()
+            .optional()
+            .describe('the denial by the policy or the license that a checkout of one seat would get now'),
+          ...facts.matchingRules().shape,
           priority: z.number(),
           priorityRule: facts.rule().optional(),
-          idleMs: z.number().optional(),
-          lingerMs: z.number().optional(),
-          overdraft: z.number().optional(),
-          borrow: z.object({ longestMs: z.number(), countMax: z.number(), keep: z.number() }).partial().optional(),
-          borrowBarredBy: facts.rule().optional(),
+          pools: z.array(facts.servingPool()).optional().describe('the suites and token pools that could serve it'),
+          ...facts.location(),
           groups: z.array(facts.userGroup()).optional(),
           lines: facts.lines(),
         }),
@@ -193,8 +192,19 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
       },
       result: () =>
         z.discriminatedUnion('granted', [
-          z.object({ granted: z.literal(true), ...facts.foreseen().shape, more: z.array(facts.foreseen()).optional() }),
-          z.object({ granted: z.literal(false), ...denialSchema.shape }),
+          z.object({
+            granted: z.literal(true),
+            ...facts.foreseen().shape,
+            more: z.array(facts.foreseen()).optional(),
+            ...facts.location(),
+            lines: facts.lines().optional(),
+          }),
+          z.object({
+            granted: z.literal(false),
+            ...denialSchema.shape,
+            ...facts.location(),
+            lines: facts.lines().optional(),
+          }),
         ]),
     }),
     verb('return', {

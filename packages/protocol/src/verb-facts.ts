@@ -15,6 +15,41 @@ export const foreseen = () =>
 export const drained = () => z.object({ server: z.string(), drained: z.boolean() });
 export const ended = () => z.object({ grants: texts().describe('the ids of the grants') });
 
+/** The rules of one feature that match a client. */
+export const matchingRules = () =>
+  z.object({
+    barredBy: rule().optional().describe('the `exclude` rule that matches, or the `include` list that does not'),
+    limits: z.array(rule().extend({ has: z.number(), max: z.number() })),
+    reserved: z.array(rule().extend({ unused: z.number() })),
+    keptForOthers: z.number(),
+    idleMs: z.number().optional(),
+    lingerMs: z.number().optional(),
+    overdraft: z.number().optional(),
+    borrow: z.object({ longestMs: z.number(), countMax: z.number(), keep: z.number() }).partial().optional(),
+    borrowBarredBy: rule().optional(),
+  });
+
+/** A suite or token pool that could serve a feature. */
+export const servingPool = () =>
+  matchingRules().extend({
+    feature: z.string(),
+    kind: z.enum(['suite', 'tokens']),
+    price: z.number().describe('the suite seats or tokens that one seat takes'),
+  });
+
+/** How an explanation dealt with a host or address that the request left out. */
+export const location = () => ({
+  seen: z
+    .object({ host: z.string(), address: z.string() })
+    .partial()
+    .optional()
+    .describe('assumed because the user has or awaits a seat there'),
+  dependsOn: z
+    .array(rule().extend({ property: z.enum(['host', 'address']) }))
+    .optional()
+    .describe('rules that could reverse the answer if the host or address were known'),
+});
+
 /** The changes that a reload would make, at the present license time. */
 export const reloadPreview = () =>
   z.object({

@@ -61,6 +61,9 @@ describe.skipIf(needsChromium !== '')(`the lists of the console${needsChromium}`
     await tab.card('Would this user get a feature now?').getByText('Excluded', { exact: true }).waitFor();
     expect(await tab.flaws()).toEqual([]);
     await tab.page.getByLabel('Feature to try').selectOption('viewer');
+    await tab.page.getByLabel('From address').fill('10.1');
+    await tab.shows(/Enter an IPv4 or IPv6 address/);
+    await tab.page.getByLabel('From address').fill('10.1.2.3');
     await tab.shows(/Yes\. ivo on ws-\d+ would be granted 1 seat of "viewer"/);
     await tab.openTab('History');
     await tab.row('History', 'Excluded').waitFor();

@@ -38,11 +38,13 @@ import { idleMsOfGrant } from './policy/feature-settings.ts';
 import { isAllClosed } from './pools/closed-pools.ts';
 import { viewPool } from './pools/pool-view.ts';
 import { isTaken } from './pools/pools.ts';
+import { locateUser, locationDependencies } from './queries/client-location.ts';
 import { forecast } from './queries/forecast.ts';
 import { type HoldingViews, holdingsOf, sessionsInTheWay } from './queries/holdings.ts';
 import { type OpeningViews, openingViews } from './queries/opening-times.ts';
 import { personalKeyViews } from './queries/personal-key-views.ts';
-import { explainPolicy, previewPolicy } from './queries/policy-report.ts';
+import { explainPolicy } from './queries/policy-explanation.ts';
+import { previewPolicy } from './queries/policy-report.ts';
 import { replyWithoutEffect } from './queries/reply-without-effect.ts';
 import { viewOverReserved, viewReserved } from './queries/reserved-seats.ts';
 import { shownDenial } from './queries/shown-denial.ts';
@@ -253,6 +255,8 @@ export function createLedger(
     directoryLinks: () => state.userGroups?.links ?? [],
     directoryGroup: (directory) => state.directory.byName.get(directory),
     explainPolicy: (feature, asker) => explainPolicy(state, feature, asker),
+    locateUser: (feature, asker) => locateUser(state, feature, asker),
+    locationDependencies: (feature, asker, code) => locationDependencies(state, feature, asker, code),
     overReserved: () => viewOverReserved(state),
     idleMsFor(id) {
       const grant = state.grants.get(serialOf('g', id));

@@ -5,6 +5,7 @@ import type { DirectoryLookup, UserGroup } from '../policy/user-groups.ts';
 import type { UsageHead } from '../usage/usage-chain.ts';
 import type { InstallCommand, LedgerCommand, LedgerSettings } from './commands/commands.ts';
 import type { Denial } from './contract/denial.ts';
+import type { DenialCode } from './contract/denial-codes.ts';
 import type { PersonalKeyViews } from './contract/personal-keys.ts';
 import type { LedgerReply, LedgerResult } from './contract/replies.ts';
 import type {
@@ -22,8 +23,10 @@ import type {
   SupersededLicense,
   SurplusView,
 } from './contract/views.ts';
+import type { ClientLocation, LocationDependency } from './queries/client-location.ts';
 import type { Forecast, SupposedCheckout } from './queries/forecast.ts';
-import type { PolicyExplanation, PolicyPreview } from './queries/policy-report.ts';
+import type { PolicyExplanation } from './queries/policy-explanation.ts';
+import type { PolicyPreview } from './queries/policy-report.ts';
 import type { DeniedAttempt } from './queries/shown-denial.ts';
 
 /**
@@ -144,8 +147,15 @@ export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyV
   ): Pick<LicError, 'code' | 'message'> | null;
   /** The groups of the policy in force that this user is a member of. */
   groupsOf(user: string): readonly string[];
-  /** Explains how the policy in force applies to `asker`. */
+  /** The verdict of a checkout's policy stage on one seat for `asker`, and the rules that match. Changes nothing. */
   explainPolicy(feature: string, asker: Asker): PolicyExplanation;
+  /** Where the asker's user has or awaits seats, preferably of `feature`. O(grants + queue entries), in steps. */
+  locateUser?(feature: string, asker: Asker): Generator<void, ClientLocation | undefined>;
+  /**
+   * The rules through which the asker's unknown host or address could reverse the outcome of a checkout. `code` is the
+   * denial without them, or undefined for a grant. O(rules).
+   */
+  locationDependencies?(feature: string, asker: Asker, code: DenialCode | undefined): readonly LocationDependency[];
   /** The features of which the policy reserves more seats than are licensed now. O(pools). */
   overReserved?(): readonly OverReservedView[];
   /** How long a grant may be idle before it is made *ending*, ms. Undefined if there is no limit, or no such grant. */

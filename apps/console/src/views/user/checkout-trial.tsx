@@ -1,11 +1,12 @@
 import { useId, useState } from 'preact/hooks';
+import type { Endpoint } from '../../api/endpoint.ts';
 import { route, setParameters } from '../../page/route.ts';
 import { useAnswer } from '../../page/use-answer.ts';
 import { useFeatureNames } from '../../page/use-feature-names.ts';
 import { Callout, Card } from '../../parts/blocks.tsx';
 import { Loaded } from '../../parts/loaded.tsx';
 import { Picker } from '../../parts/picker.tsx';
-import { Message } from '../../parts/texts.tsx';
+import { Message, Name } from '../../parts/texts.tsx';
 import { DenialReason } from '../holders/denial-reason.tsx';
 
 /** Stands for the host of a user who has never been seen on one. */
@@ -15,8 +16,9 @@ const unknownHost = 'unknown-host';
 export function CheckoutTrial({ user, hosts }: { readonly user: string; readonly hosts: readonly string[] }) {
   const id = useId();
   const { try: feature = '' } = route.value.parameters;
-  const [typed, setTyped] = useState<{ host?: string; project?: string; count?: string }>({});
-  const { host = hosts[0] ?? '', project = '', count = '1' } = typed;
+  const [typed, setTyped] = useState<{ host?: string; address?: string; project?: string; count?: string }>({});
+  const { host = hosts[0] ?? '', address = '', project = '', count = '1' } = typed;
+  const isAddressValid = address.trim() === '' || isIpAddress(address.trim());
   const input = (name: keyof typeof typed, value: string) => ({
     value,
     onInput: ({ currentTarget }: { readonly currentTarget: HTMLInputElement }) =>
@@ -37,12 +39,16 @@ export function CheckoutTrial({ user, hosts }: { readonly user: string; readonly
         </div>
         <label class="field">
           <span>On host</span>
-          <input type="text" list={id} maxLength={128} placeholder={unknownHost} {...input('host', host)} />
+          <input type="text" list={id} maxLength={128} placeholder="unknown" {...input('host', host)} />
           <datalist id={id}>
             {hosts.map((one) => (
               <option key={one} value={one} />
             ))}
           </datalist>
+        </label>
+        <label class="field">
+          <span>From address</span>
+          <input type="text" maxLength={128} placeholder="where seen" {...input('address', address)} />
         </label>
         <label class="field">
           <span>Project</span>
@@ -54,10 +60,12 @@ export function CheckoutTrial({ user, hosts }: { readonly user: string; readonly
         </label>
       </div>
       <div class="stack" aria-live="polite">
-        {feature !== '' && (
+        {!isAddressValid && <Callout tone="info">Enter an IPv4 or IPv6 address, for example 10.1.2.3.</Callout>}
+        {feature !== '' && isAddressValid && (
           <Forecast
             {...{ user, feature }}
-            host={host.trim() || unknownHost}
+            host={host.trim() || undefined}
+            address={address.trim() || undefined}
             project={project.trim() || undefined}
             count={Math.max(1, Math.floor(Number(count)))}
           />
@@ -67,28 +75,66 @@ export function CheckoutTrial({ user, hosts }: { readonly user: string; readonly
   );
 }
 
+function isIpAddress(text: string): boolean {
+  return /^\d+(\.\d+){3}$/.test(text) ? URL.canParse(`http://${text}`) : URL.canParse(`http://[${text}]`);
+}
+
 interface Supposed {
   readonly user: string;
-  readonly host: string;
+  readonly host: string | undefined;
+  readonly address: string | undefined;
   readonly feature: string;
   readonly project: string | undefined;
   readonly count: number;
 }
 
-function Forecast({ user, host, feature, project, count }: Supposed) {
-  const request = { verb: 'explain', user, host, feature, project, count } as const;
-  const answer = useAnswer(JSON.stringify(request), (endpoint, signal) => endpoint.admin(request, signal));
+/** The verb `explain` needs a host. Without one, `policyExplain` says where the user was seen, or whether it matters. */
+async function askForecast(endpoint: Endpoint, { host, count, ...asker }: Supposed, signal: AbortSignal) {
+  const located = host === undefined ? await endpoint.admin({ verb: 'policyExplain', ...asker }, signal) : undefined;
+  const assumedHost = host ?? located?.result.seen?.host ?? unknownHost;
+  const { message, result } = await endpoint.admin({ verb: 'explain', ...asker, host: assumedHost, count }, signal);
+  const onHost = located?.result.dependsOn?.filter(({ property }) => property === 'host') ?? [];
+  return { message, result, dependsOn: [...onHost, ...(result.dependsOn ?? [])] };
+}
+
+function Forecast(supposed: Supposed) {
+  const answer = useAnswer(JSON.stringify(supposed), (endpoint, signal) => askForecast(endpoint, supposed, signal));
   return (
     <Loaded answer={answer}>
-      {({ message, result }) => (
-        <Callout tone={result.granted ? 'good' : 'warning'}>
-          <b>{result.granted ? 'Yes.' : 'No.'}</b>{' '}
-          {result.granted ? (
-            <Message text={message} />
+      {({ message, result, dependsOn }) => (
+        <>
+          {dependsOn.length > 0 ? (
+            <Callout tone="info">
+              <b>It depends on the {dependsOn.map(({ property }) => property).join(' and the ')}.</b> Enter{' '}
+              {dependsOn.length === 1 ? 'it' : 'them'} above.
+              <ul>
+                {dependsOn.map(({ property, line, text }) => (
+                  <li key={property}>
+                    Policy, line {line}: <Name text={text} />
+                  </li>
+                ))}
+              </ul>
+            </Callout>
           ) : (
-            <DenialReason code={result.code} message={message} rule={result.rule} />
+            <Callout tone={result.granted ? 'good' : 'warning'}>
+              <b>{result.granted ? 'Yes.' : 'No.'}</b>{' '}
+              {result.granted ? (
+                <Message text={message} />
+              ) : (
+                <DenialReason code={result.code} message={message} rule={result.rule} />
+              )}
+            </Callout>
           )}
-        </Callout>
+          {result.lines !== undefined && (
+            <ul class="trial-rules" aria-label="Rules that apply">
+              {result.lines.map((line, at) => (
+                <li key={at} class={line.startsWith('    ') ? 'nested' : undefined}>
+                  <Name text={line.trim()} />
+                </li>
+              ))}
+            </ul>
+          )}
+        </>
       )}
     </Loaded>
   );

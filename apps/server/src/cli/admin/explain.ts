@@ -1,8 +1,9 @@
 import { hostname } from 'node:os';
 import { type DenialCode, type DenialCodeEntry, denialCodes, parseBySchema } from '@lic/core';
 import { isLicError } from '@lic/interfaces';
-import { denialSchema } from '@lic/protocol';
+import { denialSchema, type WireDenial } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
+import * as z from 'zod';
 import { type CountOptions, featureCounts } from '../../jobs/seats/feature-counts.ts';
 import { type SeatOptions, seatsAskedFor } from '../../jobs/seats/seat-options.ts';
 import { denialLines } from '../../output/denial.ts';
@@ -11,17 +12,26 @@ import { askAdmin } from '../../remote/requests.ts';
 import { resolveAccess, resolveServers } from '../../remote/server-list.ts';
 import { userName } from '../../system/own-user.ts';
 import { usageErrorCodes } from '../../system/usage-error.ts';
-import type { AdminOptions } from './admin.ts';
+import type { AdminOptions, Ask } from './admin.ts';
 
 /** Options of `lic explain`. */
 export interface ExplainOptions extends AdminOptions, SeatOptions, CountOptions {
-  /** Default: this user on this machine. */
+  /** Default: this user. */
   readonly user?: string;
+  /** Default: where `user` has or awaits a seat, or else this machine. */
   readonly host?: string;
   readonly project?: string;
   readonly product?: string;
   readonly address?: string;
 }
+
+/** The part of an explanation that says what was assumed, and which rules match. Older servers send none of it. */
+const detailsSchema = z.object({
+  seen: z.object({ host: z.string(), address: z.string() }).partial().optional(),
+  dependsOn: z.array(z.object({ property: z.string(), line: z.number(), text: z.string() })).optional(),
+  lines: z.array(z.string()).optional(),
+});
+type Details = z.infer<typeof detailsSchema>;
 
 /**
  * `lic explain CODE` explains a denial code. `lic explain FEATURE…` predicts the result of a checkout, and exits with 1
@@ -51,7 +61,7 @@ async function explainCheckout(
   [feature, ...others]: readonly [string, ...string[]],
   options: ExplainOptions,
 ): Promise<number> {
-  const { user = userName(), host = hostname(), project, product, address, json } = options;
+  const { user = userName(), project, product, address, json } = options;
   const [count] = featureCounts([feature, ...others], options);
   const seats = seatsAskedFor({ ...options, ...count });
   const request = {
@@ -60,22 +70,21 @@ async function explainCheckout(
     ...seats,
     ...(others.length === 0 ? {} : { more: others.map((name) => ({ feature: name, ...seats })) }),
     user,
-    host,
     ...(project === undefined ? {} : { project }),
     ...(product === undefined ? {} : { product }),
     ...(address === undefined ? {} : { address }),
   };
   try {
-    const answer = await askAdmin(await resolveServers(options), await resolveAccess(options), request);
-    const { message, result } = answer;
+    const servers = await resolveServers(options);
+    const access = await resolveAccess(options);
+    const ask: Ask = (one) => askAdmin(servers, access, one);
+    const assumed = await assumeHost(ask, [feature, ...others], options);
+    const { message, result } = await ask({ ...request, host: assumed.host });
     const { granted, ...facts } = result;
     const denial = granted === true ? undefined : parseBySchema(denialSchema, facts);
-    if (json === true) print(JSON.stringify({ ok: true, message, ...result }));
-    else if (denial === undefined) print(plain(message));
-    else {
-      print(`${style('red', 'Denied')} ${denial.code}: ${plain(message)}`);
-      for (const line of denialLines(denial, runtime.now())) print(`  ${line}`);
-    }
+    const details = joinDetails(assumed.details, parseBySchema(detailsSchema, result));
+    if (json === true) print(JSON.stringify({ ok: true, message, ...result, ...details }));
+    else printForecast({ message, denial, details });
     return denial === undefined ? 0 : 1;
   } catch (error) {
     if (json !== true || !isLicError(error) || usageErrorCodes.has(error.code)) throw error;
@@ -83,4 +92,65 @@ async function explainCheckout(
     print(JSON.stringify({ ok: false, code, message, details }));
     return 1;
   }
+}
+
+/**
+ * Chooses the host if `--user` is given without `--host`. The verb `explain` needs one, so `policyExplain` is asked
+ * first. Servers up to 0.9.0 report no location, which leaves this machine.
+ */
+async function assumeHost(
+  ask: Ask,
+  features: readonly string[],
+  { user, host, project, product, address }: ExplainOptions,
+): Promise<{ readonly host: string; readonly details: Details }> {
+  if (user === undefined || host !== undefined) return { host: host ?? hostname(), details: {} };
+  const given = { user, ...(project && { project }), ...(product && { product }), ...(address && { address }) };
+  const dependsOn = [];
+  for (const feature of features) {
+    const answer = await ask({ verb: 'policyExplain', feature, ...given }).catch((error: unknown) => {
+      // `explain` reports an unknown feature as a denial.
+      if (isLicError(error) && error.details['reason'] === 'UNKNOWN_FEATURE') return { result: {} };
+      throw error;
+    });
+    const { seen, dependsOn: rules = [] } = parseBySchema(detailsSchema, answer.result);
+    if (seen?.host !== undefined) {
+      const lines = [`  assuming host ${seen.host}, where ${user} has or awaits a seat`];
+      return { host: seen.host, details: { seen: { host: seen.host }, lines } };
+    }
+    dependsOn.push(...rules.filter(({ property }) => property === 'host'));
+  }
+  const lines = dependsOn.length === 0 ? [] : [`  assuming host ${hostname()}, which is this machine`];
+  return { host: hostname(), details: { dependsOn, lines } };
+}
+
+function joinDetails(first: Details, second: Details): Details {
+  const dependsOn = [...(first.dependsOn ?? []), ...(second.dependsOn ?? [])];
+  const lines = [...(first.lines ?? []), ...(second.lines ?? [])];
+  return {
+    ...((first.seen ?? second.seen) && { seen: { ...first.seen, ...second.seen } }),
+    ...(dependsOn.length > 0 && { dependsOn }),
+    ...(lines.length > 0 && { lines }),
+  };
+}
+
+interface Forecast {
+  readonly message: string;
+  readonly denial: WireDenial | undefined;
+  readonly details: Details;
+}
+
+function printForecast({ message, denial, details: { dependsOn = [], lines = [] } }: Forecast): void {
+  if (dependsOn.length > 0) {
+    const properties = [...new Set(dependsOn.map(({ property }) => property))];
+    print(`The answer depends on the ${properties.join(' and the ')}.`);
+    for (const { line, text } of dependsOn) print(`  line ${line}: ${plain(text)}`);
+    print(`  Hint: add ${properties.map((property) => `--${property}`).join(' and ')}.`);
+    print('\nProvisional result:');
+  }
+  if (denial === undefined) print(plain(message));
+  else {
+    print(`${style('red', 'Denied')} ${denial.code}: ${plain(message)}`);
+    for (const line of denialLines(denial, runtime.now())) print(`  ${line}`);
+  }
+  for (const line of lines) print(plain(line));
 }

@@ -146,9 +146,9 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     .action(runs(loadPolicy, 'applyPolicy'));
   policyCommand('show', 'print the policy in force').action(runs(loadPolicy, 'showPolicy'));
   policyCommand('explain <user> <feature>', 'say which rule decides for a user, and why')
-    .option('--host <host>', "the client's host")
+    .option('--host <host>', "the client's host (default: where the user has a seat)")
     .option('--display <display>', "the client's display")
-    .option('--address <address>', "the client's address", ipAddress)
+    .option('--address <address>', "the client's address (default: where the user has a seat)", ipAddress)
     .option('--project <project>', "the client's project")
     .option('--product <product>', "the client's product")
     .action(runs(loadPolicy, 'explainPolicy'));
@@ -175,10 +175,10 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     ),
   )
     .option('--user <user>', 'the user to check (default: you)')
-    .option('--host <host>', 'the host to check (default: this one)')
+    .option('--host <host>', 'the host to check (default: where --user has a seat, or else this one)')
     .option('--project <project>', 'the project that the seats are for, matched by policy rules')
     .option('--product <product>', 'the product that would ask, matched by policy rules')
-    .option('--address <address>', "the client's address, matched by policy rules", ipAddress)
+    .option('--address <address>', "the client's address (default: where the user has a seat on that host)", ipAddress)
     .action(runs(() => import('../admin/explain.ts'), 'explain'));
   admin('time', 'show license time and the clocks of all servers')
     .addArgument(

@@ -1,18 +1,10 @@
-import {
-  type Asker,
-  type BorrowRule,
-  type PolicyDocument,
-  type RuleView,
-  ruleText,
-  viewRule,
-} from '../../policy/document.ts';
+import { type Asker, type PolicyDocument, type RuleView, ruleText, viewRule } from '../../policy/document.ts';
 import { membershipsOf } from '../../policy/name-table.ts';
 import { PolicyIndex } from '../../policy/policy-index.ts';
 import { type DirectoryLookup, UserGroups } from '../../policy/user-groups.ts';
 import { seatsOf } from '../borrows/borrow-records.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { askerOf } from '../policy/access.ts';
-import { reservableSeats } from '../policy/reserve-rules.ts';
 import { claimOn } from '../pools/claims.ts';
 import { fittingSources } from '../pools/sources.ts';
 import { FrozenView } from '../state/frozen-view.ts';
@@ -39,27 +31,6 @@ export interface PolicyPreview {
   /** Lists at most `policyDenialsMax` denials. `deniedCount` is the total. */
   readonly denied: readonly PolicyDenial[];
   readonly deniedCount: number;
-}
-
-/** The effect of the current policy on one client. */
-export interface PolicyExplanation {
-  readonly allowed: boolean;
-  readonly code?: PolicyDenial['code'];
-  /** The rule that decides; absent if none does. */
-  readonly rule?: RuleView;
-  readonly limits: readonly (RuleView & { readonly has: number; readonly max: number })[];
-  /** The client's reservations, each with its share of the free seats. */
-  readonly reserved: readonly (RuleView & { readonly unused: number })[];
-  /** Free seats that are reserved for others. */
-  readonly keptForOthers: number;
-  readonly priority: number;
-  readonly priorityRule?: RuleView;
-  readonly idleMs?: number;
-  readonly lingerMs?: number;
-  readonly overdraft?: number;
-  readonly borrow?: BorrowRule;
-  /** The rule that forbids the client to borrow. */
-  readonly borrowBarredBy?: RuleView;
 }
 
 /** Records checked between two yields. One takes milliseconds if thousands of rules match its holder. */
@@ -186,52 +157,4 @@ function* changesOf(
     removed: old.filter((text) => !nextSet.has(text)),
     areGroupsChanged: groupsOf(before) !== groupsOf(document),
   };
-}
-
-/** Which rules match a client, and which of them decides. */
-export function explainPolicy(state: LedgerState, feature: string, asker: Asker): PolicyExplanation {
-  const nothing = { allowed: true, limits: [], reserved: [], keptForOthers: 0, priority: 0 };
-  if (state.policy === undefined) return nothing;
-  const { policy } = state;
-  const verdict = policy.evaluate(feature, asker);
-  const limits = verdict.max.map(({ counted: { rule, count, tally }, subject }) => ({
-    ...viewRule(rule),
-    has: tally.of(subject),
-    max: count,
-  }));
-  const { reservations } = policy.of(feature);
-  const free = reservableSeats(state, feature);
-  const reserved = verdict.reserve.map(({ counted }) => ({
-    ...viewRule(counted.rule),
-    unused: reservations.shareOf(counted, free),
-  }));
-  const full = limits.find(({ has, max }) => has >= max);
-  const barring = verdict.excludedBy ?? verdict.notIncludedBy;
-  const rule = barring === undefined ? full && { line: full.line, text: full.text } : viewRule(barring);
-  const code =
-    verdict.excludedBy !== undefined
-      ? 'EXCLUDED'
-      : verdict.notIncludedBy !== undefined
-        ? 'NOT_INCLUDED'
-        : 'MAX_REACHED';
-  const borrowBarredBy = policy.borrowBarredBy(feature, asker);
-  const setting = (kind: 'idle' | 'linger' | 'overdraft' | 'borrow') => policy.setting(feature, kind);
-  return {
-    allowed: rule === undefined,
-    ...(rule === undefined ? {} : { code, rule }),
-    limits,
-    reserved,
-    keptForOthers: reservations.keptFrom(verdict.reserve, free),
-    priority: verdict.priority,
-    ...optional('priorityRule', verdict.priorityBy && viewRule(verdict.priorityBy)),
-    ...optional('idleMs', setting('idle')?.ms),
-    ...optional('lingerMs', setting('linger')?.ms),
-    ...optional('overdraft', setting('overdraft')?.count),
-    ...optional('borrow', setting('borrow')?.borrow),
-    ...optional('borrowBarredBy', borrowBarredBy && viewRule(borrowBarredBy)),
-  };
-}
-
-function optional<K extends string, V>(key: K, value: V | undefined): Partial<Record<K, V>> {
-  return value === undefined ? {} : ({ [key]: value } as Record<K, V>);
 }

@@ -24,7 +24,7 @@ export function* policySeats(
         reserved: explanation.reserved.reduce((sum, { unused }) => sum + unused, 0),
         ...(limits.length > 0 && {
           max: Math.min(...limits.map(({ max }) => max)),
-          allowed: Math.min(...limits.map(({ max, has }) => max - has)),
+          allowed: Math.max(0, Math.min(...limits.map(({ max, has }) => max - has))),
         }),
         ...(!explanation.allowed && { allowed: 0 }),
       };

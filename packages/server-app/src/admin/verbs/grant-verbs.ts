@@ -1,7 +1,6 @@
 import type { LedgerCommand } from '@lic/core';
 import { hourMs, isLicError, LicError, minuteMs } from '@lic/interfaces';
 import { inQuerySlices } from '../../options/query-slices.ts';
-import { notInForce } from '../../sessions/requests/session-commands.ts';
 import { grantsOf, holderText } from './holder.ts';
 import type { Verb, VerbContext } from './verbs.ts';
 
@@ -77,33 +76,6 @@ const returnBorrow: Verb<'return'> = async ({ ledger, borrows }, { borrow }) => 
   return {
     message: `${id} is returned: its seats are free. ${user}@${host} can't be notified, and may keep using them until ${until}.`,
     result: { borrow: id, user, host, feature, count, until },
-  };
-};
-
-/** Says whether a checkout would be granted now. A quorum confirms the answer, as it would confirm a real checkout. */
-export const explain: Verb<'explain'> = async (parts, { verb: _verb, ...supposed }) => {
-  const { consensus, ledger, contextOf, withOpeningTime } = parts;
-  await consensus.readBarrier();
-  const { user, host, feature, more = [] } = supposed;
-  const { isPastQueue, isHalted } = contextOf([feature, ...more.map((item) => item.feature)]);
-  const why = notInForce(ledger.summary(), { more, isHalted });
-  if (why !== undefined) throw new LicError('NOT_READY', why, { retryable: true });
-  // Metered features are used, not checked out.
-  const isConsumption = more.length === 0 && ledger.pools().some((pool) => pool.feature === feature && pool.metered);
-  const found = ledger.forecast({ ...supposed, pastQueue: isPastQueue, isHalted, isConsumption });
-  if (!found.granted) {
-    const denial = withOpeningTime(ledger.shownDenial(found.denial, { ...supposed, opening: supposed }));
-    return { message: denial.message, result: { granted: false, ...denial } };
-  }
-  const unit = isConsumption ? 'unit' : 'seat';
-  const seats = found.seats.map(({ count, feature: name, version, takes }) => {
-    const taken = takes === undefined ? '' : ` (${takes.count} of "${takes.feature}")`;
-    return `${count} ${unit}${count === 1 ? '' : 's'} of "${name}" ${version}${taken}`;
-  });
-  const [first, ...others] = found.seats;
-  return {
-    message: `${user} on ${host} ${isConsumption ? 'could use' : 'would be granted'} ${seats.join(' and ')} now.`,
-    result: { granted: true, ...first!, ...(others.length === 0 ? {} : { more: others }) },
   };
 };
 

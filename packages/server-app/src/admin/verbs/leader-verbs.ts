@@ -4,6 +4,7 @@ import { adminAdd, adminRemove, adminSignOut, admins, signOut } from './administ
 import { alertsTest } from './alerts-test-verb.ts';
 import * as backupVerbs from './backup-verbs.ts';
 import * as directoryVerbs from './directory-verbs.ts';
+import * as explainVerbs from './explain-verbs.ts';
 import * as grantVerbs from './grant-verbs.ts';
 import * as licenseVerbs from './license-verbs.ts';
 import * as namedSeatVerbs from './named-seat-verbs.ts';
@@ -16,6 +17,7 @@ export const leaderVerbs: { readonly [Name in ControlRequest['verb']]: Verb<Name
   ...{ adminAdd, adminRemove, adminSignOut, admins, signOut },
   ...backupVerbs,
   ...directoryVerbs,
+  ...explainVerbs,
   ...grantVerbs,
   ...licenseVerbs,
   ...namedSeatVerbs,

@@ -5,7 +5,6 @@ import {
   type GroupChange,
   type LicenseFeature,
   type PolicyDocument,
-  type PolicyExplanation,
   type PolicyPreview,
   policyVersionProblem,
   ruleText,
@@ -17,7 +16,7 @@ import { LicError } from '@lic/interfaces';
 import { inQuerySlices } from '../../options/query-slices.ts';
 import { revisionOf } from '../audit/policy-revision.ts';
 import type { GroupUpdate } from '../directory/group-update.ts';
-import { directoryChanges, directoryWarnings, groupLines } from './policy-groups.ts';
+import { directoryChanges, directoryWarnings } from './policy-groups.ts';
 import type { Verb, VerbContext } from './verbs.ts';
 
 export const policyCheck: Verb<'policyCheck'> = async (context, request) => {
@@ -82,19 +81,6 @@ export const policyShow: Verb<'policyShow'> = async ({ ledger }) => {
   const rules = policy.document.rules.map((rule) => ({ line: rule.line, text: ruleText(rule) }));
   const message = `A policy with ${rulesText(rules.length)} is in force (revision ${revision}):`;
   return outcomeOf([message, ...policy.text.split('\n')], { text: policy.text, revision, rules });
-};
-
-export const policyExplain: Verb<'policyExplain'> = async ({ ledger }, request) => {
-  const { user, feature, host = '', display = '', address = '', project = '', product = '' } = request;
-  if (!featureNames(ledger.license()?.features ?? []).has(feature)) {
-    const message = `"${feature}" is not licensed, so no policy applies to it. \`lic status\` lists the features.`;
-    throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_FEATURE', feature } });
-  }
-  const explanation = ledger.explainPolicy(feature, { user, host, display, address, project, product });
-  const groups = ledger.explainGroups(user);
-  const rules = groups.length === 0 ? [] : (ledger.policy()?.document.rules ?? []);
-  const lines = [...explain(explanation, user, feature), ...groupLines(rules, user, feature, groups)];
-  return outcomeOf(lines, { user, feature, ...explanation, groups });
 };
 
 const rulesText = (count: number): string => (count === 1 ? '1 rule' : `${count} rules`);
@@ -193,27 +179,4 @@ function summaryOf(preview: Preview, tense: string): readonly string[] {
 /** The first line is the message, the others are its details. */
 function outcomeOf<Facts extends object>([message = '', ...lines]: readonly string[], facts: Facts) {
   return { message, result: { ...facts, lines } };
-}
-
-function explain(explanation: PolicyExplanation, user: string, feature: string): readonly string[] {
-  const { allowed, code, rule, limits, reserved, keptForOthers, priority, idleMs, lingerMs, overdraft, borrow } =
-    explanation;
-  const { borrowBarredBy: barring } = explanation;
-  const settings = [
-    ...(idleMs === undefined ? [] : [`idle grants end after ${idleMs / 1000} s`]),
-    ...(lingerMs === undefined ? [] : [`seats linger ${lingerMs / 1000} s`]),
-    ...(overdraft === undefined ? [] : [`${overdraft} seats of overdraft at most`]),
-    ...(borrow === undefined ? [] : [`borrowing: ${JSON.stringify(borrow)}`]),
-    ...(barring === undefined ? [] : [`${user} may not borrow it: line ${barring.line} (${barring.text})`]),
-  ];
-  return [
-    allowed
-      ? `The policy lets ${user} have "${feature}": no rule denies it.`
-      : `The policy denies ${user} "${feature}": ${code}, line ${rule?.line} (${rule?.text}).`,
-    ...limits.map(({ line, text, has, max }) => `  line ${line}: ${text}: ${has} of ${max} are held or waited for`),
-    ...reserved.map(({ line, text, unused }) => `  line ${line}: ${text}: ${unused} still free for ${user}`),
-    ...(keptForOthers > 0 ? [`  ${keptForOthers} free seats are reserved for others`] : []),
-    ...(priority > 0 ? [`  priority ${priority} in the queue, line ${explanation.priorityRule?.line}`] : []),
-    ...settings.map((setting) => `  ${setting}`),
-  ];
 }

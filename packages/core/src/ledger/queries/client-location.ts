@@ -1,0 +1,123 @@
+import { type Asker, type PolicyRule, type RuleView, viewRule } from '../../policy/document.ts';
+import type { PolicyIndex } from '../../policy/policy-index.ts';
+import { dimensionOf } from '../../policy/rule-subjects.ts';
+import type { DenialCode } from '../contract/denial-codes.ts';
+import type { LedgerState } from '../state/ledger-state.ts';
+import { explainPolicy, presentSources } from './policy-explanation.ts';
+
+// Every real client has a host and an address, but an administrator who asks about a user may know neither.
+
+/** The host and the address of a client; '' if unknown. */
+export type ClientLocation = Pick<Asker, 'host' | 'address'>;
+
+/** An unknown part of a client's location, and a rule through which it could change whether a checkout is granted. */
+export interface LocationDependency extends RuleView {
+  readonly property: keyof ClientLocation;
+}
+
+interface Sighting extends ClientLocation {
+  readonly user: string;
+  readonly feature: string;
+}
+
+const sightingsPerStep = 128;
+
+/**
+ * Where a user holds, borrows or waits for seats, preferably those of `feature`. Locations that contradict the asker's
+ * known host or address are skipped. O(grants + queue entries), in steps.
+ */
+export function* locateUser(
+  state: LedgerState,
+  feature: string,
+  asker: ClientLocation & Pick<Asker, 'user'>,
+): Generator<void, ClientLocation | undefined> {
+  const names = state.userGroups?.names;
+  const userKey = (user: string): string => names?.canonical(user) ?? user;
+  const hostKey = (host: string): string => names?.folded(host) ?? host;
+  const matches = ({ user, host, address }: Sighting): boolean =>
+    userKey(user) === userKey(asker.user) &&
+    (asker.host === '' || hostKey(host) === hostKey(asker.host)) &&
+    (asker.address === '' || address === asker.address);
+  let found: Sighting | undefined;
+  let checked = 0;
+  for (const sighting of sightings(state)) {
+    if (++checked % sightingsPerStep === 0) yield;
+    if (matches(sighting) && (sighting.feature === feature || found?.feature !== feature)) found = sighting;
+  }
+  return found && { host: found.host, address: found.address };
+}
+
+/** Later sightings are more likely to be current. */
+function* sightings(state: LedgerState): Generator<Sighting> {
+  for (const { user, host, address, pool, covered } of state.borrows.walk())
+    yield { user, host, address, feature: covered?.feature ?? pool.featureName };
+  for (const { session, address, pool, covered } of state.grants.walk())
+    yield { user: session.user, host: session.host, address, feature: covered?.feature ?? pool.featureName };
+  for (const { session, address, feature } of state.queuedCheckouts.walk())
+    yield { user: session.user, host: session.host, address, feature: feature.name };
+}
+
+/** The denials that access to another pool, or a reservation, can turn into a grant. */
+const liftableCodes: readonly DenialCode[] = [
+  'EXCLUDED',
+  'NOT_INCLUDED',
+  'MAX_REACHED',
+  'COUNT_TOO_HIGH',
+  'RESERVED',
+  'NO_SEATS',
+];
+
+/**
+ * The unknown parts of the asker's location through which the policy could reverse the outcome of a checkout.
+ * `code` is the denial without them, or undefined for a grant. O(rules).
+ */
+export function locationDependencies(
+  state: LedgerState,
+  feature: string,
+  asker: Asker,
+  code: DenialCode | undefined,
+): readonly LocationDependency[] {
+  const { policy } = state;
+  if (policy === undefined || (code !== undefined && !liftableCodes.includes(code))) return [];
+  const sources = presentSources(state, feature);
+  const pools = [...new Set(sources.map(({ pool }) => pool.featureName))];
+  const rules =
+    code === undefined
+      ? [feature, ...pools].flatMap((name) => [...rulesOf(policy, name, 'exclude'), ...rulesOf(policy, name, 'max')])
+      : liftingRules(policy, { feature, pools, asker, code });
+  // A seat that the host shares already does not count against a limit again.
+  const isSharedByHost = sources.some(({ pool }) => pool.sharedBy.includes('host') && pool.holders.size > 0);
+  const sharingLifts = isSharedByHost && code === 'MAX_REACHED' ? explainPolicy(state, feature, asker).rule : undefined;
+  return (['host', 'address'] as const).flatMap((property) => {
+    if (asker[property] !== '') return [];
+    const named = rules.find(({ by }) => by !== undefined && dimensionOf[by] === property);
+    if (named !== undefined) return { property, ...viewRule(named) };
+    return property === 'host' && sharingLifts !== undefined ? { property, ...sharingLifts } : [];
+  });
+}
+
+interface DeniedCheckout {
+  readonly feature: string;
+  /** The features whose seats could serve it. */
+  readonly pools: readonly string[];
+  readonly asker: Asker;
+  readonly code: DenialCode;
+}
+
+/** The rules that could lift a denial if they matched the asker. */
+function liftingRules(policy: PolicyIndex, { feature, pools, asker, code }: DeniedCheckout): readonly PolicyRule[] {
+  const missedList = (name: string): readonly PolicyRule[] => {
+    const { excludedBy, notIncludedBy } = policy.evaluate(name, asker);
+    if (excludedBy !== undefined || notIncludedBy === undefined) return [];
+    return rulesOf(policy, name, 'include').filter((rule) => rule.feature === notIncludedBy.feature);
+  };
+  const { excludedBy, notIncludedBy } = policy.evaluate(feature, asker);
+  if (excludedBy !== undefined || notIncludedBy !== undefined) return missedList(feature);
+  const lacksSeats = code === 'RESERVED' || code === 'NO_SEATS';
+  const reserving = lacksSeats ? pools.filter((name) => policy.of(name).reservations.kept > 0) : [];
+  return [...pools.flatMap(missedList), ...reserving.flatMap((name) => rulesOf(policy, name, 'reserve'))];
+}
+
+function rulesOf({ document }: PolicyIndex, feature: string, kind: PolicyRule['kind']): readonly PolicyRule[] {
+  return document.rules.filter((rule) => rule.kind === kind && (rule.feature === feature || rule.feature === '*'));
+}

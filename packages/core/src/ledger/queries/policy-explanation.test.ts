@@ -1,0 +1,171 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import type { Asker, PolicyDocument } from '../../policy/document.ts';
+import { allSteps } from '../../steps/all-steps.ts';
+import type { Denial } from '../contract/denial.ts';
+import { LedgerFixture, type TestFeature } from '../testing/ledger-fixture.ts';
+
+const runs = Number(process.env.LIC_MODEL_RUNS ?? 60);
+
+const users = ['ann', 'bob', 'cem'];
+const hosts = ['geo-1', 'geo-2', 'desk'];
+const addresses = ['10.1.0.1', '10.2.0.1', '192.168.0.1'];
+const features = ['draw', 'mesh', 'studio', 'units'];
+
+const terms = fc.record(
+  {
+    count: fc.integer({ min: 1, max: 6 }),
+    overdraft: fc.constant(1),
+    sharedBy: fc.constantFrom(['user'] as const, ['host'] as const, ['user', 'host'] as const),
+  },
+  { requiredKeys: ['count'] },
+);
+const version = '1.0';
+const suite = [
+  { name: 'draw', version },
+  { name: 'mesh', version },
+];
+const tokens = [
+  { name: 'draw', version, tokens: 2 },
+  { name: 'mesh', version, tokens: 3 },
+];
+
+/** Features with seats of their own in up to two versions, from a suite, from tokens, or from several of these. */
+const licenses = fc
+  .tuple(terms, terms, terms, fc.integer({ min: 3, max: 9 }))
+  .map(([older, newer, studio, count]): TestFeature[] => [
+    { name: 'draw', ...older },
+    { name: 'draw', version: '2.0', ...newer },
+    { name: 'studio', suite, ...studio },
+    { name: 'units', tokens, count },
+  ])
+  .chain((all) => fc.subarray(all, { minLength: 1 }));
+
+const subjects = fc.constantFrom(
+  ...([
+    { by: 'user', name: 'ann' },
+    { by: 'user', name: '*' },
+    { by: 'group', name: 'interns' },
+    { by: 'host', name: 'desk' },
+    { by: 'host', name: '*' },
+    { by: 'hostGroup', name: 'geo' },
+    { by: 'address', name: '10.1.0.0/16' },
+    { by: 'address', name: '10.0.0.0/8' },
+  ] as const),
+);
+const rules = fc.record({
+  feature: fc.constantFrom(...features, '*'),
+  kind: fc.constantFrom(...(['exclude', 'include', 'max', 'max', 'max', 'reserve'] as const)),
+  subject: subjects,
+  count: fc.integer({ min: 1, max: 4 }),
+});
+const policies = fc
+  .uniqueArray(rules, {
+    minLength: 1,
+    maxLength: 5,
+    selector: ({ feature, kind, subject }) => JSON.stringify([feature, kind, subject]),
+  })
+  .map(
+    (drawn): PolicyDocument => ({
+      groups: { interns: ['bob', 'cem'] },
+      hostGroups: { geo: ['geo-1', 'geo-2'] },
+      rules: drawn
+        .filter(({ kind, subject }) => kind !== 'reserve' || subject.name !== '*')
+        .map(({ feature, kind, subject, count }, at) => ({
+          line: at + 1,
+          feature,
+          kind,
+          ...subject,
+          ...((kind === 'max' || kind === 'reserve') && { count }),
+        })),
+    }),
+  );
+
+const requests = fc.record({
+  feature: fc.constantFrom(...features, 'draw', 'mesh'),
+  user: fc.constantFrom(...users),
+  host: fc.constantFrom(...hosts),
+  address: fc.constantFrom(...addresses),
+  waitMs: fc.constantFrom(0, 0, 60_000),
+});
+type Request = typeof requests extends fc.Arbitrary<infer Value> ? Value : never;
+
+const histories = fc.array(
+  fc.oneof(
+    { weight: 12, arbitrary: fc.record({ request: requests }) },
+    { weight: 1, arbitrary: fc.record({ policy: policies }) },
+    { weight: 1, arbitrary: fc.record({ license: licenses }) },
+  ),
+  { minLength: 6, maxLength: 20 },
+);
+
+const askerOf = (known: Pick<Asker, 'user'> & Partial<Asker>): Asker => {
+  const { user, host = '', address = '' } = known;
+  return { user, host, address, project: '', product: '', display: '' };
+};
+
+function checkOut(fixture: LedgerFixture, { feature, user, host, address, waitMs }: Request): Denial | undefined {
+  const reply = fixture.client(`c${fixture.index}`, { user, host }).checkout(feature, { address, waitMs });
+  return reply.kind === 'denied' ? reply.denial : undefined;
+}
+
+/** Checks `holds` before each checkout of random histories. It makes that checkout itself. */
+function forAnyState(holds: (fixture: LedgerFixture, request: Request) => void): void {
+  const property = fc.property(licenses, policies, histories, (license, document, history) => {
+    const fixture = new LedgerFixture(license);
+    expect(fixture.reply({ kind: 'policy', text: '', document }).kind).toBe('ok');
+    for (const step of history) {
+      if ('license' in step) fixture.install(step.license);
+      else if ('policy' in step) fixture.run({ kind: 'policy', text: '', document: step.policy });
+      else holds(fixture, step.request);
+    }
+  });
+  fc.assert(property, { numRuns: runs });
+}
+
+it('predicts the verdict and the rule of the real checkout, and changes nothing', { tags: 'slow' }, () => {
+  forAnyState((fixture, request) => {
+    const hash = fixture.ledger.hash();
+    const { allowed, code, rule } = fixture.ledger.explainPolicy(request.feature, askerOf(request));
+    expect(fixture.ledger.hash()).toBe(hash);
+    const denial = checkOut(fixture, { ...request, waitMs: 0 });
+    if (denial?.code === 'UNKNOWN_FEATURE') return;
+    const isByRule = ['EXCLUDED', 'NOT_INCLUDED', 'MAX_REACHED'].includes(denial?.code ?? '');
+    expect(allowed).toBe(!isByRule);
+    if (isByRule) expect(denial).toMatchObject({ code, rule: { where: `line ${rule?.line}`, text: rule?.text } });
+    if (request.waitMs > 0) checkOut(fixture, request);
+  });
+});
+
+it('gives a verdict without a host and an address only if it holds for all of them', { tags: 'slow' }, () => {
+  forAnyState((fixture, request) => {
+    const { ledger } = fixture;
+    const { feature, user } = request;
+    for (const known of [{}, { host: request.host }, { address: request.address }]) {
+      const asker = askerOf({ user, ...known });
+      const { allowed, code } = ledger.explainPolicy(feature, asker);
+      if (ledger.locationDependencies?.(feature, asker, code).length !== 0) continue;
+      for (const host of hosts)
+        for (const address of addresses)
+          expect(ledger.explainPolicy(feature, askerOf({ user, host, address, ...known })).allowed).toBe(allowed);
+    }
+    checkOut(fixture, request);
+  });
+});
+
+it('locates a user by a seat of the feature, or else by any seat, at the known host', () => {
+  const fixture = new LedgerFixture(['draw', 'mesh', 'view'].map((name) => ({ name, count: 1 })));
+  const geo = { host: 'geo-1', address: '10.1.0.1' };
+  const desk = { host: 'desk', address: '10.2.0.1' };
+  checkOut(fixture, { feature: 'draw', user: 'ann', ...geo, waitMs: 0 });
+  checkOut(fixture, { feature: 'mesh', user: 'ann', ...desk, waitMs: 0 });
+  checkOut(fixture, { feature: 'mesh', user: 'bob', ...geo, waitMs: 60_000 });
+  const locate = (feature: string, known: Parameters<typeof askerOf>[0]) =>
+    allSteps(fixture.ledger.locateUser!(feature, askerOf(known)));
+  expect(locate('draw', { user: 'ann' })).toEqual(geo);
+  expect(locate('view', { user: 'ann' })).toEqual(desk);
+  expect(locate('draw', { user: 'ann', host: 'desk' })).toEqual(desk);
+  expect(locate('draw', { user: 'ann', host: 'geo-2' })).toBeUndefined();
+  expect(locate('draw', { user: 'bob' })).toEqual(geo);
+  expect(locate('draw', { user: 'cem' })).toBeUndefined();
+});

@@ -1,0 +1,127 @@
+import {
+  type Asker,
+  type ClientLocation,
+  denialCodes,
+  type Forecast,
+  featureNames,
+  type SupposedCheckout,
+} from '@lic/core';
+import { LicError } from '@lic/interfaces';
+import { inQuerySlices } from '../../options/query-slices.ts';
+import { notInForce } from '../../sessions/requests/session-commands.ts';
+import { grantText, ruleLines, seenLines, verdictLines } from './explanation-text.ts';
+import { groupLines } from './policy-groups.ts';
+import type { Verb, VerbContext } from './verbs.ts';
+
+/** A release that every maintenance period covers. */
+const earliestRelease = '1970-01-01';
+
+/** Says whether the policy lets a user have one seat of a feature, and lists the rules that match. */
+export const policyExplain: Verb<'policyExplain'> = async (context, { verb: _verb, feature, ...given }) => {
+  const { ledger } = context;
+  if (!isLicensed(context, feature)) {
+    const message = `"${feature}" is not licensed, so no policy applies to it. \`lic status\` lists the features.`;
+    throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_FEATURE', feature } });
+  }
+  const { asker, seen } = await completeAsker(context, feature, given);
+  const { user } = asker;
+  const explanation = ledger.explainPolicy(feature, asker);
+  const found = forecast(context, { ...asker, feature, count: 1, releasedAt: earliestRelease });
+  // The servers' own denials, such as that for a missing personal key, say nothing about this user.
+  const denial = found.granted || denialCodes[found.denial.code].source === 'server' ? undefined : found.denial;
+  // The policy's verdict also holds while checkouts are denied for another reason, such as a full pool.
+  const code = explanation.code ?? (denial?.code === 'RESERVED' ? denial.code : undefined);
+  const dependsOn = ledger.locationDependencies?.(feature, asker, code) ?? [];
+  const groups = ledger.explainGroups(user);
+  const [message, ...details] = verdictLines({ user, feature, explanation, denial, dependsOn });
+  const lines = [
+    ...details,
+    ...seenLines(user, seen),
+    ...ruleLines(explanation, user),
+    ...groupLines(ledger.policy()?.document.rules ?? [], user, feature, groups),
+  ];
+  const facts = { ...(denial && { checkoutCode: denial.code }), ...(seen && { seen }) };
+  return {
+    message,
+    result: { user, feature, ...explanation, ...facts, ...(dependsOn.length > 0 && { dependsOn }), groups, lines },
+  };
+};
+
+/** Says whether a checkout would be granted now. A quorum confirms the answer, as it would confirm a real checkout. */
+export const explain: Verb<'explain'> = async (context, { verb: _verb, ...request }) => {
+  const { consensus, ledger, contextOf, withOpeningTime } = context;
+  const { user, host, feature, more = [] } = request;
+  const { asker, seen } = await completeAsker(context, feature, request);
+  await consensus.readBarrier();
+  const items = [request, ...more];
+  const { isHalted } = contextOf(items.map((item) => item.feature));
+  const why = notInForce(ledger.summary(), { more, isHalted });
+  if (why !== undefined) throw new LicError('NOT_READY', why, { retryable: true });
+  const supposed = { ...request, address: asker.address };
+  const found = forecast(context, supposed);
+
+  // The policy keeps an entry for each feature that it is asked about, so callers must not invent any.
+  const asked = items
+    .filter((item) => isLicensed(context, item.feature))
+    .map(({ feature: name, display = '' }) => ({ name, asker: { ...asker, display } }));
+  const deciding = found.granted ? asked : asked.filter(({ name }) => name === found.denial.feature);
+  const code = found.granted ? undefined : found.denial.code;
+  const dependsOn = deciding.flatMap((one) => ledger.locationDependencies?.(one.name, one.asker, code) ?? []);
+  const rules = asked.flatMap((one) => {
+    const lines = ruleLines(ledger.explainPolicy(one.name, one.asker), user);
+    if (more.length === 0 || lines.length === 0) return lines;
+    return [`  "${one.name}":`, ...lines.map((line) => `  ${line}`)];
+  });
+  // Only rules look at the address, so it is worth a mention only if there are rules for addresses.
+  const usesSeen = seen !== undefined && ledger.policy()?.document.rules.some(({ by }) => by === 'address') === true;
+  const lines = [...(usesSeen ? seenLines(user, seen) : []), ...rules];
+  const details = {
+    ...(usesSeen && { seen }),
+    ...(dependsOn.length > 0 && { dependsOn }),
+    ...(lines.length > 0 && { lines }),
+  };
+
+  if (!found.granted) {
+    const denial = withOpeningTime(ledger.shownDenial(found.denial, { ...supposed, opening: supposed }));
+    return { message: denial.message, result: { granted: false, ...denial, ...details } };
+  }
+  const [first, ...others] = found.seats;
+  return {
+    message: grantText({ user, host, seats: found.seats, isConsumption: isConsumption(context, supposed) }),
+    result: { granted: true, ...first!, ...(others.length === 0 ? {} : { more: others }), ...details },
+  };
+};
+
+type GivenAsker = Pick<Asker, 'user'> & { readonly [Property in keyof Asker]?: string | undefined };
+
+/** Fills in a missing host or address from where the user has seats. `seen` has what was filled in. */
+async function completeAsker(
+  context: VerbContext,
+  feature: string,
+  { user, host = '', address = '', display = '', project = '', product = '' }: GivenAsker,
+): Promise<{ readonly asker: Asker; readonly seen: Partial<ClientLocation> | undefined }> {
+  const given = { user, host, address, display, project, product };
+  const search = host === '' || address === '' ? context.ledger.locateUser?.(feature, given) : undefined;
+  const location = search && (await inQuerySlices(context, search));
+  const seen = {
+    ...(host === '' && location?.host && { host: location.host }),
+    ...(address === '' && location?.address && { address: location.address }),
+  };
+  return { asker: { ...given, ...seen }, seen: Object.keys(seen).length === 0 ? undefined : seen };
+}
+
+function forecast(context: VerbContext, supposed: SupposedCheckout): Forecast {
+  const { feature, more = [] } = supposed;
+  const { isPastQueue, isHalted } = context.contextOf([feature, ...more.map((item) => item.feature)]);
+  const added = { pastQueue: isPastQueue, isHalted, isConsumption: isConsumption(context, supposed) };
+  return context.ledger.forecast({ ...supposed, ...added });
+}
+
+/** Metered features are used, not checked out. */
+function isConsumption({ ledger }: VerbContext, { feature, more = [] }: SupposedCheckout): boolean {
+  return more.length === 0 && ledger.pools().some((pool) => pool.feature === feature && pool.metered);
+}
+
+function isLicensed({ ledger }: VerbContext, feature: string): boolean {
+  return featureNames(ledger.license()?.features ?? []).has(feature);
+}
