@@ -30,6 +30,7 @@ import { measurePeakFailovers } from './peak-load/failover.ts';
 import type { ClientModules } from './peak-load/messages.ts';
 import type { Plan } from './plans.ts';
 import type { Report } from './report/report.ts';
+import { measureSaturation } from './saturation/saturated-service.ts';
 import { measureIdleCore, measureIdleMemory } from './scale/idle-clients.ts';
 import { measureManyGrants } from './scale/million-grants.ts';
 import { measureNewVersions } from './scale/new-version.ts';
@@ -114,6 +115,7 @@ export const parts: Readonly<Record<string, Part>> = {
     await using triad = await startTlsTriad();
     await measureWorkers(triad, workers, report);
   },
+  saturation: ({ saturation }, report) => measureSaturation(saturation, report),
   ledger: ({ ledger }, report) => measureLedgerCosts(ledger, report),
   usage: ({ usage }, report) => measureUsageReports(usage, report),
   office: ({ office }, report) => measureOffice(office, report),

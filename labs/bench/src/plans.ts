@@ -6,6 +6,7 @@ import type { LedgerPlan } from './ledger/report.ts';
 import type { OfficePlan } from './office/office-costs.ts';
 import type { FleetPlan } from './peak-load/failover.ts';
 import { coldStartLoads, failoverLoads, type PeakLoad, parseLoads } from './peak-load/loads.ts';
+import type { SaturationPlan } from './saturation/saturated-service.ts';
 import type { NewVersionPlan } from './scale/new-version.ts';
 import type { SizingPlan } from './scale/unit-costs.ts';
 import type { ThroughputPlan } from './throughput/throughput.ts';
@@ -32,6 +33,7 @@ export interface Plan {
   readonly jobs: { readonly rounds: number; readonly firstCheckouts: number };
   readonly clients: ClientsPlan;
   readonly workers: WorkersPlan;
+  readonly saturation: SaturationPlan;
   readonly ledger: LedgerPlan;
   readonly usage: UsagePlan;
   readonly office: OfficePlan;
@@ -57,6 +59,7 @@ const full: Plan = {
   jobs: { rounds: 7, firstCheckouts: 20 },
   clients: { rounds: 15, cpuMsMin: 300, heartbeats: 12 },
   workers: { rounds: 5, workers: 400, turns: 20 },
+  saturation: { rounds: 3, seconds: 6, callers: [200, 2_000] },
   ledger: { grants: [1_000, 100_000, 1_000_000], rounds: 5 },
   usage: { site: 'year', rounds: 5, coldViews: 1, seconds: 20 },
   office: { customers: 50_000, rounds: 5 },
@@ -79,6 +82,7 @@ const quick: Plan = {
   newVersion: { ...full.newVersion, reloads: 3 },
   jobs: { rounds: 2, firstCheckouts: 5 },
   clients: { rounds: 7, cpuMsMin: 200, heartbeats: 8 },
+  saturation: { ...full.saturation, rounds: 1, seconds: 3 },
   ledger: { grants: [1_000, 100_000], rounds: 3 },
   usage: { ...full.usage, site: 'full', rounds: 3, seconds: 3 },
   office: { customers: 5_000, rounds: 3 },
@@ -118,6 +122,7 @@ const tiny: Plan = {
   jobs: { rounds: 1, firstCheckouts: 1 },
   clients: { rounds: 1, cpuMsMin: 10, heartbeats: 0.1 },
   workers: { rounds: 1, workers: 10, turns: 1 },
+  saturation: { rounds: 1, seconds: 0.2, callers: [16] },
   ledger: { grants: [1_000], rounds: 1 },
   usage: { site: 'small', rounds: 1, coldViews: 1, seconds: 0.1 },
   office: { customers: 100, rounds: 1 },

@@ -59,6 +59,15 @@ const newSession = (): Buffer => checkout(1, randomText(16), 'no-such-feature');
 /** Opens the session with a seat. */
 export const firstCheckout = (session: string): Buffer => checkout(1, session, 'compare');
 
+/** A client that sends checkouts without awaiting their denials. */
+export const deniedCheckouts: FloodKind = {
+  name: 'denied checkouts of a client with a seat',
+  connections: 1,
+  isCounting: true,
+  hasSeat: true,
+  message: (id, session) => checkout(id + 1, session, 'no-such-feature'),
+};
+
 export const floodKinds: readonly FloodKind[] = [
   { name: 'status requests', connections: 1, message: status },
   { name: 'status requests whose answers it never reads', connections: 1, neverReads: true, message: status },
@@ -90,13 +99,7 @@ export const floodKinds: readonly FloodKind[] = [
     hasSeat: true,
     message: (number, session) => framed({ t: 'heartbeat', session, epoch: 1, number }),
   },
-  {
-    name: 'denied checkouts of a client with a seat',
-    connections: 1,
-    isCounting: true,
-    hasSeat: true,
-    message: (id, session) => checkout(id + 1, session, 'no-such-feature'),
-  },
+  deniedCheckouts,
   {
     name: 'checkouts for sessions of others',
     connections: 1,
