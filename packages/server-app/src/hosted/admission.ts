@@ -9,6 +9,7 @@ export function hostedAdmission(host: ServerHost, ledger: Ledger): Admission {
   return {
     identifyUser: (link, message) => withUserOfKey(ledger, link, message),
     throttle: (link, message) => link.delay(host.delayAfter(message, link.personalKey)),
+    denied: (link) => host.onDenied?.(link.personalKey),
     refusalOf(link, message) {
       const refusal = host.refusalOf(message, link.personalKey);
       // An answer of the client gets no answer itself, not even a refusal.

@@ -24,6 +24,8 @@ export interface ServerHost {
   ): ({ readonly code: ErrorCode } & Pick<ErrorMessage, 'message' | 'details'>) | undefined;
   /** Counts a message, and returns how long the next message of its connection has to wait, ms. */
   delayAfter(message: ClientMessage, personalKey?: string): number;
+  /** Called when a message that `delayAfter` has counted is denied, and the server's rate limit of denials applies. */
+  readonly onDenied?: (personalKey?: string) => void;
   /**
    * Resolves when a status or an admin request may work. The host charges the server for the time from then until the
    * request's next wait, so a request calls this again before any costly work that follows a wait.

@@ -1,6 +1,6 @@
 import type { Clock } from './clock.ts';
 import { limits } from './limits.ts';
-import { TokenBucket } from './token-bucket.ts';
+import { type Rate, TokenBucket } from './token-bucket.ts';
 
 class AddressBucket extends TokenBucket {
   /** When the last delayed connection of the address may continue, monotonic ms. */
@@ -10,16 +10,18 @@ class AddressBucket extends TokenBucket {
 /** Delays the connections of an address that does something too often. It never refuses anything. */
 export class AddressRateLimiter {
   readonly #clock: Pick<Clock, 'monotonic'>;
+  readonly #rate: Rate;
   /** The token bucket of each address, in the order in which the addresses were first seen. */
   readonly #buckets = new Map<string, AddressBucket>();
 
-  constructor(clock: Pick<Clock, 'monotonic'>) {
+  constructor(clock: Pick<Clock, 'monotonic'>, rate: Rate = limits.rates.address) {
     this.#clock = clock;
+    this.#rate = rate;
   }
 
   count(address: string, weight = 1): void {
     const nowMs = this.#clock.monotonic();
-    const bucket = this.#buckets.get(address) ?? new AddressBucket(limits.rates.address);
+    const bucket = this.#buckets.get(address) ?? new AddressBucket(this.#rate);
     bucket.charge(nowMs, weight, nowMs + limits.rates.delayMsMax);
     this.#buckets.set(address, bucket);
     if (this.#buckets.size <= limits.rates.addressesMax) return;

@@ -67,6 +67,7 @@ export class Inbox implements MessageSource {
   #isReading = true;
   #inFlight = 0;
   #isPaused = false;
+  #isThrottled = false;
   /** The rate limit of the messages that change no seat. */
   #bucket: TokenBucket | undefined;
   #delay: { cancel(): void } | undefined;
@@ -95,7 +96,7 @@ export class Inbox implements MessageSource {
   get #mayHandle(): boolean {
     const allowed = this.#group.policy.requestsPerConnection();
     const inFlightMax = this.hasSession ? allowed : Math.min(allowed, limits.messages.withoutSessionInFlightMax);
-    return !this.#isPaused && this.#delay === undefined && this.#inFlight < inFlightMax;
+    return !this.#isPaused && !this.#isThrottled && this.#delay === undefined && this.#inFlight < inFlightMax;
   }
 
   /** Handles a received message at once if the limits allow it, and queues it otherwise. */
@@ -169,6 +170,12 @@ export class Inbox implements MessageSource {
     this.#scheduleIfReady();
   }
 
+  /** While this is on, only heartbeats are handled. */
+  setThrottled(on: boolean): void {
+    this.#isThrottled = on;
+    this.#scheduleIfReady();
+  }
+
   /** Drops the waiting messages. */
   clear(): void {
     this.#waiting = undefined;
@@ -190,13 +197,13 @@ export class Inbox implements MessageSource {
 
   /**
    * Requests stay in flight until the log has committed them. A heartbeat needs no commit, and its lease would run out
-   * behind them if the disks are slow. The rate limits and the time slice still apply to it.
+   * behind them if the disks are slow, or if they are throttled. The rate limits and the time slice still apply to it.
    */
   #mayOvertake(message: Message): boolean {
     if (!this.hasSession || this.#isPaused || this.#delay !== undefined) return false;
     const { scheduler, policy } = this.#group;
-    const waitsForLog = scheduler.isFull || this.#inFlight >= policy.requestsPerConnection();
-    return waitsForLog && scheduler.hasTime(this.hasSession) && this.#owner.isHeartbeat?.(message) === true;
+    const requestsWait = this.#isThrottled || scheduler.isFull || this.#inFlight >= policy.requestsPerConnection();
+    return requestsWait && scheduler.hasTime(this.hasSession) && this.#owner.isHeartbeat?.(message) === true;
   }
 
   #endIfDone(): void {

@@ -69,10 +69,19 @@ export const limitTable = {
     withoutSession: [{ perSecond: 1, burst: 3 }, 'messages of a connection without a session', '`address` applies'],
     withSession: [
       { perSecond: 10, burst: 10 },
-      'heartbeats, queries and refused requests of a connection with a session; at a stand-by, all messages that the server in control has not answered',
+      'heartbeats, queries and refused requests of a connection with a session; at a stand-by, unanswered messages beyond `relays.unansweredMax`',
       '`address` applies',
     ],
-    denialWeight: [0.25, 'what a denial counts there, since an agent may ask a full pool for many jobs', tuning],
+    denialWeight: [
+      0.25,
+      'what a denial counts in separate buckets of the sizes `withSession` and `address`',
+      'its answer is delayed',
+    ],
+    queueHeartbeatsMax: [
+      1_024,
+      'saved-up exemptions from `withSession`: a client sends one heartbeat for each checkout that is queued',
+      'its heartbeats count',
+    ],
     address: [
       { perSecond: 100, burst: 20 },
       'further messages of one address; separately, its connections that leave the server in control without a session, except during a reconnect storm',
@@ -80,6 +89,20 @@ export const limitTable = {
     ],
     delayMsMax: [1_000, 'that wait, so that a client is served even if it shares its address with a flood', tuning],
     addressesMax: [10_000, 'addresses that each rate limiter remembers', 'the oldest is forgotten'],
+  },
+  denials: {
+    delayMsMax: [750, 'the delay of a denial, since clients reconnect after 1 s without an answer', 'it is sent'],
+    catchUpMs: [
+      4_000,
+      "how long a connection's denials are delayed without a break, since its client would take the server for unresponsive",
+      'all are sent',
+    ],
+    delayedMax: [
+      512,
+      'delayed denials of one connection, which is as many requests as a client library has in flight',
+      'its requests wait, and only the rate limits end a delay',
+    ],
+    allCharsMax: [32 * MiB, 'delayed denials of all connections', 'those of the oldest holder are sent'],
   },
   memory: {
     unfinishedBytesMax: [256 * MiB, 'incomplete frames of one port', 'the oldest holder is closed'],
@@ -161,6 +184,11 @@ export const limitTable = {
   },
   relays: {
     clientsMax: [10_000, 'clients that one stand-by relays', busy],
+    unansweredMax: [
+      1_100,
+      'unanswered requests and heartbeats of a relayed client with a session',
+      '`rates.withSession` applies',
+    ],
     requestsBytesMax: [1 * MiB, "one client's requests that wait for the link between the servers", busy],
     answersBytesMax: [32 * MiB, 'answers to one client that wait for that link', 'its relay ends'],
   },

@@ -48,8 +48,8 @@ export class TokenBucket {
     this.#fullAtMs = Math.min(Math.max(this.#fullAtMs, atMs) + tokens * this.tokenMs, repaidByMs + this.#burstMs);
   }
 
-  /** Puts one token back. */
-  refund(): void {
-    this.#fullAtMs -= this.tokenMs;
+  /** Puts tokens back. */
+  refund(tokens = 1): void {
+    this.#fullAtMs -= tokens * this.tokenMs;
   }
 }

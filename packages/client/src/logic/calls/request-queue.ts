@@ -95,7 +95,6 @@ export class RequestQueue {
 
   /** When the oldest request in flight was last sent, monotonic ms; Infinity if there is none. */
   oldestOutMs(): number {
-    if (this.#outCount === 0) return Infinity;
     return this.#unanswered.find(({ isOut }) => isOut)?.copies.at(-1)?.sentMs ?? Infinity;
   }
 
@@ -106,7 +105,9 @@ export class RequestQueue {
 
   add(body: RequestBody, call: CallId | null): Request {
     const request = newRequest(body, call, 0);
-    this.#fresh.push(request);
+    // A checkin frees a seat, so it does not wait behind a backlog of checkouts that are denied without it.
+    if (this.#hasBacklog && body.t === 'checkin') this.#fresh.unshift(request);
+    else this.#fresh.push(request);
     return request;
   }
 
@@ -153,11 +154,7 @@ export class RequestQueue {
 
   /** Marks all unanswered requests to be repeated after the next binding. */
   repeatAll(): void {
-    for (const request of this.#unanswered) {
-      request.isOut = false;
-      request.notBeforeMs = 0;
-    }
-    this.#outCount = 0;
+    for (const request of this.#unanswered) this.repeat(request, 0);
   }
 
   /** Whether an earlier request is unanswered. Then a refusal only means that this number came too early. */

@@ -14,6 +14,8 @@ export interface Admission {
   identifyUser(link: ClientLink, message: Request): Request;
   /** Counts the message, and may postpone the next one of its connection. */
   throttle(link: ThrottledLink, message: Request): void;
+  /** Called for each denial of a client with a session, whose request `throttle` has counted. */
+  denied(link: ClientLink): void;
   /** The answer to a message that is not served; undefined if it is served. */
   refusalOf(link: ClientLink, message: Request): ServerMessage | undefined;
 }

@@ -1,5 +1,6 @@
 import type { Connection, Logger, PeerId, Runtime, Timer } from '@lic/interfaces';
 import { AddressRateLimiter, InboxGroup, type InboxPolicy, limits, MemoryLimit } from '@lic/overload';
+import { DenialThrottleGroup } from '@lic/overload/internal';
 import { encodeServerMessage, prepareClientMessages, type ServerMessage } from '@lic/protocol';
 import { clientLimit, type LimitedOptions } from '../client-limits.ts';
 import type { RelayedBy } from './client-link.ts';
@@ -49,6 +50,7 @@ export class ClientHub {
         servesSessions: () => parts.servesSessions(),
         requestsPerConnection: () => clientLimit(parts.limits, 'requestsPerConnection'),
       }),
+      denials: new DenialThrottleGroup(parts.runtime),
       unread: new MemoryLimit(
         () => clientLimit(parts.limits, 'unreadChars'),
         (reader) => reader.abort(),

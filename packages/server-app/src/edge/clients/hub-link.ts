@@ -8,6 +8,7 @@ import {
   type PeerId,
 } from '@lic/interfaces';
 import { Inbox, type InboxGroup, type InboxOwner, limits, type MemoryLimit } from '@lic/overload';
+import { type DenialOwner, DenialThrottle, type DenialThrottleGroup } from '@lic/overload/internal';
 import {
   type ClientMessage,
   decodeClientMessage,
@@ -24,6 +25,7 @@ import type { ClientLink, ClientProcess, RelayedBy, ShownLicense } from './clien
 import { hostOf } from './host-of.ts';
 import type { Notifications } from './notifications.ts';
 import { errorReply, originRefused, wrongToken } from './refusals.ts';
+import { RelayWindow } from './relay-window.ts';
 import type { WebPages } from './web-pages.ts';
 
 /**
@@ -48,6 +50,8 @@ export interface ClientHandlers {
     link: ClientLink & Pick<HubLink, 'delay'>,
     message: Exclude<ClientMessage, HelloMessage>,
   ): Promise<void> | undefined;
+  /** Called for each denial of a client with a session. */
+  denied(link: ClientLink): void;
   closed(link: ClientLink, reason: CloseReason): void;
 }
 
@@ -57,6 +61,7 @@ export interface HubLinkParts {
   readonly logger: Logger;
   readonly handlers: ClientHandlers;
   readonly inboxes: InboxGroup;
+  readonly denials: DenialThrottleGroup;
   readonly unread: UnreadAnswers;
   readonly pages: Pick<WebPages, 'mayAdminister'>;
   readonly limitKeyOf: (address: string) => string;
@@ -68,7 +73,7 @@ export interface HubLinkParts {
  * The protocol on one client connection: it answers the hello, decodes and checks messages, and sends answers. Its
  * {@link Inbox} decides when a message is handled.
  */
-export class HubLink implements ClientLink, InboxOwner {
+export class HubLink implements ClientLink, InboxOwner, DenialOwner {
   readonly id: number;
   readonly remote: string;
   /** The web page that the client runs in; undefined for a program. */
@@ -85,12 +90,17 @@ export class HubLink implements ClientLink, InboxOwner {
   readonly #connection: Connection;
   readonly #parts: HubLinkParts;
   readonly #inbox: Inbox;
+  /** Allocated on first use, like the next field, since a server has many thousand idle connections. */
+  #denials: DenialThrottle | undefined;
+  #relayWindow: RelayWindow | undefined;
   #isGreeting = false;
   /** Whether this server has closed the connection, and ignores what still arrives. */
   #isClosed = false;
   #badMessages = 0;
   /** How many `checkProcesses` the client has not answered. */
   #questions = 0;
+  /** The heartbeats that the client owes for its `queued` answers, and that the rate limit does not count. */
+  #queueHeartbeats = 0;
   /** Why the connection has ended. It becomes `end` once the messages that arrived before are handled. */
   #closeReason: CloseReason | undefined;
 
@@ -154,9 +164,15 @@ export class HubLink implements ClientLink, InboxOwner {
   }
 
   send(message: ServerMessage): void {
-    // A request that changes no seat counts against the rate limit. For these requests, only the answer shows that.
+    if (message.t === 'denied' && this.#isServed) {
+      this.#parts.handlers.denied(this);
+      this.#denials ??= new DenialThrottle(this, this.#parts.denials);
+      this.#denials.add(encodeServerMessage(message));
+      return;
+    }
+    // A request that changes no seat counts against the rate limit. For a refused request, only the answer shows that.
     if (message.t === 'error' && this.#isServed) this.#inbox.charge();
-    if (message.t === 'denied' && this.#isServed) this.#inbox.charge(limits.rates.denialWeight);
+    if (message.t === 'queued' && this.#queueHeartbeats < limits.rates.queueHeartbeatsMax) this.#queueHeartbeats++;
     if (message.t === 'checkProcesses') this.#questions++;
     this.sendText(encodeServerMessage(message));
   }
@@ -166,7 +182,8 @@ export class HubLink implements ClientLink, InboxOwner {
   }
 
   sendRelayed(text: string): void {
-    this.#inbox.refund();
+    this.#relayWindow ??= new RelayWindow();
+    if (!this.#relayWindow.release(text)) this.#inbox.refund();
     this.sendText(text);
   }
 
@@ -187,6 +204,7 @@ export class HubLink implements ClientLink, InboxOwner {
   }
 
   close(): void {
+    this.#denials?.flush();
     this.#parts.notifications.flush(this);
     this.#isClosed = true;
     this.#connection.close();
@@ -215,6 +233,7 @@ export class HubLink implements ClientLink, InboxOwner {
 
   onEnded(): void {
     this.end = this.#closeReason;
+    this.#denials?.flush();
     this.#parts.unread.hold(this, 0);
     if (this.end !== undefined) this.#parts.onEnd(this, this.end);
   }
@@ -226,6 +245,10 @@ export class HubLink implements ClientLink, InboxOwner {
 
   setReading(on: boolean): void {
     this.#connection.setReading?.(on);
+  }
+
+  setThrottled(on: boolean): void {
+    this.#inbox.setThrottled(on);
   }
 
   isHeartbeat(frame: Frame): boolean {
@@ -254,11 +277,18 @@ export class HubLink implements ClientLink, InboxOwner {
     if (this.isGreeted) {
       this.#badMessages = 0;
       if (isAdministrative(message) && !this.#mayAdminister) return this.#refusePage(message);
-      if (!this.#isServed || changesNoSeat.has(message.t)) this.#inbox.charge();
+      this.#charge(message);
       return this.#parts.handlers.message(this, message);
     }
     const text = 'The first message of a connection is a hello, and its welcome is awaited.';
     return this.#refuse('HELLO_EXPECTED', text, message);
+  }
+
+  #charge({ t }: ClientMessage): void {
+    if (this.#isServed && !changesNoSeat.has(t)) return;
+    if (!this.#isServed && !getsNoRelayedAnswer.has(t) && this.#relayWindow?.take() === true) return;
+    if (t === 'heartbeat' && this.#queueHeartbeats > 0) this.#queueHeartbeats--;
+    else this.#inbox.charge();
   }
 
   get #mayAdminister(): boolean {
@@ -305,6 +335,8 @@ export class HubLink implements ClientLink, InboxOwner {
 }
 
 const changesNoSeat: ReadonlySet<ClientMessage['t']> = new Set(['heartbeat', 'processesEnded', 'status', 'admin']);
+/** The messages for which a stand-by relays no answer. */
+const getsNoRelayedAnswer: ReadonlySet<ClientMessage['t']> = new Set(['processesEnded', 'status', 'admin']);
 
 function isOfType(frame: Frame, type: ClientMessage['t']): boolean {
   // The search spares most other messages a second decoding.

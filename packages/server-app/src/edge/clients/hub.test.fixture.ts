@@ -121,6 +121,7 @@ export function makeHub(runtime: VirtualRuntime, limitKeyOf = (address: string) 
           test.onMessage?.(link);
           return test.answered;
         },
+        denied: () => {},
         closed: (link, reason) => void test.ends.push({ link, reason }),
       },
       acceptPeer: (connection) => void test.peers.push(connection),

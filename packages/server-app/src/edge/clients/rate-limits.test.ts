@@ -1,6 +1,6 @@
 import { limits, type Rate } from '@lic/overload';
 import { createVirtualWorld, type VirtualWorld } from '@lic/testkit';
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { hello, makeHub, type TestConnection, type TestHub } from './hub.test.fixture.ts';
 
 const { burst, perSecond } = limits.rates.address;
@@ -9,6 +9,16 @@ const status = JSON.stringify({ t: 'status', id: 1 });
 const named = { session: 'A'.repeat(22), epoch: 1 };
 const heartbeat = JSON.stringify({ t: 'heartbeat', ...named, number: 1 });
 const checkin = JSON.stringify({ t: 'checkin', id: 1, ...named, seq: 2, awaited: 2, attempt: 1, grant: 'g' });
+const checkout = JSON.stringify({
+  t: 'checkout',
+  id: 1,
+  ...named,
+  seq: 2,
+  awaited: 2,
+  attempt: 1,
+  feature: 'compare',
+  count: 1,
+});
 
 let world: VirtualWorld;
 let test: TestHub;
@@ -82,13 +92,14 @@ it('limits the rate of a client with a session whose requests are refused', asyn
   expect(test.messages.length).toBeCloseTo(allowed(sessionRate), -1);
 });
 
-it('allows a client with a session more denials than that', { tags: 'slow' }, async () => {
+it('exempts one heartbeat for each queued checkout, up to a limit', async () => {
+  const { queueHeartbeatsMax } = limits.rates;
   const { connection, link } = await withSession();
-  const denial = { code: 'NO_SEAT', feature: 'compare', message: 'No.', requested: 1 };
-  test.onMessage = () => link.send({ t: 'denied', id: 1, seq: 2, epoch: 1, denial });
-  for (let floods = 0; floods < 2; floods++) flood(connection, checkin);
+  const place = { id: 'q1', feature: 'compare', count: 1, checkoutSeq: 2, position: 1, untilMs: 1 };
+  for (let sent = 0; sent < 2 * queueHeartbeatsMax; sent++) link.send({ t: 'queued', id: 1, seq: 2, epoch: 1, place });
+  for (let floods = 0; floods < 2; floods++) flood(connection, heartbeat);
   await world.run({ forMs: 2_000 });
-  expect((test.messages.length * denialWeight) / allowed(sessionRate)).toBeCloseTo(1, 1);
+  expect(test.messages.length - queueHeartbeatsMax).toBeCloseTo(allowed(sessionRate), -1);
 });
 
 it('does not delay the heartbeats of a client whose address floods', { tags: 'slow' }, async () => {
@@ -109,6 +120,17 @@ it('lets a relayed client send as fast as the leader answers', async () => {
   expect(test.messages).toHaveLength(1_000);
 });
 
+it('lets a relayed client with a session have a limited number of messages unanswered', async () => {
+  const connection = await sayHello();
+  connection.receive(checkout);
+  test.messages
+    .pop()
+    ?.link.sendRelayed(JSON.stringify({ t: 'resumed', id: 1, epoch: 2, grants: [], queue: [], ended: [] }));
+  for (let floods = 0; floods < 2; floods++) flood(connection, checkout);
+  await world.run({ forMs: 5 });
+  expect(test.messages.length - limits.relays.unansweredMax).toBeCloseTo(burst + withoutSession.burst, -1);
+});
+
 it('delays the hellos of an address whose connections end without a session, up to a limit', async () => {
   for (let opened = 0; opened < 10 * perSecond; opened++) (await sayHello()).end('local');
   const late = await sayHello();
@@ -125,4 +147,74 @@ it('greets any number of short-lived clients at once if they get sessions', { ta
     test.messages.at(-1)?.link.beginSession();
     connection.end('local');
   }
+});
+
+describe('denials', () => {
+  const { delayedMax, delayMsMax: denialMsMax, allCharsMax } = limits.denials;
+  const handled = (type: string): number => test.messages.filter(({ message }) => message.t === type).length;
+  const denials = ({ sent }: TestConnection): number => sent.filter(({ t }) => t === 'denied').length;
+
+  function denyCheckouts(message = 'No.'): void {
+    const denial = { code: 'NO_SEATS', feature: 'compare', message, requested: 1 };
+    test.onMessage = (link) => {
+      if (test.messages.at(-1)?.message.t === 'checkout') link.send({ t: 'denied', id: 1, seq: 2, epoch: 1, denial });
+    };
+  }
+
+  /** A client with a session whose checkouts were just denied. */
+  async function denied(checkouts: number) {
+    const client = await withSession();
+    for (let sent = 0; sent < checkouts; sent++) client.connection.receive(checkout);
+    await world.run({ forMs: 5 });
+    return client;
+  }
+
+  beforeEach(() => denyCheckouts());
+
+  it('delay neither a checkin nor a heartbeat, and are all answered in time', async () => {
+    const { connection } = await denied(delayedMax);
+    expect(denials(connection)).toBeLessThan(delayedMax / 2);
+    connection.receive(heartbeat);
+    connection.receive(checkin);
+    expect([handled('heartbeat'), handled('checkin')]).toEqual([1, 1]);
+    await world.run({ forMs: denialMsMax });
+    expect(denials(connection)).toBe(delayedMax);
+  });
+
+  it('are not delayed for a client whose neighbor has used up the rate of their address', async () => {
+    await denied(2 * delayedMax);
+    expect(denials((await denied(sessionRate.burst)).connection)).toBe(sessionRate.burst);
+  });
+
+  it.each([1, 4])('are committed at a limited rate if %i connections do not await them', async (count) => {
+    for (let opened = 0; opened < count; opened++) await denied(3_000);
+    await world.run({ forMs: 1_000 });
+    const before = handled('checkout');
+    await world.run({ forMs: 4_000 });
+    const allowedPerSecond = (perSecond + count * sessionRate.perSecond) / denialWeight;
+    expect((handled('checkout') - before) / 4 / allowedPerSecond).toBeCloseTo(1, 1);
+  });
+
+  it('make the checkin of a pipelining client wait in order, but not its heartbeat', async () => {
+    const { connection } = await denied(2 * delayedMax);
+    connection.receive(checkin);
+    connection.receive(heartbeat);
+    expect([handled('heartbeat'), handled('checkin')]).toEqual([1, 0]);
+    await world.run({ forMs: 2_000 });
+    expect(handled('checkout')).toBe(2 * delayedMax);
+    expect(test.messages.at(-1)?.message.t).toBe('checkin');
+  });
+
+  it('are sent before the server closes the connection', async () => {
+    const { connection, link } = await denied(delayedMax);
+    link.close();
+    expect(denials(connection)).toBe(delayedMax);
+  });
+
+  it('are sent early if they take too much memory', async () => {
+    const { connection } = await denied(delayedMax);
+    denyCheckouts('x'.repeat(allCharsMax / 4));
+    for (let sent = 0; sent < 4; sent++) connection.receive(checkout);
+    expect(denials(connection)).toBe(delayedMax + 4);
+  });
 });

@@ -67,6 +67,7 @@ export function composeEdge(
       },
       mayBeLong: (sender) => administrators.mayBeLong(sender),
       message: (link, message): Promise<void> | undefined => receiveMessage(receiver, link, message),
+      denied: (link) => receiver.admission.denied(link),
       closed: (link, reason) => {
         relays.closed(link);
         sessions()?.linkClosed(link, reason);

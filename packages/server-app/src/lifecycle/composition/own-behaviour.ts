@@ -16,7 +16,12 @@ const logIdleMsMax = 300_000;
 export const ownBehaviour = {
   // All machines of a site may be in one IPv6 /64, so each address counts by itself.
   limitKeyOf: (address) => address,
-  admission: () => ({ identifyUser: (_link, message) => message, throttle: () => {}, refusalOf: () => undefined }),
+  admission: () => ({
+    identifyUser: (_link, message) => message,
+    throttle: () => {},
+    denied: () => {},
+    refusalOf: () => undefined,
+  }),
   repeatAfterMsMin: ({ roundMs }) => repeatAfterRounds * roundMs,
   isProcessOverloaded: () => false,
 

@@ -1,5 +1,5 @@
 import { hostedClientsMax } from '@lic/core/internal';
-import { expect, it } from 'vitest';
+import { assert, expect, it } from 'vitest';
 import { roomLimits } from './client-room.ts';
 import { TestCustomer } from './customer.test.fixture.ts';
 import { customerLimits } from './customer-rules.ts';
@@ -38,4 +38,27 @@ it('limits clients by the seats sold, and the rate of all connections together',
 it('counts seats with their overdraft, up to the most that hosting serves', () => {
   expect(seatsSold([{ count: 5, overdraft: 1 }, { count: 2 }, { count: 9_000, metered: 'month' }])).toBe(8);
   expect(seatsSold([{ count: 'uncounted' }, { count: 2 }])).toBe(hostedClientsMax);
+});
+
+it('answers a checkin immediately while 200 callers retry their denials', async () => {
+  const checkout = { t: 'checkout', feature: 'cad', count: 1 };
+  const customer = new TestCustomer();
+  await customer.sell([{ name: 'cad', version: '1', count: 1 }]);
+  await customer.wake();
+  const client = await customer.connect();
+  const held = await customer.until(client.request(checkout));
+  assert(held.t === 'granted');
+  const { messages } = customerLimits;
+  // Uses up most of the burst, which would take the denials many seconds.
+  for (let sent = 0; sent < 0.85 * messages.burst; sent++) void client.request({ t: 'acknowledge', grants: ['none'] });
+  let denials = 0;
+  const retry = async (): Promise<void> => {
+    while ((await client.request(checkout)).t === 'denied') denials++;
+  };
+  for (let caller = 0; caller < 200; caller++) void retry();
+  await customer.pass(3_000);
+  expect(denials).toBeGreaterThan(3 * messages.perSecond);
+  const beganMs = customer.world.nowMs;
+  expect(await customer.until(client.request({ t: 'checkin', grant: held.grant.id }))).toMatchObject({ t: 'done' });
+  expect(customer.world.nowMs - beganMs).toBeLessThan(50);
 });

@@ -20,6 +20,8 @@ export const customerLimits = {
   delayMsMax: 10_000,
   /** How many messages a status or an admin request counts as. */
   reportWeight: 10,
+  /** What a denied request of a client with a session counts as. The server delays such denials itself. */
+  denialWeight: 0.125,
   /** A policy counts as one more message for each so many characters, since it has to be parsed. */
   policyCharsPerMessage: 50,
   policyCharsMax: 50_000,
@@ -77,11 +79,19 @@ export class CustomerRules implements Pick<ServerHost, 'refusalOf' | 'delayAfter
   }
 
   delayAfter(message: ClientMessage): number {
-    const { runtime, ledger } = this.#parts;
-    const nowMs = runtime.monotonic();
-    const growth = Math.max(1, ledger().summary().sessions / roomLimits.clientsMin);
-    this.#messages.charge(nowMs, weightOf(message) / growth, nowMs + customerLimits.delayMsMax);
+    const nowMs = this.#parts.runtime.monotonic();
+    this.#messages.charge(nowMs, weightOf(message) / this.#growth, nowMs + customerLimits.delayMsMax);
     return Math.max(0, this.#messages.repaidAtMs - nowMs);
+  }
+
+  /** Refunds most of a denied request, so that the retries of a saturated service leave room for its checkins. */
+  onDenied(): void {
+    this.#messages.refund((1 - customerLimits.denialWeight) / this.#growth);
+  }
+
+  /** The factor by which the customer's rate exceeds `customerLimits.messages`. */
+  get #growth(): number {
+    return Math.max(1, this.#parts.ledger().summary().sessions / roomLimits.clientsMin);
   }
 
   checkPolicy(document: PolicyDocument): void {

@@ -275,6 +275,7 @@ class RunningCustomer implements CustomerServer {
       returnMs: () => this.#options.load?.returnMs ?? 0,
       refusalOf: (message, key) => rulesOf(key).refusalOf(message, key) ?? this.#dailyUsage.refusalOf(message),
       delayAfter: (message, key) => rulesOf(key).delayAfter(message),
+      onDenied: (key) => rulesOf(key).onDenied(),
       nextQuerySlice: () => this.#queries.nextSlice(),
       checkPolicy: (document) => this.#rules.checkPolicy(document),
       beforeDenial: () => this.#options.beforeDenial(),
