@@ -86,6 +86,14 @@ Users of studio:  (Total of 1 license issued;  Total of 1 license in use)
     eve ws-3 ws-3 12.0 (v12.0) (lic2.example.com/7411 9) queued for 1 license
 
 Users of view:  (Uncounted, node-locked)
+
+Users of merge:  (Total of 1 license issued;  Total of 1 license in use)
+
+  "merge" v3, vendor: acme_cad, expiry: 1-jan-0
+  floating license
+
+    ann ws-17 ws-17 (v3) (lic2.example.com/7411 5), start Fri 3/5 8:05
+    eve ws-3 ws-3 3 (v3) (lic2.example.com/7411 9) queued for 1 license
 `);
 });
 
@@ -113,8 +121,9 @@ const linesOf = (query: LmstatQuery, pools = facts.report.pools) =>
 it.each<[LmstatQuery, string[]]>([
   [{}, []],
   [{ usage: 'all', feature: 'COMPARE' }, ['compare']],
-  [{ usage: 'active' }, ['compare', 'studio']],
-  [{ usage: 'all', vendor: 'acme_cad' }, ['compare', 'studio', 'view']],
+  [{ usage: 'active' }, ['compare', 'studio', 'merge']],
+  [{ usage: 'all', vendor: 'acme_cad' }, ['compare', 'studio', 'view', 'merge']],
+  [{ usage: 'all', feature: 'studio' }, ['studio']],
 ])('shows for %j the features %j', (query, names) => {
   expect(linesOf(query).flatMap((line) => /^Users of (\w+)/.exec(line)?.[1] ?? [])).toEqual(names);
 });
@@ -133,6 +142,17 @@ it('counts a feature of a suite, or one that takes tokens, in its own seats', ()
   );
 });
 
+it.each<LmstatQuery>([{ usage: 'all' }, { inventory: true }])('lists for %j each feature once, as -f does', (query) => {
+  const tokens = ['solve', 'merge', 'compare'].map((name) => ({ name, version: '3', tokens: 30 }));
+  const pools = [...facts.report.pools, { ...pool, feature: 'units', count: 100, inUse: 30, tokens }];
+  for (const feature of ['solve', 'merge', 'compare', 'studio', 'units']) {
+    const isOfFeature = (line: string) => new RegExp(`^(Users of |  ")?${feature}\\b`).test(line);
+    const alone = linesOf({ ...query, feature }, pools).filter(isOfFeature);
+    expect(alone).not.toEqual([]);
+    expect(linesOf(query, pools).filter(isOfFeature)).toEqual(alone);
+  }
+});
+
 it('lists the seats that expire on each day, also expired and permanent ones', () => {
   const timeline = [
     { count: 30, until: '2027-07-01T00:00:00.000Z' },
@@ -140,7 +160,7 @@ it('lists the seats that expire on each day, also expired and permanent ones', (
     { count: 20 },
   ];
   const pools = [...facts.report.pools.slice(2), { ...pool, count: 30, timeline }];
-  expect(linesOf({ inventory: true }, pools).slice(-7)).toEqual([
+  expect(linesOf({ inventory: true }, pools).slice(-8)).toEqual([
     'Feature                         Version     #licenses    Vendor        Expires',
     '_______                         _________   _________    ______        ________',
     'compare                         10.0        10           acme_cad      31-dec-2026',
@@ -148,6 +168,7 @@ it('lists the seats that expire on each day, also expired and permanent ones', (
     'view                            12.0        0            acme_cad      permanent(no expiration date)',
     'compare                         12.0        10           acme_cad      30-jun-2027',
     'compare                         12.0        20           acme_cad      permanent(no expiration date)',
+    'merge                           3           1            acme_cad      permanent(no expiration date)',
   ]);
 });
 

@@ -2,7 +2,15 @@ import type { StatusReport } from '@lic/protocol';
 import type { QueuePage } from '@lic/protocol/api';
 import { groupBy } from './conversion/group-by.ts';
 import { inventoryLines, lastDayText } from './status/inventory.ts';
-import { daemonName, type LmstatFacts, type LmstatQuery, type Pool, selectFacts, servedBy } from './status/query.ts';
+import {
+  daemonName,
+  type LmstatFacts,
+  type LmstatQuery,
+  type Pool,
+  selectFacts,
+  servedBy,
+  servedFeatures,
+} from './status/query.ts';
 
 export { type LmstatFacts, type LmstatQuery, selectFacts };
 
@@ -97,10 +105,15 @@ function featureLines(facts: LmstatFacts, query: LmstatQuery, shared: Shared): r
   const selected = selectFacts(facts, query);
   if (selected === undefined)
     return ['', `Cannot get users of ${wordOf(query.feature ?? query.vendor ?? '')}: No such feature exists. (-5,222)`];
-  const { pools, licenseTime } = selected.report;
+  const listed = query.feature === undefined ? [selected, ...servedFeatures(selected)] : [selected];
+  const pools = listed.flatMap(({ report }) => report.pools);
+  const { usage } = query;
+  const { licenseTime } = selected.report;
   const timeMs = licenseTime === null ? shared.now.getTime() : Date.parse(licenseTime);
   return [
-    ...(query.usage === undefined ? [] : usageLines(selected, query.usage, shared)),
+    ...(usage === undefined
+      ? []
+      : ['Feature usage info:', '', ...listed.flatMap((one) => usageLines(one, usage, shared))]),
     ...(query.inventory === true ? ['', ...inventoryLines(pools, shared.vendor, timeMs)] : []),
   ];
 }
@@ -145,15 +158,11 @@ function usageLines({ report, queue }: LmstatFacts, usage: 'all' | 'active', sha
   const features = [...groupBy(report.pools, ({ feature }) => feature)].filter(
     ([, pools]) => usage === 'all' || takenOf(pools) > 0,
   );
-  return [
-    'Feature usage info:',
+  return features.flatMap(([feature, pools]) => [
+    `Users of ${feature}:  (${totalsText(pools, report.licenseTime ?? '')})`,
     '',
-    ...features.flatMap(([feature, pools]) => [
-      `Users of ${feature}:  (${totalsText(pools, report.licenseTime ?? '')})`,
-      '',
-      ...pools.flatMap(linesOf),
-    ]),
-  ];
+    ...pools.flatMap(linesOf),
+  ]);
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { StatusReport } from '@lic/protocol';
 import type { QueuePage } from '@lic/protocol/api';
+import { groupBy } from '../conversion/group-by.ts';
 
 /** The seats of one version of a feature. */
 export type Pool = StatusReport['pools'][number];
@@ -36,9 +37,23 @@ export function selectFacts(facts: LmstatFacts, { feature, vendor }: LmstatQuery
   if (name === undefined) return undefined;
   const own = report.pools.filter((pool) => pool.feature === name);
   if (own.length > 0) return { ...facts, report: { ...report, pools: own } };
-  const pools = report.pools.flatMap((pool) => inSeatsOf(name, pool) ?? []);
-  const grants = report.grants.filter((grant) => grant.feature === name).map(({ takes: _, ...grant }) => grant);
-  return { ...facts, report: { ...report, pools, grants } };
+  const grants = report.grants.filter((grant) => grant.feature === name);
+  return servedFeature(name, facts, grants);
+}
+
+/** The facts about each feature that has no seats of its own, but is served by suites or tokens. */
+export function servedFeatures(facts: LmstatFacts): readonly LmstatFacts[] {
+  const { pools, grants } = facts.report;
+  const own = new Set(pools.map(({ feature }) => feature));
+  const grantsOf = new Map(groupBy(grants, ({ feature }) => feature));
+  return [...new Set(pools.flatMap(servedBy))]
+    .filter((name) => !own.has(name))
+    .map((name) => servedFeature(name, facts, grantsOf.get(name) ?? []));
+}
+
+function servedFeature(name: string, facts: LmstatFacts, grants: Readonly<StatusReport['grants']>): LmstatFacts {
+  const pools = facts.report.pools.flatMap((pool) => inSeatsOf(name, pool) ?? []);
+  return { ...facts, report: { ...facts.report, pools, grants: grants.map(({ takes: _, ...grant }) => grant) } };
 }
 
 /** The features whose checkouts may take seats of a pool. */
