@@ -293,6 +293,28 @@ it('notes reservations that work together differently than in FlexNet', () => {
     );
 });
 
+it.each([
+  [['RESERVE 9 cad GROUP g', 'MAX 4 cad USER ALL_USERS'], 'group g 8'],
+  [['RESERVE 9 cad GROUP g', 'MAX 5 cad GROUP g'], 'group g 5'],
+  [['RESERVE 9 cad GROUP g', 'MAX 7 cad GROUP g', 'MAX 3 cad USER ALL_USERS'], 'group g 6'],
+  [['RESERVE 9 cad USER ann', 'MAX 2 cad USER ann'], 'user ann 2'],
+  [['RESERVE 9 cad HOST n1', 'MAX 3 cad HOST n1'], 'host n1 3'],
+])('keeps as much of a reservation as the limits allow: %j', (lines, rule) => {
+  const { rules, whys } = imported(...lines, 'GROUP g ann bob');
+  expect(rules).toContain(`cad: reserve ${rule}`);
+  expect(whys.match(/reserves \d+ of the \d+/g)).toEqual([`reserves ${rule.at(-1)} of the 9`]);
+});
+
+it.each([
+  [4000, (at: number) => `EXCLUDE cad USER ${'u'.repeat(100)}${at}`, /has \d+ characters, at most 400000/],
+  [1001, (at: number) => `EXCLUDE cad USER u${at}*`, /1000/],
+])('says that the converted policy exceeds a limit, with %i lines', (length, lineAt, limit) => {
+  const convert = () => importOptions(Array.from({ length }, (_, at) => lineAt(at)).join('\n'));
+  expect(convert).toThrow(/^The policy converted from this options file /);
+  expect(convert).toThrow(limit);
+  expect(convert).not.toThrow(/line \d|the file has/);
+});
+
 it('says which limit applies in place of one that a policy refuses', () => {
   const lines = ['GROUP g ann bob', 'MAX 2 cad GROUP g', 'MAX 3 cad USER ann', 'MAX 1 cad USER ALL_USERS'];
   expect(imported(...lines).whys).toContain('The limit of line 4 now applies instead.');

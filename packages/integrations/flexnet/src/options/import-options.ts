@@ -23,6 +23,7 @@ export interface ImportedOptions {
  * Converts a FlexNet options file to a policy. Returns undefined if the text is not an options file of FlexNet.
  *
  * @param license Used to expand packages, to spell feature names, and to find rules that have no effect.
+ * @throws `POLICY_INVALID` if the converted policy exceeds a limit of policies, such as their length.
  */
 export function importOptions(text: string, license?: ImportedLicense): ImportedOptions | undefined {
   const lines = readOptionsLines(text);

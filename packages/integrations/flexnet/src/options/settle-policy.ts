@@ -1,5 +1,6 @@
-import { type LicenseFeature, ruleText } from '@lic/core';
+import { type LicenseFeature, type PolicyDocument, ruleText } from '@lic/core';
 import { checkPolicy, type PolicyIssue, parsePolicy } from '@lic/core/policy-text';
+import { isLicError, LicError } from '@lic/interfaces';
 import type { Groups } from './groups.ts';
 import type { DraftRule, PolicyDraft } from './policy-draft.ts';
 import { type WrittenPolicy, writePolicy } from './write-policy.ts';
@@ -12,18 +13,28 @@ interface SettleOptions {
   readonly addNote: (line: number, why: string) => void;
 }
 
+/** The seats that a reservation had in the options file, and why it has fewer. */
+interface Lowering {
+  readonly from: number;
+  readonly why: string;
+}
+
 /**
  * Writes the policy without contradictory rules, which FlexNet ignores and `lic policy check` refuses. Rules that have
- * no effect only under this license stay, as the check accepts them.
+ * no effect only under this license stay, as the check accepts them. A reservation is lowered to what the limits of its
+ * subject allow.
+ *
+ * @throws `POLICY_INVALID` if the policy would exceed a limit.
  */
 export function settlePolicy(groups: Groups, draft: PolicyDraft, { features, addNote }: SettleOptions): string {
+  const lowered = new Map<DraftRule, Lowering>();
   for (;;) {
     draft.closeLists();
     const written = writePolicy(groups, draft.rules);
     const issues = check(written, features ?? permissiveLicense(draft));
     const isLeftOut = ({ isRemark }: PolicyIssue): boolean => isRemark !== true || features === undefined;
     const removed = new Set<number>();
-    for (const { line, message } of issues.filter(isLeftOut)) {
+    for (const { line, message } of issues.filter((issue) => isLeftOut(issue) && usableSeats(issue) === 0)) {
       // The contradicting rule was removed in the meantime.
       if ([...message.matchAll(/\bline (\d+)/g)].some(([, other]) => removed.has(Number(other)))) continue;
       removed.add(line);
@@ -34,11 +45,32 @@ export function settlePolicy(groups: Groups, draft: PolicyDraft, { features, add
       }
     }
     if (removed.size > 0) continue;
+    const tooLarge = issues.filter((issue) => usableSeats(issue) > 0);
+    for (const issue of tooLarge)
+      for (const rule of written.rulesAt.get(issue.line)!) {
+        const smaller = { ...rule, amount: usableSeats(issue) };
+        draft.put(smaller);
+        lowered.set(smaller, { from: lowered.get(rule)?.from ?? rule.amount!, why: inOptions(issue.message, written) });
+      }
+    if (tooLarge.length > 0) continue;
+    for (const rule of draft.rules) {
+      const lowering = lowered.get(rule);
+      if (lowering !== undefined) for (const from of rule.lines) addNote(from, loweringText(rule, lowering));
+    }
     for (const { line, message } of issues)
       for (const rule of written.rulesAt.get(line)!)
         for (const from of rule.lines) addNote(from, remarkText(rule, inOptions(message, written)));
     return written.text;
   }
+}
+
+/** The seats of a reservation that its subject's limits allow, if the issue is that it has more. Otherwise 0. */
+function usableSeats({ message }: PolicyIssue): number {
+  return Number(/ (\d+)(?: in total)?, so the rest of the reservation is never used/.exec(message)?.[1] ?? 0);
+}
+
+function loweringText({ feature, amount }: DraftRule, { from, why }: Lowering): string {
+  return `reserves ${amount} of the ${from} seats of "${feature}": ${why} Others can now get the rest.`;
 }
 
 /** What changes without a rule that the check refuses, as a further sentence. */
@@ -56,12 +88,27 @@ function remarkText({ feature }: DraftRule, message: string): string {
 }
 
 function check({ text }: WrittenPolicy, features: readonly LicenseFeature[]): readonly PolicyIssue[] {
-  const document = parsePolicy(text);
+  const document = parseConverted(text);
   const texts = new Map(document.rules.map((rule) => [rule.line, `${ruleText(rule)}: `]));
   return checkPolicy(document, features).map((issue) => {
     const text = texts.get(issue.line) ?? '';
     return { ...issue, message: issue.message.startsWith(text) ? issue.message.slice(text.length) : issue.message };
   });
+}
+
+/** The parser's error speaks of a file and its lines, which a reader would take for the options file. */
+function parseConverted(text: string): PolicyDocument {
+  try {
+    return parsePolicy(text);
+  } catch (error) {
+    if (!isLicError(error, 'POLICY_INVALID')) throw error;
+    const [first] = error.details['issues'] as readonly [PolicyIssue];
+    const why = first.message.replace(/^the file /, 'the policy ');
+    throw new LicError('POLICY_INVALID', `The policy converted from this options file is refused: ${why}`, {
+      cause: error,
+      details: error.details,
+    });
+  }
 }
 
 /** A stand-in for an unknown license: it has every feature and allows everything. */
