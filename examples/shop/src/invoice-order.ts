@@ -22,7 +22,8 @@ export type Line = Pick<Stripe.InvoiceLineItem, 'amount' | 'parent' | 'period' |
 /** The fields of an invoice that the webhook reads. */
 export interface Invoice
   extends Pick<Stripe.Invoice, 'id' | 'status' | 'created' | 'total' | 'parent' | 'billing_reason'>,
-    Pick<Stripe.Invoice, 'customer' | 'customer_name' | 'customer_email'> {
+    Pick<Stripe.Invoice, 'customer' | 'customer_name' | 'customer_email'>,
+    Partial<Pick<Stripe.Invoice, 'amount_due' | 'pre_payment_credit_notes_amount'>> {
   readonly lines: Pick<Stripe.ApiList<Line>, 'data' | 'has_more'>;
 }
 

@@ -3,14 +3,18 @@ import { idOf } from './invoice-order.ts';
 import { note, noted } from './notes.ts';
 import { dateOf, instantOf, justAfter, post } from './orders.ts';
 import { type Context, findOrReport, type Paid } from './paid-invoices.ts';
+import { notePayment, type Returned, returnedOf } from './returned-amounts.ts';
 
 // Money that goes back to a buyer. All of an invoice takes its period back. A part of it ends the paid days only if the
 // subscription is cancelled too.
 
 /** The fields of Stripe's objects that the webhook reads. */
-export type Charge = Pick<Stripe.Charge, 'id' | 'created' | 'payment_intent' | 'refunded'>;
-export type CreditNote = Pick<Stripe.CreditNote, 'id' | 'created' | 'invoice' | 'total' | 'type'>;
-export type Dispute = Pick<Stripe.Dispute, 'id' | 'created' | 'charge' | 'payment_intent' | 'status'>;
+export type Charge = Pick<Stripe.Charge, 'id' | 'created' | 'payment_intent' | 'refunded'> &
+  Partial<Pick<Stripe.Charge, 'amount' | 'amount_refunded'>>;
+export type CreditNote = Pick<Stripe.CreditNote, 'id' | 'created' | 'invoice' | 'total' | 'type'> &
+  Partial<Pick<Stripe.CreditNote, 'post_payment_amount' | 'refunds'>>;
+export type Dispute = Pick<Stripe.Dispute, 'id' | 'created' | 'charge' | 'payment_intent' | 'status'> &
+  Partial<Pick<Stripe.Dispute, 'amount'>>;
 export type Subscription = Pick<Stripe.Subscription, 'id' | 'customer' | 'ended_at'>;
 
 const daySeconds = 86_400;
@@ -19,7 +23,8 @@ const refundLeadSecondsMax = 3 * daySeconds;
 
 /** Handles `charge.refunded`, which happened at `refundedAt`. */
 export async function onRefund(charge: Charge, refundedAt: number, context: Context): Promise<string> {
-  const invoice = context.links.get(idOf(charge.payment_intent ?? charge));
+  const payment = idOf(charge.payment_intent ?? charge);
+  const invoice = context.links.get(payment);
   const report = charge.refunded
     ? { suffix: 'refund', news: 'was refunded in full' }
     : { suffix: `refund-${refundedAt}`, news: 'was refunded in part' };
@@ -28,7 +33,13 @@ export async function onRefund(charge: Charge, refundedAt: number, context: Cont
     context,
   );
   if ('outcome' in paid) return paid.outcome;
-  return await (charge.refunded ? refundAll(paid, context) : refundPart(paid, refundedAt, context));
+
+  const { amount: charged, amount_refunded: refunded = 0 } = charge;
+  const kept = charge.refunded ? 0 : charged && charged - refunded;
+  notePayment(context.links, paid.invoice, payment, { charged, kept });
+  const returned = returnedNow(paid, context) ?? (charge.refunded ? 'all' : 'part');
+  if (returned === 'overpayment') return 'A partial refund takes nothing back. The invoice is still paid in full.';
+  return await (returned === 'all' ? refundAll(paid, context) : refundPart(paid, refundedAt, context));
 }
 
 /** Handles `credit_note.created`. A credit to the buyer's balance has no other event. */
@@ -38,18 +49,24 @@ export async function onCreditNote(creditNote: CreditNote, context: Context): Pr
   const report = { suffix: creditNote.id, news: `has got the credit note ${creditNote.id}` };
   const paid = await findOrReport({ source: creditNote, invoice: idOf(creditNote.invoice), ...report }, context);
   if ('outcome' in paid) return paid.outcome;
-  const credits = { ...noted(links, 'credits', paid.invoice), [creditNote.id]: creditNote.total };
+
+  // The invoice itself says by how much it was lowered while it was open.
+  const { total, post_payment_amount: amount = total, refunds } = creditNote;
+  const refunded = refunds?.reduce((sum, refund) => sum + refund.amount_refunded, 0);
+  if (refunded !== undefined) note(links, 'refunded', creditNote.id, refunded);
+  const credits = { ...noted(links, 'credits', paid.invoice), [creditNote.id]: amount };
   note(links, 'credits', paid.invoice, credits);
-  return (await refundIfCredited(paid, context)) ?? (await refundPart(paid, creditNote.created, context));
+  return (await refundIfReturned(paid, context)) ?? (await refundPart(paid, creditNote.created, context));
 }
 
-/** Takes an invoice's period back if its credit notes add up to its total. Either may have become known first. */
-export async function refundIfCredited(paid: Paid, context: Context): Promise<string | undefined> {
-  const credits = noted(context.links, 'credits', paid.invoice);
-  const terms = noted(context.links, 'terms', paid.invoice);
-  if (credits === undefined || terms === undefined) return undefined;
-  const credited = Object.values(credits).reduce((sum, total) => sum + total, 0);
-  return credited >= terms.total ? await refundAll(paid, context) : undefined;
+/** Takes an invoice's period back if all of its total has gone back. Either may have become known first. */
+export async function refundIfReturned(paid: Paid, context: Context): Promise<string | undefined> {
+  return returnedNow(paid, context) === 'all' ? await refundAll(paid, context) : undefined;
+}
+
+/** A chargeback must not become a refund too, which would stay if you won the dispute after all. */
+function returnedNow({ invoice }: Paid, { links }: Context): Returned | undefined {
+  return returnedOf(invoice, links, noted(links, 'chargeback', invoice) === undefined ? 'count' : 'ignore');
 }
 
 /** Handles `charge.dispute.closed`. A dispute that you have lost is a refund, until the bank changes its mind. */
@@ -67,9 +84,18 @@ export async function onDispute(dispute: Dispute, context: Context): Promise<str
   if ('outcome' in paid) return paid.outcome;
 
   const { invoice, customer } = paid;
+  const isWon = outcomes.includes('won');
+  notePayment(links, invoice, idOf(paymentIntent ?? charge), { disputed: isWon ? 0 : (dispute.amount ?? null) });
+  // A repeated event gets the same answer. An earlier version of this webhook took every lost dispute for a whole one.
+  const isWhole =
+    noted(links, 'whole', dispute.id) ?? (isWon || (returnedOf(invoice, links, 'count') ?? 'all') === 'all');
+  note(links, 'whole', dispute.id, isWhole);
+  if (!isWhole) return 'A partial chargeback takes nothing back.';
+
+  note(links, 'chargeback', invoice, true);
   const reference = `${invoice}-chargeback`;
   const { state } = await post({ type: 'refund', customer, reference, of: invoice }, office);
-  if (!outcomes.includes('won')) return `The chargeback of ${invoice} is ${state}.`;
+  if (!isWon) return `The chargeback of ${invoice} is ${state}.`;
   const reversal = await post({ type: 'refund', customer, reference: `${reference}-won`, of: reference }, office);
   return `The reversal of the chargeback of ${invoice} is ${reversal.state}.`;
 }

@@ -4,7 +4,8 @@ import { type LineSettings, withLicensedLines } from './invoice-lines.ts';
 import { creditedEndOf, type Invoice, idOf, orderOf } from './invoice-order.ts';
 import { type Links, note, noted } from './notes.ts';
 import { type AdminAccess, type OfficeAccess, post, type SubscriptionOrder } from './orders.ts';
-import { onCancellation, onCreditNote, onDispute, onRefund, refundIfCredited } from './refunds.ts';
+import { onCancellation, onCreditNote, onDispute, onRefund, refundIfReturned } from './refunds.ts';
+import { notePayment } from './returned-amounts.ts';
 import { useOrReport } from './unusable-invoices.ts';
 
 /** What the webhook needs. */
@@ -46,8 +47,10 @@ async function handle(event: Stripe.Event, shop: Shop): Promise<string> {
   if (event.type === 'charge.dispute.closed') return await onDispute(event.data.object, shop);
   if (event.type === 'customer.subscription.deleted') return await onCancellation(event.data.object, shop);
   if (event.type !== 'invoice_payment.paid') return 'The event is not needed.';
-  const { payment, invoice } = event.data.object;
-  shop.links.set(idOf(payment.payment_intent ?? payment.charge ?? event.data.object), idOf(invoice));
+  const { payment, invoice, amount_paid: paid } = event.data.object;
+  const id = idOf(payment.payment_intent ?? payment.charge ?? event.data.object);
+  notePayment(shop.links, idOf(invoice), id, { paid: paid ?? undefined });
+  shop.links.set(id, idOf(invoice));
   return 'The payment is noted.';
 }
 
@@ -59,7 +62,7 @@ async function onInvoice(invoice: Invoice, shop: Shop): Promise<string> {
   const outcomes: string[] = [];
   if (order !== undefined) {
     outcomes.push(await payPeriod(order, shop));
-    const refund = await refundIfCredited({ invoice: invoice.id, customer: order.customer }, shop);
+    const refund = await refundIfReturned({ invoice: invoice.id, customer: order.customer }, shop);
     if (refund !== undefined) outcomes.push(refund);
   }
   if (end !== undefined) outcomes.push(`The end of the credited time is ${(await post(end, shop.office)).state}.`);
@@ -69,7 +72,12 @@ async function onInvoice(invoice: Invoice, shop: Shop): Promise<string> {
 /** Notes what a later refund has to know of an invoice. `customer` is undefined if it pays for no subscription. */
 function noteInvoice(invoice: Invoice, customer: string | undefined, links: Links): void {
   const periods = invoice.lines.data.filter(({ amount }) => amount >= 0).map(({ period }) => period);
-  note(links, 'terms', invoice.id, { total: invoice.total, end: Math.max(0, ...periods.map(({ end }) => end)) });
+  note(links, 'terms', invoice.id, {
+    total: invoice.total,
+    due: invoice.amount_due,
+    creditedWhileOpen: invoice.pre_payment_credit_notes_amount,
+    end: Math.max(0, ...periods.map(({ end }) => end)),
+  });
   links.set(invoice.id, customer ?? '');
   if (customer === undefined || invoice.billing_reason !== 'subscription_cycle') return;
   // A renewal may also bill changes of the period before it, which start earlier.
