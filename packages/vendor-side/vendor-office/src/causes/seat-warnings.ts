@@ -57,6 +57,8 @@ export const seatWarnings = {
   seatsLost: ({ loss }: { loss: TimelineLoss }) => `${describeLoss(loss, 0)}.`,
   releasesLimited: ({ until }: { until: string }) =>
     `it was sold for all releases. From now on it is for those until ${until}.`,
+  termsLost: ({ terms }: { terms: readonly string[] }) =>
+    `the seats that replace the reduced ones have other or worse terms: ${terms.join(', ')}.`,
   worseTerms: ({ product, terms }: { product: string; terms: readonly string[] }) =>
     `today's ${product} has worse terms than were sold, in ${terms.join(', ')}.`,
   betterTerms: (excess: Excess, reader: Reader) => {

@@ -19,7 +19,7 @@ import type { CustomerHistory, Journal } from '../journal/journal.ts';
 import { grantsNothing, idsToRevoke, revokedConcerns } from './cancellation.ts';
 import { checkSteps } from './checks/check-steps.ts';
 import { cloneRemarks } from './clones.ts';
-import { type Concern, concern, distinct } from './concern.ts';
+import { type Concern, concern, concernsOf, distinct } from './concern.ts';
 import { type DesktopChange, desktopChange, fallOf, withTotalMachines } from './desktops.ts';
 import { Editions } from './editions.ts';
 import { featuresFor, lastDayIn } from './features.ts';
@@ -35,6 +35,7 @@ import { type LicenseContext, nextLicenses, type PlannedLicense } from './next-l
 import { nextSale, placeConcerns, saleFeatures } from './next-sale.ts';
 import { nextMachines, rehostDays } from './next-servers.ts';
 import { excessConcerns } from './pools/excess.ts';
+import { lostTerms } from './pools/lost-terms.ts';
 import type { PoolChange } from './pools/pool-change.ts';
 import { poolsOf } from './pools/pools.ts';
 import { inUseConcerns } from './pools/seats-in-use.ts';
@@ -223,7 +224,8 @@ function compare(file: PlannedFile): Compared {
   const before = { pools, entries: unpackFeatures(old) };
   const change = { before, after: { pools: file.pools, entries: granted }, today };
   const desktops = desktopChange({ before: had?.sale, after: file.isCancelled ? undefined : file.sale }, dateOf(today));
-  return { ...file, ...seats, had: had?.holdings ?? [], change, desktops };
+  const lost = hasStep(file.steps, 'reduce') ? lostTerms(change, Date.parse(file.at)) : [];
+  return { ...file, ...seats, lostTerms: lost, had: had?.holdings ?? [], change, desktops };
 }
 
 /** Stage 5: collects what the vendor must confirm or should know. */
@@ -258,6 +260,7 @@ function remarksOn(draft: Compared): { concerns: Concern[]; cautions: Cause[]; n
   const effects = [
     ...draft.concerns,
     ...losses.map((loss) => lossConcern(loss, Date.parse(draft.at))),
+    ...concernsOf('loss', draft.lostTerms),
     ...poolConcerns(draft),
     ...moveConcerns(draft),
     ...idleSeatConcerns(draft),

@@ -15,9 +15,10 @@ export function cancelledOrCorrected(draft: Draft): Cause[] {
   return [{ code: isCancellation ? 'fileCancelled' : 'fileCorrected' }];
 }
 
-function isCorrection({ order, steps, losses }: Draft): boolean {
-  const startsOverWithLess = order.startOver === true && losses.length > 0;
-  return hasStep(steps, 'undo', 'reduce') || startsOverWithLess;
+/** A reduction takes nothing back if other seats make up for it, as in an upgrade to a larger product. */
+function isCorrection({ order, steps, losses, lostTerms }: Draft): boolean {
+  const mayTakeBack = order.startOver === true || hasStep(steps, 'reduce');
+  return hasStep(steps, 'undo') || (mayTakeBack && losses.length + lostTerms.length > 0);
 }
 
 /** An order that starts over has left out the maintenance, so its permanent seats would run every future release. */

@@ -3,6 +3,7 @@ import type { Catalog } from '../../input/catalog.ts';
 import type { Order } from '../../input/order.ts';
 import type { LicenseEntry } from '../../journal/entries.ts';
 import type { Journal } from '../../journal/journal.ts';
+import type { FeatureRemark } from '../concern.ts';
 import type { OrderContext } from '../holdings/account.ts';
 import type { PlannedLicense } from '../next-licenses.ts';
 
@@ -19,6 +20,8 @@ export interface Draft extends OrderContext {
   readonly entry: DraftEntry;
   readonly licenses: readonly PlannedLicense[];
   readonly losses: readonly TimelineLoss[];
+  /** The terms that a reduction takes from seats that other products replace. */
+  readonly lostTerms: readonly FeatureRemark[];
   readonly before: readonly SeatTimeline[];
   readonly after: readonly SeatTimeline[];
 }

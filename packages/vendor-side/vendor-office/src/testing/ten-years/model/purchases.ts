@@ -51,7 +51,7 @@ export function addOn(at: Occasion, item: Item, reduced: readonly Line[] = []): 
   const isPermanent = last === Infinity;
   const renews = !isPermanent && last === (subscriptionEnd(sold) ?? last);
   const edition = editionChoice(at, product, isPermanent);
-  const term = termChoice(at, last, { owned, reduced });
+  const term = termChoice(at, last, { owned, reduced, first });
   const maintenance = isPermanent ? maintenanceChoice(at, { ...item, version: edition.value }, owned) : undefined;
   const line: Line = {
     ...item,
@@ -101,13 +101,21 @@ export function editionChoice(
   return { value, order: {}, isAmbiguous: peers.length === 0 || peers.some(({ version }) => version !== value) };
 }
 
-/** Without `--for`, seats end with the subscription, or else are permanent. */
+/** Without `--for`, seats end with a subscription that has not ended, or else are permanent. */
 function termChoice(
   { today, random }: Occasion,
   value: number,
-  { owned, reduced }: Record<'owned' | 'reduced', readonly Line[]>,
+  { owned, reduced, first }: Record<'owned' | 'reduced', readonly Line[]> & Pick<Item, 'first'>,
 ): Choice {
   const permanent = owned.find(({ last }) => last === Infinity);
+  const renewing = owned.filter(({ renews }) => renews);
+  const hasEnded = renewing.length > 0 && renewing.every(({ last }) => last < today);
+  // The day decides instead of a random number, so that the seeds of earlier faults keep their histories.
+  if (permanent && hasEnded && value === Infinity && today % 3 > 0) {
+    const isRenewable = renewing.some((line) => graceEndOf(line) >= today);
+    const isAmbiguous = isRenewable || owned.some(({ term, last }) => term !== 'permanent' && last >= first);
+    return { value, order: {}, isAmbiguous };
+  }
   if (value !== (owned.find(({ renews }) => renews) ?? permanent)?.last || random.chance(0.3))
     return { value, order: { for: value === Infinity ? 'permanent' : dateOf(value) }, isAmbiguous: false };
   const isAmbiguous = permanent
