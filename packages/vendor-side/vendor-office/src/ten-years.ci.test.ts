@@ -79,6 +79,21 @@ it.each([
   await expect(playTenYears(directory.path, seed)).resolves.toHaveLength(2);
 });
 
+it('the search counts a safe refusal near 100 ids', slow, async () => {
+  await using directory = await TemporaryDirectory.make();
+  const habits: Habits = {
+    years: Infinity,
+    products: ['designer'],
+    terms: ['any', 'permanent'],
+    addOnChance: 1,
+    eventChance: 0.5,
+    refunds: false,
+  };
+  const refused: string[] = [];
+  await playTenYears(directory.path, 3, { habits: [habits], onRefusal: (customer) => refused.push(customer) });
+  expect(refused).toEqual(['c0']);
+});
+
 it('an undo that brings back an ended holding keeps the version of a later add-on', async () => {
   await using sample = await SampleOffice.make();
   await sample.first({ graceful: 1 });

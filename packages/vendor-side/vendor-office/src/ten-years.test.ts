@@ -2,12 +2,18 @@ import { randomInt } from 'node:crypto';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { generatedInput } from '@lic/testkit';
 import { AnswerDelay } from '@lic/testkit/internal';
-import { expect, it, onTestFinished } from 'vitest';
+import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { playTenYears } from './testing/ten-years/play.ts';
 import { Tally } from './testing/ten-years/tally.ts';
 
 const fresh = process.env.LIC_LONG === '1' ? { LIC_SEED: String(randomInt(2 ** 31)), LIC_RUNS: '500' } : {};
 const { seed: firstSeed, numRuns } = generatedInput({ ...fresh, ...process.env }, 1);
+
+const refusedSeeds: number[] = [];
+afterAll(() => {
+  if (refusedSeeds.length > 0)
+    process.stdout.write(`Safe refusals near 100 ids: ${refusedSeeds.length} (seeds ${refusedSeeds.join(', ')})\n`);
+});
 
 it.each(Array.from({ length: numRuns }, (_, at) => firstSeed + at))(
   'over ten years, customers get what was sold and no more (seed %i)',
@@ -15,7 +21,8 @@ it.each(Array.from({ length: numRuns }, (_, at) => firstSeed + at))(
   async (seed) => {
     await using directory = await TemporaryDirectory.make();
     const delay = AnswerDelay.withoutWorld(onTestFinished, seed);
-    await expect(playTenYears(directory.path, seed, { delay })).resolves.toHaveLength(2);
+    const onRefusal = () => void refusedSeeds.push(seed);
+    await expect(playTenYears(directory.path, seed, { delay, onRefusal })).resolves.toHaveLength(2);
   },
 );
 

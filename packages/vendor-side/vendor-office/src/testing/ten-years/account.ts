@@ -10,6 +10,9 @@ import type { Occasion, Sale } from './model/sale.ts';
 import { dateOf, grantsAnything, held, type Line, nothingSold, quantityOn, type Sold } from './model/sold.ts';
 import { signers, type Vendor } from './vendor.ts';
 
+/** A license may supersede 100 others, so with no more licenses than that every order fits. */
+const runningIdsMax = 100;
+
 /** One customer at the vendor's. Each sale goes to the office and to the model. */
 export class Account {
   readonly name: string;
@@ -71,6 +74,15 @@ export class Account {
       sale.isAmbiguous === true && 'ambiguous order',
       sale.order.undo !== undefined && 'undo',
     );
+  }
+
+  /** A refusal for too many ids is safe if the customer has that many, and the office has recorded nothing. */
+  async checkRefusal(): Promise<void> {
+    const ids = this.files.runningIds(this.#vendor.today);
+    assert(ids > runningIdsMax, `An order is refused, although only ${ids} licenses have not ended`);
+    const recorded = (await this.clerk.directory.journal()).customers.get(this.name)?.licenses ?? [];
+    const unknown = recorded.flatMap((entry) => entry.ids).filter((id) => !this.files.hasId(id));
+    assert.deepEqual(unknown, [], 'A refused order has left licenses in the journal');
   }
 
   /** Revokes the current license by hand. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { errorMessage } from '@lic/interfaces';
 import type { SeededRandom } from '@lic/testkit';
+import { causeOf } from '../../causes/cause.ts';
 import { Account } from './account.ts';
 import type { CheckedFile } from './checks/issued-files.ts';
 import { isCorrection } from './checks/sent-file.ts';
@@ -19,17 +20,27 @@ const delays = [-200, -60, -30, -10, 0, 60, 200, 450];
 /** The most licenses that a new license of an add-on with its own dates may supersede. */
 const addOnIdsMax = 95;
 
+interface CustomerOptions {
+  readonly vendor: Vendor;
+  readonly random: SeededRandom;
+  readonly habits: Habits;
+  readonly onRefusal?: ((customer: string) => void) | undefined;
+}
+
 /** One customer's random orders, month by month. */
 export class Customer {
   readonly #vendor: Vendor;
   readonly #random: SeededRandom;
   readonly #habits: Habits;
   readonly #account: Account;
+  readonly #onRefusal: CustomerOptions['onRefusal'];
+  #isRefused = false;
   #site: Site | undefined;
   #renewalDelay: number;
   #maintenanceDelay: number;
 
-  constructor(name: string, { vendor, random, habits }: { vendor: Vendor; random: SeededRandom; habits: Habits }) {
+  constructor(name: string, { vendor, random, habits, onRefusal }: CustomerOptions) {
+    this.#onRefusal = onRefusal;
     this.#vendor = vendor;
     this.#random = random;
     this.#habits = habits;
@@ -43,7 +54,20 @@ export class Customer {
     return this.#account.trace;
   }
 
+  /** A refused order may be one step of several, such as the merge of a fork, so the history can't go on after it. */
   async playMonth(): Promise<void> {
+    if (this.#isRefused) return;
+    try {
+      await this.#orderAndWork();
+    } catch (error) {
+      if (this.#onRefusal === undefined || causeOf(error)?.code !== 'tooManyDates') throw error;
+      await this.#account.checkRefusal();
+      this.#isRefused = true;
+      this.#onRefusal(this.#account.name);
+    }
+  }
+
+  async #orderAndWork(): Promise<void> {
     const [random, account] = [this.#random, this.#account];
     const { today, clerks } = this.#vendor;
     account.clerk = random.pick(clerks);

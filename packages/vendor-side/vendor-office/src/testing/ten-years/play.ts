@@ -15,6 +15,8 @@ interface PlayOptions {
   readonly months?: number;
   /** Makes the clerks' directories answer late, which must not change the outcome. */
   readonly delay?: AnswerDelay | undefined;
+  /** Told of each safe refusal near the limit of ids, which ends that customer's history. Without it, a refusal fails. */
+  readonly onRefusal?: (customer: string) => void;
 }
 
 /**
@@ -24,7 +26,7 @@ interface PlayOptions {
 export async function playTenYears(
   path: string,
   seed: number,
-  { habits, tally = new Tally(), months = 120, delay }: PlayOptions = {},
+  { habits, tally = new Tally(), months = 120, delay, onRefusal }: PlayOptions = {},
 ): Promise<ClerkOutcome[]> {
   const random = seededRandom(seed);
   const vendor = new Vendor(path, tally, random.fork('vendor'));
@@ -35,7 +37,7 @@ export async function playTenYears(
   // Ten years of monthly orders take ten times as long as the rest, so only every tenth vendor has such a customer.
   const all = habits ?? [seed % 10 === 0 ? 1 : 0.1, 0.1].map((chance) => randomHabits(random, chance));
   const customers = all.map(
-    (one, at) => new Customer(`c${at}`, { vendor, random: random.fork(`c${at}`), habits: one }),
+    (one, at) => new Customer(`c${at}`, { vendor, random: random.fork(`c${at}`), habits: one, onRefusal }),
   );
   const singleSeat = new SingleSeat(vendor, random.fork('single seat'));
   // If orders come on the same day of each month, an add-on begins just as another one ends.

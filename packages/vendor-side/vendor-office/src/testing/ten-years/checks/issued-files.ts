@@ -77,6 +77,16 @@ export class IssuedFiles {
     this.sent.push(checked);
   }
 
+  /** The number of ids whose licenses have not ended. */
+  runningIds(today: number): number {
+    return new Set([...this.#byText.values()].filter(({ last }) => last >= today).map(({ license }) => license.id))
+      .size;
+  }
+
+  hasId(id: string): boolean {
+    return [...this.#byText.values()].some(({ license }) => license.id === id);
+  }
+
   #read(text: string): Signed[] {
     return splitLicenses(text.trim()).map((one) => {
       const signed = this.#byText.get(one) ?? signedOf(one);
