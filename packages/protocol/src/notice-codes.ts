@@ -344,6 +344,14 @@ export const noticeCodes = {
     meaning: 'The policy reserves more seats of a feature than are licensed now, overdraft included.',
     advice: 'Lower the reservations in the policy, or add seats.',
   },
+  POLICY_STALE: {
+    severity: 'warning',
+    isPublic: true,
+    meaning:
+      'Rules of the policy have no effect, because their feature is no longer licensed, has expired, or has no seats that they apply to. Users whom they restricted may now get seats.',
+    advice:
+      'Unless a renewal restores these features, rewrite or remove the rules. `lic policy check FILE` lists them all, and `lic policy apply FILE` applies the corrected policy.',
+  },
   POOL_FULL: {
     severity: 'warning',
     isPublic: true,

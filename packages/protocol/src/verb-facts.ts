@@ -84,6 +84,11 @@ export const reloadPreview = () =>
       .array(z.object({ ...pool(), ...holder(), count: z.number() }))
       .describe('holders of seats in pools that shrink'),
     grantsEnding: z.int(),
+    lostRules: z
+      .array(z.object({ line: z.int(), message: z.string() }))
+      .optional()
+      .describe('rules of the policy that lose their effect, or are stale already; at most 100'),
+    lostRuleCount: z.int().optional(),
   });
 
 /** A change of licenses, judged by the seats of each feature from now on. Servers before 0.2.0 don't send it. */
@@ -111,7 +116,7 @@ export const licenseChange = () =>
     dryRun: z
       .literal(true)
       .optional()
-      .describe('set for a dry run; `reload` has the following fields only in a dry run'),
+      .describe('set for a dry run; `reload` has the following fields only in a dry run, except for the lost rules'),
     ...reloadPreview().partial().shape,
     ...timelineChange().partial().shape,
   });
@@ -144,7 +149,8 @@ export const policyPreview = () =>
     matching: z
       .object({ added: z.array(z.string()), removed: z.array(z.string()) })
       .optional()
-      .describe('changes of `patterns` and `domains`'),
+      .describe('changes of `ignoreCase`, `patterns` and `domains`'),
+    reordered: texts().optional().describe('for each feature, the reservations that are served in a new order'),
     revision: revision(),
     denied: z
       .array(z.object({ ...holder(), feature: z.string(), code: z.string(), rule: rule(), has: z.number().optional() }))

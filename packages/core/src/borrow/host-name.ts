@@ -3,7 +3,7 @@ import { foldCase } from '../policy/fold-case.ts';
 /** The first label of a name that has a domain. A number is part of an address, which has no domain. */
 const firstLabel = /^(?!\d+\.)[^.:]+(?=\.)/;
 
-const withoutDomain = (name: string): string => firstLabel.exec(name)?.[0] ?? name;
+export const withoutDomain = (name: string): string => firstLabel.exec(name)?.[0] ?? name;
 
 /**
  * Whether two names are those of one machine, for a borrow. Case and domain are ignored, because macOS changes both

@@ -142,6 +142,17 @@ describe('a policy that contradicts itself or can never match', () => {
     ],
 
     [
+      "a limit as high as the seats that replaces no lower '*'",
+      ["'*': { max: [{ host: '*', count: 2 }] }", 'compare: { max: [{ user: ann, count: 8 }] }'],
+      '6 compare: max user ann 8: there are 8 seats',
+    ],
+    [
+      "a limit that replaces a '*' which the group's limit already undercuts",
+      ["compare: { max: [{ user: '*', count: 3 }, { group: d, count: 2 },", '  { user: ann, count: 4 }] }'],
+      '6 compare: max user ann 4: line 5 already limits them to 2',
+    ],
+
+    [
       'more reserved than a limit lets be taken',
       ['compare: { max: [{ user: ann, count: 1 }],', '  reserve: [{ user: ann, count: 2 }] }'],
       '6 compare: reserve user ann 2: line 5 limits them to 1',
@@ -253,6 +264,18 @@ describe('a valid policy', () => {
       "'*': { max: [{ user: '*', count: 1 }, { user: ann, count: 5 }] }",
       "compare: { max: [{ user: '*', count: 3 }] }",
     ],
+    [
+      "all seats for one user, in place of a lower '*'",
+      "compare: { max: [{ user: '*', count: 2 }, { user: ann, count: 8 }] }",
+    ],
+    [
+      "all seats for one range, in place of a lower '*'",
+      "render: { max: [{ address: '*', count: 1 }, { address: 10.0.0.0/8, count: 9 }] }",
+    ],
+    [
+      "a limit above the group's, in place of a lower '*'",
+      "compare: { max: [{ user: '*', count: 1 }, { group: d, count: 4 }, { user: ann, count: 5 }] }",
+    ],
     ['a rule that leaves a feature as it is licensed', "'*': { linger: 5m }", 'view: { linger: 30s }'],
     ['a linger that is longer for one feature', "'*': { linger: 50s }"],
     ['a linger that is longer for one version', 'compare: { linger: 60s }'],
@@ -323,4 +346,45 @@ it('refuses rules that reserve seats or make users wait on a feature with named 
     expect(said(`cad: { ${line} }`)).toEqual([expect.stringContaining('its seats are assigned to named users')]);
   expect(said('cad: { exclude: [{ user: ann }] }')).toEqual([]);
   expect(said('"*": { reserve: [{ user: ann, count: 1 }] }')).toEqual([]);
+});
+
+it.each([
+  ["compare: { max: [{ user: '*', count: 2 }, { group: d, count: 5 }] }"],
+  ["compare: { max: [{ host: '*', count: 2 }, { hostGroup: farm, count: 5 }] }"],
+  ["'*': { max: [{ user: '*', count: 3 }] }", 'compare: { max: [{ user: ann, count: 1 }, { group: d, count: 5 }] }'],
+])("remarks on a group's limit that its members' limits keep out of reach: %s", (...lines) => {
+  expect(checkPolicy(policy(...lines), features)).toMatchObject([
+    { message: expect.stringContaining(' 5: the limits of its members allow 4 in total'), isRemark: true },
+  ]);
+});
+
+describe('an edit of a policy whose license has changed', () => {
+  const stale = 'old: { exclude: [{ group: d }] }';
+  const verdicts = (before: readonly string[], after: readonly string[]) =>
+    checkPolicy(policy(...after), features, { active: policy(...before) }).map(
+      ({ line, isRemark }) => `${line} ${isRemark ? 'remark' : 'error'}`,
+    );
+
+  it('keeps a stale rule with a remark, also on another line', () => {
+    expect(verdicts([stale], ['compare: { idle: 1h }', stale])).toEqual(['6 remark']);
+  });
+
+  it('keeps rules that contradict each other only under the new license', () => {
+    const lists = ["'*'", 'compare', 'render', 'view'].map((name) => `${name}: { include: [{ user: ann }] }`);
+    expect(verdicts(lists, lists)).toEqual(['5 remark']);
+    expect(verdicts(lists.slice(0, 3), lists)).toEqual(['5 error']);
+  });
+
+  it('is refused for a new or changed rule of an unknown feature', () => {
+    expect(verdicts([stale], [stale, 'compair: { idle: 1h }'])).toEqual(['5 remark', '6 error']);
+    expect(verdicts([stale], ['old: { exclude: [{ group: e }] }'])).toEqual(['5 error']);
+  });
+
+  it("is refused if it deletes a stale rule's group, but not if it begins to ignore case", () => {
+    const active = policy('old: { exclude: [{ group: d }, { user: Zoe }] }');
+    const errorsOf = (edit: object) =>
+      checkPolicy({ ...active, ...edit }, features, { active }).filter(({ isRemark }) => !isRemark);
+    expect(errorsOf({ groups: {} })).toMatchObject([{ message: expect.stringContaining('no group "d"') }]);
+    expect(errorsOf({ ignoreCase: true })).toEqual([]);
+  });
 });

@@ -2,10 +2,20 @@ import type { LicenseFeature } from '../license/license.ts';
 import { isBorrowerKind, type PolicyDocument, type PolicyRule, ruleText } from './document.ts';
 import type { PolicyIssue } from './issues.ts';
 import { LicenseBounds } from './license-bounds.ts';
+import { presentFeatures } from './present-features.ts';
 import { checkPrices } from './prices.ts';
 import { RuleConflicts } from './rule-conflicts.ts';
 import { isSubjectRule, subjectKey } from './rule-subjects.ts';
+import { StaleRules } from './stale-rules.ts';
 import { foldDocument } from './user-names.ts';
+
+/** What a server knows besides the license when it checks a policy. */
+export interface PolicyCheckOptions {
+  /** The active policy. An error that an unchanged rule already has there is only a remark, so it blocks no edit. */
+  readonly active?: PolicyDocument | undefined;
+  /** License time. Without it, the dates of features are ignored. */
+  readonly timeMs?: number | undefined;
+}
 
 /**
  * Checks a policy against a license.
@@ -14,39 +24,94 @@ import { foldDocument } from './user-names.ts';
  * without effect under this license, since a policy can only restrict it. A policy with nothing but remarks may be put
  * into force.
  */
-export function checkPolicy(written: PolicyDocument, features: readonly LicenseFeature[]): readonly PolicyIssue[] {
-  const document = foldDocument(written);
-  const rules = [...document.rules].sort((a, b) => a.line - b.line);
-  const bounds = new LicenseBounds(features, rules);
-  const names = new Set(bounds.names);
-  const subjectRules = rules.filter(isSubjectRule);
-  const borrowerRules = subjectRules.filter(({ kind }) => isBorrowerKind(kind));
-  const ofCheckouts = new RuleConflicts(document, subjectRules, bounds.names, 'checkout');
-  const ofBorrows =
-    borrowerRules.length === 0 ? undefined : new RuleConflicts(document, borrowerRules, bounds.names, 'borrow');
-  const seen = new Map<string, PolicyRule>();
-  const issues = rules.flatMap((rule) => {
-    const problem =
-      unknownName(rule, document, { names, bounds }) ??
-      duplicateRule(rule, seen) ??
-      (isSubjectRule(rule) ? (isBorrowerKind(rule.kind) ? ofBorrows : ofCheckouts)?.problemOf(rule) : undefined);
+export function checkPolicy(
+  written: PolicyDocument,
+  licensed: readonly LicenseFeature[],
+  { active, timeMs }: PolicyCheckOptions = {},
+): readonly PolicyIssue[] {
+  const features = timeMs === undefined ? licensed : presentFeatures(licensed, timeMs);
+  const stale = new StaleRules(licensed, timeMs ?? Number.NEGATIVE_INFINITY);
+  const check = new RuleCheck(written, features);
+  const errors = check.errors();
+  const activeErrors =
+    active === undefined || errors.size === 0 ? [] : new RuleCheck(active, features).errors().values();
+  const tolerated = new Set([...activeErrors].map(({ key }) => key));
+  const issues = check.rules.flatMap((rule): readonly PolicyIssue[] => {
     const issue = (text: string): PolicyIssue => ({ line: rule.line, message: `${ruleText(rule)}: ${text}` });
-    if (problem !== undefined) return [issue(problem)];
-    return bounds.problemsOf(rule).map((text): PolicyIssue => ({ ...issue(text), isRemark: true }));
+    const error = errors.get(rule);
+    if (error !== undefined && !tolerated.has(error.key)) return [issue(error.text)];
+    const reason = error?.text ?? stale.reasonOf(rule);
+    return (reason === undefined ? check.remarksOn(rule) : [reason]).map((text) => ({
+      ...issue(text),
+      isRemark: true,
+    }));
   });
-  return [...issues, ...bounds.overReserved(rules), ...checkPrices(written.prices, features)].sort(
-    (a, b) => a.line - b.line,
-  );
+  const overReserved = check.bounds.overReserved(check.rules.filter((rule) => stale.reasonOf(rule) === undefined));
+  return [...issues, ...overReserved, ...checkPrices(written.prices, features)].sort((a, b) => a.line - b.line);
 }
 
-function unknownName(
-  { feature, by, name }: PolicyRule,
-  { groups, hostGroups }: PolicyDocument,
-  { names, bounds }: { readonly names: ReadonlySet<string>; readonly bounds: LicenseBounds },
-): string | undefined {
-  if (bounds.isPackage(feature)) return `"${feature}" is a package: write rules for the features in it.`;
-  if (feature !== '*' && !names.has(feature))
-    return `the license has no feature "${feature}", so the rule can never match.`;
+interface RuleError {
+  readonly text: string;
+  /** Identifies the rule as it is written and its error, wherever the lines are. */
+  readonly key: string;
+}
+
+/** Compares the rules of one policy with each other, and with a license. */
+class RuleCheck {
+  /** With folded names, sorted by line. */
+  readonly rules: readonly PolicyRule[];
+  readonly bounds: LicenseBounds;
+  readonly #document: PolicyDocument;
+  readonly #writtenRules: ReadonlyMap<PolicyRule, PolicyRule>;
+  readonly #ofCheckouts: RuleConflicts;
+  readonly #ofBorrows: RuleConflicts | undefined;
+
+  constructor(written: PolicyDocument, features: readonly LicenseFeature[]) {
+    const document = foldDocument(written);
+    this.#document = document;
+    this.#writtenRules = new Map(document.rules.map((rule, at) => [rule, written.rules[at]!]));
+    this.rules = [...document.rules].sort((a, b) => a.line - b.line);
+    this.bounds = new LicenseBounds(features, { ...document, rules: this.rules });
+    const { names } = this.bounds;
+    const subjectRules = this.rules.filter(isSubjectRule);
+    const borrowerRules = subjectRules.filter(({ kind }) => isBorrowerKind(kind));
+    this.#ofCheckouts = new RuleConflicts(document, subjectRules, names, 'checkout');
+    this.#ofBorrows =
+      borrowerRules.length === 0 ? undefined : new RuleConflicts(document, borrowerRules, names, 'borrow');
+  }
+
+  /** The first error of each rule that has one. */
+  errors(): ReadonlyMap<PolicyRule, RuleError> {
+    const errors = new Map<PolicyRule, RuleError>();
+    const seen = new Map<string, PolicyRule>();
+    for (const rule of this.rules) {
+      const text =
+        unknownGroup(rule, this.#document) ??
+        duplicateRule(rule, seen) ??
+        this.bounds.unknownFeature(rule.feature) ??
+        this.#conflictOf(rule);
+      if (text === undefined) continue;
+      const key = `${ruleText(this.#writtenRules.get(rule)!)}: ${text.replaceAll(/\bline \d+/g, 'line')}`;
+      errors.set(rule, { text, key });
+    }
+    return errors;
+  }
+
+  /** Why a valid rule has no effect, or only a partial one. */
+  remarksOn(rule: PolicyRule): readonly string[] {
+    const problems = this.bounds.problemsOf(rule);
+    if (problems.length > 0 || !isSubjectRule(rule)) return problems;
+    const remark = this.#ofCheckouts.remarkOn(rule);
+    return remark === undefined ? [] : [remark];
+  }
+
+  #conflictOf(rule: PolicyRule): string | undefined {
+    if (!isSubjectRule(rule)) return undefined;
+    return (isBorrowerKind(rule.kind) ? this.#ofBorrows : this.#ofCheckouts)?.problemOf(rule);
+  }
+}
+
+function unknownGroup({ by, name }: PolicyRule, { groups, hostGroups }: PolicyDocument): string | undefined {
   if (by === 'group' && !Object.hasOwn(groups, name!)) return `there is no group "${name}" under "groups".`;
   if (by === 'hostGroup' && !Object.hasOwn(hostGroups, name!)) return `there is no group "${name}" under "hostGroups".`;
   return undefined;

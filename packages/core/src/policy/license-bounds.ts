@@ -1,8 +1,16 @@
 import { parseVersion } from '../license/feature-versions.ts';
 import type { LicenseFeature } from '../license/license.ts';
 import { featureNames, type SuppliedFeature, unpackFeatures } from '../license/packages.ts';
-import { isBorrowerKind, type PolicyRule, policyLimits, ruleText, settingKinds } from './document.ts';
+import {
+  isBorrowerKind,
+  type PolicyDocument,
+  type PolicyRule,
+  policyLimits,
+  ruleText,
+  settingKinds,
+} from './document.ts';
 import type { PolicyIssue } from './issues.ts';
+import { MaxDefaults } from './max-defaults.ts';
 import { reservedShare } from './reservations.ts';
 
 /** One version of a feature, summed over all license files. */
@@ -66,29 +74,44 @@ export class LicenseBounds {
   readonly #covering: ReadonlyMap<string, readonly Covering[]>;
   readonly #packages: ReadonlySet<string>;
   readonly #settings = new Map<string, PolicyRule>();
+  readonly #maxDefaults: MaxDefaults;
 
-  constructor(features: readonly LicenseFeature[], rules: readonly PolicyRule[]) {
+  constructor(features: readonly LicenseFeature[], policy: Pick<PolicyDocument, 'rules' | 'patterns'>) {
     const supplied = unpackFeatures(features);
     this.#pools = poolsOf(supplied);
     this.#covering = coveringOf(supplied);
     this.names = [...featureNames(features)];
     this.#packages = new Set(supplied.flatMap(({ fromPackage }) => fromPackage ?? []));
-    for (const rule of rules) if (isSetting(rule)) this.#settings.set(`${rule.kind} ${rule.feature}`, rule);
+    this.#maxDefaults = new MaxDefaults(policy);
+    for (const rule of policy.rules) if (isSetting(rule)) this.#settings.set(`${rule.kind} ${rule.feature}`, rule);
   }
 
-  /** Whether this is the name of a package. Only the features in a package can be checked out. */
-  isPackage(name: string): boolean {
-    return this.#packages.has(name) && !this.#pools.has(name);
+  /** Why no product can check out a feature of this name; undefined if one can. */
+  unknownFeature(name: string): string | undefined {
+    if (this.#packages.has(name) && !this.#pools.has(name))
+      return `"${name}" is a package: write rules for the features in it.`;
+    const isKnown = name === '*' || this.#pools.has(name) || this.#covering.has(name);
+    return isKnown ? undefined : `the license has no feature "${name}", so the rule can never match.`;
   }
 
-  /**
-   * Why a rule has no effect under the license; empty if it has one. Unknown names are not reported here, but by
-   * `checkPolicy`.
-   */
+  /** Why the license has nothing that a rule for one feature could apply to, whatever its subject and its numbers. */
+  mismatchOf({ feature, kind }: PolicyRule): string | undefined {
+    const pools = this.#pools.get(feature) ?? [];
+    const [pool] = pools;
+    if (pool !== undefined) return canAffect(kind, pools) ? undefined : withoutEffect[pool.model].why;
+    const [covering] = this.#covering.get(feature) ?? [];
+    if (covering === undefined || !seatRuleKinds.has(kind)) return this.unknownFeature(feature);
+    const used = covering.kind === 'suite' ? 'seats' : 'tokens';
+    return `"${feature}" has no seats of its own: write this rule for "${covering.name}", whose ${used} it uses.`;
+  }
+
+  /** Why a rule has no effect under the license; empty if it has one. */
   problemsOf(rule: PolicyRule): readonly string[] {
+    const mismatch = this.mismatchOf(rule);
+    if (mismatch !== undefined) return [mismatch];
     const all = this.#featuresOf(rule);
     const [covering] = this.#covering.get(rule.feature) ?? [];
-    if (all.length === 0 && covering !== undefined) return this.#problemsOfCovered(rule, covering);
+    if (all.length === 0 && covering !== undefined) return this.#problemsOfCovered(rule);
     const features = all.filter((pools) => canAffect(rule.kind, pools));
     const [unaffected] = all.flat();
     if (features.length === 0 && unaffected !== undefined) return [withoutEffect[unaffected.model].why];
@@ -106,18 +129,15 @@ export class LicenseBounds {
   }
 
   /** Checks a rule for a feature that is licensed only by a suite or tokens. */
-  #problemsOfCovered(rule: PolicyRule, { name, kind }: Covering): readonly string[] {
-    if (seatRuleKinds.has(rule.kind))
-      return [
-        `"${rule.feature}" has no seats of its own: write this rule for "${name}", whose ${kind === 'suite' ? 'seats' : 'tokens'} it uses.`,
-      ];
+  #problemsOfCovered(rule: PolicyRule): readonly string[] {
     const problem = rule.kind === 'max' ? this.#unreachable(rule) : undefined;
     return problem === undefined ? [] : [problem];
   }
 
   #unreachable(rule: PolicyRule): string | undefined {
     const seats = Math.max(...(rule.feature === '*' ? this.names : [rule.feature]).map((name) => this.#seatsFor(name)));
-    return rule.count! < seats ? undefined : `there are ${seats} seats, so this limit can never be reached.`;
+    const hasEffect = rule.count! < seats || this.#maxDefaults.replacedBy(rule) < seats;
+    return hasEffect ? undefined : `there are ${seats} seats, so this limit can never be reached.`;
   }
 
   /** The most seats of a feature that can be in use: its own, and the seats that suites and tokens can provide. */

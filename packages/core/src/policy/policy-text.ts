@@ -1,4 +1,4 @@
-export { checkPolicy } from './check-policy.ts';
+export { checkPolicy, type PolicyCheckOptions } from './check-policy.ts';
 export type { PolicyIssue } from './issues.ts';
 export { directoryGroupLines, invalidPolicy, isPolicyInvalid, parsePolicy, reviewPolicy } from './parse-policy.ts';
 export { PolicyLookup } from './policy-lookup.ts';

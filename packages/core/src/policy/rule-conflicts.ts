@@ -1,4 +1,5 @@
 import type { PolicyDocument, SelectorKind } from './document.ts';
+import { MaxDefaults } from './max-defaults.ts';
 import { dimensionOf, isGroup, Membership, RulesBySubject, type Subject, type SubjectRule } from './rule-subjects.ts';
 
 /** Everyone has a user and a host, so a rule for either `*` applies to everyone. */
@@ -28,6 +29,7 @@ export class RuleConflicts {
   readonly #excludes: RulesBySubject;
   readonly #max: RulesBySubject;
   readonly #maxRules: readonly SubjectRule[];
+  readonly #maxDefaults: MaxDefaults;
 
   /**
    * @param rules Sorted by line.
@@ -46,6 +48,7 @@ export class RuleConflicts {
     this.#names = names;
     this.#excludes = new RulesBySubject(this.#membership, of(this.#kinds.exclude));
     this.#maxRules = of('max');
+    this.#maxDefaults = new MaxDefaults(document);
     this.#max = new RulesBySubject(this.#membership, this.#maxRules);
     this.#includes = new RulesBySubject(this.#membership, of(this.#kinds.include));
     for (const rule of of(this.#kinds.include)) {
@@ -58,6 +61,13 @@ export class RuleConflicts {
   /** Why a rule can never match, or contradicts another; undefined if it does neither. */
   problemOf(rule: SubjectRule): string | undefined {
     return this.#excluded(rule) ?? this.#notIncluded(rule) ?? this.#limited(rule);
+  }
+
+  /** Reports a group's `max` that its members' own limits keep out of reach. It is no error, since the group may grow. */
+  remarkOn(rule: SubjectRule): string | undefined {
+    const total = rule.kind === 'max' ? this.#shortfallTotal(rule) : undefined;
+    if (total === undefined) return undefined;
+    return `the limits of its members allow ${total} in total, so this limit can never be reached.`;
   }
 
   /** Reports a rule whose subject is excluded. It never matches, because `exclude` takes precedence. */
@@ -141,12 +151,16 @@ export class RuleConflicts {
     return rule.kind === 'reserve' ? this.#overLimit(rule) : undefined;
   }
 
-  /** Reports a `max` rule as redundant if another one applies to its whole subject and is not higher. */
+  /**
+   * Reports a `max` rule as redundant if another one applies to its whole subject, and is higher neither than the rule
+   * nor than the `*` limit that the rule replaces.
+   */
   #redundant(rule: SubjectRule): string | undefined {
+    const lowest = Math.min(rule.count!, this.#maxDefaults.replacedBy(rule));
     const stricterIn = (feature: string) =>
       this.#max
         .covering(feature, rule)
-        .find((other) => other !== rule && other.count! <= rule.count! && this.#isForEach(other, rule));
+        .find((other) => other !== rule && other.count! <= lowest && this.#isForEach(other, rule));
     const features = rule.feature === '*' ? [] : ['*'];
     const other = [rule.feature, ...features].map(stricterIn).find((one) => one !== undefined);
     if (other !== undefined)
@@ -177,13 +191,20 @@ export class RuleConflicts {
       .sort((a, b) => a.count! - b.count!);
     if (least !== undefined && least.count! < rule.count!)
       return `line ${least.line} limits them to ${least.count}, so the rest of the reservation is never used.`;
+    const total = this.#shortfallTotal(rule);
+    if (total === undefined) return undefined;
+    return `the limits of its members allow ${total} in total, so the rest of the reservation is never used.`;
+  }
+
+  /** The sum of the `max` limits of a group's members, if it is below the count of the group's rule. */
+  #shortfallTotal(rule: SubjectRule): number | undefined {
     if (!isGroup(rule.by) || this.#membership.isOpen(rule)) return undefined;
-    let together = 0;
+    let total = 0;
     for (const member of this.#membership.each(rule)) {
-      const limits = [...features].map((feature) => this.#max.own(feature, member)?.count ?? Number.POSITIVE_INFINITY);
-      together += Math.min(...limits);
-      if (together >= rule.count!) return undefined;
+      const limitIn = (feature: string) => this.#max.own(feature, member)?.count ?? Number.POSITIVE_INFINITY;
+      total += Math.min(limitIn(rule.feature), limitIn('*'));
+      if (total >= rule.count!) return undefined;
     }
-    return `the limits of its members allow ${together} in total, so the rest of the reservation is never used.`;
+    return total;
   }
 }

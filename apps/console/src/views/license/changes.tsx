@@ -3,6 +3,7 @@ import { Name } from '../../parts/texts.tsx';
 const kinds = [
   ['added', 'good'],
   ['replaced', 'warning'],
+  ['reordered', 'warning'],
   ['removed', 'critical'],
 ] as const;
 

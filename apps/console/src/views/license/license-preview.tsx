@@ -5,6 +5,7 @@ import { Message, Name, Person } from '../../parts/texts.tsx';
 import { countText, numberText } from '../../text/numbers.ts';
 import { withUploadAdvice } from '../../text/upload-advice.ts';
 import { Changes } from './changes.tsx';
+import { Issues } from './policy-trial.tsx';
 
 type PoolChange = ChangePreview['pools'][number];
 
@@ -72,6 +73,7 @@ export function LicensePreview({ preview }: { readonly preview: ChangePreview })
           <Message text={advice.map(withUploadAdvice).join(' ')} />
         </Callout>
       )}
+      <LostRules {...preview} />
       <Changes added={added} replaced={replaced} removed={removed} />
       <h3>Seats over time</h3>
       <Table
@@ -95,6 +97,12 @@ export function LicensePreview({ preview }: { readonly preview: ChangePreview })
       )}
     </>
   );
+}
+
+function LostRules({ lostRules = [], lostRuleCount = 0 }: ChangePreview) {
+  if (lostRuleCount === 0) return null;
+  const title = `${countText(lostRuleCount, 'rule of the policy loses its', 'rules of the policy lose their')} effect. Correct the policy after this change.`;
+  return <Issues tone="warning" title={title} issues={lostRules} />;
 }
 
 /** Says what a change takes away; undefined if nothing. */

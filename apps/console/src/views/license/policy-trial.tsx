@@ -32,7 +32,7 @@ const unchanged = { added: [], removed: [] } as const;
 
 /** The preview of a policy, as `lic policy check` prints it. */
 export function PolicyTrial({ preview }: { readonly preview: PolicyPreview }) {
-  const { added, removed, areGroupsChanged, groups, denied, remarks, warnings = [] } = preview;
+  const { added, removed, areGroupsChanged, groups, denied, remarks, warnings = [], reordered = [] } = preview;
   const { directoryGroups = unchanged, matching = unchanged, prices = unchanged } = preview;
   return (
     <>
@@ -45,6 +45,7 @@ export function PolicyTrial({ preview }: { readonly preview: PolicyPreview }) {
         added={[...added, ...directoryGroups.added, ...matching.added, ...prices.added]}
         removed={[...removed, ...directoryGroups.removed, ...matching.removed, ...prices.removed]}
         replaced={areGroupsChanged && !groups ? ['the groups'] : []}
+        reordered={reordered}
       />
       {groups !== undefined && groups.length > 0 && (
         <Table label="Who joins and leaves" rows={groups} columns={groupColumns} limit={5} empty="" />

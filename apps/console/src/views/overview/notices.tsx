@@ -55,6 +55,7 @@ function Acknowledged({ at, by, note }: NonNullable<Notice['acknowledged']>) {
 function linkFor({ code, feature, server }: Notice) {
   if (code === 'POOL_FULL' || code === 'MANY_DENIALS' || code === 'LICENSE_EXCEEDED')
     return <a href={linkTo('holders', { feature })}>See the holders</a>;
+  if (code === 'POLICY_STALE') return <a href={linkTo('license')}>See the policy</a>;
   if (code === 'SEATS_LAPSED') return <RenewLink>Renew</RenewLink>;
   if (isLicenseNotice({ code }) && renewUrl() !== undefined) return <RenewLink>Renew</RenewLink>;
   if (isLicenseNotice({ code })) return <a href={linkTo('license')}>See the license</a>;

@@ -26,8 +26,22 @@ function remarkOn({ after, over, inUse, ends, inGrace, drops, replaces }: Previe
   return replaces === undefined ? '' : `takes over from ${plain(replaces.join(', '))}`;
 }
 
-/** Prints what a change of licenses does: to the files, to the seats over time, and to those who hold seats now. */
-export function showPreview({ pools, holders, added, replaced, removed, endChanges = [], timelines }: Preview): void {
+/** Prints what a change of licenses does: to the files, the seats over time, their holders, and the policy. */
+export function showPreview(preview: Preview): void {
+  showSeats(preview);
+  showLostRules(preview);
+}
+
+function showLostRules({ lostRules = [], lostRuleCount = lostRules.length }: Preview): void {
+  if (lostRuleCount === 0) return;
+  print('');
+  print(style('yellow', 'These rules of the policy lose their effect:'));
+  for (const { line, message } of lostRules) print(`  line ${line}: ${plain(message)}`);
+  if (lostRuleCount > lostRules.length) print(`  and ${lostRuleCount - lostRules.length} more`);
+  print('Once the licenses have changed, correct the policy with `lic policy apply FILE`.');
+}
+
+function showSeats({ pools, holders, added, replaced, removed, endChanges = [], timelines }: Preview): void {
   for (const [what, list] of Object.entries({ added, replaced, removed }))
     if (list.length > 0) print(`Licenses ${what}: ${plain(list.join(', '))}`);
   for (const { features, before, after, isEarlier } of endChanges) {

@@ -53,7 +53,7 @@ describe('a line', () => {
       ['cad: max group g 4', 'cad: max group h 2'],
     ],
     [
-      ['GROUP g ann', 'MAX 1 cad ALL_USERS', 'MAX 2 cad ALL_GROUPS'],
+      ['GROUP g ann bob', 'MAX 1 cad ALL_USERS', 'MAX 2 cad ALL_GROUPS'],
       ['cad: max group g 2', 'cad: max user * 1'],
     ],
     [['MAX 3 cad USER ALL_USERS', 'MAX 1 cad USER ann'], ['cad: max user * 3', 'cad: max user ann 1'], ['2 MAX']],
@@ -316,8 +316,14 @@ it.each([
 });
 
 it('says which limit applies in place of one that a policy refuses', () => {
-  const lines = ['GROUP g ann bob', 'MAX 2 cad GROUP g', 'MAX 3 cad USER ann', 'MAX 1 cad USER ALL_USERS'];
-  expect(imported(...lines).whys).toContain('The limit of line 4 now applies instead.');
+  const lines = ['GROUP g ann bob', 'MAX 2 cad GROUP g', 'MAX 3 cad USER ann'];
+  expect(imported(...lines, 'MAX 2 cad USER ALL_USERS').whys).toContain('The limit of line 4 now applies instead.');
+  expect(imported(...lines, 'MAX 1 cad USER ALL_USERS').rules).toContain('cad: max user ann 3');
+});
+
+it("keeps a group's limit that its members can't reach yet, also without a license", () => {
+  const { policy } = importOptions('GROUP g ann\nMAX 1 cad ALL_USERS\nMAX 2 cad GROUP g')!;
+  expect(parsePolicy(policy).rules.map(ruleText)).toContain('cad: max group g 2');
 });
 
 it('keeps rules that have no effect under this license only, and the check accepts them', () => {

@@ -32,7 +32,9 @@ export function settlePolicy(groups: Groups, draft: PolicyDraft, { features, add
     draft.closeLists();
     const written = writePolicy(groups, draft.rules);
     const issues = check(written, features ?? permissiveLicense(draft));
-    const isLeftOut = ({ isRemark }: PolicyIssue): boolean => isRemark !== true || features === undefined;
+    // A group's limit that its members can't reach takes effect once the group grows.
+    const isLeftOut = ({ isRemark, message }: PolicyIssue): boolean =>
+      isRemark !== true || (features === undefined && !message.startsWith('the limits of its members'));
     const removed = new Set<number>();
     for (const { line, message } of issues.filter((issue) => isLeftOut(issue) && usableSeats(issue) === 0)) {
       // The contradicting rule was removed in the meantime.

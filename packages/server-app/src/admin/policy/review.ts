@@ -1,10 +1,16 @@
 import type { LicenseFeature, PolicyDocument } from '@lic/core';
 import { listedIssues } from '@lic/core/internal';
-import { checkPolicy, isPolicyInvalid, type PolicyIssue, reviewPolicy } from '@lic/core/policy-text';
+import {
+  checkPolicy,
+  isPolicyInvalid,
+  type PolicyCheckOptions,
+  type PolicyIssue,
+  reviewPolicy,
+} from '@lic/core/policy-text';
 import { commandBytesMax } from '@lic/interfaces';
 
 /** A policy's text, and the features of the license in force. */
-export interface ReviewRequest {
+export interface ReviewRequest extends PolicyCheckOptions {
   readonly text: string;
   readonly features: readonly LicenseFeature[];
 }
@@ -25,10 +31,10 @@ export interface ReviewedPolicy {
 export type Review = ReviewedPolicy | Pick<ReviewedPolicy, 'errors'>;
 
 /** Parses a policy and checks it against the license. This can take seconds. */
-export function review({ text, features }: ReviewRequest): Review {
+export function review({ text, features, ...options }: ReviewRequest): Review {
   try {
     const { document, warnings, directoryLines = new Map<string, number>() } = reviewPolicy(text);
-    const issues = [...sizeIssues(text, document), ...checkPolicy(document, features)];
+    const issues = [...sizeIssues(text, document), ...checkPolicy(document, features, options)];
     const errors = listedIssues(issues.filter(({ isRemark }) => isRemark !== true));
     const remarks = listedIssues(issues.flatMap(({ line, message, isRemark }) => (isRemark ? { line, message } : [])));
     return { document, errors, remarks, warnings, directoryLines };

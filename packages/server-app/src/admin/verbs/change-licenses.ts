@@ -10,6 +10,7 @@ import { shortenedWait } from '../../cluster/license/shortened-wait.ts';
 import { compareTimelines } from '../../cluster/license/timeline-change.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { PeerRoster } from '../../cluster/roster/peer-roster.ts';
+import { policyEffects } from '../policy/policy-effects.ts';
 import type { OutcomeOf, VerbContext } from './verbs.ts';
 
 const checkSchema = z.object({ license: z.string() });
@@ -93,10 +94,12 @@ async function carryOut(
   const refusal = ledger.installRefusal(install);
   if (refusal !== null) throw new LicError(refusal.code, refusal.message);
   if (!ledger.summary().isOpen && ledger.shortensSingleWait(next.license)) throw shortenedWait();
+  const ofPolicy = await policyEffects(context, next.license.features, licenseTimeMs(context));
   if (request.dryRun === true)
     return {
       message: answer(
         `A dry run: nothing has changed. ${checked.join(', ')} would accept the ${incoming === undefined ? 'change' : 'license'}.`,
+        ...ofPolicy.warnings,
       ),
       result: {
         ...facts,
@@ -104,6 +107,7 @@ async function carryOut(
         dryRun: true,
         verifiedBy: checked,
         ...(await preview(context, next)),
+        ...ofPolicy.facts,
         changeId,
       },
     };
@@ -112,9 +116,10 @@ async function carryOut(
   if (judged !== undefined && request.yes !== true && request.changeId === undefined) refuseLosses(judged, changeId);
   if (consensus.status().term !== term) throw consensusErrors.notInControl(null);
   await signerGuard.installing(next.hash, next.licenses, () => commit({ kind: 'install', ...install }));
+  const verified = incoming === undefined ? [] : [`Verified by ${checked.join(', ')}.`];
   return {
-    message: incoming === undefined ? answer(message) : answer(message, `Verified by ${checked.join(', ')}.`),
-    result: { ...facts, changed: true, verifiedBy: checked, ...judged },
+    message: answer(message, ...verified, ...ofPolicy.warnings),
+    result: { ...facts, changed: true, verifiedBy: checked, ...judged, ...ofPolicy.facts },
   };
 }
 

@@ -1,32 +1,30 @@
 import {
-  featureGraceEndMs,
   featureNames,
-  featureStartMs,
   type GroupChange,
-  type LicenseFeature,
   type PolicyDocument,
   type PolicyPreview,
   policyVersionProblem,
   ruleText,
 } from '@lic/core';
-import { groupChangesInSteps } from '@lic/core/internal';
+import { groupChangesInSteps, hostWarnings, reorderedReservations } from '@lic/core/internal';
 import type { PolicyIssue } from '@lic/core/policy-text';
 import { plainYaml } from '@lic/core/yaml';
 import { LicError } from '@lic/interfaces';
 import { inQuerySlices } from '../../options/query-slices.ts';
 import { revisionOf } from '../audit/policy-revision.ts';
 import type { GroupUpdate } from '../directory/group-update.ts';
+import type { ReviewedPolicy, ReviewRequest } from '../policy/review.ts';
+import { licenseTimeMs } from './change-licenses.ts';
 import { directoryChanges, directoryWarnings } from './policy-groups.ts';
 import type { Verb, VerbContext } from './verbs.ts';
 
 export const policyCheck: Verb<'policyCheck'> = async (context, request) => {
   const text = plainYaml(request.text);
-  const features = presentFeatures(context);
-  const policy = await context.policyReviewer.readForCheck({ text, features });
-  const { document, remarks, warnings } = policy;
+  const policy = await context.policyReviewer.readForCheck(reviewRequest(context, text));
+  const { document } = policy;
   const newGroups = await context.directory.newGroups.read(policy, 'check');
   const preview = await previewOf(context, document, newGroups);
-  const issues = { remarks, warnings: [...warnings, ...directoryWarnings(policy, newGroups)] };
+  const issues = await issuesOf(context, policy, newGroups);
   return outcomeOf([...summaryOf(preview, 'would be'), ...linesOf(issues)], { ...preview, ...issues });
 };
 
@@ -35,34 +33,33 @@ export const policyApply: Verb<'policyApply'> = (context, request) =>
 
 async function replacePolicy(context: VerbContext, { text, ifRevision }: Parameters<Verb<'policyApply'>>[1]) {
   const { ledger, commit, policyReviewer } = context;
-  const policy = await policyReviewer.read({ text, features: presentFeatures(context) });
-  const { document, remarks, warnings } = policy;
+  const policy = await policyReviewer.read(reviewRequest(context, text));
+  const { document } = policy;
   const tooNew = policyVersionProblem(document, ledger.summary().ledgerVersion);
   if (tooNew !== undefined) throw new LicError('LEDGER_VERSION', `${tooNew} Update all servers first.`);
   const assertUnchanged = () => ifRevision === undefined || assertRevision(ledger.policy()?.text, ifRevision, text);
   assertUnchanged();
   const newGroups = await context.directory.newGroups.read(policy, 'apply');
   const preview = await previewOf(context, document, newGroups);
+  const issues = await issuesOf(context, policy, newGroups);
   // Nothing is awaited between the check and the proposal, and no other policy is in flight.
   assertUnchanged();
   await commit({ kind: 'policy', text, document });
   const message = `The policy is in force on all servers, with ${rulesText(document.rules.length)}.`;
-  const issues = { remarks, warnings: [...warnings, ...directoryWarnings(policy, newGroups)] };
   const facts = { rules: document.rules.length, ...preview, revision: revisionOf(text), ...issues };
   return outcomeOf([message, ...summaryOf(preview, 'are'), ...linesOf(issues)], facts);
 }
 
-/**
- * The licensed features with the seats that they have now, so that an expired add-on does not count. A feature that
- * has no seats at all now is checked with those of its other periods.
- */
-function presentFeatures({ ledger, clock }: VerbContext): readonly LicenseFeature[] {
+function reviewRequest(context: VerbContext, text: string): ReviewRequest {
+  const { ledger } = context;
   const features = ledger.license()?.features ?? [];
-  const timeMs = Math.max(ledger.summary().licenseTimeMs, clock.stampMs());
-  const isInForce = (one: LicenseFeature): boolean => featureStartMs(one) <= timeMs && timeMs < featureGraceEndMs(one);
-  const present = featureNames(features.filter(isInForce));
-  const isServedByOthers = (one: LicenseFeature): boolean => [...featureNames([one])].some((name) => present.has(name));
-  return features.map((one) => (!isInForce(one) && isServedByOthers(one) ? { ...one, count: 0, overdraft: 0 } : one));
+  return { text, features, active: ledger.policy()?.document, timeMs: licenseTimeMs(context) };
+}
+
+async function issuesOf(context: VerbContext, policy: ReviewedPolicy, newGroups: readonly GroupUpdate[]) {
+  const { document, remarks, warnings } = policy;
+  const aboutHosts = await inQuerySlices(context, hostWarnings(document, context.ledger.grants()));
+  return { remarks, warnings: [...warnings, ...aboutHosts, ...directoryWarnings(policy, newGroups)] };
 }
 
 /** A repeated request, whose policy is in force already, overwrites nothing. */
@@ -93,6 +90,7 @@ type Preview = PolicyPreview & {
   readonly prices: Readonly<Record<'added' | 'removed', readonly string[]>>;
   readonly directoryGroups: Preview['prices'];
   readonly matching: Preview['prices'];
+  readonly reordered: readonly string[];
   readonly revision: string;
 };
 
@@ -117,13 +115,18 @@ async function previewOf(
   const [prices, matching] = [changesOf(priceTexts), changesOf(matchingTexts)];
   const groups = await inQuerySlices({ runtime, adminHooks }, groupChangesInSteps(inForce?.document, document));
   const directoryGroups = directoryChanges(ledger, document, newGroups);
-  return { ...preview, prices, matching, groups, directoryGroups, revision: revisionOf(inForce?.text) };
+  const reordered = reorderedReservations(inForce?.document, document);
+  return { ...preview, prices, matching, reordered, groups, directoryGroups, revision: revisionOf(inForce?.text) };
 }
 
 /** The keys that change whom the same rules match. */
 function matchingTexts(document: PolicyDocument | undefined): ReadonlySet<string> {
-  const { patterns, domains = [] } = document ?? {};
-  return new Set([...(patterns ? ['patterns: true'] : []), ...domains.map((name) => `domain ${name}`)]);
+  const { ignoreCase, patterns, domains = [] } = document ?? {};
+  return new Set([
+    ...(ignoreCase ? ['ignoreCase: true'] : []),
+    ...(patterns ? ['patterns: true'] : []),
+    ...domains.map((name) => `domain ${name}`),
+  ]);
 }
 
 function priceTexts(document: PolicyDocument | undefined): ReadonlySet<string> {
@@ -157,12 +160,16 @@ function linesOf({ remarks, warnings }: Record<'remarks' | 'warnings', readonly 
 }
 
 function summaryOf(preview: Preview, tense: string): readonly string[] {
-  const { added, removed, groups, directoryGroups: links, prices, matching, denied, deniedCount } = preview;
+  const { added, removed, groups, directoryGroups: links, prices, matching, reordered, denied, deniedCount } = preview;
   const ofGroups = groups.length + links.added.length + links.removed.length > 0 ? ' Groups change.' : '';
+  const ofOrder = reordered.length > 0 ? ' The order of reservations changes.' : '';
+  const ofMatching = matching.added.length + matching.removed.length > 0 ? ' The matching of names changes.' : '';
+  const ofPrices = prices.added.length + prices.removed.length > 0 ? ' Prices change.' : '';
   return [
-    `${rulesText(added.length)} ${added.length === 1 && tense === 'are' ? 'is' : tense} added, ${removed.length} removed.${ofGroups}`,
+    `${rulesText(added.length)} ${added.length === 1 && tense === 'are' ? 'is' : tense} added, ${removed.length} removed.${ofGroups}${ofOrder}${ofMatching}${ofPrices}`,
     ...added.map((text) => `  + ${text}`),
     ...removed.map((text) => `  - ${text}`),
+    ...reordered.map((text) => `  ~ ${text}`),
     ...groups.map(groupLine),
     ...[...links.added, ...matching.added, ...prices.added].map((text) => `  + ${text}`),
     ...[...links.removed, ...matching.removed, ...prices.removed].map((text) => `  - ${text}`),

@@ -32,6 +32,7 @@ import { RenderedReport } from './rendered-report.ts';
 import { type KnownServer, noticesOfServer } from './report-notices.ts';
 import { grantInReport, poolInReport } from './report-rows.ts';
 import { reservationNotices } from './reservation-notices.ts';
+import { staleRuleNotices } from './stale-rule-notices.ts';
 
 export interface StatusServiceParts
   extends Pick<
@@ -286,6 +287,7 @@ export class StatusService {
         advice: this.#parts.adviceFor?.(one) ?? one.advice,
       })),
       ...reservationNotices(ledger),
+      ...staleRuleNotices(ledger, timeMs),
       ...this.#parts.notices(),
       ...redundancy.notices,
       ...this.#electionNotices(controlChanges, gathered),

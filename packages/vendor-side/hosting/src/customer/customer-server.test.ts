@@ -122,6 +122,21 @@ describe('a change of the license', () => {
     return { customer, holder };
   }
 
+  it('raises a notice for the rules that it makes stale, and lets the policy be edited', async () => {
+    const customer = await awake();
+    const ask = await customer.administrator();
+    const text = 'policy: 1\ngroups: { students: [eve] }\nfeatures: { cad: { exclude: [{ group: students }] } }';
+    await ask({ verb: 'policyApply', text });
+    await customer.until(customer.server.installLicense(await customer.sell(seats(1, { name: 'newer' }))));
+    expect(await ask({ verb: 'policyApply', text: text.replace('eve', 'eve, zoe') })).toMatchObject({
+      t: 'adminAnswer',
+    });
+    const client = await customer.connect();
+    expect(await customer.until(client.send({ t: 'status' }))).toMatchObject({
+      report: { noticeDetails: expect.arrayContaining([expect.objectContaining({ code: 'POLICY_STALE' })]) },
+    });
+  });
+
   it('counts before a denial, which is not recorded', async () => {
     const { customer } = await afterPurchase(2);
     expect(await customer.ask('bob', checkout)).toMatchObject(granted);

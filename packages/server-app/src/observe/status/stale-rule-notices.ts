@@ -1,0 +1,54 @@
+import { featureGraceEndMs, type Ledger, type License, type PolicyDocument } from '@lic/core';
+import { StaleRules } from '@lic/core/internal';
+import { type Notice, notice } from '@lic/protocol';
+
+/** The reasons that the notice gives, and the lines that it names for each. */
+const namedMax = 3;
+
+/** The notices of a policy under a license, and the license times between which they stay the same. */
+interface KnownNotices {
+  readonly license: License;
+  readonly notices: readonly Notice[];
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+/** Every report needs the notices, and a policy may have 20 000 rules. */
+const known = new WeakMap<PolicyDocument, KnownNotices>();
+
+/**
+ * One notice for all stale rules of the policy. It follows from the ledger alone, so it does not matter how the
+ * licenses have changed. `timeMs`: license time.
+ */
+export function staleRuleNotices(ledger: Pick<Ledger, 'license' | 'policy'>, timeMs: number): readonly Notice[] {
+  const license = ledger.license();
+  const document = ledger.policy()?.document;
+  if (license === null || document === undefined) return [];
+  const last = known.get(document);
+  if (last?.license === license && last.fromMs <= timeMs && timeMs < last.untilMs) return last.notices;
+  const notices = noticesOf(document, new StaleRules(license.features, timeMs));
+  const untilMs = Math.min(...license.features.map(featureGraceEndMs).filter((endMs) => endMs > timeMs));
+  known.set(document, { license, notices, fromMs: timeMs, untilMs });
+  return notices;
+}
+
+function noticesOf({ rules }: PolicyDocument, stale: StaleRules): readonly Notice[] {
+  const linesByReason = new Map<string, Set<number>>();
+  let count = 0;
+  for (const rule of rules) {
+    const reason = stale.reasonOf(rule);
+    if (reason === undefined) continue;
+    linesByReason.set(reason, (linesByReason.get(reason) ?? new Set<number>()).add(rule.line));
+    count++;
+  }
+  if (count === 0) return [];
+  const heading = count === 1 ? '1 rule of the policy has no effect.' : `${count} rules of the policy have no effect.`;
+  const reasons = [...linesByReason].slice(0, namedMax).map(([reason, lines]) => `${linesText([...lines])}: ${reason}`);
+  const rest = linesByReason.size > namedMax ? ['Other features are affected too.'] : [];
+  return [notice('POLICY_STALE', [heading, ...reasons, ...rest].join(' '))];
+}
+
+function linesText(lines: readonly number[]): string {
+  const more = lines.length > namedMax ? ` and ${lines.length - namedMax} more` : '';
+  return `${lines.length === 1 ? 'Line' : 'Lines'} ${lines.slice(0, namedMax).join(', ')}${more}`;
+}
