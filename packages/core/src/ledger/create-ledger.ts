@@ -26,6 +26,7 @@ import {
   ledgerVersions,
   personalKeysVersion,
   signInsVersion,
+  usableSeatsVersion,
 } from './contract/ledger-versions.ts';
 import { ledgerLimits } from './contract/limits.ts';
 import type { PersonalKeyViews } from './contract/personal-keys.ts';
@@ -223,7 +224,7 @@ export function createLedger(
       (isAllClosed(state) ? [] : [...state.queued])
         .flatMap((queue) => assignableIn(state, queue, isBound) ?? [])
         .sort((a, b) => a.entry.serial - b.entry.serial)
-        .map(viewAssignable),
+        .map((found) => viewAssignable(state, found)),
     queue: (name) => map((state.features.get(name)?.queue.checkouts ?? []).values(), viewQueuedCheckout),
     queueNameOf: (name) => state.features.get(name)?.queue.name ?? name,
     queueHeads: () =>
@@ -347,11 +348,13 @@ function viewPools(state: LedgerState, nowMs = 0): IterableIterator<PoolView> {
 }
 
 /**
- * Builds the view of an assignable entry. The view names the pool if features share pools, since seats of another pool
- * may be kept for a checkout further ahead.
+ * Builds the view of an assignable entry. The view names the pool if several could serve it, since seats of another
+ * pool may be kept for a checkout further ahead.
  */
-function viewAssignable({ entry, pool }: Assignable): AssignableView {
-  const isOneOfSeveral = entry.feature.sources.some(({ covered }) => covered !== undefined);
+function viewAssignable({ version }: LedgerState, { entry, pool }: Assignable): AssignableView {
+  const { sources } = entry.feature;
+  const isOneOfSeveral =
+    sources.some(({ covered }) => covered !== undefined) || (sources.length > 1 && version >= usableSeatsVersion);
   return isOneOfSeveral ? { ...viewQueuedCheckout(entry), pool: pool.serial } : viewQueuedCheckout(entry);
 }
 

@@ -30,6 +30,7 @@ export class Reservations {
   readonly total: number;
   /** Reserved seats that the subjects of the rules have not taken. Fewer seats may be free. */
   kept = 0;
+  #whenUnused: Reservations | undefined;
 
   /** @param all Each rule at its position `at`. */
   constructor(all: readonly CountedRule[]) {
@@ -40,6 +41,12 @@ export class Reservations {
     for (const one of all) this.#note(one, 0);
   }
 
+  /** The same reservations if nobody held a seat. */
+  whenUnused(): Reservations {
+    this.#whenUnused ??= new Reservations(this.#all.map(({ rule, at }) => newCounted(rule, at)));
+    return this.#whenUnused;
+  }
+
   /** Changes the tally of a reservation, and updates `kept`. */
   change(counted: CountedRule, change: (tally: Tally) => void): void {
     const unusedBefore = unusedOf(counted);
@@ -48,8 +55,8 @@ export class Reservations {
   }
 
   /** How many of `free` seats go to a reservation. O(log rules). */
-  shareOf(counted: CountedRule, free: number): number {
-    return reservedShare({ free, ahead: this.#unusedSeats.before(counted.at), unused: unusedOf(counted) });
+  shareOf({ at }: CountedRule, free: number): number {
+    return reservedShare({ free, ahead: this.#unusedSeats.before(at), unused: unusedOf(this.#all[at]!) });
   }
 
   /** How many of `free` seats go to other reservations than `own`. */
@@ -57,9 +64,10 @@ export class Reservations {
     return own.reduce((left, { counted }) => left - this.shareOf(counted, free), Math.min(this.kept, free));
   }
 
-  /** The first reservation that keeps seats free and is not one of `own`. */
-  firstExcept(own: readonly { readonly counted: CountedRule }[]): CountedRule | undefined {
-    let at = this.#unused.next(0);
+  /** The first reservation that keeps seats free, other than the first `skipped` seats, and is not one of `own`. */
+  firstExcept(own: readonly { readonly counted: CountedRule }[], skipped = 0): CountedRule | undefined {
+    if (skipped >= this.kept) return undefined;
+    let at = this.#unused.next(this.#positionOf(skipped));
     while (at !== undefined && own.some(({ counted }) => counted.at === at)) at = this.#unused.next(at + 1);
     return at === undefined ? undefined : this.#all[at];
   }
@@ -67,6 +75,18 @@ export class Reservations {
   /** The reservations that keep seats free, in the order of the rules. */
   *unused(): Generator<CountedRule> {
     for (let at = this.#unused.next(0); at !== undefined; at = this.#unused.next(at + 1)) yield this.#all[at]!;
+  }
+
+  /** The position of the reservation that keeps a seat, if the kept seats are numbered from 0. */
+  #positionOf(seat: number): number {
+    let low = 0;
+    let high = this.#all.length - 1;
+    while (low < high) {
+      const middle = (low + high + 1) >>> 1;
+      if (this.#unusedSeats.before(middle) <= seat) low = middle;
+      else high = middle - 1;
+    }
+    return low;
   }
 
   #note(counted: CountedRule, unusedBefore: number): void {

@@ -13,6 +13,7 @@ import { ledgerLimits } from '../contract/limits.ts';
 import type { LedgerReply } from '../contract/replies.ts';
 import { ok, rejected } from '../contract/replies.ts';
 import { changeTallies, countedGrants, countQueued } from '../policy/tallies.ts';
+import { useReservations } from '../pools/lingering.ts';
 import type { IndexedPolicy } from '../state/indexed-policy.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { fitPools } from '../terms/fit-pools.ts';
@@ -34,12 +35,16 @@ export function* preparePolicy(state: LedgerState, { text, document }: PolicyCom
     changeTallies(next.index, seatsOf(borrow), 'add');
     yield;
   }
+  for (const linger of state.lingers.walk()) {
+    useReservations(next.index, linger, linger.count);
+    yield;
+  }
   return next;
 }
 
 /**
  * Replaces the policy. No grant ends: a holder above a new limit keeps its seats and gets no more. Queued checkouts
- * that the policy excludes are denied. After {@link preparePolicy}, it is O(pools + queue entries).
+ * that the policy excludes or makes hopeless are denied. After {@link preparePolicy}, it is O(pools + queue entries).
  */
 export function applyPolicy(state: LedgerState, command: PolicyCommand): LedgerReply {
   const { document } = command;

@@ -1,4 +1,5 @@
 import { isQualified } from '../../policy/user-domains.ts';
+import { refreshAwaitedPools } from '../checkout/awaited-pools.ts';
 import { forgetQueuedKeys } from '../checkout/queued-keys.ts';
 import type {
   DrainCommand,
@@ -17,12 +18,15 @@ import {
   recoverVersion,
   supersededVersion,
   termsVersion,
+  usableSeatsVersion,
 } from '../contract/ledger-versions.ts';
+import { ledgerLimits } from '../contract/limits.ts';
 import { type LedgerReply, ok, rejected } from '../contract/replies.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { beginWait, singleWait } from '../terms/begin-wait.ts';
 import { fitLeases } from '../terms/lease-bounds.ts';
 import { noteSuperseded } from '../terms/superseded-licenses.ts';
+import { sweep } from '../terms/sweep.ts';
 import { recounting } from './members-command.ts';
 
 /** Opens all features: the longest wait is over, or the triad is new and no client can hold seats from before. */
@@ -106,11 +110,16 @@ export function applyRaiseVersion(state: LedgerState, { ledgerVersion }: RaiseVe
   const beginsSupersededIds = state.version < supersededVersion;
   const widensExclusions = state.version < nameMatchingVersion && ledgerVersion >= nameMatchingVersion;
   const freezesWait = !state.isOpen && state.version < frozenWaitVersion && ledgerVersion >= frozenWaitVersion;
+  const reviewsQueues = state.version < usableSeatsVersion && ledgerVersion >= usableSeatsVersion;
   const raise = () => {
     state.version = ledgerVersion;
   };
   if (widensExclusions && state.policy !== undefined) recounting(state, isQualified, raise);
   else raise();
+  if (reviewsQueues) {
+    refreshAwaitedPools(state);
+    sweep(state, ledgerLimits.endsPerCommandMax);
+  }
   if (freezesWait) state.openingWait = singleWait(state);
   if (beginsSupersededIds) noteSuperseded(state);
   // The usage record begins with the license in force.

@@ -1,4 +1,4 @@
-import { openSourcesFor, type Requester } from '../policy/access.ts';
+import type { Requester } from '../policy/access.ts';
 import { ownReserved } from '../policy/reserve-rules.ts';
 import { isClosed } from '../pools/closed-pools.ts';
 import { roomIn } from '../pools/free-seats.ts';
@@ -28,10 +28,10 @@ export function partsOf(entry: QueuedCheckout): readonly QueuedCheckout[] {
  * O(1), and during that wait O(entries skipped).
  */
 export function isAwaited(state: LedgerState, pool: Pool): boolean {
-  const hasEntries = pool.waiting > pool.jointWaiting.size;
+  const hasEntries = pool.awaitedBy.size > 0;
   if (!hasEntries || state.openingWait === undefined || isClosed(state, pool.featureName)) return hasEntries;
-  const { checkouts } = state.features.get(pool.featureName)!.queue;
-  return checkouts.some((entry) => !isJoint(entry) && openSourcesFor(state, entry).some((one) => one.pool === pool));
+  for (const entry of pool.awaitedBy) if (!isClosed(state, entry.feature.name)) return true;
+  return false;
 }
 
 /**
@@ -44,7 +44,7 @@ export function unkeptSeats(state: LedgerState, pool: Pool, claim: Requester | Q
   for (const [part, seats] of pool.jointWaiting)
     if (part.keepsFromMs <= state.timeMs && (!('serial' in claim) || isAhead(part, claim))) kept += seats;
   if (kept === 0) return Number.POSITIVE_INFINITY;
-  return Math.max(roomIn(pool) - kept, ownReserved(state, pool.featureName, claim));
+  return Math.max(roomIn(pool) - kept, ownReserved(state, pool, claim));
 }
 
 function isAhead(part: QueuedCheckout, entry: QueuedCheckout): boolean {

@@ -2,6 +2,7 @@ import type { CheckoutCommand, CheckoutItem } from '../commands/commands.ts';
 import type { Denial } from '../contract/denial.ts';
 import { bookingsVersion, termsVersion } from '../contract/ledger-versions.ts';
 import type { LedgerReply } from '../contract/replies.ts';
+import { denyHopeless } from '../denials/hopeless-denials.ts';
 import { noteDenial } from '../denials/repeated-denials.ts';
 import { assignSeatOnFirstUse } from '../pools/named-seat-assignment.ts';
 import { remember } from '../sessions/remembered-results.ts';
@@ -65,9 +66,11 @@ function enqueueBooking(state: LedgerState, session: Session, command: CheckoutC
   for (const single of singlesOf(command)) {
     const decision = decideCheckout(state, session, single, true);
     if (decision.kind === 'wait') entries.push(enqueue(state, session, single, decision, featuresToBook));
-    if (decision.kind !== 'deny') continue;
+    // The features may be hopeless only together, if they need the same pool.
+    const denial = decision.kind === 'deny' ? decision.denial : denyHopeless(state, entries);
+    if (denial === undefined) continue;
     for (const entry of entries) dropQueuedCheckout(state, entry);
-    return decision.denial;
+    return denial;
   }
   return entries;
 }

@@ -7,12 +7,14 @@ import { loweredDrawsVersion, recoverVersion } from '../contract/ledger-versions
 import { ledgerLimits } from '../contract/limits.ts';
 import { withRule } from '../denials/deciding-rule.ts';
 import { deny, policyRule, seatFacts } from '../denials/deny.ts';
+import { denyHopeless } from '../denials/hopeless-denials.ts';
 import { denyUnlicensedSeats, requestedFeature } from '../denials/license-denials.ts';
 import { busySeatText, denyUnnamed } from '../denials/named-user-denials.ts';
 import { denyAccess, denyExcludedSources, denyMax } from '../denials/policy-denials.ts';
 import { denyClosed } from '../denials/server-denials.ts';
 import { allowedSources, evaluatePolicy } from '../policy/access.ts';
 import { exceededAt, exceededWaiting, seatsAllowed, seatsAllowedInPools } from '../policy/max-rules.ts';
+import type { Request } from '../policy/reach.ts';
 import { firstBlockingReservation } from '../policy/reserve-rules.ts';
 import { type Claim, type Need, needOf, type Part } from '../pools/claims.ts';
 import { isClosed, isSourceClosed } from '../pools/closed-pools.ts';
@@ -24,6 +26,7 @@ import type { LedgerState } from '../state/ledger-state.ts';
 import type { Feature, Session, Source } from '../state/records.ts';
 import {
   firstOffered,
+  firstOwnReserved,
   firstWithOffer,
   firstWithPart,
   firstWithSeats,
@@ -69,7 +72,33 @@ export function decideCheckout(
   // The checkout does not fall back to a later source, which may cost more, only because its first choice is still closed.
   if (decision.kind === 'take' && isSourceClosed(state, decision.source))
     return denied(withRule(state, denyClosed(state, command, decision.source.pool.featureName), need));
+  if (decision.kind === 'take') return decision;
+  if (decision.kind === 'deny' && !isLackOfSeats(decision.denial))
+    return denied(withRule(state, decision.denial, need));
+  const hopeless = denyHopeless(state, [requestOf(state, session, command)]);
+  if (hopeless !== undefined) return denied(hopeless);
   return decision.kind === 'deny' ? denied(withRule(state, decision.denial, need)) : decision;
+}
+
+/** Whether the denial suggests that a checkin by somebody else would help. */
+export function isLackOfSeats({ code }: Denial): boolean {
+  return code === 'NO_SEATS' || code === 'RESERVED' || code === 'QUEUE_FULL';
+}
+
+/** The request of a checkout that `admit` has accepted. */
+export function requestOf(state: LedgerState, session: Session, command: CheckoutCommand): Request {
+  const {
+    count,
+    countMin = count,
+    display = '',
+    shareKey = '',
+    address = '',
+    booking,
+    book: isBooking = false,
+  } = command;
+  const { version, releasedAtMs } = needOf(command);
+  const feature = state.features.get(command.feature)!;
+  return { session, feature, version, releasedAtMs, count, countMin, display, shareKey, address, booking, isBooking };
 }
 
 /**
@@ -179,7 +208,11 @@ function findSeats(state: LedgerState, { claim, usable, open }: Candidates): Dec
   const source = firstWithOffer(usable, claim) ?? firstWithSeats(state, open, claim);
   if (source !== undefined) return { kind: 'take', source, count };
   const part =
-    firstWithPart(state, open, claim) ?? firstOffered(usable, claim) ?? own ?? seatToName(state, usable, claim);
+    firstWithPart(state, open, claim) ??
+    firstOwnReserved(state, usable, claim) ??
+    firstOffered(usable, claim) ??
+    own ??
+    seatToName(state, usable, claim);
   return part && { kind: 'take', ...part };
 }
 

@@ -4,11 +4,13 @@ import { termsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { withRule } from '../denials/deciding-rule.ts';
 import { deny } from '../denials/deny.ts';
+import { denyHopeless } from '../denials/hopeless-denials.ts';
+import type { Request } from '../policy/reach.ts';
 import type { Part } from '../pools/claims.ts';
 import { lingersFor, relinger } from '../pools/lingering.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Grant, Linger, Session } from '../state/records.ts';
-import { type Decision, decideCheckout } from './decide-checkout.ts';
+import { type Decision, decideCheckout, isLackOfSeats, requestOf } from './decide-checkout.ts';
 import { dropGrant, takeGrant } from './grants.ts';
 
 /** The items of a checkout, one for each feature. An item's sequence number is the checkout's plus its index. */
@@ -60,9 +62,15 @@ export function decideAll(state: LedgerState, session: Session, command: Checkou
   const trial = new Trial(state, session);
   try {
     const parts: Part[] = [];
+    const requests: Request[] = [];
     for (const single of singlesOf(command)) {
       const decision = decideCheckout(state, session, single);
+      if (decision.kind === 'deny' && parts.length > 0 && isLackOfSeats(decision.denial)) {
+        const hopeless = denyHopeless(state, [...requests, requestOf(state, session, single)]);
+        if (hopeless !== undefined) return { kind: 'deny', denial: hopeless };
+      }
       if (decision.kind !== 'take') return decision;
+      requests.push({ ...requestOf(state, session, single), count: decision.count });
       parts.push(decision);
       // Only seats of a suite, or tokens, can serve another of the features as well.
       if (decision.source.pool.covered.size > 0 && decision.replaces === undefined) trial.take(decision, single);

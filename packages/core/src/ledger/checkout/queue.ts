@@ -1,6 +1,6 @@
 import { releaseMs } from '../../license/validity.ts';
 import { awaitBooking, forgetBooking } from '../bookings/booking-keys.ts';
-import { isJoint, partsOf } from '../bookings/joint-bookings.ts';
+import { partsOf } from '../bookings/joint-bookings.ts';
 import type { CheckoutCommand } from '../commands/commands.ts';
 import type { Denial } from '../contract/denial.ts';
 import type { LedgerEvent } from '../contract/events.ts';
@@ -8,7 +8,7 @@ import { ledgerLimits } from '../contract/limits.ts';
 import { personalKeyIn } from '../denials/key-denials.ts';
 import { sourcesFor } from '../policy/access.ts';
 import { countQueued, uncountQueued } from '../policy/tallies.ts';
-import { claimOn, type Need } from '../pools/claims.ts';
+import type { Need } from '../pools/claims.ts';
 import { awaitOffers, forgetOffers } from '../pools/holders.ts';
 import { dropUnusedFeature } from '../pools/pools.ts';
 import { fittingSources } from '../pools/sources.ts';
@@ -19,6 +19,7 @@ import type { FieldsOf } from '../state/record-fields.ts';
 import { kinds } from '../state/record-kinds.ts';
 import { positionOf, viewQueuedCheckout } from '../state/record-views.ts';
 import { compareQueued, type Feature, type QueuedCheckout, type Session } from '../state/records.ts';
+import { awaitPools } from './awaited-pools.ts';
 
 /** Inserts a checkout into its feature's queue. For a booking, `featuresToBook` names all its features. */
 export function enqueue(
@@ -103,6 +104,7 @@ export function linkQueuedCheckout(state: LedgerState, entry: QueuedCheckout): v
   state.queued.add(feature.queue);
   state.deadlines.add(entry);
   awaitSeats(state, entry);
+  awaitPools(state, entry);
   awaitBooking(state, entry);
   awaitKeyExpiry(state, entry);
 }
@@ -121,10 +123,8 @@ export function forgetKeyExpiry(state: LedgerState, entry: QueuedCheckout): void
 
 /** Registers a queue entry with all pools that could serve it. */
 export function awaitSeats(state: LedgerState, entry: QueuedCheckout): void {
-  const sources = sourcesFor(state, entry);
-  const pools = sources.map(({ pool }) => pool);
+  const pools = sourcesFor(state, entry).map(({ pool }) => pool);
   for (const pool of pools) pool.waiting++;
-  if (isJoint(entry)) for (const source of sources) source.pool.jointWaiting.set(entry, claimOn(source, entry).count);
   awaitOffers(entry, pools);
 }
 
@@ -178,6 +178,7 @@ export function dropQueuedCheckout(state: LedgerState, entry: QueuedCheckout): v
   const pools = sourcesFor(state, entry).map(({ pool }) => pool);
   for (const pool of pools) {
     pool.waiting--;
+    pool.awaitedBy.delete(entry);
     pool.jointWaiting.delete(entry);
   }
   forgetOffers(entry, pools);

@@ -1,7 +1,8 @@
 import { unkeptSeats } from '../bookings/joint-bookings.ts';
-import { ownReserved, reservedForOthers } from '../policy/reserve-rules.ts';
+import { usableSeatsVersion } from '../contract/ledger-versions.ts';
+import { ownReserved, unreservedIn } from '../policy/reserve-rules.ts';
 import { type Claim, claimOn, type Part } from '../pools/claims.ts';
-import { floatingRoomIn, freeSeats, isFloating, roomIn } from '../pools/free-seats.ts';
+import { freeSeats, isFloating, roomIn } from '../pools/free-seats.ts';
 import { seatsHad, seatsNeeded } from '../pools/holders.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Pool, Source } from '../state/records.ts';
@@ -42,25 +43,10 @@ export function unreservedFor(
   state: LedgerState,
   claim: Pick<Claim, 'session' | 'display' | 'address'>,
 ): (pool: Pool) => number {
-  // The result for the last feature is cached, since most sources are pools of the same feature.
-  let name: string | undefined;
-  let unreserved = Number.POSITIVE_INFINITY;
   return (pool) => {
-    const { featureName } = pool;
-    if (featureName !== name) unreserved = unreservedSeats(state, featureName, claim);
-    name = featureName;
+    const unreserved = unreservedIn(state, pool, claim);
     return pool.jointWaiting.size === 0 ? unreserved : Math.min(unreserved, unkeptSeats(state, pool, claim));
   };
-}
-
-function unreservedSeats(
-  state: LedgerState,
-  name: string,
-  claim: Pick<Claim, 'session' | 'display' | 'address'>,
-): number {
-  const kept = reservedForOthers(state, name, claim);
-  if (kept === 0) return Number.POSITIVE_INFINITY;
-  return floatingRoomIn(state.features.get(name)?.pools ?? []) - kept;
 }
 
 /** The first source in which the claim needs no free seat, because it shares a seat or reuses lingering seats. */
@@ -94,6 +80,12 @@ export function firstWithPart(state: LedgerState, sources: readonly Source[], cl
   );
 }
 
+/** For a claim that accepts fewer seats: as many as are reserved for it, which no queue keeps from it. */
+export function firstOwnReserved(state: LedgerState, sources: readonly Source[], claim: Claim): Part | undefined {
+  if (claim.countMin === claim.count || state.version < usableSeatsVersion) return undefined;
+  return partOf(sources, claim, (pool) => ownReserved(state, pool, claim));
+}
+
 function partOf(sources: readonly Source[], claim: Claim, seatsIn: (pool: Pool) => number): Part | undefined {
   for (const source of sources) {
     const { pool, covered } = source;
@@ -108,5 +100,5 @@ function partOf(sources: readonly Source[], claim: Claim, seatsIn: (pool: Pool) 
 export function isOwnReserved(state: LedgerState, { source, count }: Part, claim: Claim): boolean {
   const { pool } = source;
   const taken = claimOn(source, { ...claim, count }).count - seatsHad(pool, claim);
-  return taken <= ownReserved(state, pool.featureName, claim);
+  return taken <= ownReserved(state, pool, claim);
 }

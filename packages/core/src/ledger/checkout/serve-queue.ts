@@ -21,14 +21,7 @@ import {
 } from '../state/records.ts';
 import { takeGrant } from './grants.ts';
 import { dropQueuedCheckout } from './queue.ts';
-import {
-  firstOffered,
-  firstWithOffer,
-  firstWithPart,
-  firstWithSeats,
-  isOnlyReserved,
-  isOwnReserved,
-} from './seat-search.ts';
+import { firstOffered, firstWithOffer, firstWithPart, firstWithSeats, isOwnReserved } from './seat-search.ts';
 
 /** A queue entry that can be served, and the pool that can serve it without skipping an earlier entry. */
 export interface Assignable {
@@ -47,9 +40,8 @@ export function assignableIn(
   isBound: (session: string) => boolean,
 ): Assignable | undefined {
   if (!hasRoom(queue.pools)) return undefined;
+  // Pools that an earlier entry waits for. Later entries may take only their own reserved seats from them.
   const kept = new Set<Pool>();
-  // Features whose unreserved seats an earlier entry waits for. Later entries may take only their own reserved seats.
-  const unreservedKept = new Set<string>();
   for (const entry of queue.checkouts) {
     state.visits++;
     if (entry.untilMs <= state.timeMs || !isBound(entry.session.id)) continue;
@@ -58,23 +50,27 @@ export function assignableIn(
       if (pool !== undefined) return { entry, pool };
       continue;
     }
-    const sources = openSourcesFor(state, entry).filter(({ pool }) => !kept.has(pool));
-    if (sources.length === 0) continue;
-    const unawaited = sources.filter(({ pool }) => !unreservedKept.has(pool.featureName));
-    const awaited = sources.filter(({ pool }) => unreservedKept.has(pool.featureName));
-    const part = unofferedSeats(state, unawaited, entry) ?? unofferedSeats(state, awaited, entry);
-    if (part !== undefined && (unawaited.includes(part.source) || isOwnReserved(state, part, entry)))
-      return { entry, pool: part.source.pool };
-    if (part !== undefined) continue;
-    // Seats that could serve this entry are kept for it.
-    for (const name of new Set(sources.map(({ pool }) => pool.featureName))) {
-      const ofName = sources.filter(({ pool }) => pool.featureName === name);
-      if (isOnlyReserved(state, ofName, entry)) unreservedKept.add(name);
-      else for (const { pool } of ofName) kept.add(pool);
-    }
-    if (!hasRoom(queue.pools.filter((pool) => !kept.has(pool)))) return undefined;
+    const sources = openSourcesFor(state, entry);
+    const unkept = sources.filter(({ pool }) => !kept.has(pool));
+    const part = unofferedSeats(state, unkept, entry) ?? reservedSeats(state, sources, entry);
+    if (part !== undefined) return { entry, pool: part.source.pool };
+    for (const { pool } of unkept) if (pool.awaitedBy.has(entry)) kept.add(pool);
+    if (!hasRoom(queue.pools.filter((pool) => !kept.has(pool) || hasUnusedReservation(state, pool)))) return undefined;
   }
   return undefined;
+}
+
+/** Seats that are reserved for the entry, so that no earlier entry waits for them. */
+function reservedSeats(state: LedgerState, sources: readonly Source[], entry: QueuedCheckout): Part | undefined {
+  for (const source of sources) {
+    const part = hasUnusedReservation(state, source.pool) ? unofferedSeats(state, [source], entry) : undefined;
+    if (part !== undefined && isOwnReserved(state, part, entry)) return part;
+  }
+  return undefined;
+}
+
+function hasUnusedReservation({ policy }: LedgerState, { featureName }: Pool): boolean {
+  return policy !== undefined && policy.of(featureName).reservations.kept > 0;
 }
 
 /**
@@ -92,9 +88,8 @@ function jointlyAssignable(
   const passes = (part: QueuedCheckout): boolean => {
     const pools = openSourcesFor(state, part).map((source) => source.pool);
     const isRival = (other: QueuedCheckout) =>
-      !isJoint(other) &&
       isBound(other.session.id) &&
-      openSourcesFor(state, other).some((one) => pools.includes(one.pool));
+      openSourcesFor(state, other).some((one) => pools.includes(one.pool) && one.pool.awaitedBy.has(other));
     return part.feature.queue.checkouts.slice(0, positionOf(part) - 1).some(isRival);
   };
   return pool === undefined || parts.some(passes) ? undefined : pool;

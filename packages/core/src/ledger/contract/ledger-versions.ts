@@ -83,6 +83,12 @@ export const orderedReservationsVersion = 14;
 /** The wait after forming or a recovery is frozen when it begins, differs by feature, and survives elections. Adds `waited`. */
 export const frozenWaitVersion = 15;
 
+/**
+ * A hopeless checkout is denied, and a queue entry blocks only pools that could serve it. Reserved seats are kept in the
+ * highest versions, and a lingering seat uses its holder's reservation.
+ */
+export const usableSeatsVersion = 15;
+
 /** These versions were never in force on a released server. */
 const unreleasedVersions: readonly number[] = [3, 4];
 

@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import type { PolicyRule } from '../../policy/document.ts';
 import { orderedReservationsVersion } from '../contract/ledger-versions.ts';
 import { LedgerFixture, type TestClient } from '../testing/ledger-fixture.ts';
+import { applyRules } from '../testing/policy-fixture.ts';
 
 type Reservation = Pick<PolicyRule, 'feature' | 'name' | 'count'>;
 
@@ -35,7 +36,8 @@ it.each([
 it('lets only the share pass the queue, and explains that share', () => {
   const fixture = new LedgerFixture([cad]);
   reserve(fixture, twoEach);
-  expect(clientOf(fixture, 'west').checkout('cad', { waitMs: 60_000 }).kind).toBe('queued');
+  // With the key of a booking, an outsider may wait although all seats are reserved.
+  expect(clientOf(fixture, 'west').checkout('cad', { waitMs: 60_000, booking: 'b'.repeat(64) }).kind).toBe('queued');
   const asker = { user: 'south', host: '', project: '', product: '', display: '', address: '' };
   expect(fixture.ledger.explainPolicy('cad', asker)).toMatchObject({ reserved: [{ unused: 1 }], keptForOthers: 2 });
   expect(clientOf(fixture, 'south').checkout('cad', { count: 2 })).toMatchObject(reserved);
@@ -54,6 +56,36 @@ it('keeps the earlier rule after an expiry, until the ledger version is raised',
   fixture.run({ kind: 'raiseVersion', ledgerVersion: orderedReservationsVersion });
   expect(clientOf(fixture, 'south').checkout('cad')).toMatchObject(reserved);
   expect(clientOf(fixture, 'north').checkout('cad', { count: 2 }).kind).toBe('granted');
+});
+
+it('keeps the reserved seats in the version in which the status shows them', () => {
+  const fixture = new LedgerFixture([cad, { ...cad, version: '2', count: 2 }]);
+  reserve(fixture, twoEach.slice(0, 1));
+  expect(fixture.ledger.pools().map((pool) => pool.reserved)).toEqual([undefined, 2]);
+  const west = clientOf(fixture, 'west');
+  expect([west.checkout('cad', { version: '2' }), west.borrow('cad', { version: '2' })]).toMatchObject([
+    reserved,
+    reserved,
+  ]);
+  expect(west.checkout('cad', { count: 3 }).kind).toBe('granted');
+  expect(clientOf(fixture, 'north').checkout('cad', { version: '2', count: 2 }).kind).toBe('granted');
+});
+
+it.each(['user', 'project'] as const)('counts a lingering seat for a reservation of its %s', (by) => {
+  const fixture = new LedgerFixture([{ ...cad, lingerSeconds: 600 }]);
+  const rules = [{ feature: 'cad', kind: 'reserve', by, name: 'ann', count: 1 }] as const;
+  applyRules(fixture, rules);
+  const ann = fixture.client('ann', { user: 'ann', project: 'ann' });
+  ann.checkin(ann.take('cad'));
+  expect(fixture.pool('cad')?.reserved).toBeUndefined();
+  ann.checkin(ann.take('cad'));
+  // A new policy counts all seats again.
+  applyRules(fixture, rules);
+  const bo = fixture.client('bo');
+  bo.take('cad');
+  expect(clientOf(fixture, 'cem').checkout('cad').kind).toBe('granted');
+  fixture.atMs += 600_000;
+  expect(bo.checkout('cad')).toMatchObject(reserved);
 });
 
 const licenses = fc

@@ -32,6 +32,14 @@ function licensed(pool: Pool): number {
   return count + overdraft;
 }
 
+/** All floating seats of the pool at a license time, including the overdraft. */
+export function floatingSeatsAt(pool: Pool, timeMs: number): number {
+  if (isNamed(pool) || pool.units !== undefined) return 0;
+  const parts = pool.parts.filter(({ startsAtMs, endsAtMs }) => startsAtMs <= timeMs && timeMs < endsAtMs);
+  const overdraft = parts.reduce((sum, part) => sum + part.overdraft, 0);
+  return parts.reduce((sum, part) => sum + part.count, 0) + Math.min(overdraft, pool.overdraftMax);
+}
+
 /** The free floating seats of all these pools, including the overdraft. */
 export function floatingRoomIn(pools: readonly Pool[]): number {
   return pools.reduce((sum, pool) => sum + (isFloating(pool) ? Math.max(0, roomIn(pool)) : 0), 0);

@@ -1,3 +1,5 @@
+import type { PolicyIndex } from '../../policy/policy-index.ts';
+import { usableSeatsVersion } from '../contract/ledger-versions.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { FieldsOf } from '../state/record-fields.ts';
 import { kinds } from '../state/record-kinds.ts';
@@ -8,19 +10,21 @@ import { dropUnusedHolder, holderKey, holderOf, noteOffer } from './holders.ts';
 
 /** Makes returned seats linger. */
 export function linger(state: LedgerState, grant: Grant, seats: number, untilMs: number): void {
-  const { pool, session } = grant;
-  const key = grant.share?.key ?? JSON.stringify([session.user, session.host]);
+  const { pool, session, display, address } = grant;
+  const { user, host, project, product } = session;
+  const key = grant.share?.key ?? JSON.stringify([user, host]);
   const record = newLinger({
     serial: state.nextSerial(),
     pool,
     grant: grant.serial,
     key,
-    user: session.user,
-    host: session.host,
+    user,
+    host,
     count: seats,
     sinceMs: grant.sinceMs,
     untilMs,
     booking: grant.booking,
+    asker: state.version < usableSeatsVersion ? undefined : { user, host, project, product, display, address },
   });
   state.add(record);
   linkLinger(state, record);
@@ -47,6 +51,21 @@ export function linkLinger(state: LedgerState, record: Linger): void {
   pool.inUse += record.count;
   state.lingerEnds.add(record);
   pool.knownEnds.add(record.inPool);
+  countLingering(state, record, record.count);
+}
+
+/** Counts `seats` more lingering seats, or fewer if negative, in the reservations of their holder. */
+export function countLingering(state: LedgerState, record: Linger, seats: number): void {
+  useReservations(state.policy, record, seats);
+  useReservations(state.nextPolicy?.index, record, seats);
+}
+
+/** The same for one policy. `max` rules don't count lingering seats. */
+export function useReservations(policy: PolicyIndex | undefined, { pool, asker }: Linger, seats: number): void {
+  if (policy === undefined || asker === undefined) return;
+  const { reservations } = policy.of(pool.featureName);
+  for (const { counted, subject } of policy.evaluate(pool.featureName, asker).reserve)
+    reservations.change(counted, (tally) => tally.add(subject, seats, undefined));
 }
 
 /** Deletes lingering seats that are free again or used by their holder. */
@@ -65,6 +84,7 @@ export function unlinkLinger(state: LedgerState, record: Linger): void {
   holder.lingering -= record.count;
   pool.lingers--;
   pool.inUse -= record.count;
+  countLingering(state, record, -record.count);
   dropUnusedHolder(pool, record.key);
 }
 
@@ -90,6 +110,7 @@ export function reuse(state: LedgerState, pool: Pool, claim: Claimant, seats: nu
     state.touch(linger);
     linger.count -= used;
     pool.inUse -= used;
+    countLingering(state, linger, -used);
     pool.holders.get(key)!.lingering -= used;
     state.events.push({ kind: 'lingering', grant: viewLinger(linger) });
   }
@@ -101,6 +122,7 @@ export function relinger(state: LedgerState, record: Linger, count: number): voi
     const more = count - record.count;
     record.count = count;
     record.pool.inUse += more;
+    countLingering(state, record, more);
     record.pool.holders.get(record.key)!.lingering += more;
     return;
   }

@@ -54,6 +54,7 @@ export function newPool(fields: FieldsOf<'pool'>): Pool {
     covered: nothingCovered,
     isOfTokens: false,
     waiting: 0,
+    awaitedBy: new Set(),
     jointWaiting: new Map(),
   };
 }

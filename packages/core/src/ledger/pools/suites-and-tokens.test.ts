@@ -131,7 +131,9 @@ describe('tokens', () => {
     const fixture = new LedgerFixture([{ ...tokens, count: 6 }]);
     const a = fixture.client('a');
     const solve = { feature: 'solve', count: 1 };
-    expect(a.checkout('mesh', { more: [solve] })).toMatchObject({ denial: { code: 'NO_SEATS', feature: 'solve' } });
+    expect(a.checkout('mesh', { more: [solve] })).toMatchObject({
+      denial: { code: 'COUNT_TOO_HIGH', feature: 'solve' },
+    });
     expect(fixture.pool('tokens')).toMatchObject({ inUse: 0 });
     a.take('mesh');
     expect(fixture.pool('tokens')).toMatchObject({ inUse: 3 });

@@ -1,22 +1,31 @@
 import type { Reservations } from '../../policy/reservations.ts';
-import { orderedReservationsVersion } from '../contract/ledger-versions.ts';
+import { orderedReservationsVersion, usableSeatsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import type { OverReservedView, PoolView, ReservationView } from '../contract/views.ts';
+import { freeSpanOf, type Span } from '../policy/reserve-rules.ts';
 import { freeSeats, isFloating, roomIn } from '../pools/free-seats.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Pool } from '../state/records.ts';
 
-/**
- * The seats of a pool that reservations keep free. A reservation applies to all versions of a feature together, so its
- * seats are shown where checkouts take seats last: in the highest versions, and then in the overdraft.
- */
+/** The seats of a pool that reservations keep free. */
 export function viewReserved(state: LedgerState, pool: Pool): Pick<PoolView, 'reserved' | 'reservations'> {
   const reservations = state.policy?.of(pool.featureName).reservations;
-  if (reservations === undefined || reservations.kept === 0) return {};
-  const pools = seatPoolsOf(state, pool.featureName).reverse();
-  if (pools.some(({ count }) => count === Number.POSITIVE_INFINITY)) return {};
+  if (reservations === undefined || reservations.kept === 0 || pool.count === Number.POSITIVE_INFINITY) return {};
+  const { from, to } =
+    state.version < usableSeatsVersion ? unversionedSpanOf(state, pool, reservations.kept) : freeSpanOf(state, pool);
+  const reserved = Math.min(to, reservations.kept) - from;
+  return reserved > 0 ? { reserved, reservations: subjectsOf(reservations, from, from + reserved) } : {};
+}
 
-  let left = reservations.kept;
+/**
+ * Before `usableSeatsVersion`, reservations keep seats of any version. They are shown where checkouts take seats last: in
+ * the highest versions, and then in the overdraft.
+ */
+function unversionedSpanOf(state: LedgerState, pool: Pool, kept: number): Span {
+  const pools = seatPoolsOf(state, pool.featureName).reverse();
+  if (!pools.includes(pool) || pools.some(({ count }) => count === Number.POSITIVE_INFINITY)) return { from: 0, to: 0 };
+
+  let left = kept;
   const take = (seats: number): number => {
     const taken = Math.max(0, Math.min(left, seats));
     left -= taken;
@@ -25,10 +34,8 @@ export function viewReserved(state: LedgerState, pool: Pool): Pick<PoolView, 're
   const withinCount = pools.map((one) => take(freeSeats(one)));
   const shares = pools.map((one, at) => withinCount[at]! + take(roomIn(one) - withinCount[at]!));
   const at = pools.indexOf(pool);
-  const reserved = shares[at] ?? 0;
-  if (reserved === 0) return {};
-  const before = shares.slice(0, at).reduce((sum, seats) => sum + seats, 0);
-  return { reserved, reservations: subjectsOf(reservations, before, before + reserved) };
+  const from = shares.slice(0, at).reduce((sum, seats) => sum + seats, 0);
+  return { from, to: from + shares[at]! };
 }
 
 /** The subjects of the kept seats from `from` to `to`, if these seats are numbered in the order of the rules. */

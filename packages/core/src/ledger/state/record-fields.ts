@@ -214,17 +214,18 @@ export const recordFields = {
     };
   },
 
-  [kinds.linger]: (stream: FieldStream, linger: Linger) => ({
-    serial: stream.uint(linger.serial),
-    pool: poolOf(stream, linger.pool),
-    grant: stream.uint(linger.grant),
-    ...lingerKeys(stream, linger),
-    user: stream.name(linger.user),
-    host: stream.name(linger.host),
-    count: stream.uint(linger.count),
-    sinceMs: stream.uint(linger.sinceMs),
-    untilMs: stream.uint(linger.untilMs),
-  }),
+  [kinds.linger](stream: FieldStream, linger: Linger) {
+    const serial = stream.uint(linger.serial);
+    const pool = poolOf(stream, linger.pool);
+    const grant = stream.uint(linger.grant);
+    const { key, booking, hasAsker } = lingerKeys(stream, linger);
+    const user = stream.name(linger.user);
+    const host = stream.name(linger.host);
+    const count = stream.uint(linger.count);
+    const times = { sinceMs: stream.uint(linger.sinceMs), untilMs: stream.uint(linger.untilMs) };
+    const asker = hasAsker ? { user, host, ...askerFields(stream, linger.asker) } : undefined;
+    return { serial, pool, grant, key, booking, user, host, count, ...times, asker };
+  },
 
   [kinds.borrow](stream: FieldStream, borrow: Borrow) {
     const serial = stream.uint(borrow.serial);
@@ -334,12 +335,23 @@ function flagsOf(grant: Grant): number {
 
 /**
  * Streams the two keys of lingering seats as one string: the holder's key, which is a JSON array, followed by the key
- * hash of the booking, if any.
+ * hash of the booking, if any. The string begins with a mark if the asker follows.
  */
-function lingerKeys(stream: FieldStream, { key, booking = '' }: Linger): Pick<Linger, 'key' | 'booking'> {
-  const both = stream.name(key + booking);
-  const end = both.lastIndexOf(']') + 1;
-  return { key: both.slice(0, end), booking: both.slice(end) || undefined };
+function lingerKeys(stream: FieldStream, { key, booking = '', asker }: Linger) {
+  const marked = stream.name((asker === undefined ? '' : moreMark) + key + booking);
+  const hasAsker = marked.startsWith(moreMark);
+  const end = marked.lastIndexOf(']') + 1;
+  return { key: marked.slice(hasAsker ? moreMark.length : 0, end), booking: marked.slice(end) || undefined, hasAsker };
+}
+
+/** Streams what rules match of a client, besides its user and host. */
+function askerFields(stream: FieldStream, asker: Linger['asker']) {
+  return {
+    project: stream.name(asker?.project ?? ''),
+    product: stream.name(asker?.product ?? ''),
+    display: stream.name(asker?.display ?? ''),
+    address: stream.name(asker?.address ?? ''),
+  };
 }
 
 const noNames: readonly string[] = [];

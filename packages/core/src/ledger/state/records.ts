@@ -1,6 +1,7 @@
 import type { IndexedHeap } from '@lic/interfaces';
 import type { Version } from '../../license/feature-versions.ts';
 import type { SharingField } from '../../license/sharing.ts';
+import type { Asker } from '../../policy/document.ts';
 import type { RecordTable } from '../collections/record-table.ts';
 import type { EndReason } from '../contract/end-reasons.ts';
 import type { CoveredFeature, NamedTerms, Origin, PoolPart, ReturnLimit, Units } from './pool-terms.ts';
@@ -122,9 +123,9 @@ export interface Pool extends RecordBase {
   isOfTokens: boolean;
   /** The number of queued checkouts that the pool could serve. */
   waiting: number;
-  /**
-   * The `waiting` checkouts that are parts of a booking of several features, each with the seats that it would take.
-   */
+  /** The `waiting` checkouts of one feature that later requests must not overtake in this pool. */
+  readonly awaitedBy: Set<QueuedCheckout>;
+  /** The `waiting` parts of bookings of several features that keep seats of this pool, each with their number. */
   readonly jointWaiting: Map<QueuedCheckout, number>;
 }
 
@@ -219,6 +220,8 @@ export interface Linger extends RecordBase {
   readonly untilMs: number;
   /** The key hash of the booking to which the seats return. */
   booking: string | undefined;
+  /** The client whose reservations the seats use. Undefined if they began to linger before `usableSeatsVersion`. */
+  readonly asker: Asker | undefined;
   // Derived.
   heapIndex: number;
   readonly inPool: KnownEnd;

@@ -3,6 +3,7 @@ import type { License } from '../../license/license.ts';
 import { type SuppliedFeature, unpackFeatures } from '../../license/packages.ts';
 import { sharingOf } from '../../license/sharing.ts';
 import { featureEndMs, featureGraceEndMs, featureStartMs, featureSupportEndMs } from '../../license/validity.ts';
+import { refreshAwaitedPools } from '../checkout/awaited-pools.ts';
 import { awaitSeats } from '../checkout/queue.ts';
 import type { LedgerSettings } from '../commands/commands.ts';
 import { countQueued, uncountQueued } from '../policy/tallies.ts';
@@ -52,7 +53,7 @@ export function fitPools(state: LedgerState, license: License, settings: LedgerS
 
 /**
  * Counts the seats that are licensed now, and finds the next license time at which a pool begins or expires. It is
- * O(pools), and runs only after such a change.
+ * O(pools + queue entries), and runs only after such a change.
  */
 export function recountPools(state: LedgerState): void {
   state.nextPoolChangeMs = Number.POSITIVE_INFINITY;
@@ -65,6 +66,7 @@ export function recountPools(state: LedgerState): void {
     }
     countParts(pool, state.timeMs);
   }
+  refreshAwaitedPools(state);
   state.isSweepDue = true;
   state.isRescanDue = true;
 }
@@ -175,6 +177,7 @@ function removePool(state: LedgerState, pool: Pool): void {
 
 /** Removes queued checkouts from the pool's holders, since new terms may change the holder keys. */
 function forgetWaiting(pool: Pool): void {
+  pool.awaitedBy.clear();
   pool.jointWaiting.clear();
   for (const [key, holder] of pool.holders) {
     holder.waiting.length = 0;

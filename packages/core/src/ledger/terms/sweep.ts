@@ -1,6 +1,7 @@
 import { partsOf } from '../bookings/joint-bookings.ts';
 import { endGrant, makeEnding } from '../checkout/grants.ts';
 import { leaveQueue } from '../checkout/queue.ts';
+import { denyHopeless } from '../denials/hopeless-denials.ts';
 import { denyStranded } from '../denials/queue-denials.ts';
 import { isExcluded, sourcesFor } from '../policy/access.ts';
 import { claimOn } from '../pools/claims.ts';
@@ -33,7 +34,7 @@ export function isSweepLeft(state: LedgerState): boolean {
     if (pool.lingers > 0 && (pool.isRemoved || pool.isOver)) return true;
     if (pool.isOver && pool.firstGrant !== undefined) return true;
   }
-  return [...state.queued].some(({ checkouts: entries }) => entries.some((entry) => !isServable(state, entry)));
+  return [...state.queued].some(({ checkouts: entries }) => entries.some((entry) => isStranded(state, entry)));
 }
 
 /** Ends the lingering seats of a pool at once, since no client holds them. Returns the remaining budget. */
@@ -70,12 +71,16 @@ function nextActive(pool: Pool) {
 
 function sweepQueue(state: LedgerState, queue: Queue, budget: number): number {
   if (!queue.mayHaveStranded) return budget;
-  const stranded = queue.checkouts.filter((entry) => !isServable(state, entry));
+  const stranded = queue.checkouts.filter((entry) => isStranded(state, entry));
   queue.mayHaveStranded = stranded.length > budget;
   for (const found of stranded.slice(0, budget)) {
     // The parts of a booking end together, with the denial of the first one that is stranded.
-    const entry = partsOf(found).find((part) => !isServable(state, part));
-    if (entry === undefined) continue;
+    const parts = partsOf(found);
+    const entry = parts.find((part) => !isServable(state, part));
+    if (entry === undefined) {
+      if (parts.length > 0) leaveQueue(state, found, { why: 'removed', denial: denyHopeless(state, parts)! });
+      continue;
+    }
     const { sources } = entry.feature;
     const why =
       sources.some(({ pool }) => pool.parts.some(({ endsAtMs }) => endsAtMs > state.timeMs)) || sources.length === 0
@@ -89,6 +94,10 @@ function sweepQueue(state: LedgerState, queue: Queue, budget: number): number {
 /** The queues that are not empty, in the same order on all servers. */
 function byName(state: LedgerState): readonly Queue[] {
   return [...state.queued].sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+function isStranded(state: LedgerState, entry: QueuedCheckout): boolean {
+  return !isServable(state, entry) || denyHopeless(state, partsOf(entry)) !== undefined;
 }
 
 /** Whether a queued checkout could ever be served under the current license and license time. */

@@ -1,5 +1,5 @@
 import type { CheckoutCommand, CheckoutItem } from '../../commands/commands.ts';
-import { frozenWaitVersion } from '../../contract/ledger-versions.ts';
+import { frozenWaitVersion, usableSeatsVersion } from '../../contract/ledger-versions.ts';
 import { ledgerLimits } from '../../contract/limits.ts';
 import { ModelGrants, type Part } from './model-grants.ts';
 import type { Ask } from './model-policy.ts';
@@ -19,14 +19,14 @@ export class ModelCheckouts extends ModelGrants {
   protected checkout(client: Client, command: CheckoutCommand): ModelReply {
     const { seq, waitMs = 0, address, booking, book } = command;
     const { epoch } = client;
-    const denied = (reason: ModelDenial): ModelReply => {
-      const why = this.placed(reason);
+    const denied = (why: ModelDenial): ModelReply => {
       client.past.set(seq, { type: 'denied', denial: why });
       return { kind: 'denied', epoch, denial: why };
     };
     const items = itemsOf(command);
     const isTwice = new Set(items.map((item) => item.feature)).size < items.length;
-    if (isTwice || (items.length > 1 && waitMs > 0 && book !== true)) return denied(denial('INVALID_REQUEST', command));
+    if (isTwice || (items.length > 1 && waitMs > 0 && book !== true))
+      return denied(this.placed(denial('INVALID_REQUEST', command)));
     const before = {
       held: this.held,
       lingering: this.lingering.map((one) => ({ ...one })),
@@ -36,16 +36,19 @@ export class ModelCheckouts extends ModelGrants {
     const asks = items.map((item) => ({ ...item, session: client.id, address, booking, book }));
     const taken: ModelGrant[] = [];
     const replaced: Held[] = [];
+    const served: Ask[] = [];
     for (const ask of asks) {
       const found = this.#decide(ask, command, false);
       if ('part' in found) {
         taken.push(this.take(client, found.part, { ...ask, seq: seq + taken.length }));
+        served.push({ ...ask, count: found.part.count, countMin: ask.countMin ?? ask.count });
         if (found.part.replaces !== undefined) replaced.push(found.part.replaces);
         continue;
       }
+      const together = 'code' in found && isLackOfSeats(found) ? this.denyHopeless([...served, ask]) : undefined;
       // All or nothing: the seats taken for the earlier items are given back.
       Object.assign(this, before);
-      const why = 'code' in found ? found : this.#enqueue(asks, command);
+      const why = 'code' in found ? (together ?? found) : this.#enqueue(asks, command);
       return why === undefined ? this.became(client, seq) : denied(why);
     }
     for (const grant of replaced) this.remember(grant, 'superseded', true);
@@ -71,6 +74,11 @@ export class ModelCheckouts extends ModelGrants {
         ...this.waiting,
         { ...found.wanted, key: keyOf(ask.session, seq), seq, joint, credential, ...times },
       ];
+      const together = this.denyHopeless(this.waiting.slice(before.length));
+      if (together !== undefined) {
+        this.waiting = before;
+        return together;
+      }
     }
     return undefined;
   }
@@ -101,7 +109,7 @@ export class ModelCheckouts extends ModelGrants {
       (pool) => pastQueue === true || this.rivals(pool).length === 0 || this.#isOwnReserved(pool, wanted),
     );
     const own = this.ownSeat(usable, wanted);
-    const found = own?.count === wanted.count ? own : this.partFor(open, wanted, usable);
+    const found = own?.count === wanted.count ? own : this.#floatingPart(open, wanted, usable);
     const part = found ?? own ?? this.seatToName(usable, wanted);
     if (part !== undefined && !mustWait) return { part };
     const unnamed = this.unnamed(usable, ask);
@@ -110,6 +118,18 @@ export class ModelCheckouts extends ModelGrants {
     // A queued checkout may be served from any of the sources, so it must obey the rules of all.
     const line = this.exceededWaiting(this.admitted(ask), wanted);
     return line === undefined ? { wanted } : denial('MAX_REACHED', ask, { rule: `policy line ${line}` });
+  }
+
+  /** A request that accepts fewer seats gets those that are reserved for it, whoever waits. */
+  #floatingPart(open: readonly ModelSource[], ask: Ask, usable: readonly ModelSource[]): Part | undefined {
+    const pool = this.firstWithOffer(usable, ask) ?? this.firstWithSeats(open, ask);
+    if (pool !== undefined) return { pool, count: ask.count };
+    const part = this.firstWithPart(open, ask);
+    if (part !== undefined || this.ledgerVersion < usableSeatsVersion) return part ?? this.firstOffered(usable, ask);
+    for (const one of usable.filter((source) => !isNamed(source)))
+      for (let count = ask.count - 1; count >= (ask.countMin ?? ask.count); count--)
+        if (this.#isOwnReserved(one, { ...ask, count })) return { pool: one, count };
+    return undefined;
   }
 
   /** The sources in force that may serve the request. Seats of named users can't be booked. */
@@ -140,7 +160,12 @@ export class ModelCheckouts extends ModelGrants {
   /** The decision on one feature, unless it would draw from a pool that is closed. */
   #decide(ask: Ask, command: CheckoutCommand, mustWait: boolean): { part: Part } | { wanted: Ask } | ModelDenial {
     const found = this.#decideIfOpen(ask, command, mustWait);
-    return ('part' in found ? this.closed(ask, found.part.pool.name) : null) ?? found;
+    if ('part' in found) {
+      const closed = this.closed(ask, found.part.pool.name);
+      return closed === null ? found : this.placed(closed);
+    }
+    if ('wanted' in found) return this.denyHopeless([ask]) ?? found;
+    return (isLackOfSeats(found) ? this.denyHopeless([ask]) : undefined) ?? this.placed(found);
   }
 
   /** The current outcome of a request. */
@@ -182,12 +207,12 @@ export class ModelCheckouts extends ModelGrants {
 
   /** Whether the seats are reserved for this request, so that no queued checkout competes for them. */
   #isOwnReserved(pool: ModelSource, ask: Ask): boolean {
-    return this.needed(pool, ask) <= this.reserved(pool.name, ask);
+    return this.needed(pool, ask) <= this.ownReserved(pool, ask);
   }
 
   /** The line of the first reservation that keeps seats from the client. */
   protected reservation(pools: readonly ModelSource[], ask: Ask): number | undefined {
-    return pools.flatMap(({ name }) => this.sharesOfOthers(name, ask))[0]?.line;
+    return pools.flatMap((pool) => this.keptFrom(pool, ask))[0]?.line;
   }
 
   #denySeats(open: readonly ModelSource[], wanted: Ask, ask: Ask): ModelDenial {
@@ -196,6 +221,10 @@ export class ModelCheckouts extends ModelGrants {
       ? denial('RESERVED', ask, { rule: `policy line ${line}`, ...this.seats(ask, this.#inForce(ask)) })
       : denial('NO_SEATS', ask, this.seats(ask, this.#inForce(ask)));
   }
+}
+
+function isLackOfSeats({ code }: ModelDenial): boolean {
+  return code === 'NO_SEATS' || code === 'RESERVED';
 }
 
 /** The items of a checkout, one for each feature. Their grants have consecutive sequence numbers. */

@@ -1,4 +1,5 @@
 import type { EndReason } from '../../contract/end-reasons.ts';
+import { usableSeatsVersion } from '../../contract/ledger-versions.ts';
 import { ModelBookings } from './model-bookings.ts';
 import { viewHeld } from './model-grant-views.ts';
 import type { Ask } from './model-policy.ts';
@@ -110,7 +111,8 @@ export class ModelGrants extends ModelBookings {
     const { user, host } = this.clients.get(grant.session)!;
     const { key, sinceMs, booking } = grant;
     const holder = grant.share?.terms ?? `${user} on ${host}`;
-    this.lingering.push({ key, pool: grant.pool, holder, user, host, count: seats, sinceMs, untilMs, booking });
+    const client = this.ledgerVersion < usableSeatsVersion ? undefined : this.askerOf(grant);
+    this.lingering.push({ key, pool: grant.pool, holder, user, host, count: seats, sinceMs, untilMs, booking, client });
     return true;
   }
 

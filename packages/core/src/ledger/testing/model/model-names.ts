@@ -95,10 +95,12 @@ export class ModelNames extends ModelReasons {
   }
 
   protected override isServable(ask: Ask): boolean {
-    const pools = this.admitted(ask).filter(
-      (pool) => !isNamed(pool) || this.nameOf(pool, this.userOf(ask)) !== undefined,
-    );
+    const pools = this.admitted(ask).filter((pool) => !isNamed(pool) || this.ownsSeat(pool, ask));
     return this.isEnough(pools, ask);
+  }
+
+  protected override ownsSeat(pool: ModelPool, ask: Ask): boolean {
+    return this.nameOf(pool, this.userOf(ask)) !== undefined;
   }
 
   protected nameOf({ key }: ModelPool, user: string): Name | undefined {

@@ -3,7 +3,7 @@ import type { CheckoutItem } from '../../commands/commands.ts';
 import { nameMatchingVersion } from '../../contract/ledger-versions.ts';
 import type { GrantView } from '../../contract/views.ts';
 import { ModelDirectory } from './model-directory.ts';
-import type { Borrowed, Client, Held, Joint, Share, Waiting } from './model-records.ts';
+import type { Borrowed, Client, Held, Joint, Lingering, Share, Waiting } from './model-records.ts';
 import { hasName, isPerson, loginsOf, personOf } from './model-subjects.ts';
 import { sum } from './model-terms.ts';
 
@@ -29,6 +29,7 @@ export class ModelPolicy {
   /** Keyed by arrival. */
   waiting: Waiting[] = [];
   borrowed: Borrowed[] = [];
+  lingering: Lingering[] = [];
   readonly clients = new Map<string, Client>();
 
   /** The rules of a kind that apply to the asker: the feature's own, then those for all features. */
@@ -158,7 +159,13 @@ export class ModelPolicy {
     const all = [feature, '*'].flatMap((name) => this.policy?.rules.filter(isReserving(name)) ?? []);
     const rules = ask === undefined ? all : this.rulesFor('reserve', feature, this.askerOf(ask));
     return rules.map((rule) => {
-      const used = sumOfSeats(this.#takenOf(rule, feature, ''));
+      const lingering = this.lingering.filter(
+        ({ pool, client }) =>
+          pool.split(' ')[0] === feature &&
+          client !== undefined &&
+          this.rulesFor('reserve', feature, client).includes(rule),
+      );
+      const used = sumOfSeats(this.#takenOf(rule, feature, '')) + sum(lingering.map(({ count }) => count));
       return { rule, unused: Math.max(0, rule.count! - used) };
     });
   }

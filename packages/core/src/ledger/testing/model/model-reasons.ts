@@ -46,6 +46,16 @@ export class ModelReasons extends ModelSeats {
     return denial(barring[0]!.code, ask, { rule: `policy line ${barring[0]!.line}` });
   }
 
+  /** The denial of a checkout that could not be granted even with every seat free. */
+  protected denyHopeless(asks: readonly Ask[]): ModelDenial | undefined {
+    const found = this.hopeless(asks);
+    if (found?.cause === undefined) return undefined;
+    const { ask, seats, cause } = found;
+    const { earliestMs: _earliestMs, ...facts } = this.seats(ask);
+    const ofCode = { MAX_REACHED: {}, COUNT_TOO_HIGH: { count: seats }, RESERVED: facts };
+    return denial(cause.code, ask, { rule: cause.rule, ...ofCode[cause.code] });
+  }
+
   /** The counts and the holders of the pools that could serve the request. */
   protected seats(ask: Ask, pools = this.usable(ask)): Partial<ModelDenial> {
     // Converts a pool's seats to seats of the requested feature.

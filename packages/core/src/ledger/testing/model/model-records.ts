@@ -59,6 +59,8 @@ export interface Lingering {
   readonly sinceMs: number;
   readonly untilMs: number;
   readonly booking: string | undefined;
+  /** The client whose reservations the seats use. */
+  readonly client: Asker | undefined;
 }
 
 /** A seat of a named user. */

@@ -1,8 +1,8 @@
-import { orderedReservationsVersion } from '../../contract/ledger-versions.ts';
+import { orderedReservationsVersion, usableSeatsVersion } from '../../contract/ledger-versions.ts';
 import { ledgerLimits } from '../../contract/limits.ts';
 import type { Ask } from './model-policy.ts';
-import type { Lingering, Share } from './model-records.ts';
-import { ModelSources } from './model-sources.ts';
+import { ModelReach } from './model-reach.ts';
+import type { Share } from './model-records.ts';
 import {
   countOf,
   inForce,
@@ -26,9 +26,7 @@ export interface SeatHolder {
 }
 
 /** Which seats are taken, and which of the free ones a checkout can have. Everything is computed by scanning. */
-export class ModelSeats extends ModelSources {
-  lingering: Lingering[] = [];
-
+export class ModelSeats extends ModelReach {
   /** How long a borrowed seat stays taken after the borrow has expired. */
   protected get borrowMarginMs(): number {
     return this.settings.borrowMarginMs ?? ledgerLimits.borrowMarginMs;
@@ -49,6 +47,10 @@ export class ModelSeats extends ModelSources {
   /** Borrowed seats of a pool. */
   protected lentOf(pool: string): number {
     return sum(this.borrowed.filter((one) => one.pool === pool).map(({ count }) => count));
+  }
+
+  protected override isSharing(pool: ModelPool, ask: Ask): boolean {
+    return this.holder(pool, ask)?.isShared === true;
   }
 
   /** The holder under which the request shares or reuses seats of the pool. Null if it does neither. */
@@ -168,11 +170,30 @@ export class ModelSeats extends ModelSources {
     const kept = sum(
       (at < 0 ? queue : queue.slice(0, at))
         .filter(({ joint }) => joint !== undefined && joint !== ask.joint && joint.keepsFromMs <= this.timeMs)
-        .map((entry) => entry.count * (this.admitted(entry).find(({ key }) => key === pool.key)?.price ?? 0)),
+        .map((entry) => entry.count * (this.awaited(entry).find(({ key }) => key === pool.key)?.price ?? 0)),
     );
     const free = this.capacity(pool, inForce(pool, this.timeMs)) - this.inUse(pool.key);
-    const unkept = kept === 0 ? Number.POSITIVE_INFINITY : Math.max(free - kept, this.reserved(pool.name, ask));
-    return Math.min(unkept, this.#unreservedOf(pool.name, ask));
+    const unkept = kept === 0 ? Number.POSITIVE_INFINITY : Math.max(free - kept, this.ownReserved(pool, ask));
+    if (this.ledgerVersion < usableSeatsVersion) return Math.min(unkept, this.#unreservedOf(pool.name, ask));
+    const reserved = sum(this.keptFrom(pool, ask).map(({ seats }) => seats));
+    return Math.min(unkept, reserved === 0 ? Number.POSITIVE_INFINITY : free - reserved);
+  }
+
+  /** The free seats of the pool that are reserved for the request. */
+  protected ownReserved(pool: ModelPool, ask: Ask): number {
+    if (this.ledgerVersion < usableSeatsVersion) return this.reserved(pool.name, ask);
+    return sum(this.#sharesIn(pool, ask).flatMap(({ seats, isOwn }) => (isOwn ? seats : [])));
+  }
+
+  /** The reservations that keep free seats of the pool from the request. */
+  protected keptFrom(pool: ModelPool, ask: Ask): readonly { line: number; seats: number }[] {
+    if (this.ledgerVersion < usableSeatsVersion) return this.sharesOfOthers(pool.name, ask);
+    return this.#sharesIn(pool, ask).filter(({ isOwn }) => !isOwn);
+  }
+
+  #sharesIn(pool: ModelPool, ask: Ask) {
+    const freeIn = (one: ModelPool) => Math.max(0, this.floatingSeats(one, this.timeMs) - this.inUse(one.key));
+    return this.dealReserved(pool, ask, this.unusedReservations(pool.name), freeIn);
   }
 
   /** Free seats of the feature that nobody else has reserved. */

@@ -134,14 +134,6 @@ export class ModelSources extends ModelPolicy {
     return Math.max(0, ...pools.map(({ price }) => entry.count * price));
   }
 
-  /** Queue entries that the pool could serve, and that no new request may pass. */
-  protected rivals(pool: ModelPool): readonly Waiting[] {
-    const isPoolOpen = this.waitLeftMs(pool.name) === 0;
-    return this.waiting
-      .filter((entry) => !isPoolOpen || this.waitLeftMs(entry.feature) === 0)
-      .filter((entry) => !entry.joint && this.admitted(entry).some(({ key }) => key === pool.key));
-  }
-
   /** A feature's queue. It includes entries for features that share a pool with it, directly or transitively. */
   queueFor(feature: string): readonly Waiting[] {
     const groups = poolsOf(this.features).map((pool) => [pool.name, ...coveredBy(pool).map(({ name }) => name)]);

@@ -253,6 +253,10 @@ export class ReferenceModel extends ModelMoves {
       const why = this.unfit(entry) ?? barred ?? this.narrowed(entry) ?? this.unnamed(this.usable(entry), entry)!;
       this.leave(entry, { type: 'denied', denial: this.placed(why) });
     }
+    for (const entry of [...this.waiting]) {
+      const why = this.denyHopeless(this.partsOf(entry));
+      if (why !== undefined) this.leave(entry, { type: 'denied', denial: why });
+    }
   }
 }
 

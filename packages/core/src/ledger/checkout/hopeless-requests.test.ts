@@ -1,0 +1,142 @@
+import { describe, expect, it } from 'vitest';
+import { usableSeatsVersion } from '../contract/ledger-versions.ts';
+import { type CheckoutOptions, LedgerFixture, startMs, type TestFeature } from '../testing/ledger-fixture.ts';
+import { applyRules, newClient, serveQueues, type TestRule } from '../testing/policy-fixture.ts';
+
+const cad = { name: 'cad', count: 10, borrow: { longestSeconds: 86_400, countMax: 10 } };
+const tokens = ['cad', 'mesh'].map((name) => ({ name, version: '1.0', tokens: 3 }));
+const units = { name: 'units', count: 10, tokens };
+const forLab = (feature = 'cad', count = 4): TestRule => ({ feature, kind: 'reserve', by: 'user', name: 'lab', count });
+const wait = { waitMs: 3_600_000 };
+const book = { book: true, booking: 'b'.repeat(64) };
+const later = new Date(startMs + 600_000).toISOString();
+
+function ledgerWith(features: readonly TestFeature[], ...rules: readonly TestRule[]): LedgerFixture {
+  const fixture = new LedgerFixture(features);
+  applyRules(fixture, rules);
+  return fixture;
+}
+
+const ask = (fixture: LedgerFixture, user: string, request: CheckoutOptions = {}) =>
+  newClient(fixture, user).checkout('cad', request);
+
+describe('a new request that no checkin can satisfy', () => {
+  it.each<[string, readonly TestFeature[], TestRule, CheckoutOptions]>([
+    ['a count', [cad], forLab(), { count: 7 }],
+    ['a minimum', [cad], forLab(), { count: 9, countMin: 7 }],
+    ['a booking', [cad], forLab(), { count: 7, ...book }],
+    ['an overdraft', [{ ...cad, count: 8, overdraft: 2 }], forLab(), { count: 7 }],
+    ['a version', [cad, { ...cad, version: '2', count: 4 }], forLab(), { version: '2' }],
+    ['a suite', [{ name: 'all', count: 10, suite: [{ name: 'cad', version: '1' }] }], forLab('all'), { count: 7 }],
+    ['tokens', [units], forLab('units'), { count: 3 }],
+  ])('is denied with the reservation, with or without a wait: %s', (_, features, rule, request) => {
+    const fixture = ledgerWith(features, rule);
+    const message = expect.stringContaining('Even with every seat free');
+    const denial = { code: 'RESERVED', rule: { where: 'line 1' }, message };
+    expect(ask(fixture, 'eve', { ...request, ...wait })).toMatchObject({ denial });
+    expect(ask(fixture, 'eve', request)).toMatchObject({ denial });
+    expect(ask(fixture, 'bob').kind).toBe('granted');
+  });
+
+  it('is not told to wait while seats are in use', () => {
+    const fixture = ledgerWith([cad], forLab());
+    newClient(fixture, 'bob').borrow('cad', { count: 6 });
+    const reply = ask(fixture, 'eve', { count: 7 });
+    expect(reply).not.toHaveProperty('denial.earliestMs');
+    expect(reply).toHaveProperty(
+      'denial.message',
+      'Line 1 of the policy (cad: reserve user lab 4) keeps seats for others. Even with every seat free, this checkout could get 6 seats of "cad", and it needs 7. Ask the administrator.',
+    );
+  });
+
+  it('is denied if its features fit only one at a time', () => {
+    const both = { count: 2, more: [{ feature: 'mesh', count: 1 }] };
+    for (const request of [both, { ...both, ...book, ...wait }]) {
+      expect(ask(ledgerWith([units], forLab('units')), 'eve', request)).toMatchObject({ denial: { code: 'RESERVED' } });
+      expect(ask(ledgerWith([units]), 'eve', { ...request, count: 3 })).toMatchObject({
+        denial: { code: 'COUNT_TOO_HIGH', rule: { where: 'features[units].count' } },
+      });
+    }
+  });
+});
+
+it('queues a request that checkins, the end of a borrow or a booking can satisfy', () => {
+  const fixture = ledgerWith([cad], forLab());
+  newClient(fixture, 'bob').borrow('cad', { count: 3 });
+  ask(fixture, 'bob', { count: 3, ...book });
+  for (const request of [{ count: 6 }, { count: 9, countMin: 6 }, { count: 7, booking: book.booking }])
+    expect(ask(fixture, 'eve', { ...request, ...wait }).kind).toBe('queued');
+  expect(ask(fixture, 'lab', { count: 10, ...wait }).kind).toBe('queued');
+});
+
+describe('a waiting request', () => {
+  const max: TestRule = { feature: 'cad', kind: 'max', by: 'user', name: '*', count: 5 };
+  it.each<[string, string, (fixture: LedgerFixture) => unknown]>([
+    ['a reservation', 'RESERVED', (fixture) => applyRules(fixture, [forLab('cad', 5)])],
+    ['a limit', 'MAX_REACHED', (fixture) => applyRules(fixture, [max])],
+    ['a smaller license', 'RESERVED', (fixture) => fixture.install([{ ...cad, count: 9 }])],
+  ])('is denied when %s makes it hopeless', (_, code, change) => {
+    const fixture = ledgerWith([cad], forLab());
+    ask(fixture, 'bob');
+    const eve = newClient(fixture, 'eve');
+    eve.checkout('cad', { count: 6, ...wait });
+    expect(ask(fixture, 'dee')).toMatchObject({ denial: { code: 'NO_SEATS' } });
+    change(fixture);
+    expect(eve.checkout('cad', {}, 1)).toMatchObject({ denial: { code, rule: { where: 'line 1' } } });
+    expect(ask(fixture, 'dee').kind).toBe('granted');
+  });
+
+  it.each([
+    ['a checkout', {}],
+    ['a booking of two features', { ...book, more: [{ feature: 'mesh', count: 1 }] }],
+  ])('blocks nobody until a future license has enough seats for %s', (_, request) => {
+    const addOn = { ...cad, version: '2', count: 4, startsAt: later };
+    const fixture = ledgerWith([cad, addOn, { name: 'mesh', count: 1 }], forLab());
+    expect(ask(fixture, 'eve', { count: 7, ...request, ...wait }).kind).toBe('queued');
+    fixture.atMs += 599_000;
+    const bob = newClient(fixture, 'bob');
+    const grant = bob.take('cad', { count: 6 });
+    ask(fixture, 'dee', { count: 4, ...wait });
+    bob.checkin(grant);
+    expect(serveQueues(fixture)).toMatchObject([{ user: 'dee' }]);
+    expect(newClient(fixture, 'bob').borrow('cad').kind).toBe('borrowed');
+    fixture.atMs += 1000;
+    fixture.run({ kind: 'tick' });
+    expect(fixture.ledger.queueHeads()[0]).toMatchObject({ count: 7 });
+    expect(ask(fixture, 'bob')).toMatchObject({ denial: { feature: 'cad' } });
+  });
+
+  it('blocks only the versions that are large enough for it', () => {
+    const fixture = ledgerWith([cad, { ...cad, version: '2', count: 2 }]);
+    ask(fixture, 'bob');
+    const dee = newClient(fixture, 'dee');
+    ask(fixture, 'eve', { count: 10, ...wait });
+    const grant = dee.take('cad', { count: 2 });
+    ask(fixture, 'cem', wait);
+    dee.checkin(grant);
+    expect(serveQueues(fixture)).toMatchObject([{ user: 'cem', version: '2' }]);
+  });
+
+  it('keeps nobody from reserved seats', () => {
+    const fixture = ledgerWith([cad]);
+    ask(fixture, 'dee', { count: 6 });
+    const bob = newClient(fixture, 'bob');
+    const grant = bob.take('cad', { count: 4 });
+    applyRules(fixture, [forLab()]);
+    ask(fixture, 'eve', { count: 6, ...wait });
+    ask(fixture, 'lab', wait);
+    bob.checkin(grant);
+    expect(serveQueues(fixture)).toMatchObject([{ user: 'lab' }]);
+    expect(ask(fixture, 'lab', { count: 5, countMin: 1 })).toMatchObject({ grant: { count: 3 } });
+  });
+
+  it('blocks the pool until the ledger version is raised', () => {
+    const fixture = new LedgerFixture([cad], { ledgerVersion: usableSeatsVersion - 1 });
+    applyRules(fixture, [forLab()]);
+    expect(ask(fixture, 'eve', { count: 7, ...wait }).kind).toBe('queued');
+    expect(ask(fixture, 'bob')).toMatchObject({ denial: { code: 'NO_SEATS' } });
+    fixture.run({ kind: 'raiseVersion', ledgerVersion: usableSeatsVersion });
+    expect(fixture.ledger.queueHeads()).toEqual([]);
+    expect(ask(fixture, 'bob').kind).toBe('granted');
+  });
+});
