@@ -100,7 +100,12 @@ export type UsageRecord =
   /** A reload moved seats from one version to another. The two records follow each other, one for each pool. */
   | ({ readonly kind: 'movedOut' } & RecordedSeats)
   | ({ readonly kind: 'movedIn' } & RecordedSeats)
-  | ({ readonly kind: 'borrowed'; readonly until: string; readonly project?: string } & RecordedSeats)
+  | ({
+      readonly kind: 'borrowed';
+      readonly until: string;
+      readonly share?: string;
+      readonly project?: string;
+    } & RecordedSeats)
   | ({
       readonly kind: 'borrowEnded';
       readonly since: string;

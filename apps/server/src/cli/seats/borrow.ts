@@ -64,7 +64,7 @@ export function giveBack(what: string, options: BorrowFileOptions & ServerListOp
     if ((await store.load()) === undefined) throw usageError(`Nothing is borrowed in ${borrowPath(what, options)}.`);
     await using client = await seatClient(options);
     await client.returnBorrow(store);
-    say(options, { returned: true }, `Returned: the seats of ${plain(what)} are free.`);
+    say(options, { returned: true }, `Returned: the seats of ${plain(what)} are no longer borrowed.`);
   });
 }
 

@@ -3,7 +3,7 @@ import { formatMemberChanges } from '../../usage/member-changes.ts';
 import type { RecordedSeats, UsageRecord } from '../../usage/records.ts';
 import { borrowBy } from '../borrows/borrow-records.ts';
 import type { LedgerEvent } from '../contract/events.ts';
-import { recordedProjectsVersion } from '../contract/ledger-versions.ts';
+import { ownSeatBorrowsVersion, recordedProjectsVersion } from '../contract/ledger-versions.ts';
 import type { GrantView, SeatsTaken } from '../contract/views.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Pool } from '../state/records.ts';
@@ -68,6 +68,7 @@ const recordOf: Recording = {
   borrowed: ({ kind, grant }, state) => ({
     ...seatsOf(kind, grant, state),
     until: instant(grant.untilMs!),
+    ...(grant.share !== undefined && state.version >= ownSeatBorrowsVersion && { share: grant.share }),
     ...projectOf(borrowBy(state, grant.id), state),
   }),
   borrowEnded: ({ kind, grant, reason }, state) => ({

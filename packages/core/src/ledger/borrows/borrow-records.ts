@@ -1,5 +1,7 @@
 import { serialOf } from '../contract/public-ids.ts';
 import { countGrant, uncountGrant } from '../policy/tallies.ts';
+import { isUserAndHostKey } from '../pools/holders.ts';
+import { linger } from '../pools/lingering.ts';
 import { dropUnusedPool } from '../pools/pools.ts';
 import { occupy, vacate } from '../pools/shares.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
@@ -37,7 +39,8 @@ export function linkBorrow(state: LedgerState, borrow: Borrow): void {
 
 /** Counts a borrow in its pool, in which it must be the newest. */
 export function addBorrowToPool(state: LedgerState, borrow: Borrow): void {
-  const { pool } = borrow;
+  const { pool, share } = borrow;
+  if (share !== undefined && isUserAndHostKey(share.key)) share.borrow = borrow;
   pool.borrows++;
   pool.borrowed += borrow.count;
   occupy(state, borrow);
@@ -55,13 +58,18 @@ export function endBorrow(state: LedgerState, borrow: Borrow, reason: 'returned'
   state.delete(borrow);
   state.borrowsById.delete(borrow.id);
   state.borrowEnds.delete(borrow);
-  removeBorrowFromPool(state, borrow);
+  const seats = removeBorrowFromPool(state, borrow);
   dropUnusedPool(state, borrow.pool);
   state.events.push({ kind: 'borrowEnded', grant: viewBorrow(borrow), reason });
+  const { serial, sinceMs, deferredLinger: deferred } = borrow;
+  if (deferred !== undefined && deferred.untilMs > state.timeMs && seats > 0 && borrow.pool.isUsable)
+    linger(state, { ...seatsOf(borrow), serial, sinceMs }, Math.min(seats, deferred.count), deferred.untilMs);
 }
 
-export function removeBorrowFromPool(state: LedgerState, borrow: Borrow): void {
-  const { pool, previous, next } = borrow;
+/** Removes a borrow from its pool, and returns how many seats become free. */
+export function removeBorrowFromPool(state: LedgerState, borrow: Borrow): number {
+  const { pool, share, previous, next } = borrow;
+  if (share !== undefined) share.borrow = undefined;
   pool.knownEnds.delete(borrow.inPool);
   if (previous === undefined) pool.firstBorrow = next;
   else previous.next = next;
@@ -69,7 +77,7 @@ export function removeBorrowFromPool(state: LedgerState, borrow: Borrow): void {
   else next.previous = previous;
   pool.borrows--;
   pool.borrowed -= borrow.count;
-  vacate(state, borrow);
+  return vacate(state, borrow);
 }
 
 /** Borrowed seats as the rules of the policy count them. */

@@ -16,6 +16,8 @@ import type { Session, Source } from '../state/records.ts';
 import { borrowExpiryMs } from './borrow-expiry.ts';
 import { linkBorrow, newBorrow } from './borrow-records.ts';
 import { decideBorrow } from './decide-borrow.ts';
+import { takeOwnSeats } from './own-seats.ts';
+
 // These two refusals are stored as results of requests, so the state hash covers the wording.
 export const givenBack = 'The borrow under this id was given back: draw a new one.';
 export const idInUse = 'Another user, or one on another host, has borrowed under this id: draw a new one.';
@@ -64,7 +66,10 @@ export function answerBorrow(state: LedgerState, { epoch }: Session, id: string)
 export function takeBorrow(
   state: LedgerState,
   { pool, covered }: Source,
-  request: Omit<FieldsOf<'borrow'>, 'serial' | 'pool' | 'covered' | 'share' | 'freeMs' | 'returnLimit'>,
+  request: Omit<
+    FieldsOf<'borrow'>,
+    'serial' | 'pool' | 'covered' | 'share' | 'freeMs' | 'returnLimit' | 'deferredLinger'
+  >,
 ): void {
   assignSeatOnFirstUse(state, pool, request.user);
   const count = request.count * (covered?.price ?? 1);
@@ -72,12 +77,12 @@ export function takeBorrow(
   const untilMs = Math.min(Math.floor(request.untilMs), Math.max(...pool.parts.map((part) => part.endsAtMs)));
   const freeMs = untilMs + marginMs(state);
   const serial = state.nextSerial();
-  // A named user borrows their own seat. Other borrows share their seats with nobody.
-  const share = isNamed(pool)
-    ? shareFor(state, pool, { session: request, ...request, shareKey: '' }, serial)
-    : undefined;
+  const borrower = { session: request, display: request.display, address: request.address, shareKey: '' };
+  const seats = isNamed(pool)
+    ? { share: shareFor(state, pool, borrower, serial), deferredLinger: undefined }
+    : takeOwnSeats(state, pool, borrower, { serial, count });
   const { returnLimit } = pool;
-  const borrow = newBorrow({ ...request, pool, count, covered, share, serial, untilMs, freeMs, returnLimit });
+  const borrow = newBorrow({ ...request, ...seats, pool, count, covered, serial, untilMs, freeMs, returnLimit });
   state.add(borrow);
   linkBorrow(state, borrow);
   state.events.push({ kind: 'borrowed', grant: viewBorrow(borrow) });

@@ -20,6 +20,8 @@ import { isNamed, useOf } from '../pools/named-users.ts';
 import { fittingSources } from '../pools/sources.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Feature, Pool, Session, Share, Source } from '../state/records.ts';
+import { type Borrower, withOwnCheckout } from './own-checkout-denial.ts';
+import { ownSeatsIn } from './own-seats.ts';
 
 /** Chooses the source of a borrow, or denies it. Changes nothing. */
 export function decideBorrow(
@@ -44,32 +46,66 @@ export function decideBorrow(
     denyExcludedSources(state, command, borrowable, claim) ??
     denyBorrower(state, command, feature.name, claim);
   if (barred !== undefined) return barred;
-  const { pool } = borrowable[0]!;
-  const use = borrowable.length === 1 && isNamed(pool) ? useOf(pool, session.user) : undefined;
-  const beyond = denyOverMax(state, command, { name: feature.name, count: command.count, use }, claim);
-  if (beyond !== undefined) return beyond;
-  const ruled = allowedSources(state, borrowable, claim).map((source) => ({
-    source,
-    denial: denyByPolicy(state, command, source, claim, use),
-  }));
-  const allowed = ruled.flatMap(({ source, denial }) => (denial === undefined ? [source] : []));
-  if (allowed.length === 0) return ruled[0]!.denial!;
+  const options = optionsOf(state, command, borrowable, claim);
+  const beyond = options.map(({ share }) =>
+    denyOverMax(state, command, { name: feature.name, count: command.count, share }, claim),
+  );
+  if (!beyond.includes(undefined)) return withOwnCheckout(state, beyond[0]!, claim, borrowable);
+  const admitted = allowedSources(state, borrowable, claim);
+  const ruled = options
+    .map((option, at) => ({ option, overMax: beyond[at] }))
+    .filter(({ option }) => admitted.includes(option.source))
+    .map(({ option, overMax }) => ({ option, denial: overMax ?? denyByPolicy(state, command, option, claim) }));
+  const allowed = ruled.flatMap(({ option, denial }) => (denial === undefined ? [option] : []));
+  if (allowed.length === 0) {
+    const denial = ruled[0]!.denial!;
+    return denial.code === 'MAX_REACHED' ? withOwnCheckout(state, denial, claim, borrowable) : denial;
+  }
   const chosen = choose(state, command, feature, allowed, claim);
   if ('code' in chosen || !isSourceClosed(state, chosen)) return chosen;
   return denyClosed(state, command, chosen.pool.featureName);
 }
 
-/**
- * Denies a borrow that exceeds a `max` rule. The rule counts all borrowed seats, since they are not shared. A named
- * user's own seat (`use`) counts once.
- */
+/** A source, and what a borrow would take of its pool. */
+interface Option {
+  readonly source: Source;
+  /** The borrowed seats, in seats of the pool. */
+  readonly count: number;
+  /** How many of them have to be free, because the borrower does not have them yet. */
+  readonly needed: number;
+  /** The share that the borrow would join. */
+  readonly share: Share | undefined;
+}
+
+function optionsOf(
+  state: LedgerState,
+  command: BorrowCommand,
+  sources: readonly Source[],
+  claim: Claimant,
+): readonly Option[] {
+  return sources.map((source) => {
+    const { pool, covered } = source;
+    const count = command.count * (covered?.price ?? 1);
+    if (isNamed(pool))
+      return {
+        source,
+        count,
+        needed: count,
+        share: sources.length === 1 ? useOf(pool, claim.session.user) : undefined,
+      };
+    const own = ownSeatsIn(state, pool, claim, count);
+    return { source, count, needed: Math.max(0, count - own.count), share: own.share };
+  });
+}
+
+/** Denies a borrow that exceeds a `max` rule. The seats of the `share` that it joins count once. */
 function denyOverMax(
   state: LedgerState,
   command: BorrowCommand,
-  { name, count, use }: { readonly name: string; readonly count: number; readonly use: Share | undefined },
+  { name, count, share }: { readonly name: string; readonly count: number; readonly share: Share | undefined },
   claim: Claimant,
 ): Denial | undefined {
-  const exceeded = firstBeyond(evaluatePolicy(state, name, claim), count, use?.serial);
+  const exceeded = firstBeyond(evaluatePolicy(state, name, claim), count, share?.serial);
   return exceeded && denyMax(exceeded, command, name);
 }
 
@@ -77,14 +113,14 @@ function denyOverMax(
 function denyByPolicy(
   state: LedgerState,
   command: BorrowCommand,
-  { pool, covered }: Source,
-  claim: Claimant,
-  use: Share | undefined,
+  { source, count, needed, share }: Option,
+  claim: Borrower,
 ): Denial | undefined {
+  const { pool, covered } = source;
   const name = pool.featureName;
-  const count = command.count * (covered?.price ?? 1);
   const ofPool =
-    covered && (denyBorrower(state, command, name, claim) ?? denyOverMax(state, command, { name, count, use }, claim));
+    covered &&
+    (denyBorrower(state, command, name, claim) ?? denyOverMax(state, command, { name, count, share }, claim));
   if (ofPool !== undefined) return ofPool;
   const limits = borrowLimitsOf(state, name);
   if (limits === undefined) return undefined;
@@ -102,69 +138,74 @@ function denyByPolicy(
     });
   const free = sum(pools, (one) => (one.isUsable && !isNamed(one) ? Math.max(0, freeSeats(one)) : 0));
   // Named seats are available to their users only.
-  if (isNamed(pool) || free - count >= keep) return undefined;
-  return deny('BORROW_LIMIT', command, `${free} seats are free, and ${line} wants ${keep} left.`, {
+  if (isNamed(pool) || free - needed >= keep) return undefined;
+  const tooFew = deny('BORROW_LIMIT', command, `${free} seats are free, and ${line} wants ${keep} left.`, {
     rule: policyRule(rule),
   });
+  return free >= keep ? withOwnCheckout(state, tooFew, claim, [source]) : tooFew;
 }
 
 /**
  * The first source that allows a borrow of this duration and has the seats within its count. Overdraft seats are never
- * borrowed, since they could not be taken back.
+ * borrowed, since they could not be taken back. The borrower's own seats come first: they take nothing from others, so
+ * the queue and reservations don't apply to them.
  */
 function choose(
   state: LedgerState,
   command: BorrowCommand,
   feature: Feature,
-  borrowable: readonly Source[],
-  claim: Claimant,
+  options: readonly Option[],
+  claim: Borrower,
 ): Source | Denial {
   const durationMs = command.untilMs - state.timeMs;
   if (durationMs <= 0) return deny('INVALID_REQUEST', command, 'A borrow ends later than now.');
-  const takes = ({ covered }: Source) => command.count * (covered?.price ?? 1);
-  const longestMs = Math.max(...borrowable.map(({ pool }) => pool.borrow!.longestMs));
-  const long = borrowable.filter(({ pool }) => durationMs <= pool.borrow!.longestMs);
+  const longestMs = Math.max(...options.map(({ source }) => source.pool.borrow!.longestMs));
+  const long = options.filter(({ source }) => durationMs <= source.pool.borrow!.longestMs);
   if (long.length === 0)
     return deny(
       'BORROW_TOO_LONG',
       command,
       `The license lets "${feature.name}" be borrowed for ${inWords(longestMs)} at most.`,
     );
-  const open = long.filter((source) => source.pool.borrowed + takes(source) <= source.pool.borrow!.countMax);
-  if (open.length === 0) {
-    const pools = long.map(({ pool }) => pool);
+  const withinLimit = long.filter(({ source: { pool }, count }) => pool.borrowed + count <= pool.borrow!.countMax);
+  if (withinLimit.length === 0) {
+    const pools = long.map(({ source }) => source.pool);
     const [borrowed, countMax] = [sum(pools, (pool) => pool.borrowed), sum(pools, (pool) => pool.borrow!.countMax)];
     return deny('BORROW_LIMIT', command, `${borrowed} of ${countMax} seats that the license lets be borrowed are.`);
   }
+  const open = withinLimit.map(({ source }) => source);
   const wanted = { ...claim, count: command.count, countMin: command.count };
-  const own = ownSeat(state, open, wanted);
+  const own = ownSeat(state, open, wanted) ?? withinLimit.find(({ needed }) => needed === 0);
   if (own !== undefined) return own.source;
   const facts = seatFacts(open, feature.queue.checkouts.length);
   const unreserved = unreservedFor(state, claim);
-  const floating = open.filter(({ pool }) => !isNamed(pool));
-  const unawaited = floating.filter(({ pool }) => command.pastQueue === true || !isAwaited(state, pool));
-  const free = unawaited.filter((source) => takes(source) <= freeSeats(source.pool));
-  const found = free.find((source) => takes(source) <= unreserved(source.pool));
-  if (found !== undefined) return found;
+  const floating = withinLimit.filter(({ source }) => !isNamed(source.pool));
+  const unawaited = floating.filter(({ source }) => command.pastQueue === true || !isAwaited(state, source.pool));
+  const free = unawaited.filter(({ source, needed }) => needed <= freeSeats(source.pool));
+  const found = free.find(({ source, needed }) => needed <= unreserved(source.pool));
+  if (found !== undefined) return found.source;
   const named = seatToName(state, open, wanted);
   if (named !== undefined) return named.source;
   const unnamed = denyUnnamed(state, command, open, claim);
   if (unnamed !== undefined) return unnamed;
-  const rule = firstBlockingReservation(state, free, claim);
-  if (rule !== undefined)
-    return deny('RESERVED', command, `Line ${rule.line} of the policy (${rule.text}) keeps free seats.`, {
-      rule: policyRule(rule),
-      ...facts,
-    });
+  const rule = firstBlockingReservation(
+    state,
+    free.map(({ source }) => source),
+    claim,
+  );
+  if (rule !== undefined) {
+    const kept = `Line ${rule.line} of the policy (${rule.text}) keeps free seats.`;
+    return withOwnCheckout(state, deny('RESERVED', command, kept, { rule: policyRule(rule), ...facts }), claim, open);
+  }
   const what =
     busySeatText(open, claim) ??
     (unawaited.length < floating.length
       ? `Others wait for "${feature.name}" already.`
       : `${facts.inUse} of ${facts.count ?? 'uncounted'} seats of "${feature.name}" are in use.`);
-  return deny('NO_SEATS', command, what, facts);
+  return withOwnCheckout(state, deny('NO_SEATS', command, what, facts), claim, open);
 }
 
-function claimOf(session: Session, { display = '', address = '' }: BorrowCommand): Claimant {
+function claimOf(session: Session, { display = '', address = '' }: BorrowCommand): Borrower {
   return { session, display, address, shareKey: '' };
 }
 

@@ -4,7 +4,7 @@ import type { EndReason } from '../contract/end-reasons.ts';
 import { countGrant, uncountGrant } from '../policy/tallies.ts';
 import type { Part } from '../pools/claims.ts';
 import { seatsHad } from '../pools/holders.ts';
-import { linger, reuse } from '../pools/lingering.ts';
+import { deferLinger, linger, reuse } from '../pools/lingering.ts';
 import { dropUnusedPool } from '../pools/pools.ts';
 import { occupy, shareFor, vacate } from '../pools/shares.ts';
 import { isUnlicensed } from '../pools/source-order.ts';
@@ -139,6 +139,7 @@ export function addGrantToPool(state: LedgerState, grant: Grant): void {
   pool.grants++;
   if (grant.covered !== undefined) pool.coveredGrants++;
   if (grant.booked !== undefined) pool.booked += grant.count;
+  if (grant.share !== undefined && grant.endingReason !== undefined) grant.share.endingGrants++;
   occupy(state, grant);
   grant.previous = pool.lastGrant;
   if (pool.lastGrant === undefined) pool.firstGrant = grant;
@@ -154,6 +155,7 @@ export function removeGrantFromPool(state: LedgerState, grant: Grant): number {
   pool.grants--;
   if (grant.covered !== undefined) pool.coveredGrants--;
   if (grant.booked !== undefined) pool.booked -= grant.count;
+  if (grant.share !== undefined && grant.endingReason !== undefined) grant.share.endingGrants--;
   return vacate(state, grant);
 }
 
@@ -212,10 +214,13 @@ function isGivenBack(reason: EndReason): boolean {
 /** Makes the freed seats of a grant linger if the pool's terms require it. Returns whether they linger. */
 function letLinger(state: LedgerState, grant: Grant, seats: number): boolean {
   const { pool } = grant;
-  if (seats === 0 || !pool.isUsable || (pool.lingerMs === 0 && pool.minimumMs === 0)) return false;
+  if (!pool.isUsable || (pool.lingerMs === 0 && pool.minimumMs === 0)) return false;
   const untilMs = Math.max(state.timeMs + pool.lingerMs, grant.sinceMs + pool.minimumMs);
-  if (untilMs > state.timeMs) linger(state, grant, seats, untilMs);
-  return untilMs > state.timeMs;
+  if (untilMs <= state.timeMs) return false;
+  const borrow = grant.share?.borrow;
+  if (borrow !== undefined) deferLinger(state, borrow, { count: grant.count, untilMs });
+  if (seats > 0) linger(state, grant, seats, untilMs);
+  return seats > 0;
 }
 
 /**
@@ -227,6 +232,7 @@ export function makeEnding(state: LedgerState, grant: Grant, reason: EndReason, 
   state.touch(grant);
   grant.endingReason = reason;
   grant.endingNote = note;
+  if (grant.share !== undefined) grant.share.endingGrants++;
   state.endingGrants.add(grant);
   state.events.push({ kind: 'ending', grant: viewGrant(grant) });
 }

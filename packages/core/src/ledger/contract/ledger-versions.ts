@@ -82,6 +82,8 @@ export const orderedReservationsVersion = 14;
 
 /** The wait after forming or a recovery is frozen when it begins, differs by feature, and survives elections. Adds `waited`. */
 export const frozenWaitVersion = 15;
+/** A borrow shares its user's seat if the license shares seats by user and host. */
+export const ownSeatBorrowsVersion = 15;
 
 /**
  * A hopeless checkout is denied, and a queue entry blocks only pools that could serve it. Reserved seats are kept in the

@@ -25,6 +25,11 @@ export function isSharedKey(key: string): boolean {
   return key.startsWith('[[');
 }
 
+/** Whether seats under this key are shared by both user and host, and possibly by further fields. */
+export function isUserAndHostKey(key: string): boolean {
+  return key.startsWith('[["user","host"');
+}
+
 /** Seats of the pool that the claim would take in addition to the seats that its holder already has. */
 export function seatsNeeded(pool: Pool, claim: Claim): number {
   return Math.max(0, claim.count - seatsHad(pool, claim));

@@ -4,12 +4,16 @@ import type { LedgerState } from '../state/ledger-state.ts';
 import type { FieldsOf } from '../state/record-fields.ts';
 import { kinds } from '../state/record-kinds.ts';
 import { viewLinger } from '../state/record-views.ts';
-import type { Grant, Linger, Pool } from '../state/records.ts';
+import type { Borrow, DeferredLinger, Grant, Linger, Pool } from '../state/records.ts';
 import type { Claimant } from './claims.ts';
 import { dropUnusedHolder, holderKey, holderOf, noteOffer } from './holders.ts';
 
+/** The grant or borrow that had the seats. */
+type Returned = Pick<Grant, 'serial' | 'pool' | 'share' | 'sinceMs' | 'booking' | 'display' | 'address'> &
+  Pick<Claimant, 'session'>;
+
 /** Makes returned seats linger. */
-export function linger(state: LedgerState, grant: Grant, seats: number, untilMs: number): void {
+export function linger(state: LedgerState, grant: Returned, seats: number, untilMs: number): void {
   const { pool, session, display, address } = grant;
   const { user, host, project, product } = session;
   const key = grant.share?.key ?? JSON.stringify([user, host]);
@@ -30,6 +34,14 @@ export function linger(state: LedgerState, grant: Grant, seats: number, untilMs:
   linkLinger(state, record);
   noteOffer(state, pool.holders.get(key)!);
   state.events.push({ kind: 'lingering', grant: viewLinger(record) });
+}
+
+/** Notes that seats of a borrow have to linger until `untilMs`, if the borrow ends before that. */
+export function deferLinger(state: LedgerState, borrow: Borrow, { count, untilMs }: DeferredLinger): void {
+  const known = borrow.deferredLinger;
+  const earlier = known !== undefined && known.untilMs > state.timeMs ? known : { count: 0, untilMs: 0 };
+  state.touch(borrow);
+  borrow.deferredLinger = { count: Math.max(earlier.count, count), untilMs: Math.max(earlier.untilMs, untilMs) };
 }
 
 export function newLinger(fields: FieldsOf<'linger'>): Linger {

@@ -9,6 +9,12 @@ import { newNames } from './named-users.ts';
 /** One empty map for all pools that cover nothing, since there may be thousands. */
 export const nothingCovered: ReadonlyMap<string, CoveredFeature> = new Map();
 
+/**
+ * Only so many of a pool's newest grants are searched for those of a user, so that denials stay cheap in the largest
+ * pools. Stored denials depend on it, so a change needs a ledger version.
+ */
+export const holdersSearchedMax = 2_000;
+
 /** Creates a pool whose derived fields are still empty. */
 export function newPool(fields: FieldsOf<'pool'>): Pool {
   return {

@@ -14,7 +14,7 @@ export function shareFor(state: LedgerState, pool: Pool, claim: Claimant, serial
   return pool.holders.get(key)?.open.first() ?? newShare(state, pool, key, serial);
 }
 
-/** Returns the share that a snapshot refers to by `serial`. Creates it for its first grant. */
+/** Returns the share with this `serial`. Creates it for its first grant or borrow. */
 export function shareOf(state: LedgerState, pool: Pool, key: string, serial: number): Share {
   return state.shares.get(serial) ?? newShare(state, pool, key, serial);
 }
@@ -80,7 +80,17 @@ function subtract(state: LedgerState, { pool, share, count }: Pick<Grant, 'pool'
 }
 
 function newShare(state: LedgerState, pool: Pool, key: string, serial: number): Share {
-  const share: Share = { serial, key, sharersMax: sharersMaxOf(key), sharers: 0, counts: [], seats: 0, heapIndex: -1 };
+  const share: Share = {
+    serial,
+    key,
+    sharersMax: sharersMaxOf(key),
+    sharers: 0,
+    counts: [],
+    seats: 0,
+    endingGrants: 0,
+    borrow: undefined,
+    heapIndex: -1,
+  };
   state.shares.add(share);
   holderOf(pool, key).shares++;
   return share;

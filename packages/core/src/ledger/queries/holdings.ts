@@ -1,5 +1,6 @@
 import type { CheckoutItem } from '../commands/commands.ts';
 import { needOf } from '../pools/claims.ts';
+import { holdersSearchedMax } from '../pools/pools.ts';
 import { fittingSources } from '../pools/sources.ts';
 import { grantsOf, queuedCheckoutsOf } from '../sessions/sessions.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
@@ -33,9 +34,6 @@ export interface HoldingViews {
   /** The sessions of this user and host that may have a holding in the way. O(`holdersSearchedMax`) for each pool. */
   sessionsInTheWay(who: Pick<Session, 'user' | 'host'>, shortage: Shortage): ReadonlySet<string>;
 }
-
-/** Only so many of a pool's newest grants are searched, so that denials stay cheap in the largest pools. */
-const holdersSearchedMax = 2_000;
 
 /** See {@link HoldingViews.holdingsOf}. */
 export function holdingsOf(state: LedgerState, id: string, shortage: Shortage): readonly Holding[] {

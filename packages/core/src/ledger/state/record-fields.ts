@@ -6,6 +6,7 @@ import type { CoveredFeature, Origin, ReturnLimit } from './pool-terms.ts';
 import { kinds } from './record-kinds.ts';
 import {
   type Borrow,
+  type DeferredLinger,
   type Grant,
   type LedgerRecord,
   type Linger,
@@ -45,6 +46,8 @@ const shareFollows = 2 ** 21;
 const limitFollows = 2 ** 22;
 /** Added to the count of a borrow: its origin follows. */
 const originFollows = 2 ** 23;
+/** Added to the count of a borrow: its deferred lingering follows. */
+const lingerFollows = 2 ** 24;
 /** Added to the count of a queue entry: the fields about a booking follow. */
 const bookingFollows = 2 ** 21;
 /** Added to the count of a queue entry: its personal key follows. */
@@ -243,20 +246,22 @@ export const recordFields = {
       (borrow.covered === undefined ? 0 : moreFollows) +
       (borrow.share === undefined ? 0 : shareFollows) +
       (borrow.returnLimit === undefined ? 0 : limitFollows) +
-      (borrow.origin === undefined ? 0 : originFollows);
+      (borrow.origin === undefined ? 0 : originFollows) +
+      (borrow.deferredLinger === undefined ? 0 : lingerFollows);
     const marked = stream.uint(seatsAsked(borrow) + marks);
     const times = {
       sinceMs: stream.uint(borrow.sinceMs),
       untilMs: stream.uint(borrow.untilMs),
       freeMs: stream.uint(borrow.freeMs),
     };
-    if (marked >= 2 * originFollows) throw new RangeError('marks that do not exist');
+    if (marked >= 2 * lingerFollows) throw new RangeError('marks that do not exist');
     const as = (marked & moreFollows) === 0 ? undefined : covered(stream, borrow.covered);
     const share = (marked & shareFollows) === 0 ? undefined : shareOf(stream, pool, borrow.share);
     const returnLimit = (marked & limitFollows) === 0 ? undefined : limitOf(stream, borrow.returnLimit);
     const origin = (marked & originFollows) === 0 ? undefined : originOf(stream, borrow.origin);
+    const deferredLinger = (marked & lingerFollows) === 0 ? undefined : lingerOf(stream, borrow.deferredLinger);
     const count = (marked % moreFollows) * (as?.price ?? 1);
-    return { serial, pool, ...fields, count, covered: as, share, returnLimit, origin, ...times };
+    return { serial, pool, ...fields, count, covered: as, share, returnLimit, origin, deferredLinger, ...times };
   },
 
   [kinds.meter]: (stream: FieldStream, meter: Meter) => ({
@@ -393,6 +398,10 @@ function covered(stream: FieldStream, value: CoveredFeature | undefined): Covere
 
 function originOf(stream: FieldStream, origin: Origin | undefined): Origin {
   return { pool: version(stream, origin?.pool), granted: version(stream, origin?.granted) };
+}
+
+function lingerOf(stream: FieldStream, linger: DeferredLinger | undefined): DeferredLinger {
+  return { count: stream.uint(linger?.count ?? 0), untilMs: stream.uint(linger?.untilMs ?? 0) };
 }
 
 function limitOf(stream: FieldStream, limit: ReturnLimit | undefined): ReturnLimit {

@@ -195,6 +195,10 @@ export interface Share {
   readonly counts: { readonly count: number; users: number }[];
   /** The number of seats that the share takes, which is the largest count among its sharers. */
   seats: number;
+  /** The number of its grants that are *ending*. */
+  endingGrants: number;
+  /** The only borrow of seats that are shared by user and host. Undefined for named users, who may have several. */
+  borrow: Borrow | undefined;
   heapIndex: number;
 }
 
@@ -227,6 +231,12 @@ export interface Linger extends RecordBase {
   readonly inPool: KnownEnd;
 }
 
+/** A number of seats, and the license time until which they have to linger. */
+export interface DeferredLinger {
+  readonly count: number;
+  readonly untilMs: number;
+}
+
 /** Seats that are taken until a certain time, without heartbeats. */
 export interface Borrow extends RecordBase {
   readonly kind: typeof kinds.borrow;
@@ -246,8 +256,10 @@ export interface Borrow extends RecordBase {
   readonly count: number;
   /** The feature that the seats were borrowed as. Undefined for the pool's own feature. */
   covered: CoveredFeature | undefined;
-  /** The named user's share. Undefined if the seats are not shared. */
+  /** The share whose seats the borrow uses. Undefined if they are not shared. */
   share: Share | undefined;
+  /** The seats that would be lingering but for this borrow. They linger after it, so that borrowing evades no term. */
+  deferredLinger: DeferredLinger | undefined;
   readonly sinceMs: number;
   /** License time at which the borrow expires. */
   readonly untilMs: number;

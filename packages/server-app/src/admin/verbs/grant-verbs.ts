@@ -71,10 +71,11 @@ const returnBorrow: Verb<'return'> = async ({ ledger, borrows }, { borrow }) => 
     throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_BORROW', borrow } });
   }
   await borrows.giveBack(borrow);
-  const { id, user, host, feature, count, untilMs } = view;
+  const { id, user, host, feature, count, untilMs, share } = view;
   const until = new Date(untilMs ?? 0).toISOString();
+  const seats = share === undefined ? 'its seats are free' : 'its seats are free unless a checkout shares them';
   return {
-    message: `${id} is returned: its seats are free. ${user}@${host} can't be notified, and may keep using them until ${until}.`,
+    message: `${id} is returned: ${seats}. ${user}@${host} can't be notified, and may keep using them until ${until}.`,
     result: { borrow: id, user, host, feature, count, until },
   };
 };

@@ -92,7 +92,7 @@ export class Holdings {
     for (const [id, holding] of this.#byId) if (isGone(holding)) this.remove(id, atMs);
   }
 
-  /** The share of a named user's borrow, which its record does not state: that of the user's seat, or a new one. */
+  /** The share of a named user's borrow, if its record does not state it: that of the user's seat, or a new one. */
   shareOfBorrow({ user, grant }: SeatRecord, pool: Gauge): string {
     for (const { record, gauge } of this.#byId.values())
       if (gauge.pool === pool && record.user === user && record.share !== undefined) return record.share;

@@ -79,7 +79,8 @@ export class SeatTracker {
         this.#hold(record, gauge, atMs);
         return;
       case 'borrowed': {
-        const share = gauge.pool.terms.isNamed ? this.#holdings.shareOfBorrow(record, gauge.pool) : undefined;
+        const isUnstated = record.share === undefined && gauge.pool.terms.isNamed;
+        const share = isUnstated ? this.#holdings.shareOfBorrow(record, gauge.pool) : undefined;
         this.#hold(share === undefined ? record : { ...record, share }, gauge, atMs);
         return;
       }
@@ -118,7 +119,8 @@ export class SeatTracker {
 
   #linger(record: Extract<SeatRecord, { kind: 'lingering' }>, pool: Gauge, atMs: number): void {
     const before = this.#holdings.remove(lingerId(record.grant), atMs)?.record ?? this.#lastEnded;
-    if (before?.grant !== record.grant) {
+    // Seats that linger after the borrow `b12` have the id `g12`.
+    if (before?.grant.slice(1) !== record.grant.slice(1)) {
       this.#hold(record, pool, atMs);
       return;
     }

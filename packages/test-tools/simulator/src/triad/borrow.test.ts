@@ -121,6 +121,25 @@ describe('a borrow', () => {
     expect((await cluster.status(next)).pools[0]).toMatchObject({ inUse: 0 });
   });
 
+  it("shares its user's only seat, and outlasts the checkout and the leader", { tags: 'slow' }, async () => {
+    const cluster = await Cluster.start({ features: [{ ...features[0]!, count: 1, sharedBy: ['user', 'host'] }] });
+    const ann = cluster.client({ user: 'ann', host: 'laptop' });
+    const grant = await cluster.during(ann.checkout('compare'));
+    await cluster.during(ann.borrow('compare', { store: borrowStore(), for: hourMs }));
+    (await cluster.leader()).kill();
+    const { pools, grants } = await cluster.status(await cluster.leader());
+    expect(pools).toMatchObject([{ inUse: 1, borrowed: 1 }]);
+    expect(grants.map(({ share }) => share)).toEqual([grant.id, grant.id]);
+    await expect(cluster.during(ann.borrow('compare', { store: borrowStore(), for: hourMs }))).rejects.toMatchObject({
+      code: 'NO_SEATS',
+      message: expect.stringContaining('Your own checkout is in the way: its seat is already borrowed'),
+    });
+    await cluster.during(grant.checkin());
+    const bob = cluster.client({ user: 'bob', host: 'desk' });
+    await expect(cluster.during(bob.checkout('compare'))).rejects.toMatchObject({ code: 'NO_SEATS' });
+    expect((await cluster.during(ann.checkout('compare'))).holds).toBe(true);
+  });
+
   it('that a recovery lost is counted again once its token is shown', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ features });
     const store = borrowStore();

@@ -188,6 +188,7 @@ export class Traveller {
         feature,
         count,
         takes: seat.takes,
+        share: seat.share,
         get holds() {
           return holds();
         },

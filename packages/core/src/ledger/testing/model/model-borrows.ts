@@ -1,5 +1,7 @@
 import { compareVersions } from '../../../license/feature-versions.ts';
+import type { Asker } from '../../../policy/document.ts';
 import type { AcceptBorrowCommand, BorrowCommand } from '../../commands/commands.ts';
+import { ownSeatBorrowsVersion } from '../../contract/ledger-versions.ts';
 import { ModelCheckouts } from './model-checkouts.ts';
 import { viewBorrowed } from './model-grant-views.ts';
 import type { Ask } from './model-policy.ts';
@@ -16,6 +18,8 @@ import {
   type ModelPool,
   type ModelSource,
   poolsOf,
+  sharedByOf,
+  sharersMaxOf,
   sharingOf,
   sum,
 } from './model-terms.ts';
@@ -69,7 +73,7 @@ export class ModelBorrows extends ModelCheckouts {
   protected giveBack(borrow: string): ModelReply {
     const found = this.borrowed.find(({ id }) => id === borrow);
     if (found !== undefined && !this.#countReturn(found)) return rejected('BORROW_NOT_RETURNABLE');
-    this.borrowed = this.borrowed.filter(({ id }) => id !== borrow);
+    if (found !== undefined) this.endBorrow(found);
     if (!this.past.has(borrow))
       this.past.set(borrow, { reason: 'checkedIn', untilMs: this.timeMs + this.longestHoldMs() });
     return { kind: 'ok' };
@@ -110,16 +114,63 @@ export class ModelBorrows extends ModelCheckouts {
     return { kind: 'ok' };
   }
 
-  /** A named user borrows their own seat. Other borrows are not shared. */
+  /** A named user borrows their own seat. Other borrows are shared only by user and host. */
   #lend(
     pool: ModelSource,
     count: number,
-    borrow: Omit<Borrowed, keyof ReturnType<typeof seatsIn> | 'share' | 'terms'>,
+    borrow: Omit<Borrowed, keyof ReturnType<typeof seatsIn> | 'share' | 'terms' | 'owed'>,
   ): void {
     this.assignSeatOnFirstUse(pool, borrow.user);
-    const holder = isNamed(pool) ? { terms: sharingOf(['user'], [borrow.user]), isShared: true } : null;
-    const share = this.shareFor(pool, holder, keyOf(borrow.id, 0));
-    this.borrowed.push({ ...borrow, ...seatsIn(pool, count), share, terms: pool.parts[0]!.borrow });
+    const first = keyOf(borrow.id, 0);
+    const own = this.#own(pool, borrow.asker, count);
+    const share = isNamed(pool)
+      ? this.shareFor(pool, { terms: sharingOf(['user'], [borrow.user]), isShared: true }, first)
+      : (own.share ?? (own.holder && this.newShare(own.holder, first)));
+    const untilMs = Math.max(0, ...own.lingering.map((one) => one.untilMs));
+    const owed = { count: own.reused, untilMs: own.reused > 0 ? untilMs : 0 };
+    this.reuse(pool, own.holder?.terms, own.reused);
+    this.borrowed.push({ ...borrow, ...seatsIn(pool, count), share, owed, terms: pool.parts[0]!.borrow });
+  }
+
+  /** The floating seats that a borrow shares or reuses, and how many more it needs. */
+  #own(pool: ModelSource, asker: Asker, count: number) {
+    const seats = count * pool.price;
+    const sharedBy = sharedByOf(pool);
+    const values = sharedBy.map((field) => (field === 'key' ? '' : asker[field]));
+    const isShared = sharedBy.includes('user') && sharedBy.includes('host') && !values.includes('');
+    const holder =
+      isShared && this.ledgerVersion >= ownSeatBorrowsVersion
+        ? { terms: sharingOf(sharedBy, values, sharersMaxOf(pool)), isShared }
+        : null;
+    const open = this.openShareOf(pool, holder);
+    const share = open !== null && this.#canJoin(pool, open, seats) ? open : null;
+    const unshared = Math.max(0, seats - (share === null ? 0 : this.shareSeats(share)));
+    const lingering = this.lingering.filter((one) => one.pool === pool.key && one.holder === holder?.terms);
+    const reused = this.#free(pool) < 0 ? 0 : Math.min(unshared, sum(lingering.map((one) => one.count)));
+    return { holder, share, lingering, reused, needed: unshared - reused };
+  }
+
+  #canJoin(pool: ModelPool, share: Share, seats: number): boolean {
+    const grants = this.held.filter((one) => one.share === share);
+    if (this.borrowed.some((one) => one.share === share) || grants.some(({ ending }) => ending !== null)) return false;
+    if (this.#free(pool) >= 0) return true;
+    const parts = inForce(pool, this.timeMs);
+    if (this.inUse(pool.key) > this.capacity(pool, parts) || this.lentOf(pool.key) + seats > countOf(parts))
+      return false;
+    return grants.some(({ key, isOverdraft, count }) => key === share.first && !isOverdraft && seats <= count);
+  }
+
+  /** Seats that would have been lingering without the borrow linger for the rest of their time. */
+  protected endBorrow(borrow: Borrowed): void {
+    const { id, pool: key, user, host, sinceMs, share, owed } = borrow;
+    const before = this.inUse(key);
+    this.borrowed = this.borrowed.filter((one) => one !== borrow);
+    const count = Math.min(owed.count, before - this.inUse(key));
+    const pool = this.pool(key);
+    const { untilMs } = owed;
+    if (count === 0 || untilMs <= this.timeMs || pool === undefined || inForce(pool, this.timeMs).length === 0) return;
+    const seats = { pool: key, count, sinceMs, untilMs, booking: undefined };
+    this.lingering.push({ key: keyOf(id, 0), holder: share!.terms, user, host, client: borrow.asker, ...seats });
   }
 
   protected override became(client: Client, seq: number): ModelReply {
@@ -133,12 +184,15 @@ export class ModelBorrows extends ModelCheckouts {
     const isLent = (pool: ModelPool) => terms(pool) !== undefined && inForce(pool, this.timeMs).length > 0;
     const all = this.fitting(ask).filter(isLent);
     if (all.length === 0) return denial('BORROW_NOT_LICENSED', ask);
-    const use = all.length === 1 && isNamed(all[0]!) ? (this.useOf(all[0]!, this.userOf(ask)) ?? null) : null;
-    const barred = this.barred(ask) ?? this.narrowed(ask, all) ?? this.#denyOverMax(ask, use);
+    const named = all.length === 1 && isNamed(all[0]!) ? this.useOf(all[0]!, this.userOf(ask)) : undefined;
+    const ownIn = (pool: ModelSource) => this.#own(pool, this.askerOf(ask), ask.count);
+    const useIn = (pool: ModelSource) => named ?? ownIn(pool).share;
+    const overMax = all.map((pool) => this.#denyOverMax(ask, useIn(pool)));
+    const barred = this.barred(ask) ?? this.narrowed(ask, all) ?? (overMax.includes(null) ? null : overMax[0]!);
     if (barred !== null) return barred;
     const ruled = this.usable(ask)
       .filter(isLent)
-      .map((pool) => ({ pool, why: this.#ruled(pool, ask, { durationMs, use }) }));
+      .map((pool) => ({ pool, why: this.#ruled(pool, ask, { durationMs, use: useIn(pool) }) }));
     const lent = ruled.filter(({ why }) => why === null).map(({ pool }) => pool);
     if (lent.length === 0) return ruled[0]!.why!;
     if (durationMs <= 0) return denial('INVALID_REQUEST', ask);
@@ -149,12 +203,14 @@ export class ModelBorrows extends ModelCheckouts {
     const own = this.ownSeat(open, ask);
     if (own !== undefined) return own.pool;
     const floating = open.filter((pool) => !isNamed(pool));
+    const shared = floating.find((pool) => ownIn(pool).needed === 0);
+    if (shared !== undefined) return shared;
     const unawaited = floating.filter((pool) => ask.pastQueue === true || this.rivals(pool).length === 0);
-    const free = unawaited.filter((pool) => ask.count * pool.price <= this.#free(pool));
-    const found = free.find((pool) => ask.count * pool.price <= this.unreserved(pool, ask));
+    const free = unawaited.filter((pool) => ownIn(pool).needed <= this.#free(pool));
+    const found = free.find((pool) => ownIn(pool).needed <= this.unreserved(pool, ask));
     if (found !== undefined) return found;
-    const named = this.seatToName(open, ask);
-    if (named !== undefined) return named.pool;
+    const toName = this.seatToName(open, ask);
+    if (toName !== undefined) return toName.pool;
     const unnamed = this.unnamed(open, ask);
     if (unnamed !== null) return unnamed;
     const line = this.reservation(free, ask);
@@ -163,7 +219,7 @@ export class ModelBorrows extends ModelCheckouts {
       : denial('NO_SEATS', ask, this.seats(ask, open));
   }
 
-  /** Borrowed seats are not shared, so a limit counts all of them, except a seat that a named user already uses. */
+  /** A limit counts all borrowed seats, except those of the share that the borrow joins. */
   #denyOverMax(ask: Ask, use: Share | null): ModelDenial | null {
     const line = this.beyond(ask, use);
     return line === undefined ? null : denial('MAX_REACHED', ask, { rule: `policy line ${line}` });
@@ -177,7 +233,8 @@ export class ModelBorrows extends ModelCheckouts {
   ): ModelDenial | null {
     const { name, price, as } = source;
     const count = ask.count * price;
-    const beyond = as === null ? null : this.#denyOverMax({ ...ask, feature: name, count }, use);
+    const beyond =
+      this.#denyOverMax(ask, use) ?? (as === null ? null : this.#denyOverMax({ ...ask, feature: name, count }, use));
     if (beyond !== null) return { ...beyond, requested: ask.count };
     const rule = this.setting('borrow', name);
     if (rule === undefined) return null;
@@ -190,7 +247,7 @@ export class ModelBorrows extends ModelCheckouts {
     const free = sum(
       floating.map((pool) => (inForce(pool, this.timeMs).length > 0 ? Math.max(0, this.#free(pool)) : 0)),
     );
-    const isKept = !isNamed(source) && free - count < keep;
+    const isKept = !isNamed(source) && free - this.#own(source, this.askerOf(ask), ask.count).needed < keep;
     return lent + count > countMax || isKept ? denial('BORROW_LIMIT', ask, why) : null;
   }
 

@@ -48,7 +48,7 @@ export class ModelGrants extends ModelBookings {
     const holder = this.holder(pool, ask);
     const taken = replaces?.count ?? this.unshared(pool, ask);
     const share = this.shareFor(pool, holder, key);
-    this.#reuse(pool, holder?.terms, taken);
+    this.reuse(pool, holder?.terms, taken);
     const grant: Held = {
       key,
       session: client.id,
@@ -76,11 +76,15 @@ export class ModelGrants extends ModelBookings {
   /** The share that the grant joins, or begins if none has room. Null if its seats are not shared. */
   protected shareFor(pool: ModelPool, holder: SeatHolder | null, first: Key): Share | null {
     if (holder?.isShared !== true) return null;
-    return this.openShareOf(pool, holder) ?? { first, terms: holder.terms, serial: this.#shares++ };
+    return this.openShareOf(pool, holder) ?? this.newShare(holder, first);
+  }
+
+  protected newShare({ terms }: SeatHolder, first: Key): Share {
+    return { first, terms, serial: this.#shares++ };
   }
 
   /** The holder's lingering seats become those of its new grant, the oldest first. */
-  #reuse(pool: ModelPool, terms: string | undefined, seats: number): void {
+  protected reuse(pool: ModelPool, terms: string | undefined, seats: number): void {
     let left = seats;
     for (const one of this.lingering.filter(({ pool: key, holder }) => key === pool.key && holder === terms)) {
       const used = Math.min(left, one.count);
@@ -101,13 +105,18 @@ export class ModelGrants extends ModelBookings {
   /** Returns whether the seats linger. */
   #linger(grant: Held, reason: EndReason, seats: number): boolean {
     const pool = this.pool(grant.pool);
-    if (!['checkedIn', 'sessionEnded', 'disconnected'].includes(reason) || pool === undefined || seats === 0)
-      return false;
+    if (!['checkedIn', 'sessionEnded', 'disconnected'].includes(reason) || pool === undefined) return false;
     const { minimumSeconds = 0 } = pool.parts[0]!;
     const lingerMs = this.lingerMs(pool);
     const untilMs = Math.max(this.timeMs + lingerMs, grant.sinceMs + minimumSeconds * 1000);
     if (lingerMs + minimumSeconds === 0 || untilMs <= this.timeMs || inForce(pool, this.timeMs).length === 0)
       return false;
+    const borrow = this.borrowed.find(({ share }) => share !== null && share === grant.share);
+    if (borrow?.share?.terms.includes(' share user,host')) {
+      const count = Math.max(grant.count, borrow.owed.untilMs > this.timeMs ? borrow.owed.count : 0);
+      borrow.owed = { count, untilMs: Math.max(untilMs, borrow.owed.untilMs) };
+    }
+    if (seats === 0) return false;
     const { user, host } = this.clients.get(grant.session)!;
     const { key, sinceMs, booking } = grant;
     const holder = grant.share?.terms ?? `${user} on ${host}`;

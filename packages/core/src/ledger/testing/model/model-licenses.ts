@@ -113,6 +113,17 @@ export const features = [
   { name: 'y', version: '1.0', count: 1, named: { changesMax: 2, per: 'day' }, leaseSeconds: 20 },
   { name: 'y', version: '2.0', count: 1, borrow: { longestSeconds: 60, countMax: 1 } },
   { name: 'z', version: '1.0', count: 1, suite: [{ name: 'y', version: '2.0' }], named: { changesMax: 3, per: 'day' } },
+  // Its holders can borrow their own seats.
+  {
+    name: 'e',
+    version: '1.0',
+    count: 2,
+    overdraft: 1,
+    sharedBy: ['user', 'host'],
+    sharersMax: 3,
+    minimumSeconds: 30,
+    borrow: { longestSeconds: 60, countMax: 3 },
+  },
 ] as const;
 
 /** The next version of a feature, and of all that it covers. */
@@ -147,6 +158,7 @@ export const licenses = [
     { ...features[16], count: 1 },
     { ...features[18], named: features[17].named },
     features[19],
+    { ...features[20], count: 1 },
   ],
   // Larger, without `b`.
   [
@@ -163,6 +175,7 @@ export const licenses = [
     // No longer named, and with more seats.
     { name: 'o', version: '1.0', count: 2, sharedBy: ['user'] },
     { ...features[17], count: 2 },
+    { ...features[20], count: 3, sharedBy: ['user', 'host', 'display'] },
   ],
   features.map(upgraded),
   // Old and new versions side by side, and tokens that keep their own version.

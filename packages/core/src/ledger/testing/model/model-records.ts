@@ -94,8 +94,10 @@ export interface Borrowed {
   readonly untilMs: number;
   /** The license's terms when it was borrowed. */
   readonly terms: TestFeature['borrow'];
-  /** The named user's share. Null if the seats are not shared. */
+  /** Null if the seats are not shared. */
   readonly share: Share | null;
+  /** The seats that would be lingering but for this borrow. */
+  owed: { readonly count: number; readonly untilMs: number };
 }
 
 /** A waiting booking of several features. */

@@ -39,7 +39,7 @@ export class ModelSeats extends ModelReach {
     const shares = new Set(held.flatMap(({ share }) => share ?? []));
     return sum([
       ...held.filter(({ share }) => share === null).map(({ count }) => count),
-      ...[...shares].map((share) => this.#shareSeats(share)),
+      ...[...shares].map((share) => this.shareSeats(share)),
       ...lingering.map(({ count }) => count),
     ]);
   }
@@ -85,7 +85,7 @@ export class ModelSeats extends ModelReach {
   /** Seats that a checkout needs besides those that it shares. */
   protected unshared(pool: ModelSource, ask: Ask): number {
     const share = this.openShare(pool, ask);
-    return Math.max(0, ask.count * pool.price - (share === null ? 0 : this.#shareSeats(share)));
+    return Math.max(0, ask.count * pool.price - (share === null ? 0 : this.shareSeats(share)));
   }
 
   /** Seats that a checkout would take in addition to the seats that its holder already has. */
@@ -95,7 +95,7 @@ export class ModelSeats extends ModelReach {
     return Math.max(0, this.unshared(pool, ask) - sum(lingering.map(({ count }) => count)));
   }
 
-  #shareSeats(share: Share): number {
+  protected shareSeats(share: Share): number {
     return Math.max(0, ...[...this.held, ...this.borrowed].flatMap((one) => (one.share === share ? [one.count] : [])));
   }
 

@@ -147,6 +147,12 @@ export const bookingStepArbitrary = fc
   .map(([step, use]) => (step.pick % 5 === 0 ? step : { ...step, booking: use, version: undefined }));
 const stepsOfKind = <Kind>(...kinds: Kind[]) =>
   stepLike(fc.constant('a'), { ...usual, kind: fc.constantFrom(...kinds) });
+/** Holders borrow their own seats, and return them. */
+const ownFeature = fc.constantFrom('e', 'e', 'e', 'v');
+const borrowing = { ...usual, kind: fc.constantFrom('borrow', 'borrow', 'return', 'checkin', 'acceptBorrow') };
+export const ownSeatStepArbitrary = fc
+  .oneof({ weight: 2, arbitrary: stepOf(ownFeature) }, { weight: 1, arbitrary: stepLike(ownFeature, borrowing) })
+  .map((step): Step => (step.pick % 4 === 0 ? step : { ...step, version: undefined, countMin: undefined, more: [] }));
 /** Members of directory groups change while their seats are held, booked and waited for. */
 export const directoryStepArbitrary = fc.oneof(
   { weight: 12, arbitrary: bookingStepArbitrary.filter(({ kind }) => !['policy', 'recover', 'yield'].includes(kind)) },

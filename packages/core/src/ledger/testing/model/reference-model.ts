@@ -235,7 +235,8 @@ export class ReferenceModel extends ModelMoves {
       this.lingering = this.lingering.filter((one) => one !== over);
       this.refill(over.booking, over.pool, over.count);
     }
-    this.borrowed = this.borrowed.filter(({ untilMs }) => untilMs + this.borrowMarginMs > this.timeMs);
+    for (const over of this.borrowed.toSorted((a, b) => a.untilMs - b.untilMs))
+      if (over.untilMs + this.borrowMarginMs <= this.timeMs) this.endBorrow(over);
     this.denyWaiting();
     for (const entry of [...this.waiting].sort((a, b) => a.untilMs - b.untilMs)) {
       if (entry.untilMs > this.timeMs || !this.waiting.includes(entry)) continue;

@@ -67,7 +67,7 @@ export function randomLicenses(
       borrow,
       ...lingering(),
     }),
-    feature('office', random.between(2, 4), { suite: [covered('write'), covered('calc')] }),
+    feature('office', random.between(2, 4), { suite: [covered('write'), covered('calc')], borrow }),
     feature('kit', random.between(1, 2), { package: [{ ...covered('draw'), seats: 2 }] }),
     feature('draw', 1),
   ];

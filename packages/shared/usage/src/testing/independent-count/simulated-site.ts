@@ -110,7 +110,7 @@ export class SimulatedSite {
   }
 
   #borrow(): void {
-    const wanted = this.#wanted(this.#random.pick(['cad', 'own', 'mesh']));
+    const wanted = this.#wanted(this.#random.pick(['cad', 'own', 'mesh', 'write']));
     const [request, untilMs] = [this.#request(wanted), this.nowMs + this.#random.between(minuteMs, dayMs)];
     this.#send({ kind: 'borrow', ...request, borrow: `b${request.session.slice(1)}`, untilMs }, wanted);
   }

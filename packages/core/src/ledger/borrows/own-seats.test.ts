@@ -1,0 +1,268 @@
+import { hourMs } from '@lic/interfaces';
+import { describe, expect, it } from 'vitest';
+import { parsePolicy } from '../../policy/parse-policy.ts';
+import { ownSeatBorrowsVersion } from '../contract/ledger-versions.ts';
+import type { LedgerReply } from '../contract/replies.ts';
+import { createLedger } from '../create-ledger.ts';
+import { holdersSearchedMax } from '../pools/pools.ts';
+import { LedgerFixture, sessionId, startMs, type TestFeature } from '../testing/ledger-fixture.ts';
+
+const unshared: TestFeature = { name: 'cad', count: 1, borrow: { longestSeconds: 7200, countMax: 9 } };
+const cad: TestFeature = { ...unshared, sharedBy: ['user', 'host'] };
+const laptop = { user: 'ann', host: 'laptop' };
+const id = sessionId('trip');
+
+/** A ledger in which ann holds one seat of `cad` on her laptop. */
+function holding(terms: Partial<TestFeature> = {}, rules?: string) {
+  const fixture = new LedgerFixture([{ ...cad, ...terms }]);
+  if (rules !== undefined) {
+    const text = `policy: 1\nfeatures:\n  cad: { ${rules} }\n`;
+    expect(fixture.reply({ kind: 'policy', text, document: parsePolicy(text) })).toEqual({ kind: 'ok' });
+  }
+  const ann = fixture.client('ann', laptop);
+  const grant = ann.take('cad');
+  return { fixture, ann, grant, inUse: () => fixture.pool('cad')?.inUse };
+}
+
+const outcomeOf = (reply: LedgerReply) => (reply.kind === 'denied' ? reply.denial.code : reply.kind);
+
+function expectInTheWay(reply: LedgerReply, code: string, why: string): void {
+  const message = expect.stringMatching(new RegExp(`Your own checkout is in the way: .*${why}`));
+  expect(reply).toMatchObject({ denial: { code, message } });
+}
+
+describe('a borrow by the holder of a seat', () => {
+  it('shares that seat in a full pool, even if others wait', () => {
+    const { fixture, ann, grant, inUse } = holding();
+    fixture.client('bob').checkout('cad', { waitMs: 5000 });
+    expect(ann.borrow('cad')).toMatchObject({ kind: 'borrowed', borrow: { share: grant } });
+    expect(inUse()).toBe(1);
+  });
+
+  it('shares it from another process on the same host', () => {
+    const { fixture, inUse } = holding();
+    expect(outcomeOf(fixture.client('command', laptop).borrow('cad'))).toBe('borrowed');
+    expect(inUse()).toBe(1);
+  });
+
+  it('counts once for a max rule and for a reservation', () => {
+    const { fixture, ann, grant } = holding(
+      { count: 3 },
+      'max: [{ user: "*", count: 1 }], reserve: [{ user: ann, count: 2 }]',
+    );
+    expect(outcomeOf(ann.borrow('cad'))).toBe('borrowed');
+    expect(['bob', 'cem'].map((name) => outcomeOf(fixture.client(name).checkout('cad')))).toEqual([
+      'granted',
+      'RESERVED',
+    ]);
+    ann.checkin(grant);
+    expect(outcomeOf(fixture.client('desk', { user: 'ann' }).checkout('cad'))).toBe('MAX_REACHED');
+  });
+
+  it('takes free seats only for the rest of a larger count', () => {
+    const { ann, inUse } = holding({ count: 3, overdraft: 1 });
+    expect(outcomeOf(ann.borrow('cad', { count: 4 }))).toBe('NO_SEATS');
+    expect(outcomeOf(ann.borrow('cad', { count: 3 }))).toBe('borrowed');
+    expect(inUse()).toBe(3);
+  });
+
+  it('prefers the held version to a free lower one', () => {
+    const fixture = new LedgerFixture([cad, { ...cad, version: '2.0' }]);
+    const ann = fixture.client('ann');
+    ann.take('cad', { version: '2.0' });
+    expect(ann.borrow('cad')).toMatchObject({ borrow: { version: '2.0' } });
+  });
+
+  it('shares the seat of a suite, with one borrow for all its features', () => {
+    const suite = ['draw', 'mesh'].map((name) => ({ name, version: '1.0' }));
+    const ann = new LedgerFixture([{ ...unshared, suite }]).client('ann');
+    ann.take('draw');
+    expect(outcomeOf(ann.borrow('mesh'))).toBe('borrowed');
+    expectInTheWay(ann.borrow('draw'), 'NO_SEATS', 'already borrowed');
+  });
+
+  it.each([
+    ['BORROW_TOO_LONG', { borrow: { longestSeconds: 60, countMax: 1 } }, undefined],
+    ['BORROW_TOO_LONG', {}, 'borrow: { longest: 1m }'],
+    ['BORROW_LIMIT', {}, 'borrow: { countMax: 0 }'],
+    ['BORROW_LIMIT', {}, 'borrow: { keep: 1 }'],
+    ['borrowed', { count: 2 }, 'borrow: { keep: 1 }'],
+    ['borrowed', {}, 'borrow: { longest: 2h }'],
+    ['BORROW_NOT_ALLOWED', {}, 'excludeBorrow: [{ user: ann }]'],
+  ])('is %s under the terms %j and the rules %s', (outcome, terms, rules) => {
+    expect(outcomeOf(holding(terms, rules).ann.borrow('cad'))).toBe(outcome);
+  });
+
+  it("counts against the license's limit of borrowed seats", () => {
+    const { fixture, ann } = holding({ count: 2, borrow: { longestSeconds: 7200, countMax: 1 } });
+    fixture.client('bob').borrow('cad');
+    expect(outcomeOf(ann.borrow('cad'))).toBe('BORROW_LIMIT');
+  });
+
+  it('needs a second seat under earlier ledger versions', () => {
+    const ann = new LedgerFixture([cad], { ledgerVersion: ownSeatBorrowsVersion - 1 }).client('ann');
+    ann.take('cad');
+    expect(ann.borrow('cad')).toMatchObject({ denial: { message: expect.stringContaining('ask one of the holders') } });
+  });
+});
+
+describe("a denial names the user's own checkout", () => {
+  it.each([[[]], [['user']], [['host']]] as const)('if the license shares seats by %j', (fields) => {
+    const ann = new LedgerFixture([fields.length === 0 ? unshared : { ...cad, sharedBy: fields }]).client('ann');
+    ann.take('cad');
+    expectInTheWay(ann.borrow('cad'), 'NO_SEATS', 'does not share its seat by user and host');
+  });
+
+  it.each([
+    ['MAX_REACHED', 'max: [{ user: "*", count: 1 }]'],
+    ['RESERVED', 'reserve: [{ user: bob, count: 1 }]'],
+    ['BORROW_LIMIT', 'borrow: { keep: 1 }'],
+  ])('for %s, and a checkin then helps', (code, rules) => {
+    const { ann, grant } = holding({ count: 2, sharedBy: ['user'] }, rules);
+    expectInTheWay(ann.borrow('cad'), code, 'Check it in');
+    ann.checkin(grant);
+    expect(outcomeOf(ann.borrow('cad'))).toBe('borrowed');
+  });
+
+  it('of tokens, which are never shared', () => {
+    const tokens = [{ name: 'mesh', version: '1.0', tokens: 3 }];
+    const ann = new LedgerFixture([{ ...unshared, count: 5, tokens }]).client('ann');
+    ann.take('mesh');
+    expectInTheWay(ann.borrow('mesh'), 'NO_SEATS', 'does not share');
+  });
+
+  it('among the newest grants of the pool, or in the same session', () => {
+    const { fixture, ann } = holding({ count: holdersSearchedMax + 1, sharedBy: ['key'] });
+    const farm = fixture.client('farm');
+    for (let taken = 1; taken < holdersSearchedMax; taken++) farm.take('cad');
+    const command = fixture.client('command', laptop);
+    expectInTheWay(command.borrow('cad', { count: 2 }), 'NO_SEATS', 'does not share');
+    farm.take('cad');
+    expect(JSON.stringify(command.borrow('cad'))).not.toContain('own checkout');
+    expectInTheWay(ann.borrow('cad'), 'NO_SEATS', 'does not share');
+  });
+
+  it('on another host', () => {
+    expectInTheWay(holding().fixture.client('desk', { user: 'ann' }).borrow('cad'), 'NO_SEATS', 'another host');
+  });
+
+  it('on another display, if seats are shared by display too', () => {
+    const ann = new LedgerFixture([{ ...cad, sharedBy: ['user', 'host', 'display'] }]).client('ann');
+    ann.take('cad', { display: ':0' });
+    expectInTheWay(ann.borrow('cad', { display: ':1' }), 'NO_SEATS', 'display');
+    expect(outcomeOf(ann.borrow('cad', { display: ':0' }))).toBe('borrowed');
+  });
+
+  it('with a sharing key, which a borrow lacks', () => {
+    const ann = new LedgerFixture([{ ...cad, sharedBy: ['user', 'host', 'key'] }]).client('ann');
+    ann.take('cad', { shareKey: 'bridge' });
+    expectInTheWay(ann.borrow('cad'), 'NO_SEATS', 'sharing key');
+  });
+
+  it('whose seat has no room for another sharer', () => {
+    const { ann } = holding({ sharersMax: 2 });
+    const second = ann.take('cad');
+    expectInTheWay(ann.borrow('cad'), 'NO_SEATS', 'as many sharers');
+    ann.checkin(second);
+    expect([ann.borrow('cad'), ann.checkout('cad')].map(outcomeOf)).toEqual(['borrowed', 'NO_SEATS']);
+  });
+
+  it('that is ending', () => {
+    const { fixture, ann, grant } = holding();
+    fixture.run({ kind: 'revoke', grants: [grant], reason: '' });
+    expectInTheWay(ann.borrow('cad'), 'NO_SEATS', 'it is ending');
+  });
+
+  it('in the overdraft, also after a second checkout has replaced it', () => {
+    const { fixture, ann } = holding({ overdraft: 1 });
+    const bob = fixture.client('bob');
+    const overdraft = bob.take('cad');
+    expectInTheWay(bob.borrow('cad'), 'NO_SEATS', 'overdraft');
+    bob.take('cad');
+    bob.checkin(overdraft);
+    expectInTheWay(bob.borrow('cad'), 'NO_SEATS', 'overdraft');
+    expect(outcomeOf(ann.borrow('cad'))).toBe('borrowed');
+  });
+
+  it('above the count of a smaller license', () => {
+    const { fixture, ann } = holding({ count: 2 });
+    fixture.client('bob').take('cad');
+    fixture.install([cad]);
+    expectInTheWay(ann.borrow('cad'), 'NO_SEATS', 'licensed count');
+  });
+
+  it('only to that user', () => {
+    expect(holding().fixture.client('bob', { host: 'laptop' }).borrow('cad')).toMatchObject({
+      denial: { code: 'NO_SEATS', message: expect.not.stringContaining('own checkout') },
+    });
+  });
+});
+
+describe('a seat that is both held and borrowed', () => {
+  it('stays taken after the checkin, and serves the next checkout of its holder', () => {
+    const { fixture, ann, grant } = holding();
+    ann.borrow('cad');
+    ann.checkin(grant);
+    expect([fixture.client('bob').checkout('cad'), ann.checkout('cad')].map(outcomeOf)).toEqual([
+      'NO_SEATS',
+      'granted',
+    ]);
+  });
+
+  it('stays taken after the return or the expiry, and can be borrowed again', () => {
+    const { fixture, ann, grant, inUse } = holding();
+    ann.borrow('cad', { borrow: id });
+    fixture.run({ kind: 'return', borrow: id });
+    expect(inUse()).toBe(1);
+    expect(outcomeOf(ann.borrow('cad'))).toBe('borrowed');
+    fixture.atMs += 2 * hourMs;
+    expect(fixture.run({ kind: 'tick' }).events).toMatchObject([{ kind: 'borrowEnded' }]);
+    expect(inUse()).toBe(1);
+    ann.checkin(grant);
+    expect(inUse()).toBe(0);
+  });
+
+  it.each(['before', 'after'])('lingers for its full time if the checkin is %s the borrow', (order) => {
+    const { fixture, ann, grant, inUse } = holding({ lingerSeconds: 600 });
+    if (order === 'before') ann.checkin(grant);
+    expect(outcomeOf(ann.borrow('cad', { borrow: id }))).toBe('borrowed');
+    if (order === 'after') ann.checkin(grant);
+    expect(inUse()).toBe(1);
+    fixture.atMs += 599_999;
+    fixture.run({ kind: 'return', borrow: id });
+    expect(inUse()).toBe(1);
+    fixture.atMs += 1;
+    fixture.run({ kind: 'tick' });
+    expect(inUse()).toBe(0);
+  });
+
+  it('moves to a new version as one seat, with its one borrow', () => {
+    const { fixture, ann, inUse } = holding();
+    ann.borrow('cad');
+    fixture.install([{ ...cad, version: '2.0' }]);
+    expect(inUse()).toBe(1);
+    expectInTheWay(ann.borrow('cad'), 'NO_SEATS', 'already borrowed');
+  });
+
+  it('survives a snapshot, with its deferred lingering', async () => {
+    const { fixture, ann, grant } = holding({ minimumSeconds: 600 });
+    ann.borrow('cad', { borrow: id });
+    ann.checkin(grant);
+    const copy = createLedger({ verifyLicense: () => undefined });
+    await copy.restore(fixture.ledger.snapshot());
+    const result = fixture.run({ kind: 'return', borrow: id });
+    expect(result.events).toMatchObject([{ kind: 'borrowEnded' }, { kind: 'lingering' }]);
+    expect(copy.apply(fixture.index, fixture.log.at(-1)!)).toEqual(result);
+    expect(copy.hash()).toBe(fixture.ledger.hash());
+  });
+
+  it('counts once if its borrow is presented after a recovery, but a second borrow counts again', () => {
+    const { fixture, inUse } = holding();
+    fixture.run({ kind: 'recover' });
+    const lost = { ...laptop, feature: 'cad', version: '1.0', count: 1, sinceMs: startMs, untilMs: startMs + hourMs };
+    expect(fixture.reply({ kind: 'acceptBorrow', borrow: id, ...lost })).toEqual({ kind: 'ok' });
+    expect(inUse()).toBe(1);
+    fixture.run({ kind: 'acceptBorrow', borrow: sessionId('second'), ...lost });
+    expect(inUse()).toBe(2);
+  });
+});
