@@ -1,11 +1,4 @@
-import {
-  featureNames,
-  type GroupChange,
-  type PolicyDocument,
-  type PolicyPreview,
-  policyVersionProblem,
-  ruleText,
-} from '@lic/core';
+import { type GroupChange, type PolicyDocument, type PolicyPreview, policyVersionProblem, ruleText } from '@lic/core';
 import { groupChangesInSteps, hostWarnings, reorderedReservations } from '@lic/core/internal';
 import type { PolicyIssue } from '@lic/core/policy-text';
 import { plainYaml } from '@lic/core/yaml';
