@@ -15,6 +15,15 @@ export type ConsensusCapabilities = CapabilityManifest<ConsensusCapability> & {
   readonly canDelay?: boolean;
   /** The shared service can be restored from an older copy. Needs {@link ConsensusWorld.backUp}. */
   readonly canRestore?: boolean;
+  /** A server's live connections can be broken. Needs {@link ConsensusServer.breakConnection}. */
+  readonly canBreak?: boolean;
+  /**
+   * The shared service can be stopped, and started again after any time. Needs {@link ConsensusWorld.stopStore} and
+   * {@link ConsensusWorld.startStore}.
+   */
+  readonly canRestart?: boolean;
+  /** The shared service can crash. Needs {@link ConsensusWorld.crashStore} and {@link ConsensusWorld.startStore}. */
+  readonly canCrash?: boolean;
 };
 
 /** One server in a {@link ConsensusWorld}. */
@@ -45,6 +54,12 @@ export interface ConsensusServer {
    * stops holding. A `holdRequests` right after this call holds only later requests.
    */
   releaseRequests?(): void;
+  /**
+   * Capability `canBreak`: resets this server's connections to the shared service or, without one, to the other servers.
+   * With `beforeCall`, that happens when it next sends a request, which is lost. With `afterCall`, it happens in place of
+   * the next answer, so the request has taken effect. New connections work. Resolves once the connections are broken.
+   */
+  breakConnection?(when: 'beforeCall' | 'afterCall'): Promise<void>;
   /** Capability `isShared`: `SharedConsensus.join` of this server, with its own runtime and logger. */
   join?(join: Pick<SharedJoin, 'proposal' | 'signal' | 'onWaiting'>): Promise<Uint8Array>;
 }
@@ -73,6 +88,15 @@ export interface ConsensusWorld {
    * with that copy, while the servers keep running.
    */
   backUp?(): Promise<() => Promise<void>>;
+  /**
+   * Capability `canRestart`: shuts the shared service down in an orderly way. Its connections end, and new ones are
+   * refused. Clocks keep running, so whatever expires in the service has expired after a long stop.
+   */
+  stopStore?(): Promise<void>;
+  /** Capability `canCrash`: like `stopStore`, but kills the service, which loses all that it has not saved to disk. */
+  crashStore?(): Promise<void>;
+  /** Capabilities `canRestart` and `canCrash`: starts the service on its old data. Resolves once it accepts requests. */
+  startStore?(): Promise<void>;
   dispose?(): Promise<void>;
 }
 
@@ -80,4 +104,7 @@ export interface ConsensusWorld {
 export interface CapableWorld extends ConsensusWorld {
   readonly servers: readonly Required<ConsensusServer>[];
   backUp(): Promise<() => Promise<void>>;
+  stopStore(): Promise<void>;
+  crashStore(): Promise<void>;
+  startStore(): Promise<void>;
 }
