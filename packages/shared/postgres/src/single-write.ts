@@ -6,10 +6,14 @@ import { queryOf, type Statement, selectRun } from './statements.ts';
 /** Under a stricter default, a statement that has waited for a row would fail instead of checking the row again. */
 const setIsolation = { text: `set transaction_isolation = 'read committed'`, values: [] };
 
-/** The settings end with the transaction, so they are safe behind a pooler. */
+/**
+ * The settings end with the transaction, so they are safe behind a pooler. A warning is the only sign that the commit's
+ * wait for the standby was cancelled.
+ */
 const settingsText = `${selectRun},
   set_config('lock_timeout', $1, true) as lock_timeout,
   set_config('plan_cache_mode', 'force_generic_plan', true) as plan_cache_mode,
+  set_config('client_min_messages', 'warning', true) as client_min_messages,
   case when current_setting('synchronous_commit') in ('off', 'local')
     then set_config('synchronous_commit', 'on', true) end as synchronous_commit`;
 

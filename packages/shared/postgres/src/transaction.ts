@@ -83,6 +83,8 @@ export class Transaction {
       `set local lock_timeout = ${waitMs}`,
       `set local idle_in_transaction_session_timeout = ${idleMs}`,
       `set local tcp_user_timeout = ${idleMs}`,
+      // A warning is the only sign that a commit's wait for the standby was cancelled.
+      'set local client_min_messages = warning',
       // Otherwise the server plans each statement with an array anew, which takes longer than running it.
       'set local plan_cache_mode = force_generic_plan',
       selectRun,

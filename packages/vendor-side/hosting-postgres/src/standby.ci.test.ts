@@ -14,7 +14,7 @@ describe.skipIf(whyNoPostgres !== undefined)(`a stand-by (${whyNoPostgres ?? 're
     const { primary } = cluster;
     const standby = await cluster.addStandby();
     const url = await cluster.createDatabase();
-    await primary.sql('alter role lic set synchronous_commit = off');
+    await primary.sql('alter role lic set synchronous_commit = off; alter role lic set client_min_messages = error');
     const warnings: string[] = [];
     const one = await start(url, 'one', warningsInto(warnings));
     const two = await start(url, 'two');

@@ -52,8 +52,8 @@ describe.skipIf(whyNoPostgres !== undefined)(`a stand-by (${whyNoPostgres ?? 're
     expect((await cluster.primary.sql(waits)).split('\n')).toHaveLength(1);
   });
 
-  it('is not replaced by somebody who cancels the wait for it', async () => {
-    await using cluster = await PostgresCluster.start();
+  it('is not replaced by somebody who cancels the wait for it, even if warnings are turned off', async () => {
+    await using cluster = await PostgresCluster.start({ settings: { client_min_messages: 'error' } });
     const standby = await cluster.addStandby();
     const store = await create(await cluster.createDatabase());
     await standby.kill();
