@@ -9,6 +9,8 @@ it.each([
   ['url', { url: 'mysql://lic:sesame@127.0.0.1/lic' }],
   ['url', { url: 'postgres://lic:1/sesame@127.0.0.1/lic' }],
   ['url', { url: 'postgres://lic:sesame@127.0.0.1:port/lic' }],
+  ['url', { url: 'postgres://lic:sesame@127.0.0.1:5432,127.0.0.1:port/lic' }],
+  ['url', { url: `${url}?sslrootcert=missing.pem` }],
   ['uri', { uri: url }],
   ['snapshotEntries', { url, snapshotEntries: '8' }],
   ['inFlightBytesMax', { url, inFlightBytesMax: 1_000 }],
