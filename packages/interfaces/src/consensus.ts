@@ -116,6 +116,10 @@ export const commandBytesMax = 1_500_000;
  * commits and confirms nothing more, whatever it believes (I1). A server that missed entries gets them later, or a
  * snapshot if they are compacted.
  *
+ * A leader keeps its term while nothing fails, even if nothing is proposed. Once a failure of the store or of a
+ * connection has ended, every call is answered, the engine commits again, and no answered command is missing. No outage
+ * is too long for that: terms, members and entries never expire.
+ *
  * Duties of an engine's storage:
  * - The term is compared in the same atomic step as the write that it permits, not before it.
  * - Commands and snapshots are arbitrary bytes, and come back unchanged.

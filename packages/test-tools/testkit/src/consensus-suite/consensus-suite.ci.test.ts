@@ -8,7 +8,16 @@ import type { ConsensusCapabilities } from './consensus-world.ts';
 import { type Breakage, engine, machine } from './testing/broken-engine.ts';
 import { consensusMutants } from './testing/consensus-mutants.ts';
 
-const all = { isShared: true, canCutOff: true, canPause: true, canDelay: true, canRestore: true };
+const all = {
+  isShared: true,
+  canCutOff: true,
+  canPause: true,
+  canDelay: true,
+  canRestore: true,
+  canBreak: true,
+  canRestart: true,
+  canCrash: true,
+};
 
 /** The suite's cases on the memory engine, broken or not. */
 function casesOf(broken: Breakage = () => ({}), capabilities: ConsensusCapabilities = { ...all }): CollectedCase[] {

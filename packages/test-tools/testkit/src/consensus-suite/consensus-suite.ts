@@ -6,11 +6,13 @@ import type { CaseContext } from './case-context.ts';
 import type { CapableWorld, ConsensusCapabilities, ConsensusWorld } from './consensus-world.ts';
 import { durabilityCases } from './durability-cases.ts';
 import { errorCases } from './error-cases.ts';
+import { failureCases } from './failure-cases.ts';
 import { fencingCases } from './fencing-cases.ts';
 import { leaderCases } from './leader-cases.ts';
 import { lifecycleCases } from './lifecycle-cases.ts';
 import { logCases } from './log-cases.ts';
 import { memberCases } from './member-cases.ts';
+import { outageCases } from './outage-cases.ts';
 import { consensusProbes } from './probes.ts';
 import { restoreCases } from './restore-cases.ts';
 import { seededCases } from './seeded-cases.ts';
@@ -68,10 +70,12 @@ export function testConsensus(runner: SuiteRunner, { name, capabilities, makeWor
     transferCases(context);
     memberCases(context);
     lifecycleCases(context);
+    failureCases(context);
     seededCases(context);
     if (capabilities.isShared) {
       sharedCases(context);
       restoreCases(context);
+      outageCases(context);
     }
   });
 }

@@ -77,6 +77,11 @@ export interface ConsensusWorld {
   readonly snapshotEntries: number;
   /** The engines' limit above which proposals fail with `BUSY`: from 1 MiB to a few MiB. */
   readonly inFlightBytesMax: number;
+  /**
+   * Capability `canRestart`: how long one case keeps the shared service down. It must exceed every lease, expiry and
+   * retry budget of the engine. Default 35 000.
+   */
+  readonly longOutageMs?: number;
   /** Advances time until `promise` settles, and settles like it. Rejects after a timeout. */
   run<Value>(promise: Promise<Value>): Promise<Value>;
   /** Advances time until `condition` holds. Rejects after a timeout. */

@@ -1,9 +1,9 @@
-import { errorCode } from '@lic/interfaces';
 import { expect } from '../suite/expect.ts';
 import { bulkyCommand, textOf } from './recording-machine.ts';
-import type { Life, Triad } from './triad.ts';
+import { type Life, outcomeOf, type Triad } from './triad.ts';
 
 const certainlyNotApplied = ['REJECTED', 'NOT_IN_CONTROL', 'NO_QUORUM', 'BUSY'];
+const contractOutcomes = ['done', 'UNKNOWN', ...certainlyNotApplied];
 
 interface Proposal {
   readonly life: Life;
@@ -18,7 +18,8 @@ interface Proposal {
 export class History {
   readonly #triad: Triad;
   readonly #proposals: Proposal[] = [];
-  readonly #staleReads: string[] = [];
+  readonly #pending = new Set<{ readonly life: Life; readonly name: string }>();
+  readonly #faults: string[] = [];
 
   constructor(triad: Triad) {
     this.#triad = triad;
@@ -28,13 +29,37 @@ export class History {
   async propose(life: Life, bytes = bulkyCommand(this.#proposals.length)): Promise<string> {
     const proposal: Proposal = { life, text: textOf(bytes), outcome: 'pending' };
     this.#proposals.push(proposal);
-    try {
-      proposal.index = (await life.consensus.propose(bytes)).index;
+    const applied = life.consensus.propose(bytes).then(({ index }) => {
+      proposal.index = index;
       proposal.outcome = 'done';
-    } catch (error) {
-      proposal.outcome = errorCode(error);
-    }
+    });
+    proposal.outcome = await this.call(life, 'a proposal', applied);
     return proposal.outcome;
+  }
+
+  /** Tracks a call that must be answered, with a code of `propose` or one of `moreCodes`. Resolves with it, or `done`. */
+  async call(life: Life, name: string, answer: Promise<unknown>, moreCodes: readonly string[] = []): Promise<string> {
+    const call = { life, name };
+    this.#pending.add(call);
+    const outcome = await outcomeOf(answer);
+    this.#pending.delete(call);
+    const isAllowed = contractOutcomes.includes(outcome) || moreCodes.includes(outcome);
+    if (!isAllowed && this.#triad.up.includes(life))
+      this.#faults.push(`${name} failed with ${outcome}, which is no code of the contract`);
+    return outcome;
+  }
+
+  /** Waits until the running servers have answered all calls. */
+  async answered(): Promise<void> {
+    const open = (): string[] =>
+      [...this.#pending]
+        .filter(({ life }) => this.#triad.up.includes(life))
+        .map(({ life, name }) => `${name} at ${life.server.id}`);
+    try {
+      await this.#triad.world.until(() => open().length === 0);
+    } catch (cause) {
+      throw new Error(`never answered: ${open().join(', ')}`, { cause });
+    }
   }
 
   /** Proposes one command after another while `goesOn` holds, until one fails or `count` are answered. */
@@ -50,23 +75,20 @@ export class History {
   }
 
   /** Calls a read barrier. If it resolves, the machine must have each command that was answered before the call. */
-  async read({ consensus, machine, server }: Life): Promise<void> {
+  async read(life: Life): Promise<void> {
+    const { consensus, machine, server } = life;
     const answered = this.#proposals.filter(({ outcome }) => outcome === 'done');
-    try {
-      await consensus.readBarrier();
-    } catch {
-      return;
-    }
+    if ((await this.call(life, 'a read barrier', consensus.readBarrier())) !== 'done') return;
     const texts = new Set(machine.texts);
     const missed = answered.find(({ text }) => !texts.has(text));
-    if (missed !== undefined) this.#staleReads.push(`${server.id} confirmed a read without "${missed.text}"`);
+    if (missed !== undefined) this.#faults.push(`${server.id} confirmed a read without "${missed.text}"`);
   }
 
   /** Waits until the running servers agree, and throws if their log contradicts a call. Returns the commands' texts. */
   async verify(): Promise<readonly string[]> {
     const { machine } = await this.#triad.confirmed();
     const texts = await this.#triad.agreed();
-    const faults = [...this.#staleReads];
+    const faults = [...this.#faults];
     const proposed = new Set(this.#proposals.map(({ text }) => text));
     for (const text of texts) if (!proposed.has(text)) faults.push(`"${text}" was applied, but never proposed`);
     const lastIndexes = new Map<Life, number>();

@@ -2,6 +2,7 @@ import { expect } from '../suite/expect.ts';
 import type { CaseContext } from './case-context.ts';
 import { History } from './history.ts';
 import { closedGate, command } from './recording-machine.ts';
+import { idleChanges, idlePromise } from './recovery.ts';
 import { deposedCodes, numbered, outcomeOf, summaryOf, withLearner } from './triad.ts';
 
 /** Cases for leadership: each term has at most one leader. */
@@ -25,6 +26,15 @@ export function leaderCases({ cases: { describe, it }, inTriad, itWith }: CaseCo
         const terms = triad.gains.map(({ term }) => term);
         expect(terms.length).toBeGreaterThanOrEqual(5);
         expect(terms).toEqual([...new Set(terms)].sort((a, b) => a - b));
+      }),
+    );
+
+    it(
+      'stays with an idle leader',
+      idlePromise,
+      inTriad(async (triad, leader) => {
+        await triad.propose(leader, 'the last for a while');
+        expect(await idleChanges(triad, 4)).toEqual([]);
       }),
     );
 

@@ -1,6 +1,7 @@
 import type { CapabilityProbes } from '../suite/manifest.ts';
 import type { CaseContext } from './case-context.ts';
 import { command } from './recording-machine.ts';
+import { whileDown } from './store-faults.ts';
 import { type Life, outcomeOf, type Triad } from './triad.ts';
 
 /** Probes that detect each capability. An optional one is probed only if the manifest names it. */
@@ -8,6 +9,9 @@ export function consensusProbes({ capabilities, inTriad, inWorld }: CaseContext)
   const optional = {
     canDelay: inTriad(delaysProposal),
     canRestore: inWorld((world) => Promise.resolve(typeof world.backUp === 'function')),
+    canBreak: inTriad(breaksConnection),
+    canRestart: inTriad((triad, leader) => takesStoreDown(triad, leader, 'stopStore')),
+    canCrash: inTriad((triad, leader) => takesStoreDown(triad, leader, 'crashStore')),
   };
   return {
     isShared: inTriad((_triad, { server }) => Promise.resolve((server.join as unknown) !== undefined)),
@@ -26,6 +30,25 @@ async function delaysProposal({ world }: Triad, { server, consensus, machine }: 
   const isHeld = machine.applied.length === 0;
   server.releaseRequests();
   return isHeld;
+}
+
+/** Whether the world reports a broken connection once the leader makes a call. */
+async function breaksConnection({ world }: Triad, { server, consensus }: Life): Promise<boolean> {
+  if (typeof server.breakConnection !== 'function') return false;
+  const broken = server.breakConnection('beforeCall');
+  void outcomeOf(consensus.propose(command('lost')));
+  await world.run(broken);
+  return true;
+}
+
+/** Whether a proposal stays uncommitted after `end`. */
+async function takesStoreDown({ world }: Triad, leader: Life, end: 'stopStore' | 'crashStore'): Promise<boolean> {
+  if (typeof world[end] !== 'function' || typeof world.startStore !== 'function') return false;
+  return whileDown(world, end, async () => {
+    void outcomeOf(leader.consensus.propose(command('refused')));
+    await world.pass(2 * world.timing.roundMs);
+    return leader.machine.applied.length === 0;
+  });
 }
 
 /** Whether another server becomes leader after `disturb` has disturbed the current one. */

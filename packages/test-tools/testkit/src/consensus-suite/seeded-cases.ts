@@ -2,12 +2,14 @@ import { expect } from '../suite/expect.ts';
 import { type SeededRandom, seededRandom } from '../virtual/random.ts';
 import type { CaseContext } from './case-context.ts';
 import { History } from './history.ts';
+import { expectRecovered, expectStable } from './recovery.ts';
+import { type StoreFault, storeFaultsFor } from './store-faults.ts';
 import { type Life, membersOf, type Triad } from './triad.ts';
 
 const seeds = [1, 2, 3];
 
 /** Disturbs a busy triad, and ends the disturbance. */
-type Fault = (triad: Triad, history: History, leader: Life) => Promise<void>;
+type Fault = (triad: Triad, history: History, leader: Life, random: SeededRandom) => Promise<void>;
 
 const restartLeader: Fault = (triad, _history, leader) => triad.restart(leader);
 
@@ -30,13 +32,30 @@ const pauseFollower: Fault = async (triad, history, leader) => {
   follower.server.resume();
 };
 
+/** Lets `fault` hit the leader or a follower. Sometimes a server is killed before the engine has recovered. */
+function failingStore(fault: StoreFault): Fault {
+  return async (triad, history, leader, random) => {
+    const anyServer = (): Life => triad.up[random.between(0, triad.up.length - 1)]!;
+    const { server } = random.chance(0.5) ? leader : anyServer();
+    await fault.inject(triad.world, server, () => {
+      void history.write(leader, 3);
+      void history.read(leader);
+    });
+    if (random.chance(0.3)) await triad.restart(anyServer());
+    await expectRecovered(triad, history);
+  };
+}
+
 /** Cases that mix what the others try one by one. A seed decides the commands, and the faults' order and moments. */
 export function seededCases({ cases: { describe, it }, capabilities, inTriad }: CaseContext): void {
-  const faults = [restartLeader, restartFollower, ...(capabilities.canPause ? [pauseLeader, pauseFollower] : [])];
+  const storeFaults = storeFaultsFor(capabilities).filter(({ need }) => capabilities[need] === true);
+  const pauses = capabilities.canPause ? [pauseLeader, pauseFollower] : [];
+  const faults = [restartLeader, restartFollower, ...pauses, ...storeFaults.map(failingStore)];
+  const kinds = `restarts${pauses.length > 0 ? ' and pauses' : ''}${storeFaults.length > 0 ? ' and failed calls' : ''}`;
   describe('concurrent binary commands and reads', () => {
     for (const seed of seeds)
       it(
-        `agree with one log through snapshots and restarts${capabilities.canPause ? ' and pauses' : ''}, seed ${seed}`,
+        `agree with one log through snapshots and ${kinds}, seed ${seed}`,
         'Replicates a command and applies it: on every server, in the same order, once.',
         inTriad(async (triad, first) => {
           const random = seededRandom(seed);
@@ -47,9 +66,11 @@ export function seededCases({ cases: { describe, it }, capabilities, inTriad }: 
             const [fault] = remaining.splice(random.between(0, remaining.length - 1), 1);
             const leader = await triad.confirmed();
             await load(triad, history, leader, random.fork(`load ${remaining.length}`));
-            await fault!(triad, history, leader);
+            await fault!(triad, history, leader, random.fork(`fault ${remaining.length}`));
             await history.verify();
           }
+          await expectRecovered(triad, history);
+          await expectStable(triad);
           await triad.restart(...triad.up);
           await history.verify();
           for (const life of triad.up) expect(membersOf(life)).toEqual(members);

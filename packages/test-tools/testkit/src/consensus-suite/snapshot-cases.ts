@@ -144,7 +144,7 @@ async function withoutFollower(triad: Triad, history: History, write: (leader: L
 }
 
 /** Keeps the leader busy until a snapshot begins, and no longer: a later snapshot at rest would hide its faults. */
-async function writeUntilSnapshot(triad: Triad, history: History, leader: Life, writers: number): Promise<void> {
+export async function writeUntilSnapshot(triad: Triad, history: History, leader: Life, writers: number): Promise<void> {
   const lives = triad.up;
   const snapshots = (): number => lives.reduce((sum, { machine }) => sum + machine.snapshots, 0);
   const before = snapshots();

@@ -1,4 +1,5 @@
 import type { Runtime, SharedConsensus } from '@lic/interfaces';
+import { HostConnections } from './host-connections.ts';
 import { MemoryConsensus, type MemoryConsensusLimits, type ServiceLink } from './memory-consensus.ts';
 import { SharedLog } from './shared-log.ts';
 
@@ -23,11 +24,28 @@ export interface MemoryConsensusService {
   /** Sends the held requests of `host` on, and stops holding. */
   releaseRequests(host: string): void;
   /**
+   * Resets the connection of `host` in place of its next request (`beforeCall`) or of the next answer (`afterCall`). All
+   * its calls in flight fail. Resolves when that has happened.
+   */
+  breakConnection(host: string, when: 'beforeCall' | 'afterCall'): Promise<void>;
+  /** Shuts the service down: calls in flight fail, and so do new ones. */
+  stop(): void;
+  /** Like {@link MemoryConsensusService.stop}, but the service loses what it has not saved: the servers' reports. */
+  crash(): void;
+  /** Starts the service again after `stop` or `crash`. */
+  start(): void;
+  /**
    * Copies the service's data. The returned function restores that copy, any number of times. A running engine that has
    * seen newer data is then `fenced`.
    */
   backUp(): () => void;
 }
+
+/** Wraps an engine's link to the service. `resets` counts how often the engine's host has lost its connection. */
+export type LinkWrapper = (link: ServiceLink, resets: () => number) => ServiceLink;
+
+/** How long a failed call takes, ms. Above 0, so that time passes for an engine that retries immediately. */
+const failureMs = 1;
 
 /** How long `join` waits before it tries again, ms. */
 const joinAgainMs = 200;
@@ -44,12 +62,13 @@ export function createMemoryConsensusService(options: MemoryConsensusServiceOpti
 export function serve(
   log: SharedLog,
   options: MemoryConsensusServiceOptions,
-  wrapLink = (link: ServiceLink): ServiceLink => link,
+  wrapLink: LinkWrapper = (link) => link,
 ): MemoryConsensusService {
   const { runtime, latencyMs = 1, inFlightBytesMax = 16 * 1024 * 1024, snapshotEntries = 1_000 } = options;
   const cuts = new Map<string, 'everything' | 'answers'>();
   const heldRequests = new Map<string, (() => void)[]>();
   const listeners = new Map<ServiceLink, () => void>();
+  const connections = new HostConnections();
 
   const toService = (host: string, arrive: () => void): void => {
     const held = heldRequests.get(host);
@@ -72,12 +91,22 @@ export function serve(
     const link: ServiceLink = {
       ask: (deed, limitMs) =>
         new Promise((resolve) => {
-          const limit = client.setTimer(limitMs, () => resolve(undefined));
+          const limit = client.setTimer(limitMs, () => {
+            call.end();
+            resolve(undefined);
+          });
+          const call = connections.begin(host, () => {
+            limit.cancel();
+            client.setTimer(failureMs, () => resolve(undefined));
+          });
           toService(host, () => {
+            if (!call.passes('beforeCall')) return;
             const changesBefore = log.changes;
             const answer = deed(log, runtime.monotonic());
             if (log.changes > changesBefore) for (const [other, tell] of listeners) if (other !== link) tell();
+            if (!call.passes('afterCall')) return;
             toClient(host, client, () => {
+              call.end();
               limit.cancel();
               resolve(answer);
             });
@@ -95,13 +124,20 @@ export function serve(
       async join({ runtime: client, proposal, signal, onWaiting }) {
         for (;;) {
           signal.throwIfAborted();
+          const againMs = client.monotonic() + joinAgainMs;
           const record = await connect(host, client).ask((shared) => shared.found(proposal), joinAgainMs);
           if (record !== undefined) return record;
           onWaiting('the shared service does not answer');
+          const leftMs = againMs - client.monotonic();
+          if (leftMs >= 1) await new Promise<void>((resolve) => client.setTimer(leftMs, resolve));
         }
       },
       create: (context) =>
-        new MemoryConsensus(context, wrapLink(connect(host, context.runtime)), { inFlightBytesMax, snapshotEntries }),
+        new MemoryConsensus(
+          context,
+          wrapLink(connect(host, context.runtime), () => connections.resets(host)),
+          { inFlightBytesMax, snapshotEntries },
+        ),
     }),
     cutOff: (host, from = 'everything') => void cuts.set(host, from),
     heal: (host) => void cuts.delete(host),
@@ -111,6 +147,13 @@ export function serve(
       heldRequests.delete(host);
       for (const arrive of held) toService(host, arrive);
     },
+    breakConnection: (host, when) => connections.breakAt(host, when),
+    stop: () => connections.refuse(),
+    crash() {
+      connections.refuse();
+      log.crash();
+    },
+    start: () => connections.accept(),
     backUp: () => log.backUp(),
   };
 }

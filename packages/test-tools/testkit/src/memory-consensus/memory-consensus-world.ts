@@ -9,8 +9,7 @@ import {
 import type { ConsensusServer, ConsensusWorld } from '../consensus-suite/consensus-world.ts';
 import type { VirtualRuntime } from '../virtual/virtual-runtime.ts';
 import { createVirtualWorld } from '../virtual/virtual-world.ts';
-import type { ServiceLink } from './memory-consensus.ts';
-import { serve } from './memory-consensus-service.ts';
+import { type LinkWrapper, serve } from './memory-consensus-service.ts';
 import { SharedLog } from './shared-log.ts';
 
 /** The timeout of each wait, in virtual time. */
@@ -26,7 +25,7 @@ export interface MemoryConsensusWorldOptions {
   /** Wraps each engine. */
   readonly wrap?: (consensus: Consensus<string>, runtime: Runtime) => Consensus<string>;
   /** Wraps each engine's connection to the service. */
-  readonly link?: (link: ServiceLink) => ServiceLink;
+  readonly link?: LinkWrapper;
   /** Wraps each server's `join`. */
   readonly join?: (join: SharedConsensus['join']) => SharedConsensus['join'];
 }
@@ -90,6 +89,7 @@ export function memoryConsensusWorld({
       heal: () => service.heal(id),
       holdRequests: () => service.holdRequests(id),
       releaseRequests: () => service.releaseRequests(id),
+      breakConnection: (when) => service.breakConnection(id, when),
       join: (more) => join(engine.join)({ runtime, logger: silentLogger, ...more }),
     };
   };
@@ -111,6 +111,9 @@ export function memoryConsensusWorld({
       const restore = service.backUp();
       return Promise.resolve(() => Promise.resolve(restore()));
     },
+    stopStore: () => Promise.resolve(service.stop()),
+    crashStore: () => Promise.resolve(service.crash()),
+    startStore: () => Promise.resolve(service.start()),
     until,
     pass: async (ms) => void (await world.run({ forMs: ms })),
   };

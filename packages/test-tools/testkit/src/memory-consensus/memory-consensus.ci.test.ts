@@ -6,7 +6,16 @@ testConsensus(
   { describe, it },
   {
     name: 'memory',
-    capabilities: { isShared: true, canCutOff: true, canPause: true, canDelay: true, canRestore: true },
+    capabilities: {
+      isShared: true,
+      canCutOff: true,
+      canPause: true,
+      canDelay: true,
+      canRestore: true,
+      canBreak: true,
+      canRestart: true,
+      canCrash: true,
+    },
     makeWorld: () => Promise.resolve(memoryConsensusWorld()),
   },
 );

@@ -21,8 +21,8 @@ import type { Poll, PollAnswer, SharedEntry, SharedLog } from './shared-log.ts';
 /** One server's connection to the service. */
 export interface ServiceLink {
   /**
-   * Runs `deed` at the service as one transaction. Returns undefined if no response came within `limitMs`; the
-   * transaction may still have run.
+   * Runs `deed` at the service as one transaction. Returns undefined if the connection failed, or no response came
+   * within `limitMs`; the transaction may still have run.
    */
   ask<Answer>(deed: (log: SharedLog, nowMs: number) => Answer, limitMs: number): Promise<Answer | undefined>;
   /** Sets the listener for changes in the service. */

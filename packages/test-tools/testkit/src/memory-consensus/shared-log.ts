@@ -120,6 +120,11 @@ export class SharedLog {
     };
   }
 
+  /** Drops what a crash of the service loses: only the servers' reports, which are not saved. */
+  crash(): void {
+    this.#reports.clear();
+  }
+
   /** The triad's record. The first proposal wins, and never changes. */
   found(proposal: Uint8Array): Uint8Array {
     this.#record ??= proposal.slice();

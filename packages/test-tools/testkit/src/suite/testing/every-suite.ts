@@ -26,7 +26,16 @@ const transport = {
   canHangDial: true,
   showsCertificate: true,
 };
-const consensus = { isShared: true, canCutOff: true, canPause: true, canDelay: true, canRestore: true };
+const consensus = {
+  isShared: true,
+  canCutOff: true,
+  canPause: true,
+  canDelay: true,
+  canRestore: true,
+  canBreak: true,
+  canRestart: true,
+  canCrash: true,
+};
 const logStore = { crash: true, faults: true, damage: true };
 const signatureScheme = { settlesAtOnce: true };
 const runtime = { canKeepAlive: true, canStepWall: true, isRepeatable: true };

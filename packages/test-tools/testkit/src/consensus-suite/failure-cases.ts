@@ -1,0 +1,172 @@
+import { expect } from '../suite/expect.ts';
+import type { CaseContext } from './case-context.ts';
+import { History } from './history.ts';
+import { closedGate, command } from './recording-machine.ts';
+import { expectRecovered, expectStable, recoveryPromise } from './recovery.ts';
+import { writeUntilSnapshot } from './snapshot-cases.ts';
+import { connectionFaults, type StoreFault, storeFaultsFor } from './store-faults.ts';
+import { type Life, membersOf, outcomeOf, type Triad, withLearner } from './triad.ts';
+
+/** Lets `fault` hit one kind of work. The case then checks the recovery. */
+type Scenario = (triad: Triad, history: History, fault: StoreFault) => Promise<void>;
+
+const duringWrites: Scenario = async (triad, history, fault) => {
+  // A single write has no later one that could carry it along. Several have an order to keep.
+  for (const writers of [1, 3]) {
+    const leader = await triad.confirmed();
+    await fault.inject(triad.world, leader.server, () => {
+      for (let writer = 0; writer < writers; writer++) void history.write(leader, writers);
+    });
+    await expectRecovered(triad, history);
+  }
+  await expectStable(triad);
+};
+
+const duringRead: Scenario = async (triad, history, fault) => {
+  const leader = await triad.confirmed();
+  await triad.world.run(history.propose(leader));
+  await fault.inject(triad.world, leader.server, () => void history.read(leader));
+};
+
+const duringSnapshot: Scenario = async (triad, history, fault) => {
+  const leader = await triad.confirmed();
+  const gate = closedGate();
+  for (const { machine } of triad.up) machine.snapshotGate = gate;
+  await writeUntilSnapshot(triad, history, leader, 1);
+  await triad.world.pass(triad.world.timing.roundMs / 2);
+  await fault.inject(triad.world, leader.server, gate.open);
+  await history.answered();
+  // Only a server that starts shows whether entries were dropped for a snapshot that was never stored.
+  await triad.restart(triad.without(leader)[0]!);
+  await expectRecovered(triad, history);
+  // The failure must not be the end of all snapshots.
+  const follower = triad.without(await triad.confirmed())[0]!;
+  await triad.kill(follower);
+  await history.compact();
+  const { machine } = await triad.boot(follower.server);
+  await history.verify();
+  if (machine.restores === 0) throw new Error('no snapshot is stored any more');
+};
+
+const duringStart: Scenario = async (triad, history, fault) => {
+  const follower = triad.without(await triad.confirmed())[0]!;
+  await triad.kill(follower);
+  await history.compact();
+  const { consensus, machine, server } = await triad.prepare(follower.server);
+  let started = Promise.resolve('not called');
+  await fault.inject(triad.world, server, () => {
+    started = outcomeOf(consensus.start(machine));
+  });
+  expect(await triad.world.run(started)).toBe('done');
+};
+
+const duringTransfer: Scenario = async (triad, history, fault) => {
+  const leader = await triad.confirmed();
+  const target = triad.without(leader)[0]!;
+  await fault.inject(triad.world, leader.server, () => {
+    void history.call(leader, 'a transfer', leader.consensus.transferControl(target.server.id), ['TRANSFER_FAILED']);
+    void history.propose(leader);
+  });
+};
+
+const duringMemberChange: Scenario = async (triad, history, fault) => {
+  const leader = await triad.confirmed();
+  const before = membersOf(leader);
+  const after = withLearner(before, triad.without(leader).at(-1)!);
+  let changed = Promise.resolve('not called');
+  await fault.inject(triad.world, leader.server, () => {
+    changed = history.call(leader, 'a change of members', leader.consensus.changeMembers(after), ['MEMBERS_REFUSED']);
+  });
+  await expectRecovered(triad, history);
+  const outcome = await changed;
+  const next = await triad.confirmed();
+  if (outcome !== 'UNKNOWN') expect(membersOf(next)).toEqual(outcome === 'done' ? after : before);
+  for (const life of triad.up) expect(membersOf(life)).toEqual(membersOf(next));
+  expect(next.consensus.status().isChangingMembers).toBe(false);
+};
+
+const atFollower: Scenario = async (triad, history, fault) => {
+  const leader = await triad.confirmed();
+  const follower = triad.without(leader)[0]!;
+  await fault.inject(triad.world, follower.server, () => void history.write(leader, 2));
+  await expectRecovered(triad, history);
+  // A follower may have lost what only a leader needs.
+  const moved = (await triad.confirmed()).consensus.transferControl(follower.server.id);
+  expect(await triad.outcome(moved)).toBe('done');
+};
+
+/** Several faults in a row also hit the retry, the set-up of the new connection, and the later steps of a write. */
+const repeatedly: Scenario = async (triad, history, fault) => {
+  const { world } = triad;
+  for (const gapMs of [0, 1, 3, 0, 7]) {
+    const leader = await triad.decided();
+    await fault.inject(world, leader.server, () => void history.write(leader, 3));
+    await world.pass(gapMs);
+  }
+};
+
+const duringElection: Scenario = async (triad, history, fault) => {
+  const { world } = triad;
+  const old = await triad.confirmed();
+  await world.run(history.propose(old));
+  await triad.kill(old);
+  // The suite can't tell which call is the campaign, so it hits the first ones after each server finds no leader.
+  const isLeaderless = ({ consensus }: Life): boolean => consensus.status().leader !== old.server.id;
+  for (let remaining = triad.up; remaining.length > 0; ) {
+    await world.until(() => remaining.some(isLeaderless));
+    const candidate = remaining.find(isLeaderless)!;
+    remaining = remaining.filter((life) => life !== candidate);
+    await fault.inject(world, candidate.server, () => {});
+  }
+  await triad.boot(old.server);
+};
+
+const scenarios = {
+  'during writes': duringWrites,
+  'during a read barrier': duringRead,
+  'during a snapshot': duringSnapshot,
+  'during the start of a server': duringStart,
+  'during a leadership transfer': duringTransfer,
+  'during a change of members': duringMemberChange,
+};
+
+/** Scenarios that single out a server, or that would take too long with a store that restarts. */
+const connectionScenarios = {
+  'at a follower': atFollower,
+  'several times in a row': repeatedly,
+  'during an election': duringElection,
+};
+
+/** Cases for calls that fail: each kind of fault hits each kind of work. */
+export function failureCases({ cases: { describe }, capabilities, inTriad, inWorld, itWith }: CaseContext): void {
+  for (const fault of storeFaultsFor(capabilities))
+    describe(`the engine recovers from ${fault.name}`, () => {
+      const all = connectionFaults.includes(fault) ? { ...scenarios, ...connectionScenarios } : scenarios;
+      for (const [moment, scenario] of Object.entries(all))
+        itWith(fault.need)(
+          moment,
+          recoveryPromise,
+          inTriad(async (triad) => {
+            const history = new History(triad);
+            await scenario(triad, history, fault);
+            await expectRecovered(triad, history);
+          }),
+        );
+
+      if (capabilities.isShared)
+        itWith(fault.need)(
+          'during a join, and keeps the record',
+          'The first server creates it from its `proposal`, and all get the same bytes forever.',
+          inWorld(async (world) => {
+            const records: Promise<string>[] = [];
+            for (const server of world.servers.slice(0, 2)) {
+              const join = { proposal: command(server.id), signal: new AbortController().signal, onWaiting: () => {} };
+              await fault.inject(world, server, () => {
+                records.push(server.join(join).then((record) => new TextDecoder().decode(record), String));
+              });
+              expect(await world.run(records.at(-1)!)).toBe(world.servers[0]!.id);
+            }
+          }),
+        );
+    });
+}

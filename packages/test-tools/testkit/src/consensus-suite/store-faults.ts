@@ -1,0 +1,65 @@
+import type { CapableWorld, ConsensusCapabilities } from './consensus-world.ts';
+import type { Life } from './triad.ts';
+
+/** A failure of the connection to the store, or of the store itself. */
+export interface StoreFault {
+  /** Completes "after …" in the name of a case. */
+  readonly name: string;
+  readonly need: keyof ConsensusCapabilities;
+  /** Calls `begin`, and lets the fault hit the calls that `server` then makes. Resolves when the fault has ended. */
+  inject(world: CapableWorld, server: Life['server'], begin: () => void): Promise<void>;
+}
+
+function brokenConnection(name: string, when: 'beforeCall' | 'afterCall'): StoreFault {
+  return {
+    name,
+    need: 'canBreak',
+    async inject(world, server, begin) {
+      const broken = server.breakConnection(when);
+      begin();
+      await world.run(broken);
+    },
+  };
+}
+
+function outage(name: string, need: StoreFault['need'], end: 'stopStore' | 'crashStore'): StoreFault {
+  return {
+    name,
+    need,
+    async inject(world, _server, begin) {
+      begin();
+      await world.pass(1);
+      await whileDown(world, end, () => world.pass(world.timing.roundMs));
+    },
+  };
+}
+
+/** The faults that hit one server. Every kind of engine can suffer them. */
+export const connectionFaults: readonly StoreFault[] = [
+  brokenConnection('a lost request', 'beforeCall'),
+  brokenConnection('a lost answer', 'afterCall'),
+];
+
+/** The faults that a world can be asked for: only a shared log has a store that can be down. */
+export function storeFaultsFor({ isShared }: ConsensusCapabilities): readonly StoreFault[] {
+  if (!isShared) return connectionFaults;
+  return [
+    ...connectionFaults,
+    outage('a restart of the store', 'canRestart', 'stopStore'),
+    outage('a crash of the store', 'canCrash', 'crashStore'),
+  ];
+}
+
+/** Runs `body` while the store is down. Starts the store even if `body` fails, since later cases may use it. */
+export async function whileDown<Value>(
+  world: CapableWorld,
+  end: 'stopStore' | 'crashStore',
+  body: () => Promise<Value>,
+): Promise<Value> {
+  await world.run(world[end]());
+  try {
+    return await body();
+  } finally {
+    await world.run(world.startStore());
+  }
+}
