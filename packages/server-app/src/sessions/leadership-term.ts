@@ -19,6 +19,8 @@ export interface Recovery {
 export interface LossCheck {
   /** Resolves to whether a loss is proved. It waits for peers only in the first seconds after the server's start. */
   beforeServing(): Promise<boolean>;
+  /** Undefined if sessions may propose now. Otherwise it settles like `ProposalGate.wait`, after any recovery. */
+  beforeProposing(): Promise<void> | undefined;
   /** Called once a recovery is in the log. */
   recovered(): void;
 }

@@ -13,6 +13,10 @@ export class Suspensions {
     this.#consensus = consensus;
   }
 
+  get isSuspended(): boolean {
+    return this.#current !== null;
+  }
+
   /** Sets the reason of one cause; null if that cause has ended. */
   set(cause: SuspensionCause, why: string | null): void {
     if (why === null) this.#reasons.delete(cause);

@@ -75,7 +75,7 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
   const hooks = behaviour.termHooks({ signer, usage, administer: (request) => admin.run(request, self), ...context });
   const recover = (): Promise<void> => term.recover();
   const losses = logRules.canLoseEntriesUnnoticed
-    ? behaviour.createLossCheck?.({ usage, recover, ...context })
+    ? behaviour.createLossCheck?.({ usage, recover, suspensions: cluster.suspensions, ...context })
     : undefined;
   const term: LeadershipTerm = composeTerm(context, {
     activeClock,

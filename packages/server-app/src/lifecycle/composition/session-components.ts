@@ -1,4 +1,5 @@
 import type { MemberContext } from '../../cluster/replica/context.ts';
+import type { Propose } from '../../cluster/replica/propose.ts';
 import type { BorrowService } from '../../sessions/borrows/borrow-service.ts';
 import type { ActiveClock } from '../../sessions/holds/active-clock.ts';
 import type { EndingAges } from '../../sessions/holds/ending-ages.ts';
@@ -21,6 +22,9 @@ export function composeTerm(
   context: MemberContext,
   { activeClock, endingAges, borrows, rivals, versions, isNew, recovery, losses, hooks, sessionHooks }: TermParts,
 ): LeadershipTerm {
+  const propose: Propose = (command) =>
+    losses?.beforeProposing()?.then(() => context.propose(command)) ?? context.propose(command);
+  const sessionContext = losses === undefined ? context : { ...context, propose };
   const createSessions = (): SessionService =>
     new SessionService({
       activeClock,
@@ -28,7 +32,7 @@ export function composeTerm(
       borrows,
       hooks: sessionHooks,
       withOpeningTime: (denial) => term.withOpeningTime(denial),
-      ...context,
+      ...sessionContext,
     });
   const term = new LeadershipTerm({
     createSessions,

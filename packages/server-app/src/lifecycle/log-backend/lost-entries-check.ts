@@ -1,8 +1,10 @@
 import { errorCode, isLicError, type PeerId } from '@lic/interfaces';
 import { PeriodicTask, sleep } from '@lic/runtime/internal/async';
 import * as z from 'zod';
+import type { Suspensions } from '../../cluster/leadership/suspensions.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { quietRounds } from '../../cluster/replica/quiet-rounds.ts';
+import { ProposalGate } from '../../edge/proposal-gate.ts';
 import type { LossCheck } from '../../sessions/leadership-term.ts';
 import { lacksRecord, type RecordWitnesses } from '../../usage/lacks-record.ts';
 
@@ -13,6 +15,9 @@ const startWaitMsMax = 4_000;
 const positionSchema = z.object({ records: z.int(), hash: z.string(), recoveredAtMs: z.number() });
 type Position = z.infer<typeof positionSchema>;
 
+/** How long grants wait for the usage files, to compare an announced position with them, ms. A disk may hang. */
+const diskWaitMsMax = 4_000;
+
 /** The most positions that a server remembers. Each peer adds one in each term of this server. */
 const positionsMax = 256;
 
@@ -20,6 +25,8 @@ const positionsMax = 256;
 interface Report {
   readonly position: Position;
   verdict: 'unchecked' | 'lost' | 'settled';
+  /** When a fenced server announced the position, monotonic ms. Undefined if it was only an answer to a question. */
+  announcedMs?: number;
 }
 
 export interface LostEntriesCheckParts
@@ -27,12 +34,13 @@ export interface LostEntriesCheckParts
     Pick<ServerContext, 'runtime' | 'logger' | 'timing' | 'peers' | 'calls'> {
   /** Commits a recovery while this server serves sessions. */
   readonly recover: () => Promise<void>;
+  readonly suspensions: Pick<Suspensions, 'isSuspended'>;
 }
 
 /**
  * Finds out that a shared log has lost entries (guarantee M5 Recovery). A restarted server remembers nothing, so it
  * asks its peers how far they have applied the log. Servers apply only committed entries, so a position that the log
- * lacks is proof.
+ * lacks is proof. A server that its engine has fenced announces its position, since a failover waits for no answers.
  */
 export class LostEntriesCheck extends PeriodicTask implements LossCheck {
   readonly #parts: LostEntriesCheckParts;
@@ -43,6 +51,10 @@ export class LostEntriesCheck extends PeriodicTask implements LossCheck {
   /** Until when a grant waits for the peers' first answers and for their comparison with the log, monotonic ms. */
   #waitUntilMs: number;
   #isChecking = false;
+  /** The hash of the position that each peer has been told, or is being told. */
+  readonly #announced = new Map<PeerId, string>();
+  readonly #gate: ProposalGate;
+  #isGateClosed = false;
 
   constructor(parts: LostEntriesCheckParts) {
     super(parts.runtime);
@@ -50,6 +62,14 @@ export class LostEntriesCheck extends PeriodicTask implements LossCheck {
     this.#waitUntilMs = parts.runtime.monotonic() + startWaitMsMax;
     // Other servers' positions are passed on, since those servers may have restarted by now.
     parts.calls.handle('log.positions', () => [this.#ownPosition(), ...this.#open().map(({ position }) => position)]);
+    parts.calls.handle('log.fenced', (params) => {
+      const report = this.#add(positionSchema.parse(params));
+      if (report !== undefined) report.announcedMs ??= parts.runtime.monotonic();
+      this.#guardGrants();
+      return null;
+    });
+    this.#gate = new ProposalGate(() => parts.status.view().term);
+    parts.status.onChange(() => this.#announceIfFenced());
   }
 
   async beforeServing(): Promise<boolean> {
@@ -60,7 +80,13 @@ export class LostEntriesCheck extends PeriodicTask implements LossCheck {
     this.#questions = new Map();
     // An older position is compared in the background, because that needs the disk.
     const { records } = ledger.usage();
-    return this.#findLoss(this.#open().filter(({ position }) => position.records >= records));
+    const isLost = await this.#findLoss(this.#open().filter(({ position }) => position.records >= records));
+    this.#guardGrants();
+    return isLost;
+  }
+
+  beforeProposing(): Promise<void> | undefined {
+    return this.#gate.wait();
   }
 
   recovered(): void {
@@ -70,7 +96,8 @@ export class LostEntriesCheck extends PeriodicTask implements LossCheck {
   protected run(): number {
     const { peers, timing } = this.#parts;
     for (const peer of peers.peers()) if (!this.#questions.has(peer) && peers.isUp(peer)) void this.#ask(peer);
-    if (!this.#isChecking && this.#open().length > 0) void this.#check();
+    this.#announceIfFenced();
+    void this.#check();
     return (this.#isWaiting ? 1 : quietRounds) * timing.roundMs;
   }
 
@@ -79,6 +106,50 @@ export class LostEntriesCheck extends PeriodicTask implements LossCheck {
     if (runtime.monotonic() >= this.#waitUntilMs) return false;
     const isAnswerMissing = peers.peers().some((peer) => this.#questions.get(peer) !== 'answered');
     return isAnswerMissing || this.#open().some(({ verdict }) => verdict === 'unchecked');
+  }
+
+  /** Whether a loss is proved, or a fenced server's position has not been compared with the log yet. */
+  get #isInDoubt(): boolean {
+    const { runtime, ledger } = this.#parts;
+    return this.#open().some(({ position, verdict, announcedMs }) => {
+      if (verdict === 'lost') return true;
+      if (announcedMs === undefined) return false;
+      return position.records >= ledger.usage().records || runtime.monotonic() < announcedMs + diskWaitMsMax;
+    });
+  }
+
+  /** Delays the sessions' proposals while this server leads and its log is in doubt. */
+  #guardGrants(): void {
+    const { runtime, timing, status } = this.#parts;
+    const mustWait = (): boolean => !this.isStopped && this.#isInDoubt && status.view().state === 'in-control';
+    if (this.#isGateClosed || !mustWait()) return;
+    this.#isGateClosed = true;
+    const untilSettled = async (): Promise<void> => {
+      while (mustWait()) {
+        void this.#check();
+        await sleep(runtime, timing.roundMs);
+      }
+    };
+    void this.#gate.closedDuring(untilSettled).then(() => {
+      this.#isGateClosed = false;
+      // Another position may have arrived while the gate opened.
+      this.#guardGrants();
+    });
+  }
+
+  #announceIfFenced(): void {
+    const { status, suspensions, peers, calls } = this.#parts;
+    // A server that has suspended itself may have a wrong state, which proves nothing about the log.
+    if (suspensions.isSuspended || status.consensus?.status().state !== 'fenced') return;
+    const position = this.#ownPosition();
+    for (const peer of peers.peers()) {
+      if (this.#announced.get(peer) === position.hash || !peers.isUp(peer)) continue;
+      this.#announced.set(peer, position.hash);
+      calls.call(peer, 'log.fenced', position, startWaitMsMax).catch((error: unknown) => {
+        // A server that lacks the method has an older version, or is starting and will ask.
+        if (!isLicError(error, 'METHOD_UNKNOWN')) this.#announced.delete(peer);
+      });
+    }
   }
 
   async #ask(peer: PeerId): Promise<void> {
@@ -97,16 +168,20 @@ export class LostEntriesCheck extends PeriodicTask implements LossCheck {
     questions.set(peer, 'answered');
   }
 
-  #add(position: Position): void {
-    if (position.records === 0 || this.#reports.has(position.hash)) return;
-    this.#reports.set(position.hash, { position, verdict: 'unchecked' });
+  /** Returns the position's report, which may be known already. An empty log needs none. */
+  #add(position: Position): Report | undefined {
+    if (position.records === 0) return undefined;
+    const report = this.#reports.get(position.hash) ?? { position, verdict: 'unchecked' };
+    this.#reports.set(position.hash, report);
     const [oldest = position.hash] = this.#reports.keys();
     if (this.#reports.size > positionsMax) this.#reports.delete(oldest);
+    return report;
   }
 
   /** Checks the reports in the background. A leader also recovers on proof that comes after its first grant. */
   async #check(): Promise<void> {
     const { status, logger, recover } = this.#parts;
+    if (this.#isChecking || this.#open().length === 0) return;
     this.#isChecking = true;
     try {
       if ((await this.#findLoss(this.#open())) && status.isServing) await recover();
@@ -122,7 +197,9 @@ export class LostEntriesCheck extends PeriodicTask implements LossCheck {
       const isLost = await lacksRecord(report.position, this.#parts);
       if (isLost === undefined || report.verdict !== 'unchecked') continue;
       report.verdict = isLost ? 'lost' : 'settled';
-      if (isLost) this.#parts.logger.error('the shared log lacks a record that a server has applied', report.position);
+      if (!isLost) continue;
+      this.#parts.logger.error('the shared log lacks a record that a server has applied', report.position);
+      this.#guardGrants();
     }
     return this.#open().some(({ verdict }) => verdict === 'lost');
   }
