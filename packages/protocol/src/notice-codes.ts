@@ -214,6 +214,14 @@ export const noticeCodes = {
     meaning: 'A server has no space for its log, so it neither votes nor acknowledges.',
     advice: 'Make space, but delete nothing in the directory `log`. The server continues automatically.',
   },
+  COMMITS_STALLED: {
+    severity: 'critical',
+    isPublic: true,
+    meaning:
+      'The leader has pending writes, but its consensus engine has committed none for 10 s, so nothing new is granted. The notice ends with the next commit, or when that server stops leading.',
+    advice:
+      "Check that the disks or the service that hold the log accept writes. If they do, restart that server, and report the fault to the consensus engine's author.",
+  },
   LOG_FILES_LOST: {
     severity: 'critical',
     isPublic: true,

@@ -24,6 +24,7 @@ import type { AlertService } from '../../observe/alerts/alert-service.ts';
 import type { DemandWatch } from '../../observe/alerts/demand-watch.ts';
 import type { StatusService } from '../../observe/status/status-service.ts';
 import type { AddressCheck } from '../../observe/watchers/address-check.ts';
+import type { CommitWatch } from '../../observe/watchers/commit-watch.ts';
 import type { DiskWatch } from '../../observe/watchers/disk-watch.ts';
 import type { LogFilesWatch } from '../../observe/watchers/log-files-watch.ts';
 import type { Readiness } from '../../observe/watchers/readiness.ts';
@@ -116,6 +117,7 @@ export interface Member extends MemberContext, MemberClusterComponents {
   readonly admin: AdminService;
   readonly signer: UsageSigner;
   readonly directory: DirectorySync;
+  readonly commits: CommitWatch;
   readonly disk: DiskWatch;
   readonly logFiles: LogFilesWatch;
   readonly slowestDisk: SlowestDisk;

@@ -60,7 +60,7 @@ export function composeServer(parts: ServerParts): ComposedServer {
 /** Creates the components that a server has as a member of its triad. It takes no part before `consensus.start`. */
 export function composeMember(server: ComposedServer, joined: JoinedLog, parts: ServerParts): Member {
   const { behaviour, activeClock, endingAges, localActions, rollbacks, usage, reports, demand } = server;
-  const { consensus, gate, propose } = composeConsensus(server, joined);
+  const { consensus, commits, gate, propose } = composeConsensus(server, joined);
   const isHalted = (): boolean => states.isHalted || rivals.isHalted;
   const context: MemberContext = { consensus, propose, isHalted, ...server.context };
   const { options, logRules, self, clock } = context;
@@ -134,6 +134,7 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
     admin,
     signer,
     directory,
+    commits,
     disk,
     slowestDisk,
     logFiles,

@@ -56,6 +56,8 @@ export function factsOf(server: ComposedServer, supervisor: SupervisorHandle): P
     member?.term,
     member?.states,
     member?.directory,
+    // A slow disk explains stalled commits, and has its own notice.
+    member?.disk.slowForMs === 0 ? member.commits : undefined,
     member?.disk,
     member?.logFiles,
     usage,

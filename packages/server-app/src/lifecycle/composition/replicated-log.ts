@@ -6,6 +6,7 @@ import { createPropose } from '../../cluster/replica/propose.ts';
 import { ProposalGate } from '../../edge/proposal-gate.ts';
 import { timeLeaderChanges } from '../../observe/metrics/leader-change-timer.ts';
 import { meteredConsensus } from '../../observe/metrics/metered-consensus.ts';
+import { CommitWatch } from '../../observe/watchers/commit-watch.ts';
 import type { JoinedLog } from '../log-backend/log-backend.ts';
 import { LostTriadDetector } from '../log-backend/lost-triad-detector.ts';
 import { isRolledBack } from '../log-backend/rolled-back.ts';
@@ -74,9 +75,10 @@ export function composeConsensus(server: ComposedServer, joined: JoinedLog) {
     timing,
     rankOf: (member) => roster.rankOf(member),
   });
-  const metered = meter ? meteredConsensus(consensus, meter, server) : consensus;
+  const commits = new CommitWatch(consensus, server);
+  const metered = meter ? meteredConsensus(commits, meter, server) : commits;
   const gate = new ProposalGate(() => consensus.status().term);
-  return { consensus, gate, propose: createPropose(metered, ledger, () => clock.stampMs(), gate) };
+  return { consensus, commits, gate, propose: createPropose(metered, ledger, () => clock.stampMs(), gate) };
 }
 
 /** Passes the events of consensus on to the components. */

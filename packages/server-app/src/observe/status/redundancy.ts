@@ -66,7 +66,7 @@ function speedOf({ roster, gathered, paths, timing }: TriadFacts): TriadSpeed {
 /** Whether a server is the leader or could take over, and could be connected to again after a restart. */
 function takesPart(server: KnownServer | undefined): boolean {
   if (server === undefined || (server.state !== 'in-control' && server.state !== 'standby')) return false;
-  if (server.noticeDetails?.some(({ code }) => code === 'LOG_FILES_LOST')) return false;
+  if (server.noticeDetails?.some(({ code }) => code === 'LOG_FILES_LOST' || code === 'COMMITS_STALLED')) return false;
   const isDiskSlow = server.noticeDetails?.some(({ code }) => code === 'DISK_SLOW') === true;
   const isConnectable = server.closed.length === 0 && server.refusal === undefined && server.isLockedOut !== true;
   return server.trouble === null && !isDiskSlow && isConnectable;
