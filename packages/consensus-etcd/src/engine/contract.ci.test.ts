@@ -17,10 +17,18 @@ describeEtcd('the contract on etcd', () => {
     { describe, it },
     {
       name: 'etcd',
-      capabilities: { isShared: true, canCutOff: true, canPause: true, canDelay: true },
+      capabilities: {
+        isShared: true,
+        canCutOff: true,
+        canPause: true,
+        canDelay: true,
+        canBreak: true,
+        canRestart: true,
+        canCrash: true,
+      },
       makeWorld() {
         worlds += 1;
-        return etcdWorld(cluster.endpoints, `contract/${worlds}`);
+        return etcdWorld(cluster, `contract/${worlds}`);
       },
     },
   );

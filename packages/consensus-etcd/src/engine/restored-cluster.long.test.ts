@@ -15,7 +15,7 @@ async function restorableWorld(): Promise<ConsensusWorld> {
   const copy = join(directory, 'copy');
   const cluster = await startLocalCluster({ runtime, members: 1, args: ['--data-dir', data] });
   const member = cluster.members[0]!;
-  const world = await etcdWorld(cluster.endpoints, 'restored');
+  const world = await etcdWorld(cluster, 'restored');
   return {
     ...world,
     async backUp() {

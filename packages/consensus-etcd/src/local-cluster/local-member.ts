@@ -7,8 +7,9 @@ import { Exchange } from '../gateway/exchange.ts';
 
 /**
  * Prints the member's process id, and kills it when the pipe from this process closes, even if this process was killed.
+ * Only the member keeps stderr open, so the end of that stream shows that it has exited.
  */
-const keeper = 'etcd "$@" >&2 & echo $!; cat >/dev/null; kill -9 $!; wait $!';
+const keeper = 'etcd "$@" >&2 & echo $!; exec 2>/dev/null; cat >/dev/null; kill -9 $!; wait $!';
 /** How much of the latest output is kept for error messages. */
 const outputCharsMax = 4_000;
 const askMs = 1_000;
@@ -66,6 +67,17 @@ export class LocalMember {
     }
     child.stdin.end();
     await gone;
+  }
+
+  /** SIGTERM: an orderly shutdown, which waits some seconds for open watches. Resolves when the process is gone. */
+  async stop(): Promise<void> {
+    const child = this.#keeper;
+    if (child === undefined) return;
+    if (child.stderr.readableEnded) return this.kill();
+    const gone = once(child.stderr, 'end');
+    process.kill(await this.#running(), 'SIGTERM');
+    await gone;
+    await this.kill();
   }
 
   /** SIGSTOP: the process is paused, and its connections stay open. */

@@ -5,11 +5,13 @@ import { Valve } from '@lic/support/valve';
 import { sleep, until } from '@lic/support/waiting';
 import type { ConsensusServer, ConsensusWorld } from '@lic/testkit';
 import { etcd } from '../etcd.ts';
+import type { LocalCluster } from '../local-cluster/local-cluster.ts';
 import { KillableRuntime } from './killable-runtime.ts';
 import { testLogger, testTiming } from './test-context.ts';
 
 const bounds = { snapshotEntries: 8, inFlightBytesMax: 2 * 1_048_576 };
 const ids = ['a', 'b', 'c'];
+const startMsMax = 60_000;
 
 /** The directions in which a server's network carries data. Blocked data is buffered, as TCP does during an outage. */
 interface Reach {
@@ -28,15 +30,28 @@ async function networkTo(endpoints: readonly string[]) {
     requests[reach.toEtcd ? 'resume' : 'pause']();
     answers[reach.toServer ? 'resume' : 'pause']();
   };
-  const proxyTo = (endpoint: string) =>
+  /** The callers that wait for the connections to break, by the direction whose next chunk breaks them. */
+  const breaks: Record<keyof TcpLink, (() => void)[]> = { requests: [], answers: [] };
+  const forwardOrBreak = (link: TcpLink, direction: keyof TcpLink, chunk: Buffer): void => {
+    const waiting = breaks[direction].splice(0);
+    if (waiting.length === 0) link[direction].send(chunk);
+    else for (const proxy of proxies) proxy.cut();
+    for (const resolve of waiting) resolve();
+  };
+  const proxyTo = (endpoint: string): Promise<TcpProxy> =>
     TcpProxy.to(Number(new URL(endpoint).port), (link) => {
       link.requests.schedule = heldRequests.pass;
+      link.requests.onChunk = (chunk) => forwardOrBreak(link, 'requests', chunk);
+      link.answers.onChunk = (chunk) => forwardOrBreak(link, 'answers', chunk);
       applyReach(link);
     });
   const proxies = await Promise.all(endpoints.map(proxyTo));
   return {
     proxies,
     heldRequests,
+    /** Breaks all connections in place of the next chunk in that direction. */
+    breakAtNext: (direction: keyof TcpLink): Promise<void> =>
+      new Promise((resolve) => void breaks[direction].push(resolve)),
     setReach(next: Reach): void {
       reach = next;
       for (const { links } of proxies) for (const link of links) applyReach(link);
@@ -45,10 +60,17 @@ async function networkTo(endpoints: readonly string[]) {
 }
 
 /** The consensus suite's world for this engine: real time, a real cluster, and a namespace for each test. */
-export async function etcdWorld(endpoints: readonly string[], namespace: string): Promise<ConsensusWorld> {
+export async function etcdWorld({ endpoints, members }: LocalCluster, namespace: string): Promise<ConsensusWorld> {
   const hub = new MemoryPeerHub({ schedule: (deliver) => void setImmediate(deliver) });
   const running = new Map<PeerId, { readonly consensus: Consensus<string>; readonly runtime: KillableRuntime }>();
   const allProxies: TcpProxy[] = [];
+  let isStoreDown = false;
+
+  const startStore = async (): Promise<void> => {
+    isStoreDown = false;
+    for (const member of members) member.start();
+    await Promise.all(members.map((member) => member.healthy(startMsMax)));
+  };
 
   const serverOf = async (id: PeerId): Promise<ConsensusServer> => {
     let network = await networkTo(endpoints);
@@ -94,6 +116,7 @@ export async function etcdWorld(endpoints: readonly string[], namespace: string)
       heal: () => set(open),
       holdRequests: () => network.heldRequests.close('delayed'),
       releaseRequests: () => network.heldRequests.open('delayed'),
+      breakConnection: (when) => network.breakAtNext(when === 'beforeCall' ? 'requests' : 'answers'),
       pause() {
         runtime.pause();
         set({ toEtcd: false, toServer: false });
@@ -113,10 +136,25 @@ export async function etcdWorld(endpoints: readonly string[], namespace: string)
     run: (promise) => promise,
     until: async (condition) => void (await until('the condition of the case', condition)),
     pass: sleep,
+    async stopStore() {
+      isStoreDown = true;
+      // etcd would wait for seconds until its clients have closed their watches.
+      const cutting = setInterval(() => {
+        for (const proxy of allProxies) proxy.cut();
+      }, testTiming.roundMs);
+      await Promise.all(members.map((member) => member.stop())).finally(() => clearInterval(cutting));
+    },
+    async crashStore() {
+      isStoreDown = true;
+      await Promise.all(members.map((member) => member.kill()));
+    },
+    startStore,
     async dispose() {
       for (const { runtime } of running.values()) runtime.resume();
       await Promise.all([...running.values()].map(({ consensus }) => consensus.stop()));
       for (const proxy of allProxies) proxy.close();
+      // The next world uses the same cluster.
+      if (isStoreDown) await startStore();
     },
   };
 }
