@@ -150,3 +150,23 @@ describe('leadership on etcd', () => {
     expect(subject.broadcast({ kind: 'eligible', on: true }).upcoming()).toMatchObject({ afterMs: 500 });
   });
 });
+
+describe('leadership on an etcd that is restored', () => {
+  const rewound = (view: Partial<ElectionView>): ElectionInput => ({
+    kind: 'rewound',
+    view: { ...nothingKnown, ...view },
+  });
+
+  it('releases the restored term, and leads a new one whose number is below that of an undone term', () => {
+    const subject = new Subject().see({ revision: 90, holder: holder('b', 90) }).broadcast({ kind: 'over' });
+    subject.broadcast(rewound({ revision: 10, holder: holder('b', 7) }));
+    expect(subject.upcoming().step).toEqual({ kind: 'release', term: 7 });
+    expect(subject.see({ revision: 12, holder: holder('b', 12) }).core.term).toBe(12);
+  });
+
+  it('does not resume a term that has ended, if the restore has bumped the revision', () => {
+    const subject = new Subject().see({ revision: 7, holder: holder('b', 7) }).see({ revision: 9 });
+    subject.see({ revision: 1_000, holder: holder('b', 7) });
+    expect(subject.upcoming().step).toEqual({ kind: 'release', term: 7 });
+  });
+});

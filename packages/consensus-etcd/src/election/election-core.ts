@@ -20,6 +20,8 @@ export type ElectionStep =
 export type ElectionInput =
   /** A newer state of the election keys in etcd. */
   | { readonly kind: 'view'; readonly view: ElectionView }
+  /** The state of the election keys after a restore of etcd, whose revision has gone back. */
+  | { readonly kind: 'rewound'; readonly view: ElectionView }
   /** A heartbeat from the leader of `term`. */
   | { readonly kind: 'heartbeat'; readonly term: number }
   /** The last link to a peer closed, or a new one opened. */
@@ -71,7 +73,7 @@ export class ElectionCore {
   #isElectable = true;
   #position = 0;
   #logIndex = 0;
-  /** The latest term from which this server has stepped down. */
+  /** This server leads no term up to this one: it has stepped down, or the term began before a restore. */
   #overTerm = 0;
   /** Since when there has been no leader while this server could campaign. */
   #leaderlessSince = 0;
@@ -102,6 +104,12 @@ export class ElectionCore {
     switch (input.kind) {
       case 'view':
         if (input.view.revision >= this.view.revision) this.#see(input.view, now);
+        return;
+      case 'rewound':
+        this.#see(input.view, now);
+        // The restored key may name a term that has ended. Later terms may have the numbers of undone ones.
+        this.#overTerm = input.view.revision;
+        this.#asked = null;
         return;
       case 'heartbeat':
         if (input.term === this.view.holder?.term) this.#lastHeartbeatAt = now;
@@ -170,6 +178,8 @@ export class ElectionCore {
 
   #see(view: ElectionView, now: number): void {
     const before = this.view.holder;
+    // A restore can bring back the key of a term that has ended.
+    if (view.holder?.term !== before?.term) this.#overTerm = Math.max(this.#overTerm, this.term);
     this.view = view;
     const { holder } = view;
     if (holder === null) {

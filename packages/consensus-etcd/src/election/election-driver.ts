@@ -26,7 +26,7 @@ export interface ElectionDriverParts {
   /** A transaction has read the election keys. */
   onView(view: ElectionView): void;
   /** An input may have changed the leader. */
-  onStep(): void;
+  onStep(input: ElectionInput): void;
   /** etcd refused a transaction. */
   onRefused(why: string): void;
 }
@@ -56,7 +56,7 @@ export class ElectionDriver {
   step(input: ElectionInput): void {
     if (this.#stopping.signal.aborted) return;
     this.#core.step(input, this.#parts.runtime.monotonic());
-    this.#parts.onStep();
+    this.#parts.onStep(input);
     this.#act();
   }
 

@@ -13,6 +13,7 @@ import {
 } from '@lic/interfaces';
 import { Applier, type Engine, type EngineEvents } from '@lic/replication';
 import { sleep } from '@lic/runtime/internal/async';
+import type { ElectionInput } from '../election/election-core.ts';
 import { ElectionDriver } from '../election/election-driver.ts';
 import { Heartbeats } from '../election/heartbeats.ts';
 import { Lease } from '../election/lease.ts';
@@ -112,6 +113,10 @@ export class EtcdEngine<Result> implements Engine {
         this.#election.step({ kind: 'view', view });
         events.onChange();
       },
+      onRewound: (view) => {
+        this.#election.step({ kind: 'rewound', view });
+        events.onChange();
+      },
       onBatch: (batch) => this.#onBatch(batch),
       onSnapshot: (record, revision) => this.#restore(record, revision),
       onCurrent: (isCurrent) => {
@@ -129,7 +134,7 @@ export class EtcdEngine<Result> implements Engine {
       config: { self: self.id, life, timing, challengeMs: limits.challengeMs },
       lease: () => this.#lease.id,
       onView: (view) => this.#feed.see(view),
-      onStep: () => this.#trackLeadership(),
+      onStep: (input) => this.#trackLeadership(input),
       onRefused: (why) => this.#onRefused(why),
     });
     this.#lease = new Lease({
@@ -339,13 +344,11 @@ export class EtcdEngine<Result> implements Engine {
   }
 
   /** Begins or ends a term of this server. */
-  #trackLeadership(): void {
+  #trackLeadership(cause: ElectionInput): void {
     if (this.#stopping.signal.aborted) return;
     const { term } = this.#election;
     if (term === (this.#writer?.term ?? 0)) return;
-    this.#endTerm(
-      this.trouble ?? (this.#lease.id === null ? 'its lease on etcd has run out' : 'another server took it'),
-    );
+    this.#endTerm(this.trouble ?? this.#whyTermEnds(cause));
     if (term === 0) return;
     const { runtime, logger, timing } = this.#context;
     this.#writer = new TermWriter({
@@ -367,6 +370,11 @@ export class EtcdEngine<Result> implements Engine {
         this.#election.step({ kind: 'over' });
       },
     });
+  }
+
+  #whyTermEnds(cause: ElectionInput): string {
+    if (cause.kind === 'rewound') return 'etcd was restored from a backup';
+    return this.#lease.id === null ? 'its lease on etcd has run out' : 'another server took it';
   }
 
   #endTerm(why: string): void {

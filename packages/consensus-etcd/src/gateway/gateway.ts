@@ -24,6 +24,10 @@ export interface CallOptions {
   readonly attemptMs?: number;
 }
 
+interface RawAnswer {
+  readonly header?: { readonly cluster_id?: string };
+}
+
 /**
  * Sends requests to an etcd cluster through its JSON gateway.
  *
@@ -170,8 +174,9 @@ export class Gateway {
 
   /** Endpoints of two clusters in one list would make two logs. */
   #checkCluster(value: unknown): void {
-    const { header } = value as { header?: { cluster_id?: string } };
-    const id = header?.cluster_id;
+    // The answer to a keep-alive is one message of a stream, which the gateway wraps in `result`.
+    const { header, result } = value as RawAnswer & { readonly result?: RawAnswer };
+    const id = (header ?? result?.header)?.cluster_id;
     if (id === undefined) return;
     this.#clusterId ??= id;
     if (this.#clusterId !== id)

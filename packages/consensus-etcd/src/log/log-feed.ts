@@ -2,7 +2,17 @@ import { errorMessage, isLicError, type LogEntry, type Logger, type Runtime } fr
 import { sleep } from '@lic/runtime/internal/async';
 import { type ElectionView, nothingKnown, viewOf, viewWith, viewWithout } from '../election/election-view.ts';
 import type { Gateway } from '../gateway/gateway.ts';
-import { type Compare, createdAt, exists, type KeyValue, read, transact } from '../gateway/transaction.ts';
+import {
+  type Compare,
+  createdAt,
+  exists,
+  type KeyValue,
+  type Operation,
+  type Outcome,
+  read,
+  remove,
+  transact,
+} from '../gateway/transaction.ts';
 import { type KeyEvent, watch } from '../gateway/watch.ts';
 import { firstIndexIn, type Keys } from '../keys.ts';
 import { decodeBatch } from './batch.ts';
@@ -13,10 +23,6 @@ const pageBytes = { min: 1024 * 1024, max: 4 * 1024 * 1024 };
 const pageBatches = { first: 64, max: 1024 };
 /** Pause after a failure. Milliseconds. */
 const retryMs = 50;
-/**
- * etcd 3.4 may return an old state after a member was paused. This many in a row mean that the cluster itself is older.
- */
-const staleReadsMax = 100;
 
 export interface LogFeedParts {
   readonly gateway: Gateway;
@@ -24,6 +30,8 @@ export interface LogFeedParts {
   readonly runtime: Runtime;
   readonly logger: Logger;
   onView(view: ElectionView): void;
+  /** The cluster was restored from a backup, so its revision has gone back. `view` replaces all earlier ones. */
+  onRewound(view: ElectionView): void;
   /** The next entries of the log, which were appended together: none is left out, none comes twice. */
   onBatch(entries: readonly LogEntry[]): void;
   /**
@@ -47,6 +55,8 @@ interface Predecessor {
 export class LogFeed {
   readonly #parts: LogFeedParts;
   readonly #stopping = new AbortController();
+  /** Ends the current watch. */
+  #watching = new AbortController();
   #view: ElectionView = nothingKnown;
   #last: Predecessor | null = null;
   #pageBatches: number = pageBatches.first;
@@ -55,7 +65,10 @@ export class LogFeed {
   #revision = 0;
   /** The cluster's revision at the last {@link LogFeed.compare}. */
   #expected = 0;
-  #staleReads = 0;
+  /** The highest revision that the cluster is known to have reached. */
+  #highest = 0;
+  /** The value of `#highest` at the last {@link LogFeed.compare}. */
+  #highestCompared = 0;
   #isRefused = false;
   /** The first index that is not known. */
   next = 1;
@@ -72,6 +85,7 @@ export class LogFeed {
 
   stop(): void {
     this.#stopping.abort();
+    this.#watching.abort();
   }
 
   /** The conditions for appending the next batch: it follows the last known one, and no other server was faster. */
@@ -90,6 +104,7 @@ export class LogFeed {
     if (first?.index !== this.next || this.#isRefused) return;
     this.next += entries.length;
     this.#last = { first: first.index, created };
+    this.#highest = Math.max(this.#highest, created);
     this.lastTerm = first.term;
     this.#parts.onBatch(entries);
   }
@@ -98,6 +113,7 @@ export class LogFeed {
   see(view: ElectionView): void {
     if (view.revision < this.#view.revision) return;
     this.#view = view;
+    this.#highest = Math.max(this.#highest, view.revision);
     this.#parts.onView(view);
   }
 
@@ -110,13 +126,15 @@ export class LogFeed {
   }
 
   /**
-   * Detects a silent watch: if it has not reached the cluster's `revision` until the next call, everything is read
-   * again.
+   * Detects a silent watch: if it has not reached the cluster's `revision` until the next call, or if that revision has
+   * gone back, everything is read again.
    */
   compare(revision: number): void {
     const isBehind = this.#expected > this.#revision;
+    const isAhead = revision < this.#highestCompared;
     this.#expected = revision;
-    if (isBehind) this.refresh().catch(() => {});
+    this.#highestCompared = this.#highest;
+    if (isBehind || isAhead) this.refresh().catch(() => {});
   }
 
   async #run(): Promise<void> {
@@ -125,11 +143,13 @@ export class LogFeed {
     while (!signal.aborted && !this.#isRefused) {
       try {
         const from = (await this.refresh()) + 1;
+        if (signal.aborted) return;
+        this.#watching = new AbortController();
         const why = await watch(gateway, {
           range: keys.watched,
           from,
           runtime,
-          signal,
+          signal: this.#watching.signal,
           onEvents: (events) => this.#take(events),
         });
         if (!signal.aborted) logger.debug('the watch on etcd has ended and is started again', { why });
@@ -145,7 +165,7 @@ export class LogFeed {
 
   /** Reads the election keys and the whole log. Returns the revision up to which everything is known. */
   async #sync(): Promise<number> {
-    const { gateway, keys, onCurrent, onSnapshot } = this.#parts;
+    const { keys, onCurrent, onSnapshot } = this.#parts;
     for (;;) {
       const { next } = this;
       const last = this.#last;
@@ -155,10 +175,7 @@ export class LogFeed {
         read(keys.batch(last?.first ?? 0), { keysOnly: true }),
         read(keys.batch(next), { end: keys.log.end, limit: this.#pageBatches }),
       ];
-      const outcome = await transact(gateway, { compare: [], success }, { signal: this.#stopping.signal });
-      this.#staleReads = outcome.revision < (last?.created ?? 0) ? this.#staleReads + 1 : 0;
-      if (this.#staleReads > 0 && this.#staleReads < staleReadsMax)
-        throw new Error('a member has returned an old state');
+      const { outcome, isRewound } = await this.#readCurrent(success);
       const [, snapshots, before, page] = outcome.reads;
       const found = page?.found ?? [];
       const record = snapshots?.found[0] && snapshotRecordIn(snapshots.found[0].value);
@@ -173,13 +190,14 @@ export class LogFeed {
         this.#last = { first: record.batch, created: 0 };
         continue;
       }
-      if (isGone || isGap) {
+      const isLost = isGone || isGap;
+      if (isLost)
         this.#refuse(
           `The log in etcd is not the one that this server has followed up to entry ${next - 1}: an older copy of the cluster may have been ` +
             'restored, or keys of its namespace deleted. The triad then needs one `lic recover`.',
         );
-        return outcome.revision;
-      }
+      if (isRewound) this.#rewind(viewOf(keys, outcome));
+      if (isLost) return outcome.revision;
       for (const each of found) this.accept(decodeBatch(firstIndexIn(each.key), each.value), each.created);
       this.#adaptPage(found);
       this.see(viewOf(keys, outcome));
@@ -188,6 +206,34 @@ export class LogFeed {
       onCurrent(true);
       return outcome.revision;
     }
+  }
+
+  /** Also finds out whether the cluster's revision is below one that it had reached before this call. */
+  async #readCurrent(reads: readonly Operation[]): Promise<{ readonly outcome: Outcome; readonly isRewound: boolean }> {
+    const { gateway, keys } = this.#parts;
+    const { signal } = this.#stopping;
+    const reached = this.#highest;
+    const first = await transact(gateway, { compare: [], success: reads }, { signal });
+    if (first.revision >= reached) return { outcome: first, isRewound: false };
+    // A member of etcd 3.4 may answer a read with an old state after it was paused. A transaction with a write goes
+    // through etcd's log, even if the write is in the branch that never runs.
+    const failure = [remove(keys.batch(0))];
+    const outcome = await transact(gateway, { compare: [], success: reads, failure }, { signal });
+    return { outcome, isRewound: outcome.revision < reached };
+  }
+
+  /** Forgets the revisions that a restore has undone. The cluster will use their numbers again. */
+  #rewind(view: ElectionView): void {
+    const { logger, onRewound } = this.#parts;
+    logger.warn('the revision of etcd has gone back, as after a restore', { from: this.#highest, to: view.revision });
+    this.#view = view;
+    this.#revision = 0;
+    this.#expected = 0;
+    this.#highest = view.revision;
+    this.#highestCompared = 0;
+    // A watch from a future revision would silently skip all changes before it.
+    this.#watching.abort();
+    onRewound(view);
   }
 
   #take(events: readonly KeyEvent[]): void {
@@ -206,6 +252,7 @@ export class LogFeed {
       }
     }
     this.#revision = Math.max(this.#revision, events.at(-1)?.modified ?? 0);
+    this.#highest = Math.max(this.#highest, this.#revision);
     if (view !== this.#view) this.see(view);
   }
 
