@@ -25,8 +25,11 @@ const longTestsOnNewestNode = [
   '--testNamePattern=checkouts: (pipelined|uploads|ws|all kinds)',
 ];
 
-/** Tests that depend on etcd's version: its error format and its permissions. */
-const testsOnNewerEtcd = ['packages/consensus-etcd/src/gateway'];
+/** Tests that depend on etcd's version: its error format, its permissions and its restores. */
+const testsOnNewerEtcd = [
+  'packages/consensus-etcd/src/gateway',
+  'packages/consensus-etcd/src/engine/restored-cluster.ci.test.ts',
+];
 
 /** Tests of commands on real servers. CI runs them on the newest Node, and the long run also on the machine's. */
 const commandTests = [
@@ -95,7 +98,7 @@ export const ciRun = {
     integrations: (env) => runVitest(['--tags-filter=!long'], { env }),
     'newer-etcd': (env) =>
       runAgain('etcd 3.5', missingNewerEtcd(), [
-        testsOnNewerEtcd,
+        [...testsOnNewerEtcd, '--tags-filter=!long'],
         { env: { ...env, PATH: pathWith(join(newerEtcd.prefix, 'usr/bin')) } },
       ]),
   },

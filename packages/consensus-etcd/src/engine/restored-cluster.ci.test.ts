@@ -14,6 +14,7 @@ import { keysOf } from '../keys.ts';
 import { type LocalCluster, startLocalCluster } from '../local-cluster/local-cluster.ts';
 import { settingsOf } from '../options.ts';
 import { describeEtcd } from '../testing/describe-etcd.ts';
+import { startEtcdProxy } from '../testing/etcd-proxy.ts';
 import { patientTiming } from '../testing/test-context.ts';
 import { TestServers } from '../testing/test-servers.ts';
 
@@ -21,6 +22,8 @@ const run = promisify(execFile);
 /** More revisions than the elections of a test use up. */
 const revisionsLost = 100;
 const clusterToken = 'original';
+/** Since etcd 3.5, this program restores backups. */
+const hasEtcdutl = spawnSync('etcdutl', ['version']).status === 0;
 
 describeEtcd('an etcd that is restored from a backup with the whole log', () => {
   let directory: string;
@@ -37,30 +40,25 @@ describeEtcd('an etcd that is restored from a backup with the whole log', () => 
     };
   });
 
-  /** Saves a backup. The returned function restores it, under the given cluster token. */
-  async function backUp(): Promise<(token: string) => Promise<void>> {
+  /** Saves a backup. The returned function restores it. Its options override those that keep the cluster's id. */
+  async function backUp(): Promise<(...options: string[]) => Promise<void>> {
     const member = cluster.members[0]!;
-    const etcdctl = (...args: string[]) =>
-      run('etcdctl', ['--endpoints', member.endpoint, ...args], { cwd: directory });
+    const inDirectory = { cwd: directory };
+    const etcdctl = (...args: string[]) => run('etcdctl', ['--endpoints', member.endpoint, ...args], inDirectory);
     const { stdout } = await etcdctl('member', 'list');
     const [, , name, peerUrl] = stdout.split(', ');
+    const sameCluster = [
+      `--name=${name}`,
+      `--initial-cluster=${name}=${peerUrl}`,
+      `--initial-advertise-peer-urls=${peerUrl}`,
+      `--initial-cluster-token=${clusterToken}`,
+    ];
     await etcdctl('snapshot', 'save', 'backup.db');
-    return async (token) => {
+    return async (...options) => {
       await member.kill();
       await rm(join(directory, 'data'), { recursive: true });
-      const membership = [
-        `--name=${name}`,
-        `--initial-cluster=${name}=${peerUrl}`,
-        `--initial-advertise-peer-urls=${peerUrl}`,
-      ];
-      await etcdctl(
-        'snapshot',
-        'restore',
-        'backup.db',
-        '--data-dir=data',
-        `--initial-cluster-token=${token}`,
-        ...membership,
-      );
+      const args = ['snapshot', 'restore', 'backup.db', '--data-dir=data', ...sameCluster, ...options];
+      await run(hasEtcdutl ? 'etcdutl' : 'etcdctl', args, inDirectory);
       member.start();
       await member.healthy(60_000);
     };
@@ -75,12 +73,10 @@ describeEtcd('an etcd that is restored from a backup with the whole log', () => 
     gateway.close();
   }
 
-  it('elects leaders and commits again, although its revision has gone back', async () => {
+  /** Restores the cluster under running servers, and stops their leader. Returns how far the term has risen. */
+  async function commitAfterRestore(endpoints: readonly string[], ...options: string[]): Promise<number> {
     // An election after the backup would add an entry that the restore loses.
-    await using servers = new TestServers(
-      { endpoints: cluster.endpoints, limits: { leaseSeconds: 60 } },
-      patientTiming,
-    );
+    await using servers = new TestServers({ endpoints, limits: { leaseSeconds: 60 } }, patientTiming);
     await servers.start('a', 'b', 'c');
     await servers.propose('before');
     await servers.agreeOn('before');
@@ -88,24 +84,40 @@ describeEtcd('an etcd that is restored from a backup with the whole log', () => 
     await raiseRevision();
     const first = await servers.decided();
     const { term } = first.consensus.status();
-    await restore(clusterToken);
+    await restore(...options);
 
-    // Ignoring the lower revisions left each server with the leader that it had seen last.
     await servers.stop(first);
-    const next = await servers.decided();
-    expect(next.consensus.status().term).toBeGreaterThan(term);
-    expect(next.consensus.status().term).toBeLessThan(term + revisionsLost);
     await servers.propose('after');
     await servers.agreeOn('after');
+    const next = await servers.decided();
     expect(next.machine.list).toEqual(['before', 'after']);
+    expect(next.consensus.status().term).toBeGreaterThan(term);
+    return next.consensus.status().term - term;
+  }
+
+  // The servers ignored all lower revisions, and so never saw another leader.
+  it('elects a leader and commits again, although its revision has gone back', async () => {
+    expect(await commitAfterRestore(cluster.endpoints)).toBeLessThan(revisionsLost);
   });
+
+  it('does so behind a proxy that keeps the old watches open', { tags: ['long'] }, async () => {
+    await using proxy = await startEtcdProxy(cluster.endpoints[0]!);
+    expect(await commitAfterRestore([proxy.endpoint])).toBeLessThan(revisionsLost);
+  });
+
+  // CI runs this file again on etcd 3.5.
+  if (hasEtcdutl)
+    it('uses no term again with --bump-revision', async () => {
+      const options = ['--bump-revision=1000000000', '--mark-compacted'];
+      expect(await commitAfterRestore(cluster.endpoints, ...options)).toBeGreaterThan(revisionsLost);
+    });
 
   it('isolates the servers with a reason if the cluster has a new id', async () => {
     await using servers = new TestServers({ endpoints: cluster.endpoints, limits: { leaseSeconds: 2 } });
     await servers.start('a');
     const { consensus } = await servers.decided();
     const restore = await backUp();
-    await restore('another');
+    await restore('--initial-cluster-token=another');
 
     // Keep-alives of the restored lease counted as contact, although all other requests failed.
     await until('the server has stepped down', () => consensus.status().state === 'isolated');

@@ -37,6 +37,7 @@ describeEtcd('a writer whose term is over', () => {
       logger: silentLogger,
       onView: () => {},
       onBatch: () => {},
+      onRewound: () => {},
       onSnapshot: () => Promise.reject(new Error('there is none')),
       onCurrent: (is) => {
         isCurrent = is;
@@ -92,6 +93,7 @@ describeEtcd('a writer whose term is over', () => {
       ...quiet,
       onView: () => {},
       onBatch: () => {},
+      onRewound: () => {},
       onSnapshot: () => Promise.reject(new Error('there is none')),
       onCurrent: () => {},
     });
