@@ -42,7 +42,7 @@ async function commit(consensus: Consensus<string>, text: string): Promise<strin
 
 describePostgres('the engine', (cluster) => {
   it('says why it is isolated while the database is down, and continues after its restart', async () => {
-    await using world = await postgresWorld(await cluster().createDatabase());
+    await using world = await postgresWorld(await cluster().createDatabase(), cluster().primary);
     const consensus = await start(world.servers[0]!);
     await commit(consensus, 'before');
     await cluster().primary.kill();
@@ -55,18 +55,19 @@ describePostgres('the engine', (cluster) => {
   });
 
   it('commits a command once if the connection breaks before the answer', async () => {
-    await using world = await postgresWorld(await cluster().createDatabase());
+    await using world = await postgresWorld(await cluster().createDatabase(), cluster().primary);
     const server = world.servers[0]!;
     const consensus = await start(server);
     await commit(consensus, 'first');
-    server.breakAtNextAnswer();
+    const broken = server.breakConnection('afterCall');
     expect(await commit(consensus, 'second')).toBe('first,second');
+    await broken;
     await server.kill();
     expect(await commit(await start(server), 'third')).toBe('first,second,third');
   });
 
   it.each([0, 3, 30])('is fenced by a restored log that has grown by %i commands since', async (count) => {
-    await using world = await postgresWorld(await cluster().createDatabase());
+    await using world = await postgresWorld(await cluster().createDatabase(), cluster().primary);
     const server = world.servers[0]!;
     const witness = await start(server);
     await commit(witness, 'kept');

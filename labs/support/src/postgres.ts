@@ -75,7 +75,7 @@ export class PostgresServer {
     execFileSync(join(this.programs, 'psql'), [...this.#login, '-X', '-c', text], this.#options);
   }
 
-  /** Starts the server, also after {@link kill}. */
+  /** Starts the server, also after {@link stop} or {@link kill}. */
   async start(): Promise<void> {
     // At SIGQUIT the server also ends its backends, and frees its shared memory.
     const server = [join(this.programs, 'postgres'), '-D', this.path, '-p', String(this.port)];
@@ -95,6 +95,14 @@ export class PostgresServer {
   /** Continues after {@link freeze}. */
   thaw(): void {
     this.#signal('SIGCONT');
+  }
+
+  /** Shuts the server down in an orderly way, without waiting for its clients. */
+  async stop(): Promise<void> {
+    const child = this.#child;
+    child?.kill('SIGINT');
+    if (child !== undefined) await exitCodeOf(child);
+    this.#child = undefined;
   }
 
   /** Kills all of the server's processes at once. */

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { type Consensus, type PeerId, type Runtime, sharedIncarnation, silentLogger } from '@lic/interfaces';
 import { MemoryPeerHub } from '@lic/replication';
 import { runtime } from '@lic/runtime';
+import type { PostgresServer } from '@lic/support/postgres';
 import { TcpProxy } from '@lic/support/tcp-proxy';
 import { Valve } from '@lic/support/valve';
 import { sleep, until } from '@lic/support/waiting';
@@ -15,6 +16,8 @@ const timing = { roundMs: 50, electionTimeoutMinMs: 1_000, electionTimeoutMaxMs:
 const limits = { snapshotEntries: 8, inFlightBytesMax: 2 * 1024 * 1024 };
 const tables = ['lic_triad', 'lic_lease', 'lic_log', 'lic_snapshot'];
 
+type BreakMoment = 'beforeCall' | 'afterCall';
+
 export interface PostgresWorld extends ConsensusWorld, AsyncDisposable {
   readonly servers: readonly TestServer[];
   backUp(): Promise<() => Promise<void>>;
@@ -24,15 +27,14 @@ interface TestServer extends ConsensusServer {
   readonly proxy: TcpProxy;
   /** Held requests reach the database later, even if the server has given up on them. */
   readonly requests: Valve;
-  /** Lets the next request take effect, and breaks all connections instead of passing the answer on. */
-  breakAtNextAnswer(): void;
+  breakConnection(when: BreakMoment): Promise<void>;
 }
 
-/** The consensus suite's world: three engines on real time, and a new schema in the database. */
-export async function postgresWorld(databaseUrl: string): Promise<PostgresWorld> {
+/** The consensus suite's world: three engines on real time, and a new schema in a database whose server nothing else uses. */
+export async function postgresWorld(databaseUrl: string, store: PostgresServer): Promise<PostgresWorld> {
   const schema = newName();
   const url = `${databaseUrl}?search_path=${schema}`;
-  const sql = postgres(url, { max: 1, onnotice: false });
+  const sql = postgres(url, { max: 1, onnotice: false, connection: { synchronous_commit: 'on' } });
   const execute = async (statements: readonly string[]) => void (await sql.unsafe(statements.join(';')).simple());
   const copyOf = async (from: string): Promise<string> => {
     const to = newName();
@@ -58,6 +60,8 @@ export async function postgresWorld(databaseUrl: string): Promise<PostgresWorld>
     // The engine also keeps `snapshotEntries` entries before its snapshot.
     snapshotEntries: 2 * limits.snapshotEntries,
     inFlightBytesMax: limits.inFlightBytesMax,
+    // Nothing expires in the database, so the engine's longest limit is the 15 s of a statement.
+    longOutageMs: 16_000,
     run: (promise) => promise,
     until: async (condition) => void (await until('the condition of the case', condition)),
     pass: sleep,
@@ -71,6 +75,9 @@ export async function postgresWorld(databaseUrl: string): Promise<PostgresWorld>
         ]);
       };
     },
+    stopStore: () => store.stop(),
+    crashStore: () => store.kill(),
+    startStore: () => store.start(),
     dispose,
     [Symbol.asyncDispose]: dispose,
   };
@@ -81,16 +88,18 @@ async function testServer(id: PeerId, hub: MemoryPeerHub, databaseUrl: string): 
   const requests = new Valve();
   const answers = new Valve();
   const timers = new Valve();
-  let breaksAtAnswer = false;
+  const breaks: Record<BreakMoment, (() => void)[]> = { beforeCall: [], afterCall: [] };
+  const breaksAt = (when: BreakMoment): boolean => {
+    const waiting = breaks[when].splice(0);
+    for (const resolve of waiting) resolve();
+    return waiting.length > 0;
+  };
   const url = new URL(databaseUrl);
   const proxy = await TcpProxy.to(Number(url.port), (link) => {
     link.requests.schedule = requests.pass;
     link.answers.schedule = answers.pass;
-    link.answers.onChunk = (chunk) => {
-      if (breaksAtAnswer) proxy.cut();
-      else link.answers.send(chunk);
-      breaksAtAnswer = false;
-    };
+    link.requests.onChunk = (chunk) => (breaksAt('beforeCall') ? proxy.cut() : link.requests.send(chunk));
+    link.answers.onChunk = (chunk) => (breaksAt('afterCall') ? proxy.cut() : link.answers.send(chunk));
   });
   url.port = String(proxy.port);
   const engine = postgresEngine({ url: url.href, ...limits });
@@ -103,9 +112,7 @@ async function testServer(id: PeerId, hub: MemoryPeerHub, databaseUrl: string): 
     id,
     proxy,
     requests,
-    breakAtNextAnswer() {
-      breaksAtAnswer = true;
-    },
+    breakConnection: (when) => new Promise((resolve) => breaks[when].push(resolve)),
     async boot() {
       consensus = engine.create<string>({
         runtime: runtimeBehind(timers),
