@@ -18,7 +18,13 @@ async function startCluster(): Promise<PostgresCluster> {
 async function makeWorld(): Promise<ConsensusWorld> {
   const cluster = idleClusters.pop() ?? (await startCluster());
   const world = await postgresWorld(cluster.url('triads'), cluster.primary);
-  return { ...world, dispose: () => world[Symbol.asyncDispose]().then(() => void idleClusters.push(cluster)) };
+  return {
+    ...world,
+    async dispose() {
+      await world[Symbol.asyncDispose]();
+      idleClusters.push(cluster);
+    },
+  };
 }
 
 describe.skipIf(whyNoPostgres !== undefined)(`the contract on PostgreSQL (${whyNoPostgres ?? 'real servers'})`, () => {

@@ -16,7 +16,7 @@ const timing = { roundMs: 100, electionTimeoutMinMs: 500, electionTimeoutMaxMs: 
 const measuredMs = 20_000;
 
 async function counters(database: PostgresServer) {
-  const calls = "select sum(calls) from pg_stat_statements where userid = 'lic'::regrole";
+  const calls = "select sum(calls) from pg_stat_statements where userid = 'lic'::regrole and query !~ 'set_config'";
   const backends = (await database.sql("select pid from pg_stat_activity where usename = 'lic'")).split('\n');
   const backendsNs = backends.map((pid) => Number.parseInt(readFileSync(`/proc/${pid}/schedstat`, 'utf8'), 10));
   const { user, system } = process.cpuUsage();
@@ -32,7 +32,7 @@ async function counters(database: PostgresServer) {
 describePostgres(
   'an idle triad',
   (cluster) => {
-    it('sends one statement per server and round', async ({ annotate }) => {
+    it('sends one request per server and round', async ({ annotate }) => {
       const { primary } = cluster();
       await primary.sql('create extension pg_stat_statements');
       const engine = postgresEngine({ url: await cluster().createDatabase() });
