@@ -29,6 +29,7 @@ const quotes = [
   'permission denied',
   'invalid user ID or password',
   'user name is empty',
+  'belongs to another cluster',
   'If this network needs a proxy, name it in HTTPS_PROXY.',
   'HTTPS_PROXY is ignored',
   "A proxy that inspects TLS can't carry hosted seats",
