@@ -9,7 +9,8 @@ describeEtcd('the contract on etcd', () => {
   let cluster: LocalCluster;
   let worlds = 0;
   beforeAll(async () => {
-    cluster = await startLocalCluster({ runtime, members: 1 });
+    // A single member can't lose an election, and a short timeout speeds up its restarts.
+    cluster = await startLocalCluster({ runtime, members: 1, heartbeatMs: 20, electionMs: 100 });
   });
   afterAll(() => cluster.stop());
 

@@ -11,6 +11,7 @@ import { testLogger, testTiming } from './test-context.ts';
 
 const bounds = { snapshotEntries: 8, inFlightBytesMax: 2 * 1_048_576 };
 const ids = ['a', 'b', 'c'];
+const leaseSeconds = 2;
 const startMsMax = 60_000;
 
 /** The directions in which a server's network carries data. Blocked data is buffered, as TCP does during an outage. */
@@ -78,7 +79,7 @@ export async function etcdWorld({ endpoints, members }: LocalCluster, namespace:
     const options = () => ({
       endpoints: network.proxies.map(({ port }) => `http://127.0.0.1:${port}`),
       namespace,
-      limits: { ...bounds, keepEntries: 0, leaseSeconds: 2 },
+      limits: { ...bounds, keepEntries: 0, leaseSeconds },
     });
     allProxies.push(...network.proxies);
     const set = (state: Reach) => {
@@ -133,6 +134,8 @@ export async function etcdWorld({ endpoints, members }: LocalCluster, namespace:
     servers: await Promise.all(ids.map(serverOf)),
     timing: testTiming,
     ...bounds,
+    // Only leases expire in this engine.
+    longOutageMs: 2 * leaseSeconds * 1_000,
     run: (promise) => promise,
     until: async (condition) => void (await until('the condition of the case', condition)),
     pass: sleep,
