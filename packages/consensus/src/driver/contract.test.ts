@@ -6,7 +6,7 @@ testConsensus(
   { describe, it },
   {
     name: 'Raft',
-    capabilities: { isShared: false, canCutOff: true, canPause: true, canDelay: true },
+    capabilities: { isShared: false, canCutOff: true, canPause: true, canDelay: true, canBreak: true },
     makeWorld: () => Promise.resolve(raftWorld('contract')),
   },
 );

@@ -37,6 +37,7 @@ export function raftWorld(seed: string): ConsensusWorld {
         },
         holdRequests: () => hub.hold(id),
         releaseRequests: () => hub.release(id),
+        breakConnection: (when) => hub.resetAtNextFrame(id, when === 'beforeCall' ? 'outgoing' : 'incoming'),
         pause: () => server.runtime.pause(),
         resume: () => server.runtime.resume(),
       };

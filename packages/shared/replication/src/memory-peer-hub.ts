@@ -13,6 +13,12 @@ interface Server {
   readonly lost: ((peer: PeerId) => void)[];
 }
 
+interface PendingReset {
+  readonly peer: PeerId;
+  readonly direction: 'outgoing' | 'incoming';
+  readonly resolve: () => void;
+}
+
 /** Peer networks in one process, whose links open, close and drop frames on request. For tests and benchmarks. */
 export class MemoryPeerHub {
   readonly #schedule: (deliver: () => void, to: PeerId) => void;
@@ -23,6 +29,8 @@ export class MemoryPeerHub {
   readonly #closed = new Set<string>();
   /** For each server whose frames are held back, the functions that send them. */
   readonly #held = new Map<PeerId, (() => void)[]>();
+  /** The pending calls of `resetAtNextFrame`. */
+  #resets: readonly PendingReset[] = [];
   #links: MemoryLink[] = [];
   #boots = 0;
 
@@ -94,6 +102,13 @@ export class MemoryPeerHub {
     this.#held.delete(from);
   }
 
+  /** Resets the links of `peer` in place of its next frame in `direction`, and opens new ones. Resolves after that. */
+  resetAtNextFrame(peer: PeerId, direction: 'outgoing' | 'incoming'): Promise<void> {
+    return new Promise((resolve) => {
+      this.#resets = [...this.#resets, { peer, direction, resolve }];
+    });
+  }
+
   /** Delivers a frame to `to` as if `from` had sent it. */
   inject(from: PeerId, to: PeerId, frame: Uint8Array): void {
     this.#links.find((each) => each.self === from && each.peer === to)?.send(frame);
@@ -113,7 +128,7 @@ export class MemoryPeerHub {
     const bootId = String(this.#boots);
     const carry = (from: MemoryLink, to: () => MemoryLink) => (frame: Uint8Array) => {
       if (this.#silent.has(`${from.self}>${from.peer}`)) return;
-      const send = (): void => this.#schedule(() => to().receive(frame), from.peer);
+      const send = (): void => this.#schedule(() => this.#deliver(to(), frame, channelName), from.peer);
       const held = this.#held.get(from.self);
       if (held === undefined) send();
       else held.push(send);
@@ -123,6 +138,19 @@ export class MemoryPeerHub {
     this.#links.push(atA, atB);
     this.#channel(a, channelName).take(atA);
     this.#channel(b, channelName).take(atB);
+  }
+
+  #deliver(to: MemoryLink, frame: Uint8Array, channelName: string): void {
+    const due = this.#resets.find(({ peer, direction }) => peer === (direction === 'incoming' ? to.self : to.peer));
+    if (due === undefined || !to.isOpen) {
+      to.receive(frame);
+      return;
+    }
+    this.#resets = this.#resets.filter((each) => each !== due);
+    const links = this.#links.filter(({ self, peer }) => self === due.peer || peer === due.peer);
+    for (const link of links) this.#end(link, { kind: 'reset', message: 'reset' });
+    for (const { self, peer } of links) if (self === due.peer) this.#link(self, peer, channelName);
+    due.resolve();
   }
 
   #end(link: MemoryLink, reason: LinkEnd): void {

@@ -59,6 +59,18 @@ describe('consensus suite', () => {
     );
   });
 
+  it('passes a world without failing calls in the seeded cases, and names each skipped kind of fault', async () => {
+    const cases = casesOf(undefined, { isShared: true, canCutOff: true, canPause: true, canDelay: true });
+    for (const { name, run } of cases) if (name.includes(', seed ')) expect(await run()).toBeUndefined();
+    expect(cases.map(({ name }) => name)).toEqual(
+      expect.arrayContaining([
+        'the engine recovers from a lost answer [skipped without canBreak, so unproved] during writes',
+        'the engine recovers from a restart of the store [skipped without canRestart, so unproved] during writes',
+        'the engine recovers from a crash of the store [skipped without canCrash, so unproved] during writes',
+      ]),
+    );
+  });
+
   it.each(consensusMutants)('notices an engine that $deed', async (mutant) => {
     expect(await missedBy(mutant, casesOf(mutant.broken))).toEqual([]);
   });

@@ -4,8 +4,8 @@ import { History } from './history.ts';
 import { closedGate, command } from './recording-machine.ts';
 import { expectRecovered, expectStable, recoveryPromise } from './recovery.ts';
 import { writeUntilSnapshot } from './snapshot-cases.ts';
-import { connectionFaults, type StoreFault, storeFaultsFor } from './store-faults.ts';
-import { type Life, membersOf, outcomeOf, type Triad, withLearner } from './triad.ts';
+import { connectionFaults, lostAnswerTo, type StoreFault, storeFaultsFor } from './store-faults.ts';
+import { type Life, membersOf, numbered, outcomeOf, type Triad, withLearner } from './triad.ts';
 
 /** Lets `fault` hit one kind of work. The case then checks the recovery. */
 type Scenario = (triad: Triad, history: History, fault: StoreFault) => Promise<void>;
@@ -20,6 +20,25 @@ const duringWrites: Scenario = async (triad, history, fault) => {
     await expectRecovered(triad, history);
   }
   await expectStable(triad);
+};
+
+const duringOneWrite: Scenario = async (triad, history, fault) => {
+  const leader = await triad.confirmed();
+  await fault.inject(triad.world, leader.server, () => void history.propose(leader));
+};
+
+/** Commands that have failed must no longer count against the limit for commands in flight. */
+const duringLargeWrites: Scenario = async (triad, history, fault) => {
+  const { world } = triad;
+  const size = 100_000;
+  const proposeMany = (leader: Life, word: string): Promise<string[]> => {
+    const texts = numbered(word, Math.ceil(world.inFlightBytesMax / size / 2) + 1);
+    return Promise.all(texts.map((text) => history.propose(leader, command(text.padEnd(size)))));
+  };
+  const leader = await triad.confirmed();
+  await fault.inject(world, leader.server, () => void proposeMany(leader, 'during'));
+  await expectRecovered(triad, history);
+  expect((await world.run(proposeMany(await triad.confirmed(), 'after'))).includes('BUSY')).toBe(false);
 };
 
 const duringRead: Scenario = async (triad, history, fault) => {
@@ -38,8 +57,12 @@ const duringSnapshot: Scenario = async (triad, history, fault) => {
   await history.answered();
   // Only a server that starts shows whether entries were dropped for a snapshot that was never stored.
   await triad.restart(triad.without(leader)[0]!);
+};
+
+/** A failure must not be the end of all snapshots. */
+const betweenSnapshots: Scenario = async (triad, history, fault) => {
+  await duringSnapshot(triad, history, fault);
   await expectRecovered(triad, history);
-  // The failure must not be the end of all snapshots.
   const follower = triad.without(await triad.confirmed())[0]!;
   await triad.kill(follower);
   await history.compact();
@@ -60,14 +83,16 @@ const duringStart: Scenario = async (triad, history, fault) => {
   expect(await triad.world.run(started)).toBe('done');
 };
 
-const duringTransfer: Scenario = async (triad, history, fault) => {
-  const leader = await triad.confirmed();
-  const target = triad.without(leader)[0]!;
-  await fault.inject(triad.world, leader.server, () => {
-    void history.call(leader, 'a transfer', leader.consensus.transferControl(target.server.id), ['TRANSFER_FAILED']);
-    void history.propose(leader);
-  });
-};
+const duringTransfer =
+  (victim: 'leader' | 'target'): Scenario =>
+  async (triad, history, fault) => {
+    const leader = await triad.confirmed();
+    const target = triad.without(leader)[0]!;
+    await fault.inject(triad.world, { leader, target }[victim].server, () => {
+      void history.call(leader, 'a transfer', leader.consensus.transferControl(target.server.id), ['TRANSFER_FAILED']);
+      void history.propose(leader);
+    });
+  };
 
 const duringMemberChange: Scenario = async (triad, history, fault) => {
   const leader = await triad.confirmed();
@@ -124,18 +149,23 @@ const duringElection: Scenario = async (triad, history, fault) => {
 const scenarios = {
   'during writes': duringWrites,
   'during a read barrier': duringRead,
-  'during a snapshot': duringSnapshot,
+  'during a snapshot': betweenSnapshots,
   'during the start of a server': duringStart,
-  'during a leadership transfer': duringTransfer,
+  'during a leadership transfer': duringTransfer('leader'),
   'during a change of members': duringMemberChange,
 };
 
 /** Scenarios that single out a server, or that would take too long with a store that restarts. */
 const connectionScenarios = {
   'at a follower': atFollower,
+  'at the target of a transfer': duringTransfer('target'),
+  'during large writes': duringLargeWrites,
   'several times in a row': repeatedly,
   'during an election': duringElection,
 };
+
+/** Operations that an engine may split into several requests. */
+const multiStepScenarios = { 'a write': duringOneWrite, 'a snapshot': duringSnapshot, 'a start': duringStart };
 
 /** Cases for calls that fail: each kind of fault hits each kind of work. */
 export function failureCases({ cases: { describe }, capabilities, inTriad, inWorld, itWith }: CaseContext): void {
@@ -169,4 +199,19 @@ export function failureCases({ cases: { describe }, capabilities, inTriad, inWor
           }),
         );
     });
+
+  describe('the engine recovers from a lost answer to a later request', () => {
+    for (const [operation, scenario] of Object.entries(multiStepScenarios))
+      itWith('canBreak', 'canDelay')(
+        `of ${operation}`,
+        recoveryPromise,
+        inTriad(async (triad) => {
+          const history = new History(triad);
+          for (const request of [2, 3, 4]) {
+            await scenario(triad, history, lostAnswerTo(request));
+            await expectRecovered(triad, history);
+          }
+        }),
+      );
+  });
 }

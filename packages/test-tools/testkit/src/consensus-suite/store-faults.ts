@@ -34,6 +34,27 @@ function outage(name: string, need: StoreFault['need'], end: 'stopStore' | 'cras
   };
 }
 
+/** Loses the answer to a later request of an operation, such as the `COMMIT` of a transaction. Also needs `canDelay`. */
+export function lostAnswerTo(request: number): StoreFault {
+  return {
+    name: `a lost answer to request ${request}`,
+    need: 'canBreak',
+    async inject(world, server, begin) {
+      server.holdRequests();
+      begin();
+      for (let passed = 1; passed < request; passed++) {
+        await world.pass(world.timing.roundMs / 4);
+        server.releaseRequests();
+        server.holdRequests();
+      }
+      await world.pass(world.timing.roundMs / 4);
+      const broken = server.breakConnection('afterCall');
+      server.releaseRequests();
+      await world.run(broken);
+    },
+  };
+}
+
 /** The faults that hit one server. Every kind of engine can suffer them. */
 export const connectionFaults: readonly StoreFault[] = [
   brokenConnection('a lost request', 'beforeCall'),

@@ -11,11 +11,13 @@ import {
   ReversedLog,
   UnfencedLog,
 } from './broken-logs.ts';
+import { failureMutants } from './failure-mutants.ts';
 import { safetyMutants } from './safety-mutants.ts';
 
 /** Each mutant breaks one promise and lists the cases that must detect it. */
 export const consensusMutants: readonly Mutant<Breakage>[] = [
   ...safetyMutants,
+  ...failureMutants,
   {
     deed: 'answers before anything is durable',
     broken: engine((inner) => ({
@@ -83,7 +85,13 @@ export const consensusMutants: readonly Mutant<Breakage>[] = [
   {
     deed: 'confirms read barriers without asking',
     broken: engine(() => ({ readBarrier: () => Promise.resolve() })),
-    noticedBy: ['a read barrier', 'paused before an answer', 'it commits and confirms nothing more'],
+    noticedBy: [
+      'a read barrier resolves',
+      'a read barrier is not',
+      'a read barrier does not',
+      'paused before an answer',
+      'it commits and confirms nothing more',
+    ],
   },
   {
     deed: 'does not wait for preparations',

@@ -1,0 +1,243 @@
+import { type Consensus, consensusErrors } from '@lic/interfaces';
+import type { ServiceLink } from '../../memory-consensus/memory-consensus.ts';
+import { type Poll, type PollAnswer, SharedLog } from '../../memory-consensus/shared-log.ts';
+import type { Mutant } from '../../suite/mutants.ts';
+import { type Breakage, engine } from './broken-engine.ts';
+import { RepeatingLog } from './broken-logs.ts';
+
+/** Keeps the term in a record that expires 30 s after the last request. */
+class ExpiringLog extends SharedLog {
+  #expiresMs = Infinity;
+  #expiredWriteId = 0;
+  #writeId = 0;
+
+  override take(turn: Poll, nowMs: number): PollAnswer {
+    if (nowMs >= this.#expiresMs) this.#expiredWriteId = this.#writeId;
+    this.#expiresMs = nowMs + 30_000;
+    const answer = super.take(turn, nowMs);
+    this.#writeId = answer.writeId;
+    return answer;
+  }
+
+  /** A server takes the missing record for a log that was restored. */
+  override hasWrite(writeId: number): boolean {
+    return (writeId === 0 || writeId > this.#expiredWriteId) && super.hasWrite(writeId);
+  }
+}
+
+/** Renews the lease only with new entries. */
+class RestlessLog extends SharedLog {
+  #untilMs = 0;
+
+  override take(turn: Poll, nowMs: number): PollAnswer {
+    const isIdle = turn.writes?.entries.length === 0;
+    if (turn.isCampaigning || (turn.writes !== null && !isIdle)) this.#untilMs = nowMs + turn.leaseMs;
+    return super.take(isIdle ? { ...turn, leaseMs: this.#untilMs - nowMs } : turn, nowMs);
+  }
+}
+
+/** Saves nothing to disk. */
+class VolatileLog extends SharedLog {
+  readonly #empty = this.backUp();
+
+  override crash(): void {
+    this.#empty();
+  }
+}
+
+/** Saves the entries of a write only with the next write. */
+class LateSavingLog extends SharedLog {
+  #saved = this.backUp();
+
+  override take(turn: Poll, nowMs: number): PollAnswer {
+    if (turn.writes?.entries.length) this.#saved = this.backUp();
+    return super.take(turn, nowMs);
+  }
+
+  override crash(): void {
+    this.#saved();
+  }
+}
+
+/** Replaces `ask`. `change` is called for each process, and `isReset` says whether its first connection is gone. */
+function asking(change: (inner: ServiceLink, isReset: () => boolean) => ServiceLink['ask']): Breakage {
+  return () => ({
+    link(inner, resets) {
+      const first = resets();
+      return { ...inner, ask: change(inner, () => resets() > first) };
+    },
+  });
+}
+
+/** A view of `log` in which `change` replaces some methods. */
+function viewOf(log: SharedLog, change: Partial<SharedLog>): SharedLog {
+  const view: Partial<SharedLog> = {
+    hasWrite: (writeId) => log.hasWrite(writeId),
+    take: (turn, nowMs) => log.take(turn, nowMs),
+    keep: (snapshot) => log.keep(snapshot),
+    ...change,
+  };
+  return view as SharedLog;
+}
+
+/** Replaces `propose` of each engine. `resets` counts how often that engine has lost its connection. */
+function proposing(change: (inner: Consensus<string>, resets: () => number) => Consensus<string>['propose']): Breakage {
+  return () => {
+    // The world wraps an engine's link first, and then the engine.
+    let newest = (): number => 0;
+    return {
+      ...engine((inner) => ({ propose: change(inner, newest) }))(),
+      link(inner, resets) {
+        newest = resets;
+        return inner;
+      },
+    };
+  };
+}
+
+/** Calls `onFailure` for a proposal that was in flight when a connection broke, in place of its result. */
+function failingAs(onFailure: () => Promise<never>): Breakage {
+  return proposing((inner, resets) => async (command, options) => {
+    const before = resets();
+    const applied = await inner.propose(command, options);
+    return resets() > before ? onFailure() : applied;
+  });
+}
+
+const leaking = proposing((inner, resets) => {
+  let bytes = 0;
+  return async (command, options) => {
+    if (bytes + command.length > 2 * 1_048_576) throw consensusErrors.busy('2 MiB of commands');
+    const before = resets();
+    bytes += command.length;
+    const applied = await inner.propose(command, options);
+    if (resets() === before) bytes -= command.length;
+    return applied;
+  };
+});
+
+const brokenWrites = ['a lost request during writes', 'a lost answer during writes'];
+
+/** Engines that are sound until a call fails, the store restarts, or nothing happens. */
+export const failureMutants: readonly Mutant<Breakage>[] = [
+  {
+    deed: 'drops a failed write, and neither retries nor reports it',
+    broken: asking((inner, isReset) => {
+      let droppedIndex = 0;
+      return (deed, limitMs) =>
+        inner.ask((log, serviceMs) => {
+          const take = (turn: Poll, nowMs: number): PollAnswer => {
+            const { writes } = turn;
+            if (writes === null || writes.entries.length === 0) return log.take(turn, nowMs);
+            // The first write after the reset is the retry. Without it, later entries don't fit the log either.
+            if (isReset()) droppedIndex ||= writes.entries.at(-1)!.index;
+            const entries = writes.entries.filter(({ index }) => index > droppedIndex);
+            return log.take({ ...turn, writes: { ...writes, entries } }, nowMs);
+          };
+          return deed(viewOf(log, { take }), serviceMs);
+        }, limitMs);
+    }),
+    noticedBy: ['a lost request during writes', 'a lost request several times', 'and failed calls, seed 1'],
+  },
+  {
+    deed: 'sets up only its first connection',
+    broken: asking((inner, isReset) => (deed, limitMs) => inner.ask(isReset() ? () => undefined : deed, limitMs)),
+    noticedBy: [
+      'a restart of the store during writes',
+      'during a snapshot',
+      'during the start',
+      'later request of a s',
+      'and failed calls, seed 1',
+    ],
+  },
+  {
+    deed: 'reads the log from its beginning after it has reconnected',
+    broken: asking(
+      (inner, isReset) => (deed, limitMs) =>
+        inner.ask((log, serviceMs) => {
+          const take = (turn: Poll, nowMs: number): PollAnswer => log.take({ ...turn, knownIndex: 0 }, nowMs);
+          return deed(isReset() ? viewOf(log, { take }) : log, serviceMs);
+        }, limitMs),
+    ),
+    noticedBy: [
+      'during writes',
+      'during a read barrier',
+      'during a leadership transfer',
+      'during a change of members',
+      'request at a follower',
+      'answer at a follower',
+      'at the target of a transfer',
+      'during large writes',
+      'several times in a row',
+      'during an election',
+      'later request of a write',
+      'does not keep servers from stopping',
+    ],
+  },
+  {
+    deed: 'lets the lease record expire in the store',
+    broken: () => ({ log: new ExpiringLog() }),
+    noticedBy: ['for longer than any lease'],
+  },
+  {
+    deed: 'counts only new entries as a sign of life',
+    broken: () => ({ log: new RestlessLog() }),
+    noticedBy: ['stays with an idle leader', 'a lost answer during writes', 'and failed calls, seed 1'],
+  },
+  {
+    deed: 'has a store that saves nothing to disk',
+    broken: () => ({ log: new VolatileLog() }),
+    noticedBy: ['after a crash together', 'a crash of the store during writes', 'a crash of the store during a join'],
+  },
+  {
+    deed: 'has a store that acknowledges a write before it is saved',
+    broken: () => ({ log: new LateSavingLog() }),
+    noticedBy: ['after a crash together'],
+  },
+  {
+    deed: 'repeats a write that the store had executed',
+    broken: () => ({ log: new RepeatingLog() }),
+    noticedBy: ['a lost answer during writes'],
+  },
+  {
+    deed: 'reports a write on a broken connection as not applied',
+    broken: failingAs(() => Promise.reject(consensusErrors.noQuorum('The connection was reset'))),
+    noticedBy: brokenWrites,
+  },
+  {
+    deed: "passes its driver's error on",
+    broken: failingAs(() => Promise.reject(new Error('read ECONNRESET'))),
+    noticedBy: brokenWrites,
+  },
+  {
+    deed: 'never answers a proposal whose connection broke',
+    broken: failingAs(() => new Promise(() => {})),
+    noticedBy: brokenWrites,
+  },
+  {
+    deed: 'still counts the bytes of commands whose connection broke',
+    broken: leaking,
+    noticedBy: ['during large writes'],
+  },
+  {
+    deed: 'stores no more snapshots after a failed call',
+    broken: asking(
+      (inner, isReset) => (deed, limitMs) =>
+        inner.ask((log, nowMs) => deed(isReset() ? viewOf(log, { keep: () => {} }) : log, nowMs), limitMs),
+    ),
+    noticedBy: ['a lost request during a snapshot'],
+  },
+  {
+    deed: 'gives up a join after one failed call',
+    broken: () => ({
+      join: (inner) => (join) =>
+        inner({
+          ...join,
+          onWaiting(reason) {
+            throw new Error(reason);
+          },
+        }),
+    }),
+    noticedBy: ['during a join', 'makes a server that joins wait'],
+  },
+];
