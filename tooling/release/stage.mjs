@@ -8,6 +8,7 @@ import { dependenciesOf, manifestOf } from '../packages.mjs';
 import { root, succeed } from '../process.mjs';
 import { bundledIntoClient, clientDirectory, copyClientModules, writeClientDeclarations } from './client-package.mjs';
 import { inlined, manifestWithCommonJs, writeCommonJs } from './commonjs.mjs';
+import { stageExamples, testkitDirectory } from './examples.mjs';
 import { write, writeJson } from './files.mjs';
 import { writeManual } from './manual.mjs';
 import { componentsOf, noticesOf } from './sbom.mjs';
@@ -36,6 +37,7 @@ export const stagePackage = async (from, to, { withTypes } = { withTypes: true }
   cpSync(join(root, 'LICENSE'), join(to, 'LICENSE'));
   const contained = containedIn(from, manifest);
   if (contained.length > 0) write(join(to, 'THIRD-PARTY-LICENSES'), noticesOf(contained));
+  if (from === testkitDirectory) stageExamples(join(to, 'examples'));
   writeManual(from, to);
 };
 

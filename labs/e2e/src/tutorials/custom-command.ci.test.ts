@@ -1,15 +1,16 @@
-// Builds the page's command from packed tarballs and both examples, outside the checkout.
+// Copies both examples out of packed tarballs, tests them, and builds the page's command, outside the checkout.
 import { readFileSync } from 'node:fs';
-import { copyFile, writeFile } from 'node:fs/promises';
+import { copyFile, cp, writeFile } from 'node:fs/promises';
 import { ed25519Scheme, signLicense } from '@lic/core';
 import { freeBasePort } from '@lic/support/free-ports';
 import { RunningProcess } from '@lic/support/lic-process';
 import { slowProfile } from '@lic/support/patient-profile';
 import { PostgresCluster, whyNoPostgres } from '@lic/support/postgres';
 import { inRepository } from '@lic/support/repository';
+import { outputOf } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { installPackages } from './install-packages.ts';
+import { installPacked, packPackages } from './install-packages.ts';
 
 const page = readFileSync(inRepository('docs/guides/custom-command.md'), 'utf8');
 const program = /```js acme-lic.mjs\n(.*?)```/s.exec(page)![1]!;
@@ -48,10 +49,14 @@ console.log('holding');
 
 const names = ['a', 'b', 'c'];
 
+let packed: TemporaryDirectory;
 let project: TemporaryDirectory;
 beforeAll(async () => {
   project = await TemporaryDirectory.make();
-  await installPackages(['@lic/server', '@lic/client', '@lic/unix-transport', '@lic/postgres-consensus'], project.path);
+  packed = await TemporaryDirectory.make();
+  await packPackages(['@lic/server', '@lic/client', '@lic/testkit', '@lic/postgres-consensus'], packed.path);
+  await writeFile(project.at('package.json'), '{}');
+  await installPacked(packed.path, project.path);
   await copyFile(inRepository('examples/unix-transport/dist/unix.js'), project.at('unix.mjs'));
   await copyFile(inRepository('examples/postgres-consensus/dist/index.js'), project.at('postgres.mjs'));
   await writeFile(project.at('h2.mjs'), h2);
@@ -61,7 +66,7 @@ beforeAll(async () => {
     `import { h2 } from './h2.mjs';\n${program.replace('unix()', 'unix(), h2()')}`,
   );
 });
-afterAll(() => project[Symbol.asyncDispose]());
+afterAll(() => Promise.all([project, packed].map((directory) => directory[Symbol.asyncDispose]())));
 
 function start(args: readonly string[], variables: readonly string[] = []): RunningProcess {
   const running = new RunningProcess('env', '-C', project.path, ...variables, process.execPath, ...args);
@@ -168,4 +173,29 @@ it("survives early signals, and shows the engine's refusal of its settings", asy
   expect(text).toMatch(/consensus \(kind: postgres\): .*url.*\(CONFIG_INVALID\)/);
   expect(text).not.toContain('Debugger');
   expect(code).toBe(2);
+});
+
+/** Copies an example out of the installed testkit, as its README says, and installs and compiles it. */
+async function copyOf(example: string): Promise<TemporaryDirectory> {
+  const copy = await TemporaryDirectory.make();
+  onTestFinished(() => copy[Symbol.asyncDispose]());
+  await cp(project.at(`node_modules/@lic/testkit/examples/${example}`), copy.path, { recursive: true });
+  await installPacked(packed.path, copy.path, ['@types/node', 'typescript', 'vitest']);
+  // These tarballs have no declarations.
+  await outputOf(['npm', 'run', 'build', '--', '--noCheck'], copy.path);
+  return copy;
+}
+
+it('ships the Unix transport as a project whose tests pass', async () => {
+  const copy = await copyOf('unix-transport');
+  const cases = ['--maxWorkers=1', '--testNamePattern=carries a triad|keep kind, content and order'];
+  expect(await outputOf(['npm', 'test', '--', ...cases], copy.path)).toMatch(/Test Files +2 passed \(2\)/);
+});
+
+it('ships the PostgreSQL engine as a project whose tests pass', async ({ skip }) => {
+  skip(whyNoPostgres !== undefined, whyNoPostgres);
+  const copy = await copyOf('postgres-consensus');
+  // Vitest loads every test file. The example's own run in CI has all cases.
+  const cases = ['--maxWorkers=1', '--testNamePattern=commits a command once if the connection breaks'];
+  expect(await outputOf(['npm', 'test', '--', ...cases], copy.path)).toMatch(/Tests +1 passed/);
 });

@@ -1,4 +1,4 @@
-import { readdir, writeFile } from 'node:fs/promises';
+import { readdir, realpath, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { inRepository } from '@lic/support/repository';
 import { outputOf } from '@lic/support/shell';
@@ -13,8 +13,16 @@ export async function packPackages(names: readonly string[], directory: string):
 export async function installPackages(names: readonly string[], directory: string): Promise<void> {
   await using packed = await TemporaryDirectory.make();
   await packPackages(names, packed.path);
-  const tarballs = (await readdir(packed.path)).map((name) => packed.at(name));
   await writeFile(join(directory, 'package.json'), '{}');
-  const flags = ['--offline', '--no-audit', '--no-fund', '--ignore-scripts', `--cache=${packed.at('cache')}`];
-  await outputOf(['npm', 'install', ...flags, ...tarballs], directory);
+  await installPacked(packed.path, directory);
+}
+
+/** Installs the result of {@link packPackages} into a project, and links the repository's copies of `tools`. */
+export async function installPacked(packed: string, project: string, tools: readonly string[] = []): Promise<void> {
+  const tarballs = (await readdir(packed))
+    .filter((name) => /\.(tgz|tar)$/.test(name))
+    .map((name) => join(packed, name));
+  const links = await Promise.all(tools.map((name) => realpath(inRepository(`node_modules/${name}`))));
+  const flags = ['--offline', '--no-audit', '--no-fund', '--ignore-scripts', `--cache=${join(packed, 'cache')}`];
+  await outputOf(['npm', 'install', ...flags, ...tarballs, ...links], project);
 }
