@@ -38,6 +38,15 @@ describe('a new request that no checkin can satisfy', () => {
     expect(ask(fixture, 'bob').kind).toBe('granted');
   });
 
+  it('is not blamed on an earlier feature of the checkout that could be granted now', () => {
+    const fixture = ledgerWith([cad, { ...cad, version: '2', count: 4 }, { name: 'mesh', count: 1 }], forLab());
+    // Seats of the lower version use up the reservation, which would otherwise keep all of version 2.
+    ask(fixture, 'lab', { count: 4 });
+    newClient(fixture, 'bob').checkout('mesh');
+    const reply = ask(fixture, 'eve', { version: '2', more: [{ feature: 'mesh', count: 1 }] });
+    expect(reply).toMatchObject({ denial: { code: 'NO_SEATS', feature: 'mesh' } });
+  });
+
   it('is not told to wait while seats are in use', () => {
     const fixture = ledgerWith([cad], forLab());
     newClient(fixture, 'bob').borrow('cad', { count: 6 });

@@ -67,7 +67,8 @@ export function decideAll(state: LedgerState, session: Session, command: Checkou
       const decision = decideCheckout(state, session, single);
       if (decision.kind === 'deny' && parts.length > 0 && isLackOfSeats(decision.denial)) {
         const hopeless = denyHopeless(state, [...requests, requestOf(state, session, single)]);
-        if (hopeless !== undefined) return { kind: 'deny', denial: hopeless };
+        // An earlier feature has seats now, even if reservations would keep them from it in an empty pool.
+        if (hopeless?.feature === single.feature) return { kind: 'deny', denial: hopeless };
       }
       if (decision.kind !== 'take') return decision;
       requests.push({ ...requestOf(state, session, single), count: decision.count });

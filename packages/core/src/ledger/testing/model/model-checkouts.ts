@@ -45,7 +45,8 @@ export class ModelCheckouts extends ModelGrants {
         if (found.part.replaces !== undefined) replaced.push(found.part.replaces);
         continue;
       }
-      const together = 'code' in found && isLackOfSeats(found) ? this.denyHopeless([...served, ask]) : undefined;
+      const isHopeless = 'code' in found && isLackOfSeats(found) && this.hopeless([...served, ask])?.ask === ask;
+      const together = isHopeless ? this.denyHopeless([...served, ask]) : undefined;
       // All or nothing: the seats taken for the earlier items are given back.
       Object.assign(this, before);
       const why = 'code' in found ? (together ?? found) : this.#enqueue(asks, command);
