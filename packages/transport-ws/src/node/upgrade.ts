@@ -22,6 +22,8 @@ export function upgrade(webSocket: WebSocket, socket: Socket, signal: AbortSigna
     const onAbort = (): void => fail(signal.reason as Error);
     signal.addEventListener('abort', onAbort);
     webSocket.once('open', () => {
+      // Frames that came with the response would be emitted before the promise's caller can listen.
+      webSocket.pause();
       settle();
       resolve();
     });
