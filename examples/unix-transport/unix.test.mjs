@@ -19,6 +19,7 @@ testTransport(
       seesRefusal: true,
       canHangDial: false,
       showsCertificate: false,
+      canInjectFaults: true,
     },
     async makeWorld() {
       const directory = await mkdtemp(join(tmpdir(), 'lic-unix-'));

@@ -20,6 +20,8 @@ testTransport(
       seesRefusal: true,
       canHangDial: false,
       showsCertificate: false,
+      // The world can split and cut the stream of a socket.
+      canInjectFaults: true,
     },
     async makeWorld() {
       const directory = await mkdtemp(join(tmpdir(), 'lic-unix-'));

@@ -101,7 +101,7 @@ export interface Connection {
   onClose(listener: (reason: CloseReason) => void): void;
   /**
    * Closes the connection after everything that was sent before has been written, for which it waits at most 1 s.
-   * Idempotent. The close event has the kind `local`.
+   * Idempotent. The close event has the kind `local`. After this call or `abort`, the receiver gets no more frames.
    */
   close(): void;
   /** Closes it at once and drops what is buffered. The other side sees a reset. Idempotent. */

@@ -50,6 +50,7 @@ for (const { name, scheme, wrap } of [
         seesRefusal: true,
         canHangDial: true,
         showsCertificate: scheme === 'tls',
+        canInjectFaults: true,
       },
       makeWorld() {
         const sockets: Socket[] = [];

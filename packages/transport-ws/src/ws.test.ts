@@ -41,6 +41,7 @@ for (const { name, scheme, wrap } of [
         seesRefusal: true,
         canHangDial: true,
         showsCertificate: scheme === 'wss',
+        canInjectFaults: true,
       },
       makeWorld() {
         const webSockets: WebSocket[] = [];

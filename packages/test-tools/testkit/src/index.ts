@@ -58,6 +58,7 @@ export type {
   TransportCapabilities,
   TransportCapability,
   TransportLimits,
+  TransportRelay,
   TransportWorld,
 } from './transport-suite/transport-world.ts';
 export { type GeneratedInput, generatedInput } from './virtual/generated-input.ts';

@@ -34,6 +34,7 @@ testTransport(
       seesRefusal: false,
       canHangDial: true,
       showsCertificate: false,
+      canInjectFaults: true,
     },
     makeWorld() {
       const servers: Server[] = [];

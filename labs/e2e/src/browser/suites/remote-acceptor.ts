@@ -23,8 +23,8 @@ class RemoteConnection implements Connection {
   readonly #sendFrame: (frame: Frame) => void;
   readonly #end: Promise<CloseReason>;
   #settleEnd: (reason: CloseReason) => void = () => {};
-  #isClosed = false;
-  receive: (frame: Frame) => void = () => {};
+  #state: 'open' | 'closed here' | 'ended' = 'open';
+  #receiver: (frame: Frame) => void = () => {};
 
   constructor(
     remote: Connection['remote'],
@@ -44,11 +44,18 @@ class RemoteConnection implements Connection {
    * arrive after the other side's own close, which travels on another connection.
    */
   end(reason: CloseReason): void {
-    const isAtOnce = this.#isClosed && reason.kind === 'orderly';
+    const isAtOnce = this.#state === 'closed here' && reason.kind === 'orderly';
+    this.#state = 'ended';
     this.#settleEnd(isAtOnce ? { kind: 'local', message: reason.message } : reason);
   }
 
+  /** A frame may have left the other process before the order to close arrived there. */
+  receive(frame: Frame): void {
+    if (this.#state === 'open') this.#receiver(frame);
+  }
+
   send(frame: Frame): boolean {
+    if (this.#state !== 'open') return false;
     this.#sendFrame(frame);
     return true;
   }
@@ -56,17 +63,18 @@ class RemoteConnection implements Connection {
     return Promise.resolve();
   }
   onFrame(receiver: (frame: Frame) => void): void {
-    this.receive = receiver;
+    this.#receiver = receiver;
     this.#order('read');
   }
   onClose(listener: (reason: CloseReason) => void): void {
     void this.#end.then(listener);
   }
   close(): void {
-    this.#isClosed = true;
+    this.#state = 'closed here';
     this.#order('close');
   }
   abort(): void {
+    this.#state = 'closed here';
     this.#order('abort');
   }
   setKeepAlive(): void {}

@@ -1,5 +1,5 @@
 import { expect } from '../suite/expect.ts';
-import { connect } from './pair.ts';
+import { connect, letPass, type Pair } from './pair.ts';
 import { show, someBytes } from './recorder.ts';
 import type { CaseContext } from './transport-world.ts';
 
@@ -48,6 +48,64 @@ export function backpressureCases({ cases: { describe, it }, withWorld }: CaseCo
         await world.run(dialed.connection.drained());
         expect(dialed.connection.send('small')).toBe(true);
         await world.run(dialed.connection.drained());
+      }),
+    );
+
+    const releases: Record<string, (pair: Pair) => void> = {
+      'the other side reads': ({ accepted }) => accepted.listen(),
+      'abort here': ({ dialed }) => dialed.connection.abort(),
+      'abort there': ({ accepted }) => accepted.connection.abort(),
+    };
+    for (const [name, release] of Object.entries(releases))
+      it(
+        `wakes every caller of drained: ${name}`,
+        'Resolves once the send buffer is below the low-water mark, and at the end of the connection.',
+        withWorld(async (world) => {
+          const pair = await connect(world, { dial: limits, deaf: 'accepted' });
+          const { connection } = pair.dialed;
+          const frame = new Uint8Array(1_000_000);
+          for (let sent = 0; sent < 8; sent++) connection.send(frame);
+          const callers = [connection.drained(), connection.drained(), connection.drained()];
+          release(pair);
+          await world.run(Promise.all(callers));
+        }),
+      );
+
+    it(
+      'a paused connection stops delivering, and loses nothing; or it has no setReading',
+      'Pauses or resumes reading, so that the other side gets backpressure.',
+      withWorld(async (world) => {
+        const { dialed, accepted } = await connect(world);
+        if (accepted.connection.setReading === undefined) return;
+        accepted.connection.setReading(false);
+        const sent = ['one', 'two', 'three'];
+        for (const frame of sent) {
+          dialed.connection.send(frame);
+          await letPass(world);
+        }
+        // A read that had begun before the pause may still deliver.
+        expect(accepted.frames.length).toBeLessThanOrEqual(sent.length - 1);
+        accepted.connection.setReading(true);
+        expect(await world.run(accepted.received(sent.length))).toEqual(sent);
+      }),
+    );
+
+    it(
+      'that is heeded carries more than the send buffer holds, in either direction',
+      '`overrun`: this side ignored backpressure until the send buffer was full.',
+      withWorld(async (world) => {
+        const small = { ...limits, sendBufferBytesMax: 500_000 };
+        const { dialed, accepted } = await connect(world, { dial: small, accept: small });
+        const frame = new Uint8Array(frameBytes);
+        for (let sent = 1; sent <= 8; sent++)
+          for (const [from, to] of [
+            [dialed, accepted],
+            [accepted, dialed],
+          ] as const) {
+            if (!from.connection.send(frame)) await world.run(from.connection.drained());
+            await world.run(Promise.race([to.received(sent), from.ended]));
+            expect(from.reasons).toEqual([]);
+          }
       }),
     );
 

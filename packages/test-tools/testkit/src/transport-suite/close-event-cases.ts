@@ -1,3 +1,4 @@
+import type { Frame } from '@lic/interfaces';
 import { expect } from '../suite/expect.ts';
 import { connect, letPass, type Pair } from './pair.ts';
 import { someBytes } from './recorder.ts';
@@ -81,6 +82,26 @@ export function closeEventCases({ cases: { describe, it }, withWorld }: CaseCont
           connection.onFrame(() => {});
           await world.run(connection.drained());
           expect(connection.remote.address.length).toBeGreaterThanOrEqual(1);
+        }),
+      );
+
+    for (const ending of ['close', 'abort'] as const)
+      it(
+        `the receiver gets no more frames, whether they have arrived or are in flight: ${ending}`,
+        'After this call or `abort`, the receiver gets no more frames.',
+        withWorld(async (world) => {
+          const { dialed, accepted } = await connect(world, { deaf: 'dialed' });
+          for (const frame of ['first', 'second', 'third']) accepted.connection.send(frame);
+          await letPass(world);
+          const frames: Frame[] = [];
+          dialed.connection.onFrame((frame) => {
+            frames.push(frame);
+            if (frame === 'first') accepted.connection.send('in flight');
+            dialed.connection[ending]();
+          });
+          await world.run(Promise.all([dialed.ended, accepted.ended]));
+          await letPass(world);
+          expect(frames).toEqual(['first']);
         }),
       );
 

@@ -116,6 +116,21 @@ export function endCases({ cases: { describe, it }, capabilities, withWorld }: C
     );
 
     it(
+      'cuts short a close that is still waiting',
+      'Closes it at once and drops what is buffered.',
+      withWorld(async (world) => {
+        const { dialed } = await connect(world, {
+          dial: { lingerMsMax: 2 ** 30, sendBufferBytesMax: 2 ** 28 },
+          deaf: 'accepted',
+        });
+        for (let number = 0; number < 8; number++) dialed.connection.send(megabyte);
+        dialed.connection.close();
+        dialed.connection.abort();
+        expect((await world.run(dialed.ended)).kind).toBe('local');
+      }),
+    );
+
+    it(
       'does not wait for what was sent',
       'Closes it at once and drops what is buffered. The other side sees a reset.',
       withWorld(async (world) => {

@@ -53,6 +53,35 @@ export function frameCases({ cases: { describe, it }, capabilities, withWorld }:
     );
 
     it(
+      'keep their boundaries where a read ends within a header',
+      'Kind, content and order are preserved.',
+      withWorld(async (world) => {
+        const { dialed, accepted } = await connect(world);
+        // Node reads 64 KiB at a time. Each round moves the second frame's header by one byte across that boundary.
+        const filler = new Uint8Array(65_536);
+        const second = someBytes(300);
+        for (let round = 1; round <= 32; round++) {
+          for (const frame of [filler.subarray(round), second]) dialed.connection.send(frame);
+          await world.run(Promise.race([accepted.received(2 * round), accepted.ended]));
+          expect(accepted.frames.slice(2 * round - 2).map(({ length }) => length)).toEqual([65_536 - round, 300]);
+          expect(show(accepted.frames.at(-1) as Frame)).toBe(show(second));
+        }
+      }),
+    );
+
+    it(
+      'keep a byte order mark, line breaks, and only the bytes of a view',
+      'Kind, content and order are preserved.',
+      withWorld(async (world) => {
+        const { dialed, accepted } = await connect(world);
+        const sent = ['\ufeffmarked', ' one\r\ntwo\n', someBytes(20).subarray(5, 15), Uint8Array.of(10, 0, 255)];
+        for (const { connection } of [dialed, accepted]) for (const frame of sent) connection.send(frame);
+        for (const end of [dialed, accepted])
+          expect((await world.run(end.received(sent.length))).map(show)).toEqual(sent.map(show));
+      }),
+    );
+
+    it(
       'are plain bytes that the receiver may change: nobody else sees it',
       "The receiver owns a frame's bytes and may change them.",
       withWorld(async (world) => {

@@ -1,21 +1,10 @@
-import type { Connection } from '@lic/interfaces';
 import { expect } from '../suite/expect.ts';
-import { accept, connect, refusal } from './pair.ts';
+import { accept, connect, expectFailedDial, refusal } from './pair.ts';
 import { record } from './recorder.ts';
-import type { CaseContext, TransportWorld } from './transport-world.ts';
+import type { CaseContext } from './transport-world.ts';
 
 /** Cases for listeners: addresses, limits, and connections that outlive their listener. */
 export function listenCases({ cases: { describe, it }, capabilities, withWorld }: CaseContext): void {
-  /** A dial beyond the limit is refused, or its connection closes at once. */
-  const isTurnedAway = async (world: TransportWorld, address: string): Promise<boolean> => {
-    const dial = world.dialer({}).dial(address);
-    const turnedAway = dial.then(
-      (connection: Connection) => record(connection).ended.then(({ kind }) => kind !== 'local'),
-      () => true,
-    );
-    return world.run(turnedAway);
-  };
-
   describe('listen', () => {
     if (capabilities.hasPorts)
       it(
@@ -31,6 +20,23 @@ export function listenCases({ cases: { describe, it }, capabilities, withWorld }
           expect([first.accepted.length, second.accepted.length]).toEqual([2, 1]);
         }),
       );
+
+    it(
+      'serves simultaneous dials, and a connection can send as soon as it is accepted',
+      'Called once for each accepted connection.',
+      withWorld(async (world) => {
+        const greetings = ['one', 'two', 'three'];
+        const unused = [...greetings];
+        const { address } = await world.run(
+          world.acceptor({}).listen(world.freeAddress(), {
+            onConnection: (connection) => void connection.send(unused.shift() ?? 'one too many'),
+          }),
+        );
+        const dialer = world.dialer({});
+        const received = greetings.map(async () => record(await dialer.dial(address)).received(1));
+        expect((await world.run(Promise.all(received))).flat().sort()).toEqual(greetings.sort());
+      }),
+    );
 
     it(
       'on a taken address is LISTEN_FAILED, and names it',
@@ -75,7 +81,7 @@ export function listenCases({ cases: { describe, it }, capabilities, withWorld }
           };
           const first = await open();
           const second = await open();
-          expect(await isTurnedAway(world, listener.address)).toBe(true);
+          await expectFailedDial(world, world.dialer({}).dial(listener.address));
           expect(accepted.length).toBe(2);
           second.dialed.connection.send('unharmed');
           expect(await world.run(second.taken.received(1))).toEqual(['unharmed']);

@@ -1,4 +1,5 @@
 import { type Connection, isLicError, type Listener, type Transport } from '@lic/interfaces';
+import { expect } from '../suite/expect.ts';
 import { type Recorder, record } from './recorder.ts';
 import type { TransportLimits, TransportWorld } from './transport-world.ts';
 
@@ -97,4 +98,16 @@ export async function refusal(promise: Promise<unknown>): Promise<string> {
     if (!isLicError(error)) return `not a LicError: ${String(error)}`;
     return error.retryable ? `${error.code} (retryable)` : error.code;
   }
+}
+
+/** Expects a dial to fail with a retryable code. Without a handshake it may succeed, and then its connection must end. */
+export async function expectFailedDial(world: TransportWorld, dial: Promise<Connection>): Promise<void> {
+  const outcome = await world.run(refusal(dial));
+  if (outcome !== 'no error') {
+    expect(outcome.replace('DIAL_REFUSED', 'DIAL_FAILED')).toBe('DIAL_FAILED (retryable)');
+    return;
+  }
+  const { connection, ended } = record(await dial);
+  connection.send('a frame that reaches no listener');
+  expect((await world.run(ended)).kind === 'local').toBe(false);
 }

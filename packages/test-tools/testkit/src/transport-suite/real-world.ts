@@ -6,6 +6,7 @@ import {
   type Transport,
   type TransportFactory,
 } from '@lic/interfaces';
+import { socketFaults } from './socket-faults.ts';
 import type { TransportLimits, TransportWorld } from './transport-world.ts';
 
 /** Options of {@link realTransportWorld}. */
@@ -23,10 +24,14 @@ export interface RealTransportWorldOptions {
 /** The timeout of each wait, in real time. */
 const waitMsMax = 10_000;
 
-/** The world of a transport over a real network. Its waits have a timeout, and disposing of it closes everything. */
+/**
+ * The world of a transport over a real network. Its waits have a timeout, and disposing of it closes everything. On
+ * Node, it has what `canInjectFaults` needs if the addresses are those of TCP or Unix sockets.
+ */
 export function realTransportWorld({ runtime, make, dispose, ...rest }: RealTransportWorldOptions): TransportWorld {
   const connections: Connection[] = [];
   const listeners: Listener[] = [];
+  const faults = socketFaults(rest.freeAddress);
   const transport = (limits: Partial<TransportLimits>): Transport => {
     const inner = make(limits)({ runtime, logger: silentLogger });
     return {
@@ -50,6 +55,8 @@ export function realTransportWorld({ runtime, make, dispose, ...rest }: RealTran
     };
   };
   return {
+    relay: faults.relay,
+    abandonedAddress: faults.abandonedAddress,
     ...rest,
     dialer: transport,
     acceptor: transport,
@@ -61,6 +68,7 @@ export function realTransportWorld({ runtime, make, dispose, ...rest }: RealTran
     async dispose() {
       for (const listener of listeners) await listener.close();
       for (const connection of connections) connection.abort();
+      faults.dispose();
       await dispose?.();
     },
   };

@@ -46,7 +46,9 @@ describe('transport suite', () => {
   });
 
   it('has a mutant for every case', () => {
-    expect(casesWithoutMutant(transportMutants, casesOf())).toEqual([]);
+    // The memory transport has no stream of bytes. examples/unix-transport has the mutants of the cases with faults.
+    const cases = casesOf().filter(({ name }) => !name.startsWith('with faults '));
+    expect(casesWithoutMutant(transportMutants, cases)).toEqual([]);
   });
 
   it.each(Object.keys(manifest) as TransportCapability[])('notices a manifest that is wrong in %s', async (name) => {

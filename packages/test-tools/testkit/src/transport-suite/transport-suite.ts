@@ -5,9 +5,11 @@ import { backpressureCases } from './backpressure-cases.ts';
 import { closeEventCases } from './close-event-cases.ts';
 import { dialCases } from './dial-cases.ts';
 import { endCases } from './end-cases.ts';
+import { faultCases } from './fault-cases.ts';
 import { frameCases } from './frame-cases.ts';
 import { listenCases } from './listen-cases.ts';
 import { transportProbes } from './probes.ts';
+import { seededCases } from './seeded-cases.ts';
 import { silenceCases } from './silence-cases.ts';
 import type { CaseContext, TransportCapabilities, TransportWorld, WithWorld } from './transport-world.ts';
 
@@ -33,7 +35,9 @@ export function testTransport(runner: SuiteRunner, { name, capabilities, makeWor
   const cases = casesOn(runner);
   const context: CaseContext = { cases, capabilities, withWorld };
   cases.describe(`transport: ${name}`, () => {
-    manifestCases(cases, capabilities, transportProbes(withWorld));
+    // This capability is optional, and its cases fail in a world that lacks it.
+    const { canInjectFaults: _, ...probed } = Object.freeze(capabilities);
+    manifestCases(cases, probed, transportProbes(withWorld));
     frameCases(context);
     endCases(context);
     closeEventCases(context);
@@ -41,5 +45,7 @@ export function testTransport(runner: SuiteRunner, { name, capabilities, makeWor
     dialCases(context);
     listenCases(context);
     silenceCases(context);
+    faultCases(context);
+    seededCases(context);
   });
 }

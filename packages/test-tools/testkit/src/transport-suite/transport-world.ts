@@ -44,7 +44,23 @@ export type TransportCapability =
   | 'showsCertificate';
 
 /** Declares each {@link TransportCapability} of a transport. */
-export type TransportCapabilities = CapabilityManifest<TransportCapability>;
+export type TransportCapabilities = CapabilityManifest<TransportCapability> & {
+  /**
+   * The world can split and cut the stream of bytes, and has the address of a killed listener. Needs
+   * {@link TransportWorld.relay} and {@link TransportWorld.abandonedAddress}. Default: false.
+   */
+  readonly canInjectFaults?: boolean;
+};
+
+/** Forwards the bytes of connections to a listener, and back. A case changes its settings at any time. */
+export interface TransportRelay {
+  /** The address to dial. */
+  readonly address: string;
+  /** The receiver gets at most this many bytes in one read. Initially infinite. */
+  pieceBytes: number;
+  /** The relay counts this down for each byte that it forwards, and at 0 drops the connection. Initially infinite. */
+  cutAfterBytes: number;
+}
 
 /** The environment of one test. */
 export interface TransportWorld {
@@ -60,6 +76,10 @@ export interface TransportWorld {
   silentAddress?(): Promise<string>;
   /** Capability `canHangDial`: an address at which a dial is neither accepted nor refused. */
   hangingAddress?(): Promise<string>;
+  /** Capability `canInjectFaults`: starts a relay to the listener at `address`. */
+  relay?(address: string): Promise<TransportRelay>;
+  /** Capability `canInjectFaults`: the address of a listener that was killed, and so could not clean up. */
+  abandonedAddress?(): Promise<string>;
   dispose?(): Promise<void>;
 }
 

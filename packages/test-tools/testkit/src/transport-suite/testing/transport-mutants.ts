@@ -23,6 +23,136 @@ export const transportMutants: readonly Mutant<Wrap>[] = [
     noticedBy: ['frames keep kind'],
   },
   {
+    deed: 'loses a frame whose header is split between two reads',
+    broken: broken({
+      connection(inner) {
+        let offset = 0;
+        return {
+          onFrame: (receiver) =>
+            inner.onFrame((frame) => {
+              const isSplit = offset % 65_536 > 65_536 - 5;
+              offset = frame.length > 60_000 ? 5 + frame.length : 0;
+              if (!isSplit) receiver(frame);
+            }),
+        };
+      },
+    }),
+    noticedBy: ['frames keep their boundaries'],
+  },
+  {
+    deed: 'strips a byte order mark',
+    broken: broken({
+      connection: (inner) => ({
+        send: (frame) => inner.send(typeof frame === 'string' ? frame.replace(/^\ufeff/, '') : frame),
+      }),
+    }),
+    noticedBy: ['frames keep a byte order mark'],
+  },
+  {
+    deed: 'sends the whole buffer of a view',
+    broken: broken({
+      connection: (inner) => ({
+        send: (frame) => inner.send(typeof frame === 'string' ? frame : new Uint8Array(frame.buffer)),
+      }),
+    }),
+    noticedBy: ['only the bytes of a view', 'seeded'],
+  },
+  {
+    deed: 'remembers only the last caller of drained',
+    broken: broken({
+      connection(inner) {
+        let wake = (): void => {};
+        return {
+          drained: () =>
+            new Promise((resolve) => {
+              wake = resolve;
+              void inner.drained().then(() => wake());
+            }),
+        };
+      },
+    }),
+    noticedBy: ['wakes every caller of drained', 'seeded'],
+  },
+  {
+    deed: 'delivers the frames that it has read, even after close or abort',
+    broken: broken({
+      connection: (inner) => ({
+        onFrame: (receiver) => inner.onFrame((frame) => queueMicrotask(() => receiver(frame))),
+      }),
+    }),
+    noticedBy: ['the receiver gets no more frames', 'seeded'],
+  },
+  {
+    deed: 'never subtracts what it has written from its send buffer',
+    broken: broken({
+      connection(inner) {
+        let bufferedBytes = 0;
+        return {
+          send(frame) {
+            bufferedBytes += frame.length;
+            if (bufferedBytes > 500_000) inner.abort();
+            return inner.send(frame);
+          },
+        };
+      },
+    }),
+    noticedBy: ['backpressure that is heeded'],
+  },
+  {
+    deed: 'ignores abort after close',
+    broken: broken({
+      connection(inner) {
+        let isClosing = false;
+        return {
+          close() {
+            isClosing = true;
+            inner.close();
+          },
+          abort() {
+            if (!isClosing) inner.abort();
+          },
+        };
+      },
+    }),
+    noticedBy: ['abort cuts short a close'],
+  },
+  {
+    deed: 'loses frames while it is paused',
+    broken: broken({
+      connection(inner) {
+        let isReading = true;
+        return {
+          setReading(on) {
+            isReading = on;
+          },
+          onFrame: (receiver) =>
+            inner.onFrame((frame) => {
+              if (isReading) receiver(frame);
+            }),
+        };
+      },
+    }),
+    noticedBy: ['seeded'],
+  },
+  {
+    deed: 'ignores a pause',
+    broken: broken({ connection: () => ({ setReading() {} }) }),
+    noticedBy: ['a paused connection'],
+  },
+  {
+    deed: 'drops what is sent before its set-up has finished',
+    broken: broken({
+      connection(inner) {
+        let isReady = false;
+        queueMicrotask(() => {
+          isReady = true;
+        });
+        return { send: (frame) => !isReady || inner.send(frame) };
+      },
+    }),
+    noticedBy: ['serves simultaneous dials'],
+  },
+  {
     deed: 'loses empty frames',
     broken: broken({ connection: (inner) => ({ send: (frame) => frame.length === 0 || inner.send(frame) }) }),
     noticedBy: ['frames keep kind'],
