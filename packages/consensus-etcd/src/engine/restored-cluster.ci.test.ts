@@ -105,6 +105,21 @@ describeEtcd('an etcd that is restored from a backup with the whole log', () => 
     expect(await commitAfterRestore([proxy.endpoint])).toBeLessThan(revisionsLost);
   });
 
+  // The server stayed a candidate: it never saw that its old key was deleted.
+  it('commits again after an outage in which the lease has expired', async () => {
+    await using servers = new TestServers({ endpoints: cluster.endpoints, limits: { leaseSeconds: 3 } });
+    await servers.start('a');
+    const { consensus } = await servers.decided();
+    const restore = await backUp();
+    await raiseRevision();
+    await cluster.members[0]!.kill();
+    await until('the server has stepped down', () => consensus.status().state === 'isolated');
+    await restore();
+
+    await servers.propose('after');
+    await servers.agreeOn('after');
+  });
+
   // CI runs this file again on etcd 3.5.
   if (hasEtcdutl)
     it('uses no term again with --bump-revision', async () => {
