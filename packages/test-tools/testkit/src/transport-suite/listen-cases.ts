@@ -34,7 +34,7 @@ export function listenCases({ cases: { describe, it }, capabilities, withWorld }
         );
         const dialer = world.dialer({});
         const received = greetings.map(async () => record(await dialer.dial(address)).received(1));
-        expect((await world.run(Promise.all(received))).flat().sort()).toEqual(greetings.sort());
+        expect((await world.run(Promise.all(received))).flat().map(String).sort()).toEqual(greetings.sort());
       }),
     );
 

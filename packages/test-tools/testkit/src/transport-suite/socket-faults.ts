@@ -60,6 +60,7 @@ async function forward(from: Socket, to: Socket, relay: Omit<TransportRelay, 'ad
       rest = rest.subarray(piece.length);
       relay.cutAfterBytes -= piece.length;
       // The receiver is in this process, and reads the piece in the next iteration of the event loop.
+      // oxlint-disable-next-line no-restricted-globals -- These are real sockets, and a timer would cost 1 ms per byte.
       await new Promise((resolve) => to.write(piece, () => setImmediate(resolve)));
       if (relay.cutAfterBytes === 0) return;
     }
