@@ -118,7 +118,8 @@ export const commandBytesMax = 1_500_000;
  *
  * A leader keeps its term while nothing fails, even if nothing is proposed. Once a failure of the store or of a
  * connection has ended, every call is answered, the engine commits again, and no answered command is missing. No outage
- * is too long for that: terms, members and entries never expire.
+ * is too long for that: terms, members and entries never expire. A server reconnects within ten election timeouts
+ * after a shared service is back.
  *
  * Duties of an engine's storage:
  * - The term is compared in the same atomic step as the write that it permits, not before it.

@@ -126,7 +126,7 @@ export class LogFeed {
   }
 
   /**
-   * Detects a silent watch: if it has not reached the cluster's `revision` until the next call, or if that revision has
+   * Detects a silent watch: if it has not reached the cluster's `revision` by the next call, or if that revision has
    * gone back, everything is read again.
    */
   compare(revision: number): void {

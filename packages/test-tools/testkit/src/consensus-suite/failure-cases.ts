@@ -1,10 +1,12 @@
 import { expect } from '../suite/expect.ts';
 import type { CaseContext } from './case-context.ts';
+import type { CapableWorld } from './consensus-world.ts';
 import { History } from './history.ts';
 import { closedGate, command } from './recording-machine.ts';
 import { expectRecovered, expectStable, recoveryPromise } from './recovery.ts';
+import { joinAs, recordPromise } from './shared-cases.ts';
 import { writeUntilSnapshot } from './snapshot-cases.ts';
-import { connectionFaults, lostAnswerTo, type StoreFault, storeFaultsFor } from './store-faults.ts';
+import { connectionFaults, lostInCall, type StoreFault, storeFaultsFor } from './store-faults.ts';
 import { type Life, membersOf, numbered, outcomeOf, type Triad, withLearner } from './triad.ts';
 
 /** Lets `fault` hit one kind of work. The case then checks the recovery. */
@@ -55,6 +57,8 @@ const duringSnapshot: Scenario = async (triad, history, fault) => {
   await triad.world.pass(triad.world.timing.roundMs / 2);
   await fault.inject(triad.world, leader.server, gate.open);
   await history.answered();
+  // The engine takes its next steps, such as dropping the entries that the snapshot covers.
+  await triad.world.pass(2 * triad.world.timing.roundMs);
   // Only a server that starts shows whether entries were dropped for a snapshot that was never stored.
   await triad.restart(triad.without(leader)[0]!);
 };
@@ -146,6 +150,34 @@ const duringElection: Scenario = async (triad, history, fault) => {
   await triad.boot(old.server);
 };
 
+/** Lets `fault` hit the join that creates the record. Returns false if that join was over before the fault. */
+async function duringFirstJoin(world: CapableWorld, fault: StoreFault): Promise<boolean> {
+  const first = world.servers[0]!;
+  const records: string[] = [];
+  let isFaultOver = false;
+  // A fault may wait for a call, so the server joins again until the fault has ended.
+  const keepJoining = async (): Promise<void> => {
+    do records.push(await joinAs(first));
+    while (!isFaultOver && records.at(-1) === first.id);
+  };
+  let joined = Promise.resolve();
+  await fault
+    .inject(world, first, () => {
+      joined = keepJoining();
+    })
+    .finally(() => {
+      isFaultOver = true;
+    });
+  const wasHit = records.length === 0;
+  await world.run(joined);
+  records.push(await world.run(joinAs(world.servers[1]!)));
+  expect(records).toEqual(records.map(() => first.id));
+  return wasHit;
+}
+
+/** How many calls of a join are hit at most, including those that open its connection. */
+const joinCallsMax = 12;
+
 const scenarios = {
   'during writes': duringWrites,
   'during a read barrier': duringRead,
@@ -186,32 +218,39 @@ export function failureCases({ cases: { describe }, capabilities, inTriad, inWor
       if (capabilities.isShared)
         itWith(fault.need)(
           'during a join, and keeps the record',
-          'The first server creates it from its `proposal`, and all get the same bytes forever.',
+          recordPromise,
           inWorld(async (world) => {
-            const records: Promise<string>[] = [];
             for (const server of world.servers.slice(0, 2)) {
-              const join = { proposal: command(server.id), signal: new AbortController().signal, onWaiting: () => {} };
+              let record = Promise.resolve('not called');
               await fault.inject(world, server, () => {
-                records.push(server.join(join).then((record) => new TextDecoder().decode(record), String));
+                record = joinAs(server);
               });
-              expect(await world.run(records.at(-1)!)).toBe(world.servers[0]!.id);
+              expect(await world.run(record)).toBe(world.servers[0]!.id);
             }
           }),
         );
     });
 
-  describe('the engine recovers from a lost answer to a later request', () => {
-    for (const [operation, scenario] of Object.entries(multiStepScenarios))
-      itWith('canBreak', 'canDelay')(
-        `of ${operation}`,
-        recoveryPromise,
-        inTriad(async (triad) => {
-          const history = new History(triad);
-          for (const request of [2, 3, 4]) {
-            await scenario(triad, history, lostAnswerTo(request));
-            await expectRecovered(triad, history);
-          }
-        }),
-      );
-  });
+  for (const loss of ['request', 'answer'] as const)
+    describe(`the engine recovers from a lost ${loss} in a later call`, () => {
+      for (const [operation, scenario] of Object.entries(multiStepScenarios))
+        itWith('canBreak', 'canDelay')(
+          `of ${operation}`,
+          recoveryPromise,
+          inTriad(async (triad) => {
+            const history = new History(triad);
+            for (const call of [2, 3, 4]) {
+              await scenario(triad, history, lostInCall(loss, call));
+              await expectRecovered(triad, history);
+            }
+          }),
+        );
+
+      if (capabilities.isShared)
+        itWith('canBreak', 'canDelay')('of a join', recordPromise, async () => {
+          // A record is created only once, so each call needs a new world.
+          for (let call = 1, wasHit = true; wasHit && call <= joinCallsMax; call++)
+            wasHit = await inWorld((world) => duringFirstJoin(world, lostInCall(loss, call)))();
+        });
+    });
 }

@@ -1,8 +1,8 @@
 import { expect } from '../suite/expect.ts';
 import type { CaseContext } from './case-context.ts';
 import { History } from './history.ts';
-import { command } from './recording-machine.ts';
-import { expectRecovered, expectStable, recoveryPromise } from './recovery.ts';
+import { expectReconnected, expectRecovered, expectStable, recoveryPromise } from './recovery.ts';
+import { joinAs } from './shared-cases.ts';
 import { whileDown } from './store-faults.ts';
 import { membersOf, withLearner } from './triad.ts';
 
@@ -23,7 +23,9 @@ export function outageCases({ cases: { describe }, inTriad, inWorld, itWith }: C
         await history.compact();
         await history.verify();
         const old = await triad.confirmed();
+        let record = Promise.resolve('not called');
         await whileDown(world, 'stopStore', async () => {
+          record = joinAs(old.server);
           const calls = [history.propose(old), history.call(old, 'a read barrier', old.consensus.readBarrier())];
           await world.pass(world.longOutageMs ?? longOutageMsDefault);
           await history.answered();
@@ -31,6 +33,8 @@ export function outageCases({ cases: { describe }, inTriad, inWorld, itWith }: C
           for (const { consensus } of triad.up) expect(consensus.status().state).toBe('isolated');
           expect(await world.run(history.propose(old))).toBe('NO_QUORUM');
         });
+        await expectReconnected(triad);
+        expect(await world.run(record)).toBe(old.server.id);
         await expectRecovered(triad, history);
         await expectStable(triad);
         await triad.restart(triad.without(await triad.confirmed())[0]!);
@@ -60,18 +64,16 @@ export function outageCases({ cases: { describe }, inTriad, inWorld, itWith }: C
       'makes a server that joins wait, and say why',
       "Waits while the service can't be reached, and reports that.",
       inWorld(async (world) => {
-        const reasons: string[] = [];
+        const server = world.servers[0]!;
+        let isWaiting = false;
         let outcome: string | undefined;
         await whileDown(world, 'stopStore', async () => {
-          const onWaiting = (reason: string): void => void reasons.push(reason);
-          void world.servers[0]!.join({ proposal: command('record'), signal: new AbortController().signal, onWaiting })
-            .then((record) => new TextDecoder().decode(record), String)
-            .then((text) => (outcome = text));
-          await world.until(() => reasons.length > 0 || outcome !== undefined);
+          void joinAs(server, () => (isWaiting = true)).then((text) => (outcome = text));
+          await world.until(() => isWaiting || outcome !== undefined);
           expect(outcome).toBe(undefined);
         });
         await world.until(() => outcome !== undefined);
-        expect(outcome).toBe('record');
+        expect(outcome).toBe(server.id);
       }),
     );
 

@@ -12,6 +12,19 @@ export const idlePromise = 'A leader keeps its term while nothing fails, even if
 /** How many proposals in a row may still fail because of a fault that has ended. */
 const lateFailuresMax = 3;
 
+/** How many election timeouts a server may take to notice that its store is back. */
+const reconnectTimeoutsMax = 10;
+
+/** Checks, right after an outage, that the pauses between a server's attempts have not grown without a limit. */
+export async function expectReconnected({ world, up }: Triad): Promise<void> {
+  const { roundMs, electionTimeoutMaxMs } = world.timing;
+  const limitMs = reconnectTimeoutsMax * electionTimeoutMaxMs;
+  for (let waitedMs = 0; up.some(({ consensus }) => consensus.status().state === 'isolated'); waitedMs += roundMs) {
+    if (waitedMs >= limitMs) throw new Error(`a server is still isolated ${limitMs} ms after the store came back`);
+    await world.pass(roundMs);
+  }
+}
+
 /** Checks a triad whose faults have ended: all calls are answered, it commits, and its log agrees with all answers. */
 export async function expectRecovered(triad: Triad, history: History): Promise<void> {
   await history.answered();

@@ -1,6 +1,17 @@
 import { expect } from '../suite/expect.ts';
 import type { CaseContext } from './case-context.ts';
+import type { CapableWorld } from './consensus-world.ts';
 import { command } from './recording-machine.ts';
+
+/** The contract's sentence on the triad's record. */
+export const recordPromise = 'The first server creates it from its `proposal`, and all get the same bytes forever.';
+
+/** Joins with the server's id as the proposal. Resolves with the text of the record, or of the error. */
+export function joinAs(server: CapableWorld['servers'][number], onWaiting = (): void => {}): Promise<string> {
+  return server
+    .join({ proposal: command(server.id), signal: new AbortController().signal, onWaiting })
+    .then((record) => new TextDecoder().decode(record), String);
+}
 
 /** The triad's record in a shared service: `SharedConsensus.join`. */
 export function sharedCases({ cases: { describe, it }, inWorld, itWith }: CaseContext): void {
@@ -10,7 +21,7 @@ export function sharedCases({ cases: { describe, it }, inWorld, itWith }: CaseCo
 
     it(
       'gives all servers the same record for ever: the first that was proposed',
-      'The first server creates it from its `proposal`, and all get the same bytes forever.',
+      recordPromise,
       inWorld(async ({ servers, run }) => {
         const joining = servers.map(({ id, join }) => join({ proposal: command(id), signal, onWaiting }));
         const [record, ...others] = await run(Promise.all(joining));

@@ -10,12 +10,17 @@ export interface StoreFault {
   inject(world: CapableWorld, server: Life['server'], begin: () => void): Promise<void>;
 }
 
-function brokenConnection(name: string, when: 'beforeCall' | 'afterCall'): StoreFault {
+/** What a broken connection loses. */
+export type Loss = 'request' | 'answer';
+
+const momentOf = { request: 'beforeCall', answer: 'afterCall' } as const;
+
+function brokenConnection(loss: Loss): StoreFault {
   return {
-    name,
+    name: `a lost ${loss}`,
     need: 'canBreak',
     async inject(world, server, begin) {
-      const broken = server.breakConnection(when);
+      const broken = server.breakConnection(momentOf[loss]);
       begin();
       await world.run(broken);
     },
@@ -34,21 +39,21 @@ function outage(name: string, need: StoreFault['need'], end: 'stopStore' | 'cras
   };
 }
 
-/** Loses the answer to a later request of an operation, such as the `COMMIT` of a transaction. Also needs `canDelay`. */
-export function lostAnswerTo(request: number): StoreFault {
+/** Hits a later call of an operation, such as the `COMMIT` of a transaction. Also needs `canDelay`. */
+export function lostInCall(loss: Loss, call: number): StoreFault {
   return {
-    name: `a lost answer to request ${request}`,
+    name: `a lost ${loss} in call ${call}`,
     need: 'canBreak',
     async inject(world, server, begin) {
       server.holdRequests();
       begin();
-      for (let passed = 1; passed < request; passed++) {
+      for (let passed = 1; passed < call; passed++) {
         await world.pass(world.timing.roundMs / 4);
         server.releaseRequests();
         server.holdRequests();
       }
       await world.pass(world.timing.roundMs / 4);
-      const broken = server.breakConnection('afterCall');
+      const broken = server.breakConnection(momentOf[loss]);
       server.releaseRequests();
       await world.run(broken);
     },
@@ -56,10 +61,7 @@ export function lostAnswerTo(request: number): StoreFault {
 }
 
 /** The faults that hit one server. Every kind of engine can suffer them. */
-export const connectionFaults: readonly StoreFault[] = [
-  brokenConnection('a lost request', 'beforeCall'),
-  brokenConnection('a lost answer', 'afterCall'),
-];
+export const connectionFaults: readonly StoreFault[] = [brokenConnection('request'), brokenConnection('answer')];
 
 /** The faults that a world can be asked for: only a shared log has a store that can be down. */
 export function storeFaultsFor({ isShared }: ConsensusCapabilities): readonly StoreFault[] {

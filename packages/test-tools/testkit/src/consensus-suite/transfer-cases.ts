@@ -1,6 +1,7 @@
 import { expect } from '../suite/expect.ts';
 import type { CaseContext } from './case-context.ts';
 import { command } from './recording-machine.ts';
+import { idleChanges, idlePromise } from './recovery.ts';
 import { begin, numbered, outcomeOf } from './triad.ts';
 
 /** Cases for leadership transfer. */
@@ -41,6 +42,19 @@ export function transferCases({ cases: { describe, it }, inTriad }: CaseContext)
         expect(await triad.world.run(moved)).toBe('TRANSFER_FAILED');
         expect(triad.gains.length).toBe(1);
         expect(await triad.agreed()).toEqual(['held back']);
+      }),
+    );
+
+    it(
+      'that has failed does not take effect when its target is back',
+      idlePromise,
+      inTriad(async (triad, leader) => {
+        const target = triad.without(leader)[0]!;
+        await triad.kill(target);
+        expect(await triad.outcome(leader.consensus.transferControl(target.server.id))).toBe('TRANSFER_FAILED');
+        await triad.boot(target.server);
+        expect(await idleChanges(triad, 1.5)).toEqual([]);
+        expect(triad.gains.length).toBe(1);
       }),
     );
 

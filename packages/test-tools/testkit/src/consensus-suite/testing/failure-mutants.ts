@@ -1,4 +1,4 @@
-import { type Consensus, consensusErrors } from '@lic/interfaces';
+import { type Consensus, consensusErrors, type PeerId, type Runtime } from '@lic/interfaces';
 import type { ServiceLink } from '../../memory-consensus/memory-consensus.ts';
 import { type Poll, type PollAnswer, SharedLog } from '../../memory-consensus/shared-log.ts';
 import type { Mutant } from '../../suite/mutants.ts';
@@ -59,6 +59,38 @@ class LateSavingLog extends SharedLog {
   }
 }
 
+/** Drops entries in a call of its own, whether or not a snapshot covers them. */
+class TrimmedLog extends SharedLog {
+  trimmedIndex = 0;
+
+  override take(turn: Poll, nowMs: number): PollAnswer {
+    const answer = super.take(turn, nowMs);
+    return { ...answer, entries: answer.entries.filter(({ index }) => index > this.trimmedIndex) };
+  }
+}
+
+/** Keeps an offer of leadership until the term ends. */
+class LastingOfferLog extends SharedLog {
+  #offeredTo: PeerId | null = null;
+
+  override take(turn: Poll, nowMs: number): PollAnswer {
+    const writes = turn.writes && { ...turn.writes, offersTo: turn.writes.offersTo ?? this.#offeredTo };
+    const answer = super.take({ ...turn, writes }, nowMs);
+    this.#offeredTo = answer.control?.offeredTo ?? null;
+    return answer;
+  }
+}
+
+/** Takes an empty proposal for a read of the record, and returns it while there is none. */
+class ReadableRecordLog extends SharedLog {
+  #hasRecord = false;
+
+  override found(proposal: Uint8Array): Uint8Array {
+    this.#hasRecord ||= proposal.length > 0;
+    return this.#hasRecord ? super.found(proposal) : proposal;
+  }
+}
+
 /** Replaces `ask`. `change` is called for each process, and `isReset` says whether its first connection is gone. */
 function asking(change: (inner: ServiceLink, isReset: () => boolean) => ServiceLink['ask']): Breakage {
   return () => ({
@@ -116,6 +148,62 @@ const leaking = proposing((inner, resets) => {
   };
 });
 
+const trimmingBlindly: Breakage = () => {
+  const log = new TrimmedLog();
+  const link = (inner: ServiceLink): ServiceLink => ({
+    ...inner,
+    async ask(deed, limitMs) {
+      // A dry run shows whether the call stores a snapshot.
+      let index = 0;
+      deed(viewOf(new SharedLog(), { hasWrite: () => true, keep: (snapshot) => ({ index } = snapshot) }), 0);
+      const answer = await inner.ask(deed, limitMs);
+      if (index > 0) await inner.ask(() => (log.trimmedIndex = Math.max(log.trimmedIndex, index)), limitMs);
+      return answer;
+    },
+  });
+  return { log, link };
+};
+
+const joiningHopefully: Breakage = () => ({
+  log: new ReadableRecordLog(),
+  join: (inner) => async (join) => {
+    const record = await inner({ ...join, proposal: new Uint8Array() });
+    if (record.length > 0) return record;
+    const onWaiting = (reason: string): never => {
+      throw new Error(reason);
+    };
+    return inner({ ...join, onWaiting }).catch(() => join.proposal);
+  },
+});
+
+const backingOff: Breakage = () => {
+  // The world wraps an engine's link first, and then the engine.
+  let newest: { runtime?: Runtime } = {};
+  return {
+    link(inner) {
+      const owner: typeof newest = {};
+      newest = owner;
+      let pauseMs = 0;
+      let retryAtMs = 0;
+      const ask: ServiceLink['ask'] = async (deed, limitMs) => {
+        const runtime = owner.runtime!;
+        if (runtime.monotonic() < retryAtMs)
+          return new Promise((resolve) => void runtime.setTimer(limitMs, () => resolve(undefined)));
+        // The wrapper tells a call without a result from one that has failed.
+        const answer = await inner.ask((log, nowMs) => ({ result: deed(log, nowMs) }), limitMs);
+        pauseMs = answer === undefined ? Math.max(100, 2 * pauseMs) : 0;
+        retryAtMs = runtime.monotonic() + pauseMs;
+        return answer?.result;
+      };
+      return { ...inner, ask };
+    },
+    wrap(consensus, runtime) {
+      newest.runtime = runtime;
+      return consensus;
+    },
+  };
+};
+
 const brokenWrites = ['a lost request during writes', 'a lost answer during writes'];
 
 /** Engines that are sound until a call fails, the store restarts, or nothing happens. */
@@ -146,7 +234,7 @@ export const failureMutants: readonly Mutant<Breakage>[] = [
       'a restart of the store during writes',
       'during a snapshot',
       'during the start',
-      'later request of a s',
+      'later call of a s',
       'and failed calls, seed 1',
     ],
   },
@@ -170,7 +258,7 @@ export const failureMutants: readonly Mutant<Breakage>[] = [
       'during large writes',
       'several times in a row',
       'during an election',
-      'later request of a write',
+      'later call of a write',
       'does not keep servers from stopping',
     ],
   },
@@ -228,6 +316,26 @@ export const failureMutants: readonly Mutant<Breakage>[] = [
     noticedBy: ['a lost request during a snapshot'],
   },
   {
+    deed: 'drops entries although their snapshot was not stored',
+    broken: trimmingBlindly,
+    noticedBy: ['a lost request during a snapshot'],
+  },
+  {
+    deed: 'takes its own proposal for the record if the write of a join fails',
+    broken: joiningHopefully,
+    noticedBy: ['a lost request in a later call of a join'],
+  },
+  {
+    deed: 'does not withdraw the offer of a failed transfer',
+    broken: () => ({ log: new LastingOfferLog() }),
+    noticedBy: ['that has failed does not take effect'],
+  },
+  {
+    deed: 'doubles the pause between its attempts without a limit',
+    broken: backingOff,
+    noticedBy: ['for longer than any lease'],
+  },
+  {
     deed: 'gives up a join after one failed call',
     broken: () => ({
       join: (inner) => (join) =>
@@ -238,6 +346,6 @@ export const failureMutants: readonly Mutant<Breakage>[] = [
           },
         }),
     }),
-    noticedBy: ['during a join', 'makes a server that joins wait'],
+    noticedBy: ['during a join', 'later call of a join', 'makes a server that joins wait', 'for longer than any lease'],
   },
 ];
