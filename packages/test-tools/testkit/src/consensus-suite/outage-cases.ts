@@ -3,11 +3,8 @@ import type { CaseContext } from './case-context.ts';
 import { History } from './history.ts';
 import { expectReconnected, expectRecovered, expectStable, recoveryPromise } from './recovery.ts';
 import { joinAs } from './shared-cases.ts';
-import { whileDown } from './store-faults.ts';
+import { longOutageMsOf, whileDown } from './store-faults.ts';
 import { membersOf, withLearner } from './triad.ts';
-
-/** Outlasts the 30 s that leases, sessions and retry budgets commonly have. */
-const longOutageMsDefault = 35_000;
 
 /** Cases for a shared service that is down. */
 export function outageCases({ cases: { describe }, inTriad, inWorld, itWith }: CaseContext): void {
@@ -27,7 +24,7 @@ export function outageCases({ cases: { describe }, inTriad, inWorld, itWith }: C
         await whileDown(world, 'stopStore', async () => {
           record = joinAs(old.server);
           const calls = [history.propose(old), history.call(old, 'a read barrier', old.consensus.readBarrier())];
-          await world.pass(world.longOutageMs ?? longOutageMsDefault);
+          await world.pass(longOutageMsOf(world));
           await history.answered();
           expect((await Promise.all(calls)).includes('done')).toBe(false);
           for (const { consensus } of triad.up) expect(consensus.status().state).toBe('isolated');

@@ -3,7 +3,7 @@ import { type SeededRandom, seededRandom } from '../virtual/random.ts';
 import type { CaseContext } from './case-context.ts';
 import { History } from './history.ts';
 import { expectRecovered, expectStable } from './recovery.ts';
-import { type StoreFault, storeFaultsFor } from './store-faults.ts';
+import { longOutage, type StoreFault, storeFaultsFor } from './store-faults.ts';
 import { type Life, membersOf, type Triad } from './triad.ts';
 
 const seeds = [1, 2, 3];
@@ -51,6 +51,8 @@ export function seededCases({ cases: { describe, it }, capabilities, inTriad }: 
   const storeFaults = storeFaultsFor(capabilities).filter(({ need }) => capabilities[need] === true);
   const pauses = capabilities.canPause ? [pauseLeader, pauseFollower] : [];
   const faults = [restartLeader, restartFollower, ...pauses, ...storeFaults.map(failingStore)];
+  // A long outage is slow on real time, so only the last seed has one.
+  const slowFaults = capabilities.isShared && capabilities.canRestart === true ? [failingStore(longOutage)] : [];
   const kinds = `restarts${pauses.length > 0 ? ' and pauses' : ''}${storeFaults.length > 0 ? ' and failed calls' : ''}`;
   describe('concurrent binary commands and reads', () => {
     for (const seed of seeds)
@@ -61,7 +63,7 @@ export function seededCases({ cases: { describe, it }, capabilities, inTriad }: 
           const random = seededRandom(seed);
           const history = new History(triad);
           const members = membersOf(first);
-          const remaining = [...faults];
+          const remaining = [...faults, ...(seed === seeds.at(-1) ? slowFaults : [])];
           while (remaining.length > 0) {
             const [fault] = remaining.splice(random.between(0, remaining.length - 1), 1);
             const leader = await triad.confirmed();

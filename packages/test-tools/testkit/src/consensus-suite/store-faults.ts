@@ -27,14 +27,27 @@ function brokenConnection(loss: Loss): StoreFault {
   };
 }
 
-function outage(name: string, need: StoreFault['need'], end: 'stopStore' | 'crashStore'): StoreFault {
+/** Outlasts the 30 s that leases, sessions and retry budgets commonly have. */
+const longOutageMsDefault = 35_000;
+
+/** How long the store must be down for everything in it to expire. */
+export function longOutageMsOf(world: CapableWorld): number {
+  return world.longOutageMs ?? longOutageMsDefault;
+}
+
+function outage(
+  name: string,
+  need: StoreFault['need'],
+  end: 'stopStore' | 'crashStore',
+  downMsOf = (world: CapableWorld): number => world.timing.roundMs,
+): StoreFault {
   return {
     name,
     need,
     async inject(world, _server, begin) {
       begin();
       await world.pass(1);
-      await whileDown(world, end, () => world.pass(world.timing.roundMs));
+      await whileDown(world, end, () => world.pass(downMsOf(world)));
     },
   };
 }
@@ -62,6 +75,9 @@ export function lostInCall(loss: Loss, call: number): StoreFault {
 
 /** The faults that hit one server. Every kind of engine can suffer them. */
 export const connectionFaults: readonly StoreFault[] = [brokenConnection('request'), brokenConnection('answer')];
+
+/** Keeps the store down for longer than any lease. */
+export const longOutage: StoreFault = outage('a long outage of the store', 'canRestart', 'stopStore', longOutageMsOf);
 
 /** The faults that a world can be asked for: only a shared log has a store that can be down. */
 export function storeFaultsFor({ isShared }: ConsensusCapabilities): readonly StoreFault[] {

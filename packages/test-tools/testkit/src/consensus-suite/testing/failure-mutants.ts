@@ -265,7 +265,7 @@ export const failureMutants: readonly Mutant<Breakage>[] = [
   {
     deed: 'lets the lease record expire in the store',
     broken: () => ({ log: new ExpiringLog() }),
-    noticedBy: ['for longer than any lease'],
+    noticedBy: ['for longer than any lease', 'and failed calls, seed 3'],
   },
   {
     deed: 'counts only new entries as a sign of life',
