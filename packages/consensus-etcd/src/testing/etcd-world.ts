@@ -42,7 +42,8 @@ async function networkTo(endpoints: readonly string[]) {
   const proxyTo = (endpoint: string): Promise<TcpProxy> =>
     TcpProxy.to(Number(new URL(endpoint).port), (link) => {
       link.requests.schedule = heldRequests.pass;
-      link.requests.onChunk = (chunk) => forwardOrBreak(link, 'requests', chunk);
+      // A held request is lost when it is released.
+      link.requests.onChunk = (chunk) => heldRequests.pass(() => forwardOrBreak(link, 'requests', chunk));
       link.answers.onChunk = (chunk) => forwardOrBreak(link, 'answers', chunk);
       applyReach(link);
     });
