@@ -93,6 +93,8 @@ export class WebSocketConnection implements Connection {
     this.#isOpen = false;
     this.#socket.close(1000);
     this.#linger = this.#runtime.setTimer(this.#limits.lingerMsMax, () => this.#finish(closedHere));
+    // The socket has already closed, so no further event will come.
+    if (this.#end) this.#finish(closedHere);
   }
 
   abort(): void {

@@ -1,10 +1,12 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { silentLogger, type TransportFactory } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import type { SocketLimits } from '@lic/sockets';
 import { realTransportWorld, testTransport } from '@lic/testkit';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { WebSocket as WebSocketOfWs } from 'ws';
 import { ws as nodeWs } from '../node/ws.ts';
+import { WebSocketConnection } from './web-socket-connection.ts';
 import { ws, wss } from './ws.ts';
 
 // The interface of browsers, as Node has it; before Node 22 as the package ws has it. labs/e2e/src tries Chromium's
@@ -69,6 +71,22 @@ describe('ws in a browser', () => {
   it('refuses to listen, and says why', async () => {
     const listen = transport.listen('ws://127.0.0.1:0', { onConnection: () => {} });
     await expect(listen).rejects.toMatchObject({ code: 'LISTEN_FAILED', message: /a browser accepts no connections/ });
+  });
+
+  it('does not linger in close if the other side has already closed', async () => {
+    const socket = Object.assign(new EventTarget(), { close() {} });
+    const connection = new WebSocketConnection({
+      socket: socket as unknown as WebSocket,
+      address: 'ws://127.0.0.1:1',
+      runtime: { ...runtime, setTimer: () => ({ cancel() {} }) },
+      limits: {} as SocketLimits,
+    });
+    const onClose = vi.fn();
+    connection.onClose(onClose);
+    socket.dispatchEvent(Object.assign(new Event('close'), { code: 1000 }));
+    connection.close();
+    await Promise.resolve();
+    expect(onClose.mock.calls).toMatchObject([[{ kind: 'local' }]]);
   });
 
   it.each([{ tls: { dial: {} } }, { lookup: () => {} }])('refuses Node-only options: %o', (options) => {
