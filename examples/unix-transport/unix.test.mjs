@@ -20,6 +20,7 @@ testTransport(
       canHangDial: false,
       showsCertificate: false,
       canInjectFaults: true,
+      keepsProcessAlive: true,
     },
     async makeWorld() {
       const directory = await mkdtemp(join(tmpdir(), 'lic-unix-'));

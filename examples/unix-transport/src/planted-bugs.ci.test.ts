@@ -1,4 +1,4 @@
-// The suite's cases with faults need real sockets, so their mutants are variants of this transport.
+// Some of the suite's cases need real sockets, so their mutants are variants of this transport.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -23,6 +23,7 @@ function casesOf(dial: Dial = (inner, address) => inner(address)): CollectedCase
     canHangDial: false,
     showsCertificate: false,
     canInjectFaults: true,
+    keepsProcessAlive: true,
   };
   const makeWorld = async () => {
     const directory = await mkdtemp(join(tmpdir(), 'lic-unix-'));
@@ -76,4 +77,9 @@ it('notices a lost connection that is reported as a local close', async () => {
     return connection;
   });
   await expectNoticed(cases, 'cut within a frame', 'cut within its handshake');
+});
+
+it('notices a setKeepAlive that does not let the process exit', async () => {
+  const cases = casesOf(async (inner, address) => Object.assign(await inner(address), { setKeepAlive() {} }));
+  await expectNoticed(cases, 'only while setKeepAlive is on');
 });

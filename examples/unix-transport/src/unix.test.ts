@@ -22,6 +22,7 @@ testTransport(
       showsCertificate: false,
       // The world can split and cut the stream of a socket.
       canInjectFaults: true,
+      keepsProcessAlive: true,
     },
     async makeWorld() {
       const directory = await mkdtemp(join(tmpdir(), 'lic-unix-'));

@@ -51,6 +51,7 @@ for (const { name, scheme, wrap } of [
         canHangDial: true,
         showsCertificate: scheme === 'tls',
         canInjectFaults: true,
+        keepsProcessAlive: true,
       },
       makeWorld() {
         const sockets: Socket[] = [];

@@ -42,6 +42,7 @@ for (const { name, scheme, wrap } of [
         canHangDial: true,
         showsCertificate: scheme === 'wss',
         canInjectFaults: true,
+        keepsProcessAlive: true,
       },
       makeWorld() {
         const webSockets: WebSocket[] = [];

@@ -1,16 +1,14 @@
 import type { Frame } from '@lic/interfaces';
 import { expect } from '../suite/expect.ts';
-import type { Cases } from '../suite/promise.ts';
 import { seededRandom } from '../virtual/random.ts';
+import { itIf } from './optional-cases.ts';
 import { type Acceptor, accept, expectFailedDial, letPass, refusal } from './pair.ts';
 import { record, show, someBytes } from './recorder.ts';
 import type { CaseContext, TransportRelay, TransportWorld } from './transport-world.ts';
 
 /** Cases in which the medium splits or cuts the stream of bytes, or a listener has died. */
 export function faultCases({ cases, capabilities, withWorld }: CaseContext): void {
-  const it: Cases['it'] = capabilities.canInjectFaults
-    ? cases.it
-    : (name, promise) => cases.it(`[skipped without canInjectFaults, so unproved] ${name}`, promise, async () => {});
+  const it = itIf(cases, capabilities, 'canInjectFaults');
 
   cases.describe('with faults', () => {
     it(

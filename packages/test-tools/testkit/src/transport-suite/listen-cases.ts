@@ -1,5 +1,5 @@
 import { expect } from '../suite/expect.ts';
-import { accept, connect, expectFailedDial, refusal } from './pair.ts';
+import { accept, connect, expectFailedDial, letPass, refusal } from './pair.ts';
 import { record } from './recorder.ts';
 import type { CaseContext } from './transport-world.ts';
 
@@ -93,6 +93,28 @@ export function listenCases({ cases: { describe, it }, capabilities, withWorld }
           expect(await world.run(third.taken.received(1))).toEqual(['welcome']);
         }),
       );
+
+    it(
+      'no longer counts a connection against connectionsMax, however it has ended',
+      'Largest number of open connections; further ones are closed at once.',
+      withWorld(async (world) => {
+        const { listener, next } = await accept(world, {}, { connectionsMax: 1 });
+        const dialer = world.dialer({});
+        const open = async () => {
+          const [dialed, accepted] = await world.run(Promise.all([dialer.dial(listener.address), next()]));
+          return { dialed: record(dialed), accepted: record(accepted) };
+        };
+        let pair = await open();
+        for (const side of ['dialed', 'accepted'] as const)
+          for (const ending of ['close', 'abort'] as const) {
+            pair[side].connection[ending]();
+            await world.run(Promise.all([pair.dialed.ended, pair.accepted.ended]));
+            // The socket may be released after the close event.
+            await letPass(world);
+            pair = await open();
+          }
+      }),
+    );
 
     it(
       'closed: refuses dials, frees the address, leaves open connections alone; once more is harmless',

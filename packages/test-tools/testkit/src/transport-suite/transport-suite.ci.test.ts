@@ -46,8 +46,8 @@ describe('transport suite', () => {
   });
 
   it('has a mutant for every case', () => {
-    // The memory transport has no stream of bytes. examples/unix-transport has the mutants of the cases with faults.
-    const cases = casesOf().filter(({ name }) => !name.startsWith('with faults '));
+    // The memory transport has no sockets. examples/unix-transport has the mutants of the cases that need them.
+    const cases = casesOf().filter(({ name }) => !name.includes('[skipped without '));
     expect(casesWithoutMutant(transportMutants, cases)).toEqual([]);
   });
 

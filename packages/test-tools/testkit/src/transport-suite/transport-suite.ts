@@ -7,6 +7,7 @@ import { dialCases } from './dial-cases.ts';
 import { endCases } from './end-cases.ts';
 import { faultCases } from './fault-cases.ts';
 import { frameCases } from './frame-cases.ts';
+import { keepAliveCases } from './keep-alive-cases.ts';
 import { listenCases } from './listen-cases.ts';
 import { transportProbes } from './probes.ts';
 import { seededCases } from './seeded-cases.ts';
@@ -35,8 +36,8 @@ export function testTransport(runner: SuiteRunner, { name, capabilities, makeWor
   const cases = casesOn(runner);
   const context: CaseContext = { cases, capabilities, withWorld };
   cases.describe(`transport: ${name}`, () => {
-    // This capability is optional, and its cases fail in a world that lacks it.
-    const { canInjectFaults: _, ...probed } = Object.freeze(capabilities);
+    // These capabilities are optional and have no probe: their own cases fail if they are declared wrongly.
+    const { canInjectFaults: _, keepsProcessAlive: __, ...probed } = Object.freeze(capabilities);
     manifestCases(cases, probed, transportProbes(withWorld));
     frameCases(context);
     endCases(context);
@@ -45,6 +46,7 @@ export function testTransport(runner: SuiteRunner, { name, capabilities, makeWor
     dialCases(context);
     listenCases(context);
     silenceCases(context);
+    keepAliveCases(context);
     faultCases(context);
     seededCases(context);
   });

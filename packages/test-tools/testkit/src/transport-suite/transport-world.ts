@@ -50,6 +50,8 @@ export type TransportCapabilities = CapabilityManifest<TransportCapability> & {
    * {@link TransportWorld.relay} and {@link TransportWorld.abandonedAddress}. Default: false.
    */
   readonly canInjectFaults?: boolean;
+  /** The transport runs on Node, and each connection has a handle that keeps the process alive. Default: false. */
+  readonly keepsProcessAlive?: boolean;
 };
 
 /** Forwards the bytes of connections to a listener, and back. A case changes its settings at any time. */

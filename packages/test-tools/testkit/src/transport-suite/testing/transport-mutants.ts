@@ -6,6 +6,7 @@ import {
   type Frame,
   isLicError,
   LicError,
+  type Transport,
   type TransportFactory,
 } from '@lic/interfaces';
 import type { Mutant } from '../../suite/mutants.ts';
@@ -490,6 +491,11 @@ export const transportMutants: readonly Mutant<Wrap>[] = [
     }),
     noticedBy: ['listen closed'],
   },
+  {
+    deed: 'counts a connection against the limit forever after a reset',
+    broken: broken({ transport: leakingSlots }),
+    noticedBy: ['however it has ended'],
+  },
 ];
 
 /** Reorders small frames. */
@@ -562,4 +568,23 @@ function rethrown(translate: (error: LicError) => LicError): Wrap {
       listen: (address, options) => inner.listen(address, options).catch(rethrow),
     }),
   });
+}
+
+/** Counts the open connections of a listener, but overlooks those that end with a reset. */
+function leakingSlots(inner: Transport): Partial<Transport> {
+  return {
+    listen(address, { onConnection, connectionsMax = Number.POSITIVE_INFINITY }) {
+      let open = 0;
+      return inner.listen(address, {
+        onConnection(connection) {
+          if (open >= connectionsMax) return connection.abort();
+          open++;
+          connection.onClose(({ kind }) => {
+            if (kind !== 'reset') open--;
+          });
+          onConnection(connection);
+        },
+      });
+    },
+  };
 }
