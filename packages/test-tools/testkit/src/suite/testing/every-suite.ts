@@ -25,6 +25,8 @@ const transport = {
   seesRefusal: true,
   canHangDial: true,
   showsCertificate: true,
+  canInjectFaults: true,
+  keepsProcessAlive: true,
 };
 const consensus = {
   isShared: true,
