@@ -38,7 +38,7 @@ export class WebSocketConnection implements Connection {
   /** Whether frames may be sent and are delivered. */
   #isOpen = true;
   #linger: Timer | undefined;
-  #drainWaiters: (() => void)[] = [];
+  readonly #drainWaiters: (() => void)[] = [];
   #bufferPoll: Timer | undefined;
 
   constructor({ socket, address, runtime, limits }: WebSocketConnectionOptions) {
@@ -52,7 +52,8 @@ export class WebSocketConnection implements Connection {
   }
 
   send(frame: Frame): boolean {
-    if (!this.#isOpen || this.#socket.readyState !== WebSocket.OPEN) return false;
+    // However the connection ends, the socket leaves this state immediately.
+    if (this.#socket.readyState !== WebSocket.OPEN) return false;
     const { frameBytesMax, highWaterBytes, sendBufferBytesMax } = this.#limits;
     if (isLarger(frame, frameBytesMax))
       throw new LicError(
@@ -62,9 +63,8 @@ export class WebSocketConnection implements Connection {
       );
     // Browsers refuse views of shared memory, hence a copy.
     this.#socket.send(typeof frame === 'string' ? frame : new Uint8Array(frame));
-    const { bufferedAmount } = this.#socket;
-    if (bufferedAmount <= highWaterBytes) return true;
-    if (bufferedAmount > sendBufferBytesMax)
+    if (this.#socket.bufferedAmount <= highWaterBytes) return true;
+    if (this.#socket.bufferedAmount > sendBufferBytesMax)
       this.#fail(
         'overrun',
         `more than ${sendBufferBytesMax} bytes wait for ${this.remote.address}: the sender ignored backpressure`,
@@ -113,31 +113,25 @@ export class WebSocketConnection implements Connection {
       return;
     }
     this.#unread.push(frame);
-    if (this.#receiver !== undefined) {
+    if (this.#receiver) {
       this.#deliver();
       return;
     }
     this.#unreadBytes += frame.length;
     if (this.#unreadBytes > sendBufferBytesMax)
-      this.#fail(
-        'protocol',
-        `${this.remote.address} sent more than ${sendBufferBytesMax} bytes before anybody read them`,
-      );
+      this.#fail('protocol', `${this.remote.address} sent more than ${sendBufferBytesMax} unread bytes`);
   }
 
   #deliver(): void {
     for (let frame = this.#unread.shift(); frame !== undefined && this.#isOpen; frame = this.#unread.shift())
       this.#receiver?.(frame);
-    if (this.#isOpen && this.#end !== undefined) this.#finish(this.#end);
+    if (this.#isOpen && this.#end) this.#finish(this.#end);
   }
 
   #closed(code: number): void {
-    if (!this.#isOpen) {
-      this.#finish(closedHere);
-      return;
-    }
     this.#end = endByCode(code, this.remote.address);
-    if (this.#receiver !== undefined) this.#deliver();
+    if (!this.#isOpen) this.#finish(closedHere);
+    else if (this.#receiver) this.#deliver();
   }
 
   /**
@@ -163,8 +157,7 @@ export class WebSocketConnection implements Connection {
       this.#bufferPoll = this.#runtime.setTimer(bufferPollMs, () => this.#pollBuffer());
       return;
     }
-    for (const resolve of this.#drainWaiters) resolve();
-    this.#drainWaiters = [];
+    for (const resolve of this.#drainWaiters.splice(0)) resolve();
   }
 }
 
