@@ -6,7 +6,7 @@ import { closedGate, command } from './recording-machine.ts';
 import { expectRecovered, expectStable, recoveryPromise } from './recovery.ts';
 import { joinAs, recordPromise } from './shared-cases.ts';
 import { writeUntilSnapshot } from './snapshot-cases.ts';
-import { connectionFaults, lostInCall, type StoreFault, storeFaultsFor } from './store-faults.ts';
+import { connectionFaults, longSilence, lostInCall, type StoreFault, storeFaultsFor } from './store-faults.ts';
 import { type Life, membersOf, numbered, outcomeOf, type Triad, withLearner } from './triad.ts';
 
 /** Lets `fault` hit one kind of work. The case then checks the recovery. */
@@ -29,18 +29,43 @@ const duringOneWrite: Scenario = async (triad, history, fault) => {
   await fault.inject(triad.world, leader.server, () => void history.propose(leader));
 };
 
-/** Commands that have failed must no longer count against the limit for commands in flight. */
-const duringLargeWrites: Scenario = async (triad, history, fault) => {
-  const { world } = triad;
+/** Commands of which two sets exceed the limit for commands in flight. */
+function overHalfTheLimit({ inFlightBytesMax }: CapableWorld, word: string): Uint8Array[] {
   const size = 100_000;
-  const proposeMany = (leader: Life, word: string): Promise<string[]> => {
-    const texts = numbered(word, Math.ceil(world.inFlightBytesMax / size / 2) + 1);
-    return Promise.all(texts.map((text) => history.propose(leader, command(text.padEnd(size)))));
-  };
-  const leader = await triad.confirmed();
-  await fault.inject(world, leader.server, () => void proposeMany(leader, 'during'));
+  return numbered(word, Math.ceil(inFlightBytesMax / size / 2) + 1).map((text) => command(text.padEnd(size)));
+}
+
+/** Checks that earlier commands of `life` no longer count against its limit, even if it leads in a later term. */
+async function expectRoom(triad: Triad, history: History, life: Life): Promise<void> {
   await expectRecovered(triad, history);
-  expect((await world.run(proposeMany(await triad.confirmed(), 'after'))).includes('BUSY')).toBe(false);
+  await triad.outcome((await triad.confirmed()).consensus.transferControl(life.server.id));
+  const leader = await triad.confirmed();
+  const calls = overHalfTheLimit(triad.world, 'after').map((bytes) => history.propose(leader, bytes));
+  expect((await triad.world.run(Promise.all(calls))).includes('BUSY')).toBe(false);
+}
+
+const duringLargeWrites: Scenario = async (triad, history, fault) => {
+  const leader = await triad.confirmed();
+  await fault.inject(triad.world, leader.server, () => {
+    for (const bytes of overHalfTheLimit(triad.world, 'during')) void history.propose(leader, bytes);
+  });
+  await expectRoom(triad, history, leader);
+};
+
+/** A server that hears nothing must not fall back to what it knew at its start. */
+const keepingKnowledge: Scenario = async (triad, history, fault) => {
+  const { world } = triad;
+  const leader = await triad.confirmed();
+  const learner = triad.without(leader).at(-1)!;
+  await world.run(leader.consensus.changeMembers(withLearner(membersOf(leader), learner)));
+  await world.run(history.propose(leader));
+  await history.verify();
+  const members = membersOf(learner);
+  const before = learner.consensus.status();
+  await fault.inject(world, learner.server, () => {});
+  expect(membersOf(learner)).toEqual(members);
+  for (const field of ['term', 'commitIndex', 'appliedIndex'] as const)
+    expect(learner.consensus.status()[field]).toBeGreaterThanOrEqual(before[field]);
 };
 
 const duringRead: Scenario = async (triad, history, fault) => {
@@ -196,24 +221,53 @@ const connectionScenarios = {
   'during an election': duringElection,
 };
 
+/** Scenarios for a failure that an engine can't hide by retrying. */
+const silenceScenarios = {
+  'with many bytes in flight': duringLargeWrites,
+  'with new members in flight': duringMemberChange,
+  'at a learner, which keeps what it knows': keepingKnowledge,
+};
+
 /** Operations that an engine may split into several requests. */
 const multiStepScenarios = { 'a write': duringOneWrite, 'a snapshot': duringSnapshot, 'a start': duringStart };
 
 /** Cases for calls that fail: each kind of fault hits each kind of work. */
-export function failureCases({ cases: { describe }, capabilities, inTriad, inWorld, itWith }: CaseContext): void {
+export function failureCases({ cases: { describe, it }, capabilities, inTriad, inWorld, itWith }: CaseContext): void {
+  const itRecovers = (moment: string, scenario: Scenario, fault: StoreFault): void =>
+    itWith(fault.need)(
+      moment,
+      recoveryPromise,
+      inTriad(async (triad) => {
+        const history = new History(triad);
+        await scenario(triad, history, fault);
+        await expectRecovered(triad, history);
+      }),
+    );
+
+  describe(`the engine recovers from ${longSilence.name}`, () => {
+    for (const [moment, scenario] of Object.entries(silenceScenarios)) itRecovers(moment, scenario, longSilence);
+  });
+
+  describe('the engine recovers from callers that give up', () => {
+    it(
+      'and has room for new commands',
+      '`BUSY`: certainly not applied; too many proposals are in flight, try again later.',
+      inTriad(async (triad, leader) => {
+        const history = new History(triad);
+        for (const bytes of overHalfTheLimit(triad.world, 'given up')) {
+          const caller = new AbortController();
+          void history.propose(leader, bytes, { signal: caller.signal });
+          caller.abort();
+        }
+        await expectRoom(triad, history, leader);
+      }),
+    );
+  });
+
   for (const fault of storeFaultsFor(capabilities))
     describe(`the engine recovers from ${fault.name}`, () => {
       const all = connectionFaults.includes(fault) ? { ...scenarios, ...connectionScenarios } : scenarios;
-      for (const [moment, scenario] of Object.entries(all))
-        itWith(fault.need)(
-          moment,
-          recoveryPromise,
-          inTriad(async (triad) => {
-            const history = new History(triad);
-            await scenario(triad, history, fault);
-            await expectRecovered(triad, history);
-          }),
-        );
+      for (const [moment, scenario] of Object.entries(all)) itRecovers(moment, scenario, fault);
 
       if (capabilities.isShared)
         itWith(fault.need)(

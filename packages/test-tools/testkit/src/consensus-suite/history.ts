@@ -1,3 +1,4 @@
+import type { ProposeOptions } from '@lic/interfaces';
 import { expect } from '../suite/expect.ts';
 import { bulkyCommand, textOf } from './recording-machine.ts';
 import { type Life, outcomeOf, type Triad } from './triad.ts';
@@ -26,10 +27,10 @@ export class History {
   }
 
   /** Proposes a command that differs from all others, without advancing time. Resolves with its code, or `done`. */
-  async propose(life: Life, bytes = bulkyCommand(this.#proposals.length)): Promise<string> {
+  async propose(life: Life, bytes = bulkyCommand(this.#proposals.length), options?: ProposeOptions): Promise<string> {
     const proposal: Proposal = { life, text: textOf(bytes), outcome: 'pending' };
     this.#proposals.push(proposal);
-    const applied = life.consensus.propose(bytes).then(({ index }) => {
+    const applied = life.consensus.propose(bytes, options).then(({ index }) => {
       proposal.index = index;
       proposal.outcome = 'done';
     });

@@ -4,6 +4,13 @@ import { History } from './history.ts';
 import { command } from './recording-machine.ts';
 import { type Life, numbered, outcomeOf, type Triad } from './triad.ts';
 
+/** An engine may take another path after an isolation than after a few failed calls. */
+const returns = [
+  { growth: 'to the same length', commands: 1, isIsolated: false },
+  { growth: 'past that server', commands: 2, isIsolated: false },
+  { growth: 'during its isolation', commands: 2, isIsolated: true },
+];
+
 /** Cases for a shared log that is restored from an older copy while servers run. */
 export function restoreCases({ cases: { describe }, inTriad, itWith }: CaseContext): void {
   describe('a shared log that is restored from an older copy', () => {
@@ -28,7 +35,7 @@ export function restoreCases({ cases: { describe }, inTriad, itWith }: CaseConte
       }),
     );
 
-    for (const [growth, commands] of Object.entries({ 'to the same length': 1, 'past that server': 2 }))
+    for (const { growth, commands, isIsolated } of returns)
       itWith('canRestore', 'canCutOff')(
         `fences a server that returns when the log has grown ${growth}`,
         'That also holds if the log has grown again, with the same indexes and terms',
@@ -43,6 +50,7 @@ export function restoreCases({ cases: { describe }, inTriad, itWith }: CaseConte
           const witness = triad.without(leader).at(-1)!;
           const others = triad.without(witness);
           witness.server.cutOff('everything');
+          if (isIsolated) await world.until(() => witness.consensus.status().state === 'isolated');
           await triad.kill(...others);
           await world.run(restore());
           for (const { server } of others) await triad.boot(server);

@@ -27,6 +27,18 @@ function brokenConnection(loss: Loss): StoreFault {
   };
 }
 
+/** The server's requests take effect, but it hears nothing until its term has ended. */
+export const longSilence: StoreFault = {
+  name: 'a silence that ends the term',
+  need: 'canCutOff',
+  async inject(world, server, begin) {
+    server.cutOff('answers');
+    begin();
+    await world.pass(2 * world.timing.electionTimeoutMaxMs);
+    server.heal();
+  },
+};
+
 /** Outlasts the 30 s that leases, sessions and retry budgets commonly have. */
 const longOutageMsDefault = 35_000;
 

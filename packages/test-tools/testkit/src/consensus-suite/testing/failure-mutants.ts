@@ -1,4 +1,4 @@
-import { type Consensus, consensusErrors, type PeerId, type Runtime } from '@lic/interfaces';
+import { type Consensus, consensusErrors, isLicError, type PeerId, type Runtime } from '@lic/interfaces';
 import type { ServiceLink } from '../../memory-consensus/memory-consensus.ts';
 import { type Poll, type PollAnswer, SharedLog } from '../../memory-consensus/shared-log.ts';
 import type { Mutant } from '../../suite/mutants.ts';
@@ -147,6 +147,48 @@ const leaking = proposing((inner, resets) => {
     return applied;
   };
 });
+
+/** Never releases the bytes of a failed proposal for which `leaks` holds. */
+function leakingIf(leaks: (isAborted: boolean) => boolean): Breakage {
+  return proposing((inner) => {
+    let bytes = 0;
+    return async (command, options) => {
+      if (bytes + command.length > 2 * 1_048_576) throw consensusErrors.busy('2 MiB of commands');
+      bytes += command.length;
+      try {
+        const applied = await inner.propose(command, options);
+        bytes -= command.length;
+        return applied;
+      } catch (error) {
+        if (!leaks(options?.signal?.aborted === true)) bytes -= command.length;
+        throw error;
+      }
+    };
+  });
+}
+
+const forgettingItsLog: Breakage = () => {
+  // The world wraps an engine's link first, and then the engine.
+  let newest: { consensus?: Consensus<string> } = {};
+  return {
+    link(inner) {
+      const owner: typeof newest = {};
+      newest = owner;
+      const ask: ServiceLink['ask'] = (deed, limitMs) => {
+        const isIsolated = owner.consensus?.status().state === 'isolated';
+        return inner.ask(
+          (log, nowMs) => deed(isIsolated ? viewOf(log, { hasWrite: () => true }) : log, nowMs),
+          limitMs,
+        );
+      };
+      return { ...inner, ask };
+    },
+    wrap(consensus) {
+      newest.consensus = consensus;
+      return consensus;
+    },
+  };
+};
 
 const trimmingBlindly: Breakage = () => {
   const log = new TrimmedLog();
@@ -306,6 +348,39 @@ export const failureMutants: readonly Mutant<Breakage>[] = [
     deed: 'still counts the bytes of commands whose connection broke',
     broken: leaking,
     noticedBy: ['during large writes'],
+  },
+  {
+    deed: 'still counts the bytes of commands whose term has ended',
+    broken: leakingIf((isAborted) => !isAborted),
+    noticedBy: ['with many bytes in flight'],
+  },
+  {
+    deed: 'still counts the bytes of commands whose caller gave up',
+    broken: leakingIf((isAborted) => isAborted),
+    noticedBy: ['callers that give up'],
+  },
+  {
+    deed: 'reports an unanswered change of members as not in force',
+    broken: engine((inner) => ({
+      changeMembers: (members) =>
+        inner.changeMembers(members).catch((error: unknown) => {
+          throw isLicError(error, 'UNKNOWN') ? consensusErrors.noQuorum('The store does not answer') : error;
+        }),
+    })),
+    noticedBy: ['with new members in flight'],
+  },
+  {
+    deed: 'falls back to the founding members while it is isolated',
+    broken: engine((inner) => {
+      const { members } = inner.status();
+      return { status: () => (inner.status().state === 'isolated' ? { ...inner.status(), members } : inner.status()) };
+    }),
+    noticedBy: ['which keeps what it knows'],
+  },
+  {
+    deed: 'accepts any log after an isolation',
+    broken: forgettingItsLog,
+    noticedBy: ['during its isolation'],
   },
   {
     deed: 'stores no more snapshots after a failed call',
