@@ -9,6 +9,14 @@ import { inTemporaryDirectory } from './files.mjs';
 import { packAll } from './pack.mjs';
 
 /**
+ * The examples ship with their tests, so that a copy can be tested.
+ *
+ * @param {import('publint').Message} message
+ */
+const isAboutExampleTests = (message) =>
+  message.code === 'USE_FILES' && message.args.internalFilePaths.every((path) => path.startsWith('/examples/'));
+
+/**
  * Lists the problems of a packed package.
  *
  * @param {Buffer} tarball
@@ -20,6 +28,7 @@ const problemsOf = async (tarball) => {
   // Unlike `exports`, Node does read `imports` from the nearest package.json, which is that of dist/cjs.
   const found = messages
     .filter(({ code }) => code !== 'NESTED_PACKAGE_JSON_FIELD_IGNORED')
+    .filter((message) => !isAboutExampleTests(message))
     .map((message) => formatMessage(message, pkg, { color: false }) ?? message.code);
   const analysis = await checkPackage(createPackageFromTarballData(bytes));
   if (analysis.types === false) return [...found, 'It has no types.'];
