@@ -5,6 +5,7 @@ import { quantile, shownMs } from '@lic/support/quantiles';
 import { startTriad } from './build.ts';
 import { clientFeature, measureClients } from './clients/client-costs.ts';
 import { measureWorkers } from './clients/many-workers.ts';
+import { measureRecipes } from './clients/recipe-costs.ts';
 import { etcdContender } from './contenders/etcd.ts';
 import { floorContender } from './contenders/floor.ts';
 import { floorWithLedgerContender } from './contenders/floor-with-ledger.ts';
@@ -110,6 +111,7 @@ export const parts: Readonly<Record<string, Part>> = {
   clients: async ({ clients }, report) => {
     await using triad = await startTriad(undefined, { scheme: 'tls', features: [clientFeature] });
     await measureClients(triad, clients, report);
+    await measureRecipes(triad, clients, report);
   },
   workers: async ({ workers }, report) => {
     await using triad = await startTlsTriad();

@@ -1,6 +1,3 @@
-import { spawn } from 'node:child_process';
-import { exitCodeOf } from '@lic/support/children';
-import { childrenCpuMs } from '@lic/support/process-usage';
 import { products } from '@lic/support/products';
 import { spread } from '@lic/support/quantiles';
 import { commandOf, type ProductCommand, RunningProduct } from '@lic/support/running-product';
@@ -8,6 +5,7 @@ import type { TriadUnderTest } from '@lic/support/triad-under-test';
 import { sleep } from '@lic/support/waiting';
 import type { Report } from '../report/report.ts';
 import { barePrograms } from './bare-programs.ts';
+import { cpuMsOf } from './cpu-time.ts';
 
 /** The sizes of the part `clients`. */
 export interface ClientsPlan {
@@ -57,17 +55,6 @@ async function measureStart(
   report.add({ what: 'CPU time to a seat and back', of, unit: 'ms', ...spread(pairs.map(({ seatMs }) => seatMs)) });
   const ratios = pairs.map(({ bareMs, seatMs }) => seatMs / bareMs);
   report.compare({ what: `a seat ÷ a bare handshake in ${of}` }, spread(ratios), { atMost: 1.5 });
-}
-
-/** The average CPU time of a program from start to exit, with an empty input. */
-async function cpuMsOf([command = '', ...args]: readonly string[], env: NodeJS.ProcessEnv, msMin: number) {
-  const beforeMs = childrenCpuMs();
-  let runs = 0;
-  for (; childrenCpuMs() - beforeMs < msMin; runs++) {
-    const code = await exitCodeOf(spawn(command, args, { stdio: ['ignore', 'ignore', 'inherit'], env }));
-    if (code !== 0) throw new Error(`${command} ${args.join(' ')} ended with ${code}`);
-  }
-  return (childrenCpuMs() - beforeMs) / runs;
 }
 
 async function measureWakeUps(commands: readonly ProductCommand[], heartbeats: number, report: Report): Promise<void> {
