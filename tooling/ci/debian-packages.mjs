@@ -80,6 +80,7 @@ const installDebianPackages = () => {
     .map(([, name]) => name);
   // Debian's Python can't make an environment with pip without this package, which has no command.
   if (spawnSync('python3', ['-c', 'import ensurepip'], { stdio: 'ignore' }).status !== 0) wanted.push('python3-venv');
+  if (!existsSync('/usr/lib/python3/dist-packages/gevent')) wanted.push('python3-gevent');
   if (!existsSync('/usr/lib/nginx/modules/ngx_stream_module.so')) wanted.push('libnginx-mod-stream');
   if (!existsSync('/usr/include/openssl/ssl.h')) wanted.push('libssl-dev');
   if (!existsSync('/usr/share/i18n/locales/de_DE')) wanted.push('locales');

@@ -25,6 +25,7 @@ def connect_to_first(targets: Targets, guard: ForkGuard) -> socket.socket:
     tried_at = 0.0
     try:
         with selectors.DefaultSelector() as selector:
+            guard.selectors.add(selector)
             while untried or pending:
                 if untried:
                     try:

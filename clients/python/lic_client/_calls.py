@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import itertools
 import math
+import queue
 from collections import deque
-from queue import SimpleQueue
 from typing import TYPE_CHECKING, Callable, Sequence
 
 from ._blocked_time import BlockedTime
@@ -49,7 +49,8 @@ class Call:
         self.sent_at = self.order = math.inf
         self.began_at = self.deadline = math.inf
         # For the caller's thread: positions in the queue, then the result.
-        self.updates: SimpleQueue[int | Message | LicenseError] = SimpleQueue()
+        # The class is looked up now, because gevent may have replaced it since the import.
+        self.updates: queue.SimpleQueue[int | Message | LicenseError] = queue.SimpleQueue()
         # Wakes a caller that can't block on `updates`. It must neither block nor raise.
         self.on_update: Callable[[], None] = lambda: None
         self.position: int | None = None

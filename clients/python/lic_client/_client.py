@@ -5,11 +5,12 @@ from __future__ import annotations
 import os
 import re
 import socket
+import threading
 import time
 from contextlib import suppress
 from functools import partial
 from queue import Empty
-from threading import Event, get_ident, main_thread
+from threading import Event
 from typing import TYPE_CHECKING, Callable, Literal, Sequence, TypeVar
 
 from . import _arguments as checked
@@ -420,7 +421,7 @@ class Client(ActivationCalls):
 
     def _next_update(self, call: Call, cancel: Event | None) -> int | Message | LicenseError:
         # Hundreds of threads that wake up for nothing would compete with the client's thread for the GIL.
-        wake_s = WAKE_S if cancel is not None or get_ident() == main_thread().ident else None
+        wake_s = WAKE_S if cancel is not None or threading.get_ident() == threading.main_thread().ident else None
         while cancel is None or not cancel.is_set():
             with suppress(Empty):
                 return call.updates.get(timeout=wake_s)

@@ -97,7 +97,8 @@ class SocketConnection:
         connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         if self._address.scheme == "tls":
             host = self._address.host
-            self._socket = _tls_context().wrap_socket(connection, server_hostname=host, do_handshake_on_connect=False)
+            context = _tls_context(ssl.SSLContext)
+            self._socket = context.wrap_socket(connection, server_hostname=host, do_handshake_on_connect=False)
             self._loop.guard.sockets.add(self._socket)
         self._ready()
 
@@ -165,9 +166,10 @@ def take_frame(received: bytearray) -> tuple[int, bytes] | None:
 
 
 @lru_cache(maxsize=None)
-def _tls_context() -> ssl.SSLContext:
+def _tls_context(context_class: type[ssl.SSLContext]) -> ssl.SSLContext:
     """Servers use self-signed certificates. The welcome proves that the server has signed the one that was shown."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    # Cached by class, because gevent may replace it, and the sockets of the old one are then no `ssl.SSLSocket`.
+    context = context_class(ssl.PROTOCOL_TLS_CLIENT)
     context.minimum_version = ssl.TLSVersion.TLSv1_2
     context.check_hostname = False
     context.verify_mode = ssl.CERT_NONE

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import selectors
 import socket
 import sys
 import threading
@@ -20,7 +21,16 @@ class ForkGuard:
         self.lock = threading.RLock()
         # A child closes them. Its copies would hide the parent's end (guarantee L6 Release on disconnect).
         self.sockets: WeakSet[socket.socket] = WeakSet()
+        # These too: gevent's event loop survives a fork, and aborts if it watches a closed socket.
+        self.selectors: WeakSet[selectors.BaseSelector] = WeakSet()
         _guards.append(self)
+
+    def close_copies(self) -> None:
+        """This sends nothing, and unregisters nothing, since the registrations are shared with the parent."""
+        copies: list[selectors.BaseSelector | socket.socket] = [*self.selectors, *self.sockets]
+        for copy in copies:
+            with suppress(OSError):
+                copy.close()
 
     def close(self) -> None:
         _guards.remove(self)
@@ -43,10 +53,7 @@ def _in_parent() -> None:
 
 def _in_child() -> None:
     for guard in _guards:
-        for connection in list(guard.sockets):
-            # This sends nothing, and leaves the selector alone, whose registrations are shared with the parent.
-            with suppress(OSError):
-                connection.close()
+        guard.close_copies()
     _guards.clear()
     _locked.clear()
 

@@ -31,8 +31,8 @@ class Loop:
         self._is_closed = self._is_woken = False
         self._reader, self._writer = socket.socketpair()
         self._writer.setblocking(False)
-        self.watch(self._reader, lambda: self._reader.recv(4096))
         self.guard = ForkGuard()
+        self.guard.selectors.add(self._selector)
         self.guard.sockets.update((self._reader, self._writer))
 
     def post(self, action: Action) -> bool:
@@ -57,6 +57,9 @@ class Loop:
 
     def wait(self, timeout_s: float) -> None:
         """Returns once something has happened and was handled, or after the timeout."""
+        if not self._selector.get_map():
+            # Not in the constructor, because gevent's selector belongs to the thread that first registers a socket.
+            self.watch(self._reader, lambda: self._reader.recv(4096))
         ready = self._selector.select(None if timeout_s == math.inf else min(timeout_s, WAIT_S_MAX))
         with self.guard.lock:
             for key, _ in ready:

@@ -230,6 +230,9 @@ class Runner:
             while not self._is_stopped:
                 pause_s = self._step(pause_s)
         except BaseException as error:
+            # A greenlet survives a fork, and finds its selector closed.
+            if self.is_forked:
+                return
             self._failure = error
             self._callbacks.post(partial(log_exception, "the client has ended after an error", error))
         try:

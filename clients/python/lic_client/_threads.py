@@ -6,7 +6,7 @@ import errno
 import signal
 import sys
 import threading
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from typing import Callable, Iterable, Iterator
 
 from ._log import log_exception
@@ -14,6 +14,10 @@ from .errors import Unavailable
 
 # A fault goes to the thread that has caused it, where the program's crash handler must be able to run.
 _FAULTS = {getattr(signal, name, None) for name in ("SIGABRT", "SIGBUS", "SIGFPE", "SIGILL", "SIGSEGV", "SIGSYS")}
+# gevent replaces `get_ident`, but not `get_native_id`, which a few systems lack.
+_os_thread_id: Callable[[], int] = getattr(threading, "get_native_id", threading.get_ident)
+# Has `blocks_signals` in the package's OS threads. A greenlet shares its mask with the program, and never changes it.
+_current = threading.local()
 
 
 def start_thread(name: str, target: Callable[[], object]) -> threading.Thread:
@@ -22,12 +26,25 @@ def start_thread(name: str, target: Callable[[], object]) -> threading.Thread:
     It blocks signals: otherwise a write to a closed socket would kill a program that has restored SIGPIPE's default,
     and the thread would receive what the program has blocked for `sigwait`.
     """
-    thread = threading.Thread(target=target, name=name, daemon=True)
+    starter, is_ready = _os_thread_id(), threading.Event()
+
+    def run() -> None:
+        # Not inherited from the starter: under gevent, `start` yields, and other greenlets would run with that mask.
+        try:
+            if _os_thread_id() != starter:
+                _current.blocks_signals = True
+                _set_mask(one for one in signal.valid_signals() if one not in _FAULTS)
+        finally:
+            is_ready.set()
+        target()
+
+    thread = threading.Thread(target=run, name=name, daemon=True)
     try:
-        with _blocking(one for one in signal.valid_signals() if one not in _FAULTS):
-            thread.start()
+        thread.start()
     except RuntimeError:
         raise OSError(errno.EAGAIN, "this process can't start a thread") from None
+    # Until then it accepts the signals that the starter accepts, so the starter must not go on to block one.
+    is_ready.wait()
     return thread
 
 
@@ -40,7 +57,7 @@ def blocked_signals() -> Iterable[int]:
 def run_callback(callback: Callable[[], object], blocked: Iterable[int]) -> None:
     """Runs the program's code with the program's signal mask, which the processes that it starts inherit."""
     try:
-        with _blocking(blocked):
+        with _blocking(blocked) if hasattr(_current, "blocks_signals") else nullcontext():
             callback()
     except BaseException as error:
         # `sys.exit()` would end only this thread, and with it all later callbacks.

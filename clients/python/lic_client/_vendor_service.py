@@ -234,6 +234,7 @@ class _Stream(io.RawIOBase):
                 self._check()
                 return operation(*arguments)
             with selectors.DefaultSelector() as selector:
+                self._guard.selectors.add(selector)
                 selector.register(self._socket, selectors.EVENT_READ)
                 selector.select(POLL_S)
 

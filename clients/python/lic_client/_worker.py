@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+import queue
 import threading
-from queue import SimpleQueue
 from typing import Callable
 
 from ._log import log_exception
@@ -15,7 +15,7 @@ class Worker:
 
     def __init__(self, name: str) -> None:
         self._name = name
-        self._jobs: SimpleQueue[Callable[[], object] | None] = SimpleQueue()
+        self._jobs: queue.SimpleQueue[Callable[[], object] | None] = queue.SimpleQueue()
         self._thread: threading.Thread | None = None
 
     @property

@@ -14,11 +14,13 @@ import subprocess
 import sys
 import unittest
 from concurrent.futures import Future, ThreadPoolExecutor
-from contextlib import closing
+from contextlib import ExitStack, closing, contextmanager, suppress
 from datetime import datetime, timedelta, timezone
 from http.client import HTTPConnection
+from itertools import takewhile
 from pathlib import Path
 from queue import SimpleQueue
+from typing import Callable, Iterator
 from unittest import mock
 
 import lic_client
@@ -28,6 +30,9 @@ from .hosts import BOUND_S, next_line, outcome, started
 
 TRIAD = json.loads(os.environ["LIC_TRIAD"])
 SERVERS = ",".join(TRIAD["servers"])
+PACKAGES = str(Path(lic_client.__file__).parents[1])
+# After that, a gunicorn that has not stopped is killed.
+STOP_S = 10
 
 
 class TriadCase(unittest.TestCase):
@@ -139,18 +144,61 @@ class Gunicorn(TriadCase):
 
     def answers(self, *options: str) -> list[bytes]:
         """Each request is served by a new worker."""
-        packages = str(Path(lic_client.__file__).parents[1])
-        env = {**os.environ, "LIC_SERVERS": SERVERS, "LIC_VENDOR_KEY": TRIAD["vendorKey"]}
         with socket.create_server(("127.0.0.1", 0)) as listener:
-            command = ["gunicorn", f"--bind=fd://{listener.fileno()}", f"--pythonpath={packages}", "--max-requests=1"]
-            command += [*options, "--graceful-timeout=1", "tests.hosts.web_service"]
-            with subprocess.Popen(command, env=env, pass_fds=[listener.fileno()], stderr=subprocess.DEVNULL) as server:
-                try:
-                    answers = [_get(listener.getsockname()[1]) for _ in range(2)]
-                    self.client().seat("one", wait=BOUND_S).checkin()
-                    return answers
-                finally:
-                    server.terminate()
+            with _gunicorn(listener, "--max-requests=1", *options, "tests.hosts.web_service"):
+                answers = [_get(listener.getsockname()[1]) for _ in range(2)]
+                self.client().seat("one", wait=BOUND_S).checkin()
+                return answers
+
+
+class GeventCase(TriadCase):
+    def serves(self, *options: str, meanwhile: Callable[[], object] = lambda: None) -> None:
+        """Eight simultaneous first requests hold their seats through `meanwhile` and SIGTERM."""
+        with ExitStack() as stack:
+            listener = stack.enter_context(socket.create_server(("127.0.0.1", 0)))
+            requests = [stack.enter_context(closing(_begin_post(listener.getsockname()[1]))) for _ in range(8)]
+            server = stack.enter_context(_gunicorn(listener, "-kgevent", *options, "tests.hosts.gevent_service"))
+            responses = [request.getresponse() for request in requests]
+            self.assertEqual([one.readline() for one in responses], [b"holding, 0 signals blocked\n"] * 8)
+            meanwhile()
+            server.terminate()
+            assert server.stderr is not None
+            log = list(takewhile(lambda line: "Handling signal: term" not in line, server.stderr))
+            for request in requests:
+                request.send(b".")
+            self.assertEqual([one.read() for one in responses], [b"True\n"] * 8)
+            for request in requests:
+                request.close()
+            log += server.communicate(timeout=BOUND_S)[1].splitlines()
+        self.assertIn("Worker exiting", "".join(log))
+        self.assertNotIn("Traceback", "".join(log))
+        for feature, count in (("many", 100), ("plenty", 1000)):
+            self.client().seat(feature, count=count, wait=BOUND_S).checkin()
+
+
+class Gevent(GeventCase):
+    def test_a_worker_may_patch_after_the_master_has_taken_a_seat(self) -> None:
+        self.serves("--preload", "--env=SEAT_ON_IMPORT=1")
+
+    def test_a_callback_that_yields_leaves_the_signal_mask_alone(self) -> None:
+        self.passes_with_gevent("with_a_callback_that_yields")
+
+    def test_threads_that_are_not_patched_block_signals(self) -> None:
+        self.passes_with_gevent("with_real_threads")
+
+    def test_the_greenlets_of_a_client_do_nothing_in_a_forked_child(self) -> None:
+        self.passes_with_gevent("with_a_fork")
+
+    def passes_with_gevent(self, host: str) -> None:
+        # Debian's own Python has gevent.
+        variables = {"python": "/usr/bin/python3", "PYTHONPATH": PACKAGES}
+        with started(f"greenlets.{host}", SERVERS, TRIAD["vendorKey"], **variables) as process:
+            self.assertEqual(outcome(process), ("", 0))
+
+
+class GeventFailover(GeventCase):
+    def test_requests_finish_under_their_seats_after_a_failover_and_sigterm(self) -> None:
+        self.serves(meanwhile=lambda: os.kill(TRIAD["leaderPid"], signal.SIGKILL))
 
 
 class Failover(TriadCase):
@@ -167,6 +215,30 @@ class Failover(TriadCase):
             list(pool.map(work, range(400)))
         self.assertEqual(client.consume("render").left, 1000 - 401)
         self.assertTrue(self.client().seat("plenty", count=1000, wait=BOUND_S).holds)
+
+
+@contextmanager
+def _gunicorn(listener: socket.socket, *arguments: str) -> Iterator[subprocess.Popen[str]]:
+    command = ["gunicorn", f"--bind=fd://{listener.fileno()}", f"--pythonpath={PACKAGES}", *arguments]
+    env = {**os.environ, "LIC_SERVERS": SERVERS, "LIC_VENDOR_KEY": TRIAD["vendorKey"]}
+    with subprocess.Popen(
+        command, env=env, pass_fds=[listener.fileno()], stderr=subprocess.PIPE, text=True, start_new_session=True
+    ) as server:
+        try:
+            yield server
+        finally:
+            server.terminate()
+            with suppress(subprocess.TimeoutExpired):
+                server.wait(STOP_S)
+            with suppress(ProcessLookupError):
+                os.killpg(server.pid, signal.SIGKILL)
+
+
+def _begin_post(port: int) -> HTTPConnection:
+    """Sends all but the body."""
+    connection = HTTPConnection("127.0.0.1", port, timeout=BOUND_S)
+    connection.request("POST", "/", headers={"Content-Length": "1"})
+    return connection
 
 
 def _get(port: int) -> bytes:

@@ -12,6 +12,8 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 const sources = fileURLToPath(new URL('../../../clients/python', import.meta.url));
 const hasVenv = spawnSync('python3', ['-c', 'import ensurepip']).status === 0;
+// Debian's gunicorn runs on Debian's Python, which may not be the first on the PATH.
+const hasGevent = spawnSync('/usr/bin/python3', ['-c', 'import gevent, gunicorn']).status === 0;
 
 const features = [
   { name: 'compare', count: 1, borrow: { longestSeconds: 604_800, countMax: 1 } },
@@ -114,6 +116,22 @@ describe.skipIf(!hasVenv)(
       it('works in gunicorn', ({ skip }) => {
         skip(spawnSync('gunicorn', ['--version']).status !== 0, 'needs gunicorn');
         return passes('Gunicorn');
+      });
+
+      it('works in gevent, with late or partial patching', ({ skip }) => {
+        skip(!hasGevent, 'needs gunicorn and python3-gevent');
+        return passes('Gevent');
+      });
+
+      it('works in a gevent worker through a failover and a shutdown', async ({ skip }) => {
+        skip(!hasGevent, 'needs gunicorn and python3-gevent');
+        const leader = await triad.healthyLeader();
+        try {
+          await passes('GeventFailover', { leaderPid: triad.pidOf(leader) });
+        } finally {
+          await triad.stopServer(leader, 'SIGKILL');
+          triad.startServer(leader);
+        }
       });
 
       // Last, because the server stays down.

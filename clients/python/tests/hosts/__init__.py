@@ -22,13 +22,15 @@ def new_client(**options: Any) -> Client:
 
 
 @contextmanager
-def started(host: str, servers: str, vendor_key: str, **variables: str) -> Iterator[subprocess.Popen[str]]:
+def started(
+    host: str, servers: str, vendor_key: str, python: str = sys.executable, **variables: str
+) -> Iterator[subprocess.Popen[str]]:
     """Runs the function `module.name` of this package as a program. Its warnings and errors are part of its output."""
     module, name = host.split(".")
     watchdog = f"import signal; signal.alarm({2 * BOUND_S})"
     program = f"{watchdog}; from tests.hosts.{module} import {name}; {name}()"
     # From 3.12 on, Python warns of a fork in any process that has threads.
-    command = [sys.executable, "-u", "-Wdefault", "-Wignore:This process", "-c", program]
+    command = [python, "-u", "-Wdefault", "-Wignore:This process", "-c", program]
     env, pipe = {**os.environ, "LIC_SERVERS": servers, "LIC_VENDOR_KEY": vendor_key, **variables}, subprocess.PIPE
     with subprocess.Popen(
         command, cwd=ROOT, env=env, stdin=pipe, stdout=pipe, stderr=subprocess.STDOUT, text=True, start_new_session=True
