@@ -334,14 +334,14 @@ public final class LicenseClient implements AutoCloseable {
       exitHook.set(false);
     }
     threads.join(Duration.ofMillis(threads.disk().isStalled() ? JOIN_MS_MIN : leftMs(sinceNanos)));
-    options.log().flush(leftMs(sinceNanos));
+    options.log().close(leftMs(sinceNanos));
   }
 
   /** Joins no thread, since a listener's thread may be the one that exits. */
   private void closeAtExit() {
     long sinceNanos = System.nanoTime();
     sources.close();
-    options.log().flush(leftMs(sinceNanos));
+    options.log().close(leftMs(sinceNanos));
   }
 
   private static long leftMs(long closingSinceNanos) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import lic.client.internal.Log;
+import lic.client.internal.SystemLog;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.json.MalformedException;
 import lic.client.internal.license.Vendor;
@@ -186,7 +187,8 @@ public final class LicenseClientBuilder {
   /**
    * Sets whether a shutdown hook gives the seats back when the program exits. The JVM runs all
    * hooks at the same time, so switch this off if a hook of yours needs its seats, and close the
-   * client at the end of that hook.
+   * client at the end of that hook. Servlet containers and Spring finish their requests in such a
+   * hook: switch this off there too, and close the client when the application is destroyed.
    *
    * @param closes by default true
    * @return this builder
@@ -314,7 +316,7 @@ public final class LicenseClientBuilder {
             proxy,
             activation,
             activationProxy == null ? proxy : activationProxy,
-            new Log(site.variable("LIC_LOG", "")));
+            new Log(site.variable("LIC_LOG", ""), new SystemLog(SystemLog.START_DELAY_MS)));
     return new LicenseClient(options);
   }
 

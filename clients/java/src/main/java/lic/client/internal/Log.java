@@ -34,6 +34,10 @@ public final class Log {
   private static final double STALLED_MS = 1000;
 
   private final String target;
+
+  /** Null if reports go only to the target. */
+  private final SystemLog system;
+
   private final StringBuilder waiting = new StringBuilder();
 
   /** Null while there is nothing to write. */
@@ -43,7 +47,13 @@ public final class Log {
 
   /** {@code target} is {@code stderr}, a file, or empty for no log. */
   public Log(String target) {
+    this(target, null);
+  }
+
+  /** Also sends what is {@linkplain #report reported} to {@code system}. */
+  public Log(String target, SystemLog system) {
     this.target = target;
+    this.system = system;
   }
 
   /** Whether lines are written. */
@@ -56,17 +66,32 @@ public final class Log {
     if (!isOn()) {
       return;
     }
-    JsonObject json = JsonObject.EMPTY;
-    for (int at = 0; at < fields.length; at += 2) {
-      json = json.with(fields[at].toString(), Objects.toString(fields[at + 1], null));
-    }
     String time =
         new DateTimeFormatterBuilder()
             .appendInstant(3)
             .toFormatter(Locale.ROOT)
             .format(Instant.now());
-    String line = time + " lic[" + ProcessHandle.current().pid() + "] " + event + " " + json + "\n";
-    enqueue(line);
+    String line = time + " lic[" + ProcessHandle.current().pid() + "] " + textOf(event, fields);
+    enqueue(line + "\n");
+  }
+
+  /**
+   * As {@link #write}, for a warning or a change of a connection: the product's log gets it too.
+   */
+  public void report(String event, Object... fields) {
+    write(event, fields);
+    if (system != null) {
+      system.send(textOf(event, fields));
+    }
+  }
+
+  /** Flushes, and ends the reports to the product's log. */
+  public void close(long longestMs) {
+    double untilMs = Clocks.SYSTEM.now().monotonicMs() + longestMs;
+    if (system != null) {
+      system.close(longestMs / 2);
+    }
+    flush(untilMs - Clocks.SYSTEM.now().monotonicMs());
   }
 
   /** Waits until all lines are written, unless the reader is stalled. */
@@ -84,6 +109,14 @@ public final class Log {
     } catch (InterruptedException cause) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  private static String textOf(String event, Object... fields) {
+    JsonObject json = JsonObject.EMPTY;
+    for (int at = 0; at < fields.length; at += 2) {
+      json = json.with(fields[at].toString(), Objects.toString(fields[at + 1], null));
+    }
+    return event + " " + json;
   }
 
   private synchronized void enqueue(String line) {

@@ -131,7 +131,7 @@ final class Stores {
   private void log(List<LicenseException> failures, String instead) {
     List<String> reasons = failures.stream().map(LicenseException::getMessage).toList();
     if (!reasons.isEmpty() && !reasons.equals(logged)) {
-      options.log().write("store passed over", "why", String.join(" ", reasons), "using", instead);
+      options.log().report("store passed over", "why", String.join(" ", reasons), "using", instead);
     }
     logged = reasons;
   }

@@ -137,7 +137,7 @@ public final class Link implements Connection.Listener {
     if (failure == null) {
       failure = cause;
       connection.abort();
-      dialer.log.write("connection failed", "address", address, "why", cause.getMessage());
+      dialer.log.report("connection failed", "address", address, "why", cause.getMessage());
     }
   }
 
@@ -236,7 +236,7 @@ public final class Link implements Connection.Listener {
 
   void giveUp() {
     isGivenUp = true;
-    dialer.log.write("connection silent", "address", address);
+    dialer.log.report("connection silent", "address", address);
   }
 
   /** Whether the link has failed on an answer that was not from a license server. */
@@ -302,7 +302,7 @@ public final class Link implements Connection.Listener {
     welcome = message;
     connection.verified();
     control = body.control();
-    dialer.log.write("connected", "address", address, "state", control.state());
+    dialer.log.report("connected", "address", address, "state", control.state());
     controlSinceMs = clocks.now().monotonicMs();
     handshakeMs = controlSinceMs - dialled.monotonicMs();
   }

@@ -223,7 +223,7 @@ public final class ClientLogic {
   private void noticeBlock(double nowMs) {
     double blockedMs = blocked.noteStep(nowMs);
     if (blockedMs >= BlockedTime.NOTABLE_MS_MIN) {
-      dialer.log().write("thread blocked or suspended", "atLeastMs", (long) blockedMs);
+      dialer.log().report("thread blocked or suspended", "atLeastMs", (long) blockedMs);
     }
   }
 

@@ -165,7 +165,7 @@ public final class Activations {
         double jitter = ThreadLocalRandom.current().nextDouble();
         attempts.update(
             old, last -> last.failed(old, atMs, cause).pausedIfCutOff(ofRefresh, jitter));
-        options.log().write("refresh failed", "licenseId", old.id(), "reason", cause);
+        options.log().report("refresh failed", "licenseId", old.id(), "reason", cause);
       }
       throw cause;
     }
@@ -176,7 +176,7 @@ public final class Activations {
         records.replace((ActivationRecord) old, (ActivationRecord) record);
       }
     } catch (LicenseException cause) {
-      options.log().write("refresh kept in memory", "reason", cause.getMessage());
+      options.log().report("refresh kept in memory", "reason", cause.getMessage());
     }
     onSaved.run();
     boolean endsPause =

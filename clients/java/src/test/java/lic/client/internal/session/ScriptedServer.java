@@ -85,9 +85,13 @@ public final class ScriptedServer implements Connection.Network, ProcessTable {
 
   /** The seed is for the client's jitter. */
   public ScriptedServer(long seed) {
+    this(seed, Log.NONE);
+  }
+
+  ScriptedServer(long seed, Log log) {
     var random = new Random(seed);
     var identity = new Identity(JsonObject.EMPTY.with("user", "ann").with("host", "desk"), null);
-    var dialer = new Dialer(this, this, new Trust(Signer.vendor()), clocks, random, Log.NONE);
+    var dialer = new Dialer(this, this, new Trust(Signer.vendor()), clocks, random, log);
     client =
         new ClientLogic(
             List.of(new Address("tls", "lic1", 7411)),
