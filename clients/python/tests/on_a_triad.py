@@ -180,6 +180,10 @@ class Gevent(GeventCase):
     def test_a_worker_may_patch_after_the_master_has_taken_a_seat(self) -> None:
         self.serves("--preload", "--env=SEAT_ON_IMPORT=1")
 
+    def test_the_master_may_patch_before_it_takes_a_seat(self) -> None:
+        Path("patching.py").write_text("from gevent import monkey; monkey.patch_all()")
+        self.serves("--config=patching.py", "--preload", "--env=SEAT_ON_IMPORT=1")
+
     def test_a_callback_that_yields_leaves_the_signal_mask_alone(self) -> None:
         self.passes_with_gevent("with_a_callback_that_yields")
 
