@@ -80,7 +80,7 @@ const plantedBugs: readonly PlantedBug[] = [
   },
   {
     name: 'takes a restarted hosted server for a proxy',
-    edit: ['hosted-ways.ts', ' && !mayBeBack', ''],
+    edit: ['proxy-fallback-dialer.ts', ' && !mayBeBack', ''],
     scenario: 'hosted seats: ordinary day: a hosted server that has just restarted',
     reason: 'blames the network',
   },

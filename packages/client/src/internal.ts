@@ -12,5 +12,5 @@ export { type HostedRecord, parseHostedRecord } from './node/activation/hosted-r
 export { postToVendor } from './node/activation/post-to-vendor.ts';
 export { checkedVendorUrl } from './node/activation/vendor-request.ts';
 export { HostedRoute } from './node/hosted/hosted-route.ts';
-export { HostedWays } from './node/hosted/hosted-ways.ts';
+export { ProxyFallbackDialer } from './node/hosted/proxy-fallback-dialer.ts';
 export { createRoutedClient } from './node/sources/node-client.ts';

@@ -16,7 +16,7 @@ const noSpaceCodes = new Set(['ENOSPC', 'EDQUOT', 'EFBIG']);
  * Too many open files, too little memory, an interrupted or late call, a file in use by another program, a read-only
  * disk.
  */
-const passingCodes = new Set([
+const transientCodes = new Set([
   'EMFILE',
   'ENFILE',
   'ENOMEM',
@@ -35,15 +35,20 @@ const passingCodes = new Set([
 export function systemErrorKind(error: unknown): SystemErrorKind {
   const code = errorCode(error);
   if (noSpaceCodes.has(code)) return 'noSpace';
-  return passingCodes.has(code) ? 'passing' : 'final';
+  return transientCodes.has(code) ? 'passing' : 'final';
 }
 
 /**
  * Whether the same call may succeed later: the error is a retryable `LicError`, or it or its cause is a system error
  * that is not final.
  */
-export function isPassing(error: unknown): boolean {
+export function isTransient(error: unknown): boolean {
   if (isLicError(error) && error.retryable) return true;
   const { cause } = error instanceof Error ? error : {};
-  return systemErrorKind(error) !== 'final' || (cause !== undefined && isPassing(cause));
+  return systemErrorKind(error) !== 'final' || (cause !== undefined && isTransient(cause));
+}
+
+/** @deprecated Use {@link isTransient}. */
+export function isPassing(error: unknown): boolean {
+  return isTransient(error);
 }

@@ -2,7 +2,7 @@ import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { sha256Hex } from '@lic/core';
-import { errorCode, errorMessage, isPassing, type Logger } from '@lic/interfaces';
+import { errorCode, errorMessage, isTransient, type Logger } from '@lic/interfaces';
 import type { HostLocks } from '@lic/server-app';
 
 type Release = () => Promise<void>;
@@ -56,7 +56,7 @@ export class SystemHostLocks implements HostLocks {
       return await lockFile(`/tmp/${name}.lock`);
     } catch (error) {
       if (heldCodes.has(errorCode(error))) return undefined;
-      if (isPassing(error)) throw error;
+      if (isTransient(error)) throw error;
       // A sandbox that forbids the lock must not keep a legitimate server from starting.
       this.#logger.warn('a second server with this identity on this machine would not be noticed', {
         reason: errorMessage(error),

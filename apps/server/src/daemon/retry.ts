@@ -1,4 +1,4 @@
-import { errorMessage, isPassing, LicError, type Logger, type Runtime } from '@lic/interfaces';
+import { errorMessage, isTransient, LicError, type Logger, type Runtime } from '@lic/interfaces';
 import { backoffAfter, sleep } from '@lic/runtime/internal/async';
 
 /** The backoff after a transient error. It doubles with each failure. */
@@ -27,7 +27,7 @@ export async function retryStartup<Value>(
     try {
       return await work();
     } catch (error) {
-      if (isStopped || !isPassing(error)) throw error;
+      if (isStopped || !isTransient(error)) throw error;
       if (parts.retriesStart === false)
         throw new LicError('NO_SERVER', `This server can't start yet: ${errorMessage(error)}`);
       logger.error('this server cannot start yet; trying again', { reason: errorMessage(error), pauseMs });

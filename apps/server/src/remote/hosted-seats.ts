@@ -2,9 +2,9 @@ import {
   checkedVendorUrl,
   type HostedChoice,
   HostedRoute,
-  HostedWays,
   keyVariable,
   listHostedActivations,
+  ProxyFallbackDialer,
   presentRecord,
 } from '@lic/client/internal';
 import type { VendorProxy } from '@lic/client/node';
@@ -43,7 +43,7 @@ export interface HostedSeats {
   /** Present if the seats are those of an administrator's `lic login`. */
   readonly profile: HostedProfile | undefined;
   /** Dials the addresses of a record with an access. */
-  readonly ways: HostedWays;
+  readonly ways: ProxyFallbackDialer;
   /** Where the seats are served now. Throws a usage error if the service has several activations here. */
   route(): Promise<HostedRoute>;
   /** Asks the vendor's service again, for a command that runs for long. A failure leaves the route as it is. */
@@ -71,7 +71,7 @@ export async function findHostedSeats(
     throw ambiguous(found);
   const { profile } = first;
   if (profile !== undefined && others.length > 0) throw ambiguous(found);
-  const ways = new HostedWays(proxy);
+  const ways = new ProxyFallbackDialer(proxy);
   let pause: LicError | undefined;
   const onPause = (error: LicError | undefined): void => {
     pause = error;

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { HostedRoute, HostedWays } from '@lic/client/internal';
+import { HostedRoute, ProxyFallbackDialer } from '@lic/client/internal';
 import { type Connection, silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { FakeServer } from '@lic/support/fake-server';
@@ -34,7 +34,7 @@ async function refusingServer() {
 
 /** The options of a client of hosted seats, whose service names the customer's own server when it is asked. */
 function movingFrom(hosted: string, own: string) {
-  const ways = new HostedWays(undefined);
+  const ways = new ProxyFallbackDialer(undefined);
   const route = new HostedRoute({ addresses: [hosted], access }, { ways, lookUp: async () => ({ addresses: [own] }) });
   const identity = { user: 'ann', host: 'desk' };
   return { route, servers: [hosted], access, transports: ways.over([tcp()]), insecure: true as const, identity };

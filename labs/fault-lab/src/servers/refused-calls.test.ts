@@ -1,7 +1,7 @@
-import { isPassing } from '@lic/interfaces';
+import { isTransient } from '@lic/interfaces';
 import { expect, it } from 'vitest';
 import { transientErrors } from './refused-calls.ts';
 
 it.each(transientErrors)('%s is temporary, so servers must recover from it', (code) => {
-  expect(isPassing(Object.assign(new Error(code), { code }))).toBe(true);
+  expect(isTransient(Object.assign(new Error(code), { code }))).toBe(true);
 });

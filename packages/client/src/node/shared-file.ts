@@ -22,7 +22,7 @@ import { thisMachine } from './this-machine.ts';
 export const draftMsMax = 5_000;
 /** The bounds of the wait for a draft with content, whose writer may be syncing it to a slow disk, ms. */
 export const patienceMs = { min: 20_000, max: 120_000 } as const;
-const pauseMsMax = 200;
+const backoffMsMax = 200;
 /** How long an exiting thread tries to get exclusive access, ms. */
 const exitMsMax = 1_000;
 
@@ -97,7 +97,7 @@ export class SharedFile {
         closeSync(file);
         rmSync(draft, { force: true });
       }
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, this.#pauseMs(4));
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, this.#backoffMs(4));
     } while (this.#runtime.monotonic() < untilMs);
   }
 
@@ -118,7 +118,7 @@ export class SharedFile {
           `${stopwatch.advice()}Other processes kept ${this.#path} busy for ${Math.round(waitedMs / 1000)} s. Try again.`,
           { retryable: true },
         );
-      await sleep(this.#runtime, this.#pauseMs(count));
+      await sleep(this.#runtime, this.#backoffMs(count));
       if (await attempt()) return;
     }
   }
@@ -152,9 +152,9 @@ export class SharedFile {
     return this.#draft;
   }
 
-  #pauseMs(attempt: number): number {
+  #backoffMs(attempt: number): number {
     const [jitter = 0] = this.#runtime.random(1);
-    return (backoff(attempt, { min: 1, max: pauseMsMax }) * jitter) / 255;
+    return (backoff(attempt, { min: 1, max: backoffMsMax }) * jitter) / 255;
   }
 
   async #isStopped(draft: string, seenForMs: number): Promise<boolean> {

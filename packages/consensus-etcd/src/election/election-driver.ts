@@ -91,7 +91,7 @@ export class ElectionDriver {
     const { gateway, runtime, logger, onView, onRefused } = this.#parts;
     const { signal } = this.#stopping;
     const began = runtime.monotonic();
-    let pauseMs = 0;
+    let backoffMs = 0;
     try {
       if (step.kind !== 'confirm') logger.debug('control is decided on etcd', { step: step.kind });
       const outcome = await transact(gateway, this.#transactionOf(step), { signal, forMs: stepMsMax });
@@ -100,16 +100,16 @@ export class ElectionDriver {
       this.step({ kind: 'done', step, succeeded: outcome.succeeded, tookMs });
     } catch (error) {
       if (signal.aborted) return;
-      pauseMs = retryMs;
+      backoffMs = retryMs;
       // An expired lease is replaced anyway.
       if (error instanceof EtcdRefusal && error.remedy !== 'lease') onRefused(`etcd refuses: ${error.message}`);
     }
-    if (pauseMs === 0) {
+    if (backoffMs === 0) {
       this.#isBusy = false;
       this.#act();
       return;
     }
-    this.#timer = runtime.setTimer(pauseMs, () => {
+    this.#timer = runtime.setTimer(backoffMs, () => {
       this.#isBusy = false;
       this.#act();
     });

@@ -4,7 +4,7 @@ import {
   type DiskConsensusContext,
   errorMessage,
   isLicError,
-  isPassing,
+  isTransient,
   type StateMachine,
   type StoreContents,
 } from '@lic/interfaces';
@@ -43,7 +43,7 @@ async function isToRecover<Result>(
     await restoreNewest(machine, store);
     return true;
   } catch (error) {
-    if (isPassing(error)) throw error;
+    if (isTransient(error)) throw error;
     return false;
   }
 }

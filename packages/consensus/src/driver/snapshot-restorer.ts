@@ -1,4 +1,4 @@
-import { errorMessage, isPassing, type LogStore, type Runtime, type StateMachine } from '@lic/interfaces';
+import { errorMessage, isTransient, type LogStore, type Runtime, type StateMachine } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import { throttled } from './throttle.ts';
 
@@ -52,7 +52,7 @@ export class SnapshotRestorer<Result> {
         if (index > 0) onRestored(index, bytes);
         return index;
       } catch (error) {
-        if (!isPassing(error)) throw error;
+        if (!isTransient(error)) throw error;
         if (this.#isStopped) return 0;
         onWaiting(errorMessage(error));
         await sleep(runtime, retryMs);

@@ -11,7 +11,7 @@ interface State {
   /** Counts the changes. */
   readonly number: number;
   /** What counts as a change: the report without pools and grants, and each pool, in JSON. */
-  readonly essence: string;
+  readonly comparisonKey: string;
   readonly pools: ReadonlyMap<string, string>;
   /** The event for a stream that has the previous state, and the event for all other streams. */
   readonly change: Uint8Array;
@@ -82,15 +82,15 @@ function stateOf(report: StatusReport, before: State | undefined): State {
   const fields = { ...rest, noticeDetails: noticesOf(report) };
   const head = JSON.stringify(fields);
   // Each event makes a console read its lists again, so the mere passing of time causes one a minute.
-  const essence = JSON.stringify({ ...fields, licenseTime: minuteOf(report.licenseTime) });
+  const comparisonKey = JSON.stringify({ ...fields, licenseTime: minuteOf(report.licenseTime) });
   const pools = new Map(rows.map((pool) => [`${pool.feature} ${pool.version}`, JSON.stringify(pool)]));
   const changed = [...pools].filter(([key, text]) => before?.pools.get(key) !== text);
   const hasSamePools = before?.pools.size === pools.size && changed.every(([key]) => before.pools.has(key));
-  if (hasSamePools && changed.length === 0 && essence === before.essence) return before;
+  if (hasSamePools && changed.length === 0 && comparisonKey === before.comparisonKey) return before;
   const withPools = (texts: readonly string[]): string => `${head.slice(0, -1)},"pools":[${texts.join(',')}]}`;
   const whole = eventOf('status', withPools([...pools.values()]));
   const change = hasSamePools ? eventOf('change', withPools(changed.map(([, text]) => text))) : whole;
-  return { number: (before?.number ?? 0) + 1, essence, pools, change, whole };
+  return { number: (before?.number ?? 0) + 1, comparisonKey, pools, change, whole };
 }
 
 function minuteOf(time: string | null): number | null {

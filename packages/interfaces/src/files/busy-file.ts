@@ -3,7 +3,7 @@ import type { Runtime } from '../runtime.ts';
 
 /** How long {@link retryWhileBusy} waits for another program to close a file, ms. */
 export const busyFileMsMax = 10_000;
-const pauseMsMax = 200;
+const backoffMsMax = 200;
 
 /**
  * The error codes of a file in use. Windows uses the first two codes also for missing permissions, so only time tells
@@ -31,7 +31,7 @@ export async function retryWhileBusy<Value>(
 ): Promise<Value> {
   if (platform !== 'win32') return call();
   const untilMs = runtime.monotonic() + busyFileMsMax;
-  for (let pauseMs = 5; ; pauseMs = Math.min(2 * pauseMs, pauseMsMax)) {
+  for (let backoffMs = 5; ; backoffMs = Math.min(2 * backoffMs, backoffMsMax)) {
     try {
       return await call();
     } catch (error) {
@@ -43,6 +43,6 @@ export async function retryWhileBusy<Value>(
           { retryable: true, cause: error },
         );
     }
-    await new Promise<void>((resolve) => runtime.setTimer(pauseMs, resolve));
+    await new Promise<void>((resolve) => runtime.setTimer(backoffMs, resolve));
   }
 }

@@ -2,7 +2,7 @@ import {
   type Connection,
   errorCode,
   errorMessage,
-  isPassing,
+  isTransient,
   LicError,
   type Timer,
   type Transport,
@@ -188,7 +188,7 @@ export class ServerRun {
     status.waitingFor = message;
     status.failure = { code: errorCode(error), message };
     logger.error('this server could not join its triad', { err: error });
-    if (errorCode(error) !== 'STORE_FAILED' && !isPassing(error)) return;
+    if (errorCode(error) !== 'STORE_FAILED' && !isTransient(error)) return;
     // The server holds nothing yet that could be lost, so no operator is needed once the disk works again.
     const request = restartAsIs(`This server could not join its triad: ${message}`);
     this.#retry = runtime.setTimer(retryJoinMs, () => this.#parts.supervisor.restart(request));

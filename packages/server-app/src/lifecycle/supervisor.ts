@@ -1,6 +1,6 @@
 import {
   errorMessage,
-  isPassing,
+  isTransient,
   LicError,
   type Listener,
   type Logger,
@@ -72,7 +72,7 @@ export class ServerSupervisor implements Server {
         await this.#server.start();
         return;
       } catch (error) {
-        const isWaitedFor = isPassing(error) && this.#options.retriesStart !== false;
+        const isWaitedFor = isTransient(error) && this.#options.retriesStart !== false;
         if (isWaitedFor) {
           this.#logger.error('this server can not start yet and tries again', { err: error, pauseMs });
           await this.#pause(pauseMs);

@@ -1,6 +1,12 @@
 import { silentLogger } from '@lic/interfaces';
 import { describePostgres } from '@lic/support/testing/describe-postgres';
-import { FigureWriter, HostedKeys, HostingDesk, readSeatUse, requestOf } from '@lic/vendor/internal/testing/vitest';
+import {
+  FigureWriter,
+  HostedKeys,
+  HostingRequestHandler,
+  readSeatUse,
+  requestOf,
+} from '@lic/vendor/internal/testing/vitest';
 import { expect, it } from 'vitest';
 import { marksFolder } from './marks.ts';
 import { servedOffice } from './testing/served-office.ts';
@@ -19,8 +25,8 @@ describePostgres('hosted seats in PostgreSQL', (cluster) => {
     const secret = (await context.startup.secret()).hostingSecret(1);
     const body = { label, identity: `${servers[0]?.key}` };
     const answers = await Promise.all([
-      new HostingDesk(context).pull({ ...body, startId: 'a'.repeat(22) }, secret),
-      new HostingDesk(second.activations.context).pull({ ...body, startId: 'b'.repeat(22) }, secret),
+      new HostingRequestHandler(context).pull({ ...body, startId: 'a'.repeat(22) }, secret),
+      new HostingRequestHandler(second.activations.context).pull({ ...body, startId: 'b'.repeat(22) }, secret),
     ]);
     for (const answer of answers) {
       expect(answer).toMatchObject({ accessIds: [record?.access?.id], hasEnded: false });

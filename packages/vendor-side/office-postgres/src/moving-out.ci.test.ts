@@ -1,6 +1,12 @@
 import { describePostgres } from '@lic/support/testing/describe-postgres';
-import { callOffBody, moveBody, ServerDesk } from '@lic/vendor/internal';
-import { administratorOf, HostingDesk, MoveDesk, Moves, serverKeyPair } from '@lic/vendor/internal/testing/vitest';
+import { callOffBody, moveBody, ServerRequestHandler } from '@lic/vendor/internal';
+import {
+  administratorOf,
+  HostingRequestHandler,
+  MoveRequestHandler,
+  Moves,
+  serverKeyPair,
+} from '@lic/vendor/internal/testing/vitest';
 import { expect, it } from 'vitest';
 import { servedOffice } from './testing/served-office.ts';
 
@@ -10,8 +16,8 @@ describePostgres('a move out of hosted seats in PostgreSQL', (cluster) => {
     const serve = await servedOffice(await cluster().createDatabase(), { hosting, serverCounts: [1, 3] });
     const { activations: first } = await serve();
     const { activations: second } = await serve();
-    const signing = new MoveDesk(first, new ServerDesk(first));
-    const callingOff = new MoveDesk(second, new ServerDesk(second));
+    const signing = new MoveRequestHandler(first, new ServerRequestHandler(first));
+    const callingOff = new MoveRequestHandler(second, new ServerRequestHandler(second));
     const moves = new Moves(second.office);
     const secret = (await first.context.startup.secret()).hostingSecret(1);
 
@@ -31,7 +37,10 @@ describePostgres('a move out of hosted seats in PostgreSQL', (cluster) => {
       const { moveId, hosted } = await signing.move(await bodyWith());
       const { label = '' } = await first.sales.sale(customer);
       const pull = () =>
-        new HostingDesk(second.context).pull({ label, identity: `${hosted?.serverKey}`, closedFor: moveId }, secret);
+        new HostingRequestHandler(second.context).pull(
+          { label, identity: `${hosted?.serverKey}`, closedFor: moveId },
+          secret,
+        );
       await pull();
 
       const callOff = await callOffBody({ key, atMs: first.office.store.runtime.now() }, administrator);

@@ -1,7 +1,7 @@
 import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { until } from '@lic/support/waiting';
 import { Activations, Office, Sales, Shop } from '@lic/vendor';
-import { runCall, ServerDesk, withProof } from '@lic/vendor/internal';
+import { runCall, ServerRequestHandler, withProof } from '@lic/vendor/internal';
 import { keyPairOf, playHistories, requestOf, SampleOffice, vendorKey } from '@lic/vendor/internal/testing/vitest';
 import postgres from 'postgres';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -50,7 +50,7 @@ describePostgres('an office in PostgreSQL', (cluster) => {
   it('never gives two pools, whoever registers at whichever service', async () => {
     const { serve } = await sharedOffice();
     const services = await Promise.all([serve(), serve()]);
-    const desks = services.map((one) => new ServerDesk(one));
+    const desks = services.map((one) => new ServerRequestHandler(one));
     for (let round = 0; round < 8; round++) {
       const customer = `c${round}`;
       const { key } = await services[0].sales.sell({ ...sale, customer });
@@ -84,7 +84,7 @@ describePostgres('an office in PostgreSQL', (cluster) => {
     const post = async (call: 'register' | 'replace', n: number) => {
       const [run, hostId] = [String(n).padStart(16, '0'), `host:m${String(n).repeat(16)}`];
       const fields = { licSetup: 1 as const, key, servers: [`tls://lic${n}.example.com:7411`], rank: 1, hostId, run };
-      return new ServerDesk(one)[call](await withProof(call, fields, await keyPairOf(`server ${n}`)));
+      return new ServerRequestHandler(one)[call](await withProof(call, fields, await keyPairOf(`server ${n}`)));
     };
     await post('register', 1);
     expect((await post('replace', 2)).issued).toBeUndefined();
@@ -108,7 +108,9 @@ describePostgres('an office in PostgreSQL', (cluster) => {
     const register = async (service: typeof one, customer: string) => {
       const { key } = await service.sales.sell({ ...sale, customer });
       const fields = { licSetup: 1 as const, key, run: '0'.repeat(16), ...machine };
-      return new ServerDesk(service).register(await withProof('register', fields, await keyPairOf('server 1')));
+      return new ServerRequestHandler(service).register(
+        await withProof('register', fields, await keyPairOf('server 1')),
+      );
     };
     const answers = await Promise.all([register(one, 'first'), register(other, 'second')]);
     expect(answers.filter(({ issued }) => issued !== undefined)).toHaveLength(1);
@@ -126,7 +128,7 @@ describePostgres('an office in PostgreSQL', (cluster) => {
       const fields = { licSetup: 1, key, servers, rank, hostId, run } as const;
       const body = await withProof('register', fields, await keyPairOf(`server ${rank}`));
       for (;;) {
-        const { issued } = await new ServerDesk(service).register(body);
+        const { issued } = await new ServerRequestHandler(service).register(body);
         if (issued !== undefined) return issued.isFirst;
       }
     };

@@ -25,7 +25,7 @@ export {
   moveBody,
   moveCalls,
 } from './servers/move-messages.ts';
-export { ServerDesk } from './servers/server-desk.ts';
+export { ServerRequestHandler } from './servers/server-request-handler.ts';
 export { whyNotUnattended } from './servers/unattended-change.ts';
 export { importReportWords } from './shop/import-reports.ts';
 export { doubtLines } from './shop/returns/doubt-lines.ts';

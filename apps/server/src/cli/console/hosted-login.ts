@@ -1,4 +1,4 @@
-import { checkedVendorUrl, HostedWays, keyVariable } from '@lic/client/internal';
+import { checkedVendorUrl, keyVariable, ProxyFallbackDialer } from '@lic/client/internal';
 import { parseBySchema } from '@lic/core';
 import { hasPersonalKey, pastedSecret } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
@@ -94,7 +94,7 @@ async function typed(what: string, advice: string): Promise<string> {
 async function callerOf({ record, secret, vendorKeys }: Omit<HostedProfile, 'name'>, options: AdminOptions) {
   const { addresses, access } = record;
   const direct = await resolveTransports(options);
-  const transports = access === undefined ? direct : new HostedWays(resolveProxy(options)).over(direct);
+  const transports = access === undefined ? direct : new ProxyFallbackDialer(resolveProxy(options)).over(direct);
   const servers = addresses.map((address) => ({ address, name: '', rank: undefined, token: secret }));
   const trust = { vendorKey: vendorKeys.join('\n'), transports, access };
   const { result } = await askAdmin(servers, trust, { verb: 'me' }).catch((error: unknown) => {

@@ -15,7 +15,7 @@ const redirectMsMax = 10 * 60_000;
 /** RFC 8628, section 3.5. */
 const slowDownMs = 5_000;
 /** After these errors of a poll the device code is still good. */
-const passingCodes: readonly unknown[] = ['BUSY', 'NO_QUORUM', 'PROVIDER_UNREACHABLE'];
+const transientCodes: readonly unknown[] = ['BUSY', 'NO_QUORUM', 'PROVIDER_UNREACHABLE'];
 
 /** A sign-in that has succeeded. */
 export type SignedIn = Exclude<VerbResult<'signInFinish'>, { readonly wait: string }>;
@@ -69,7 +69,7 @@ export async function signInByDevice({ key, ask }: LoginFlow): Promise<SignedIn>
     await sleep(runtime, pauseMs);
     const result = parseBySchema(
       verbResults.signInFinish,
-      await ask({ verb: 'signInFinish', key, flow: { ticket: device.ticket } }).catch(slowDownIfPassing),
+      await ask({ verb: 'signInFinish', key, flow: { ticket: device.ticket } }).catch(slowDownIfTransient),
     );
     if (!('wait' in result)) return result;
     if (result.wait === 'slowDown') pauseMs += slowDownMs;
@@ -77,8 +77,8 @@ export async function signInByDevice({ key, ask }: LoginFlow): Promise<SignedIn>
   throw notInTime();
 }
 
-function slowDownIfPassing(error: unknown): VerbResult<'signInFinish'> {
-  if (!isLicError(error) || !passingCodes.includes(error.details['reason'] ?? error.code)) throw error;
+function slowDownIfTransient(error: unknown): VerbResult<'signInFinish'> {
+  if (!isLicError(error) || !transientCodes.includes(error.details['reason'] ?? error.code)) throw error;
   printError(`${plain(error.message)} Still waiting.`);
   return { wait: 'slowDown' };
 }

@@ -3,8 +3,8 @@ import { readText } from '../../files/read-file.ts';
 import { plain, print, writeOut } from '../../output/print.ts';
 import { asInvoker } from '../../system/as-owner.ts';
 import { usageError } from '../../system/usage-error.ts';
-import { openDesk } from './desk.ts';
 import type { OfficeOptions } from './open-office.ts';
+import { openStaffApi } from './staff-api.ts';
 
 const kind = { name: 'catalog', bytesMax: catalogBytesMax, missing: 'USAGE' };
 
@@ -17,16 +17,16 @@ export interface CatalogOptions extends OfficeOptions {
 /** `lic office catalog`: prints the catalog, or replaces it. */
 export async function catalog({ office, replace, base }: CatalogOptions): Promise<number> {
   if (replace === undefined && base !== undefined) throw usageError('--base needs --replace.');
-  await using desk = await openDesk({ office });
+  await using api = await openStaffApi({ office });
   if (replace === undefined) {
-    writeOut((await desk.call('catalog', {})).text);
+    writeOut((await api.call('catalog', {})).text);
     return 0;
   }
   const texts = await asInvoker(async () => ({
     text: await readText(replace, kind),
     base: base && (await readText(base, kind)),
   }));
-  await desk.call('replaceCatalog', { ...texts, source: replace });
+  await api.call('replaceCatalog', { ...texts, source: replace });
   print(plain(`Replaced the catalog with ${replace}. Customers keep their products as they were sold.`));
   return 0;
 }

@@ -2,8 +2,8 @@ import { LicError } from '@lic/interfaces';
 import { type CopiedOffice, copyOffice, OfficeDirectory } from '@lic/vendor';
 import type { OfficeStore } from '@lic/vendor/store';
 import { plain, print, printError } from '../../output/print.ts';
-import { assertNotService } from './desk.ts';
 import { openStore } from './open-office.ts';
+import { assertNotService } from './staff-api.ts';
 
 /** Options of `lic office copy`. */
 export interface CopyCommandOptions {

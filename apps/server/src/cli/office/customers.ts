@@ -2,9 +2,9 @@ import { type Customer, type CustomerRecord, customersCsv, describeProducts, typ
 import { type CallResult, causeInWords, describeMachines, productLines, surplusWarnings } from '@lic/vendor/internal';
 import { plain, print, printError, printTable, visible, writeOut } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
-import { type Desk, openDesk } from './desk.ts';
 import type { OfficeOptions } from './open-office.ts';
 import { checkLicenseOutput, writeOutput } from './output-file.ts';
+import { openStaffApi, type StaffApi } from './staff-api.ts';
 
 /** Options of `lic customers`. */
 export interface CustomersOptions extends OfficeOptions {
@@ -21,10 +21,10 @@ export interface CustomersOptions extends OfficeOptions {
 /** `lic customers [NAME]`: lists the customers or what is revoked, or shows one. Exits with 1 after a fork or damage. */
 export async function customers(name: string | undefined, options: CustomersOptions): Promise<number> {
   if (options.find !== undefined && name !== undefined) throw usageError('Give either a name, or --find.');
-  await using desk = await openDesk(options);
-  if (options.find !== undefined) return showFound(await desk.call('search', { text: options.find }), options);
+  await using api = await openStaffApi(options);
+  if (options.find !== undefined) return showFound(await api.call('search', { text: options.find }), options);
   const { customers: shown, damaged = [] } =
-    name === undefined ? await showAll(desk, options) : { customers: [await showOne(desk, name, options)] };
+    name === undefined ? await showAll(api, options) : { customers: [await showOne(api, name, options)] };
   const warnings = [...shown.flatMap(({ fork }) => fork ?? []), ...damaged.map((message) => plain(message))];
   for (const warning of warnings) printError(`Warning: ${warning}`);
   // The list of what is revoked is right despite a fork, so a product's build need not fail. Damage fails it.
@@ -47,16 +47,16 @@ function showFound({ matches, isCut }: CallResult<'search'>, { json }: Customers
 }
 
 async function showAll(
-  desk: Desk,
+  api: StaffApi,
   { ending, csv, revoked, json, out }: CustomersOptions,
 ): Promise<CallResult<'customers'>> {
   if (out !== undefined) throw usageError('-o needs a customer: lic customers NAME -o FILE.');
   const isDate = typeof ending === 'string';
-  const { customers: list, damaged } = await desk.call(
+  const { customers: list, damaged } = await api.call(
     'customers',
     isDate ? { endingBy: ending } : { endingDays: ending },
   );
-  if (revoked === true) print(JSON.stringify(await desk.call('revoked', {}), null, json === true ? 0 : 2));
+  if (revoked === true) print(JSON.stringify(await api.call('revoked', {}), null, json === true ? 0 : 2));
   else if (json === true) printJson(list);
   else if (csv === true) writeOut(customersCsv(list));
   else if (list.length > 0 || damaged !== undefined) printList(list);
@@ -87,15 +87,15 @@ function printList(list: readonly Customer[]): void {
   );
 }
 
-async function showOne(desk: Desk, name: string, options: CustomersOptions): Promise<Customer> {
+async function showOne(api: StaffApi, name: string, options: CustomersOptions): Promise<Customer> {
   const { ending, csv, revoked, json, out, yes } = options;
   if ((ending ?? revoked) !== undefined)
     throw usageError('--ending and --revoked are for all customers. Leave out the name.');
-  const shown = await desk.call('customer', { customer: name });
+  const shown = await api.call('customer', { customer: name });
   const { record, sale, email, seatUse, replacedServers } = shown;
   if (out !== undefined) {
     if (record.state === 'cancelled') throw usageError(`${name} is cancelled, so there is no file to send.`);
-    const { text } = await desk.call('lastFile', { customer: name });
+    const { text } = await api.call('lastFile', { customer: name });
     await checkLicenseOutput(out, { office: options.office, customer: name, yes });
     await writeOutput(out, text);
   }

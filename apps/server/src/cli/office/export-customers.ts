@@ -1,10 +1,10 @@
 import { type CustomerRow, exportRows } from '@lic/vendor/internal';
 import { plain, print, printError } from '../../output/print.ts';
 import { writeCustomers } from './customer-file/write-customers.ts';
-import { assertNotService, openLocalOffice } from './desk.ts';
 import type { SecretOptions } from './open-office.ts';
 import { checkOutput, writeOutput } from './output-file.ts';
 import { counted } from './show-import.ts';
+import { assertNotService, openLocalOffice } from './staff-api.ts';
 
 /** Options of `lic office export`. */
 export interface ExportOptions extends SecretOptions {

@@ -5,14 +5,14 @@ import { readText } from '../../files/read-file.ts';
 import { plain, print } from '../../output/print.ts';
 import { asInvoker } from '../../system/as-owner.ts';
 import { usageError } from '../../system/usage-error.ts';
-import { openDesk } from './desk.ts';
 import type { SecretOptions } from './open-office.ts';
 import { writeOutput } from './output-file.ts';
+import { openStaffApi } from './staff-api.ts';
 
 /** `lic office hosting-secret -o FILE`. */
 export async function hostingSecret({ out, ...options }: SecretOptions & { readonly out: string }): Promise<number> {
-  await using desk = await openDesk(options);
-  const { secret, generation } = await desk.call('hostingSecret', {});
+  await using api = await openStaffApi(options);
+  const { secret, generation } = await api.call('hostingSecret', {});
   // The call may have created the office's own secret, so this check comes after it.
   await assertReplaceable(out);
   await writeOutput(out, `${secret}\n`, 0o600);

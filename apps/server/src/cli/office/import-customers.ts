@@ -6,9 +6,9 @@ import { print, printError } from '../../output/print.ts';
 import { byColumn, valueMapsOf } from './customer-file/columns.ts';
 import type { DateOrder } from './customer-file/last-day.ts';
 import { type CustomerFile, readCustomers } from './customer-file/read-customers.ts';
-import { assertNotService, openLocalOffice } from './desk.ts';
 import type { SecretOptions } from './open-office.ts';
 import { counted, importInJson, showImport } from './show-import.ts';
+import { assertNotService, openLocalOffice } from './staff-api.ts';
 
 /** Options of `lic office import`. */
 export interface ImportOptions extends SecretOptions, RowChoice {

@@ -3,11 +3,11 @@ import { signerOf } from '../../keys/vendor-signer.ts';
 import { print, printError } from '../../output/print.ts';
 import { Questions } from '../../site/setup/questions.ts';
 import { usageError } from '../../system/usage-error.ts';
-import { type Desk, openDesk } from './desk.ts';
 import type { OfficeOptions } from './open-office.ts';
 import { checkLicenseOutput, writeOutput } from './output-file.ts';
 import { readRequest } from './read-request.ts';
 import { showPlan } from './show-plan.ts';
+import { openStaffApi, type StaffApi } from './staff-api.ts';
 
 /** Options of `lic issue`. */
 export interface IssueOptions
@@ -49,25 +49,25 @@ export async function issue(customer: string, options: IssueOptions): Promise<nu
     requests: await Promise.all(request.map(readRequest)),
     rehost: rehost === undefined ? undefined : await readRequest(rehost),
   };
-  await using desk = await openDesk(options);
+  await using api = await openStaffApi(options);
   if (out !== undefined) await checkLicenseOutput(out, { ...options, customer });
-  const { issued: repeated } = await desk.call('find', order);
-  if (repeated !== undefined) return await deliver(repeated, options, desk);
+  const { issued: repeated } = await api.call('find', order);
+  if (repeated !== undefined) return await deliver(repeated, options, api);
 
   // An order that can't be issued is refused before somebody types a passphrase.
-  const planned = await desk.call('plan', order);
+  const planned = await api.call('plan', order);
   const isSigned = planned.plan.sale === undefined;
-  if (isSigned && key === undefined && !desk.isRemote && dryRun !== true)
+  if (isSigned && key === undefined && !api.isRemote && dryRun !== true)
     throw usageError("Name the vendor's key with -k FILE, or use --dry-run.");
   if (!isSigned && out !== undefined) throw usageError(`${customer} activates with a key, so there is no file for -o.`);
   const issued = await carryOut(planned, options, async (confirmed) =>
-    desk.call(
+    api.call(
       'issue',
       { ...order, confirmed },
       isSigned && key !== undefined ? await signerOf({ key, signer }) : undefined,
     ),
   );
-  return typeof issued === 'number' ? issued : await deliver(issued, options, desk);
+  return typeof issued === 'number' ? issued : await deliver(issued, options, api);
 }
 
 /** Shows a plan, and records it once its warnings are confirmed. Returns the exit code if nothing was recorded. */
@@ -102,9 +102,9 @@ function showUnissued(plan: IssuePlan, { json }: IssueOptions, exitCode: 0 | 2):
   return exitCode;
 }
 
-async function deliver(issued: IssuedFile, options: IssueOptions, desk: Desk): Promise<number> {
+async function deliver(issued: IssuedFile, options: IssueOptions, api: StaffApi): Promise<number> {
   const { json, dryRun, request } = options;
-  const { hasFiles } = desk;
+  const { hasFiles } = api;
   const { text, entry, plan } = issued;
   // No server or product takes the file of a cancellation, which has expired already.
   const isCancelled = entry.holdings.length === 0;
@@ -137,7 +137,7 @@ async function deliver(issued: IssuedFile, options: IssueOptions, desk: Desk): P
       (entry.reasons.includes('rehost') && options.rehost === undefined);
     const next = isForNewServers ? 'lic init --license' : 'lic license add';
     // No pull changes the servers.
-    if (isForNewServers || options.rehost !== undefined || !(await hasServersByKey(entry.customer, desk)))
+    if (isForNewServers || options.rehost !== undefined || !(await hasServersByKey(entry.customer, api)))
       print(`Issued ${where}. The customer runs: ${next} FILE`);
     else {
       print(`Issued ${where}. You need not send it: servers that pull get it within a day, or an hour near an expiry.`);
@@ -154,7 +154,7 @@ async function deliver(issued: IssuedFile, options: IssueOptions, desk: Desk): P
 }
 
 /** Never rejects, since the order is recorded already. */
-async function hasServersByKey(customer: string, desk: Desk): Promise<boolean> {
-  const shown = await desk.call('customer', { customer }).catch(() => undefined);
+async function hasServersByKey(customer: string, api: StaffApi): Promise<boolean> {
+  const shown = await api.call('customer', { customer }).catch(() => undefined);
   return shown?.record.hasServersByKey === true;
 }

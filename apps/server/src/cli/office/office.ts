@@ -4,8 +4,8 @@ import { Office, OfficeDirectory } from '@lic/vendor';
 import { plain, print, printError } from '../../output/print.ts';
 import { typedCommand } from '../../system/own-command.ts';
 import { quoted } from '../../system/shell-words.ts';
-import { assertNotService, openDesk } from './desk.ts';
 import { type OfficeOptions, openOffice, openStore } from './open-office.ts';
+import { assertNotService, openStaffApi } from './staff-api.ts';
 
 /** `lic office init --vendor NAME`. */
 export async function init({ office, vendor }: OfficeOptions & { readonly vendor: string }): Promise<number> {
@@ -50,9 +50,9 @@ export interface RevokeOptions extends OfficeOptions {
 /** `lic office revoke CUSTOMER`. Exits with 2 if the customer could be locked out and `--yes` is missing. */
 export async function revoke(customer: string, options: RevokeOptions): Promise<number> {
   const revocation = { customer, licenses: options.license, serverKeys: options.serverKey, reason: options.reason };
-  await using desk = await openDesk(options);
+  await using api = await openStaffApi(options);
   try {
-    const { licenses, keys } = await desk.call('revoke', { ...revocation, confirmed: options.yes });
+    const { licenses, keys } = await api.call('revoke', { ...revocation, confirmed: options.yes });
     print(plain(`Revoked ${[...licenses, ...keys].join(', ')}.`));
     print('Put the output of lic customers --revoked into the next release of your products.');
     return 0;

@@ -2,10 +2,10 @@ import { type CallInput, type CallResult, consoleCommand } from '@lic/vendor/int
 import { signerOf } from '../../keys/vendor-signer.ts';
 import { plain, print, printError } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
-import { openDesk } from './desk.ts';
 import { carryOut, type IssueOptions } from './issue.ts';
 import type { OfficeOptions, SecretOptions } from './open-office.ts';
 import { checkLicenseOutput, writeOutput } from './output-file.ts';
+import { openStaffApi } from './staff-api.ts';
 
 type SoldTerm = 'product' | 'for' | 'machines' | 'start' | 'maintenance' | 'termsOf' | 'licensee' | 'bindHosts';
 
@@ -20,10 +20,10 @@ export type SellOptions = Pick<
 export async function sell(customer: string, options: SellOptions): Promise<number> {
   const { office, secret, product, key: _key, dryRun: _dryRun, yes: _yes, json, ...terms } = options;
   const order: CallInput<'plan'> = { ...terms, customer, products: product, sale: true };
-  await using desk = await openDesk({ office, secret });
-  const record = (confirmed?: boolean | string) => desk.call('sell', { ...order, confirmed });
-  const { issued } = await desk.call('find', order);
-  const sold = issued === undefined ? await carryOut(await desk.call('plan', order), options, record) : await record();
+  await using api = await openStaffApi({ office, secret });
+  const record = (confirmed?: boolean | string) => api.call('sell', { ...order, confirmed });
+  const { issued } = await api.call('find', order);
+  const sold = issued === undefined ? await carryOut(await api.call('plan', order), options, record) : await record();
   if (typeof sold === 'number') return sold;
   const { entry, plan, adminSecret, consoleUrl } = sold;
   if (json === true) {
@@ -72,11 +72,11 @@ export interface KeyOptions extends SecretOptions {
 
 /** `lic office key CUSTOMER`. */
 export async function key(customer: string, { office, secret, replace, yes, json }: KeyOptions): Promise<number> {
-  await using desk = await openDesk({ office, secret });
-  const secrets = await desk.call(replace === true ? 'replaceKey' : 'key', { customer, confirmed: yes });
+  await using api = await openStaffApi({ office, secret });
+  const secrets = await api.call(replace === true ? 'replaceKey' : 'key', { customer, confirmed: yes });
   print(json === true ? JSON.stringify({ ok: true, customer, ...secrets }) : secrets.key);
   if (replace !== true) return 0;
-  const { record } = await desk.call('customer', { customer });
+  const { record } = await api.call('customer', { customer });
   printError(
     record.isHosted === true
       ? 'The old key no longer works, and its connections close within ten minutes. Every machine needs the new key.'
@@ -88,8 +88,8 @@ export async function key(customer: string, { office, secret, replace, yes, json
 /** `lic office admin-secret CUSTOMER`. */
 export async function adminSecret(customer: string, options: Omit<KeyOptions, 'yes'>): Promise<number> {
   const { office, secret, replace, json } = options;
-  await using desk = await openDesk({ office, secret });
-  const access = await desk.call(replace === true ? 'replaceAdminSecret' : 'adminSecret', { customer });
+  await using api = await openStaffApi({ office, secret });
+  const access = await api.call(replace === true ? 'replaceAdminSecret' : 'adminSecret', { customer });
   print(json === true ? JSON.stringify({ ok: true, customer, ...access }) : `${access.adminSecret}`);
   if (json !== true) printError(consoleLine(access.consoleUrl));
   if (replace === true)
@@ -104,16 +104,16 @@ export async function email(
   { office, erase = false }: OfficeOptions & { readonly erase?: boolean },
 ): Promise<number> {
   if (erase === (address !== undefined)) throw usageError('Give either an address, or --erase.');
-  await using desk = await openDesk({ office });
-  await desk.call('setEmail', { customer, email: address ?? null });
+  await using api = await openStaffApi({ office });
+  await api.call('setEmail', { customer, email: address ?? null });
   print(`${erase ? 'Erased' : 'Set'} the e-mail address of ${customer}.`);
   return 0;
 }
 
 /** `lic office release CUSTOMER MACHINE`. */
 export async function release(customer: string, machine: string, { office }: OfficeOptions): Promise<number> {
-  await using desk = await openDesk({ office });
-  const { held } = await desk.call('release', { customer, machine });
+  await using api = await openStaffApi({ office });
+  const { held } = await api.call('release', { customer, machine });
   print(plain(`Released ${machine}.`));
   if (held === undefined) return 0;
   print(
@@ -132,10 +132,10 @@ export interface FileOptions extends OfficeOptions, Pick<IssueOptions, 'key' | '
 /** `lic office file CUSTOMER MACHINE`. */
 export async function file(customer: string, machine: string, options: FileOptions): Promise<number> {
   const { out, key: keyPath, signer: command } = options;
-  await using desk = await openDesk(options);
+  await using api = await openStaffApi(options);
   await checkLicenseOutput(out, { ...options, customer });
   const signer = keyPath === undefined ? undefined : await signerOf({ key: keyPath, signer: command });
-  const { license, keyId, until } = await desk.call('machineFile', { customer, machine }, signer);
+  const { license, keyId, until } = await api.call('machineFile', { customer, machine }, signer);
   await writeOutput(out, license);
   print(plain(`Wrote ${out}, signed with the key ${keyId}. The customer installs it in the product on ${machine}.`));
   print(`It works ${until === null ? 'permanently' : `until ${until}`} without your service, and can't be recalled.`);
@@ -148,8 +148,8 @@ export async function approve(
   { office, all = false }: OfficeOptions & { readonly all?: boolean },
 ): Promise<number> {
   if (all === (customer !== undefined)) throw usageError('Name either one customer, or --all.');
-  await using desk = await openDesk({ office });
-  await (customer === undefined ? desk.call('approveAll', {}) : desk.call('approve', { customer }));
+  await using api = await openStaffApi({ office });
+  await (customer === undefined ? api.call('approveAll', {}) : api.call('approve', { customer }));
   print(`New machines of ${customer ?? 'all customers'} can activate at a service on this copy of the office.`);
   return 0;
 }

@@ -23,8 +23,8 @@ import { notifyReady } from '../../system/readiness.ts';
 import { hasTerminal } from '../../system/terminal.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { type DemoAccess, demoText, makeDemo } from './demo.ts';
-import { assertNotService } from './desk.ts';
 import { openOffice, type SecretOptions } from './open-office.ts';
+import { assertNotService } from './staff-api.ts';
 import { readStaffSignIn, type SignInFlags } from './staff-sign-in.ts';
 
 /** Options of `lic office serve`. */

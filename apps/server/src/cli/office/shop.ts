@@ -2,17 +2,17 @@ import { type CallResult, causeInWords, doubtLines, importReportWords } from '@l
 import { signerOf } from '../../keys/vendor-signer.ts';
 import { plain, print, printError } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
-import { openDesk } from './desk.ts';
 import type { OfficeOptions, SecretOptions } from './open-office.ts';
 import { printAdminAccess } from './sales.ts';
+import { openStaffApi } from './staff-api.ts';
 
 /** `lic office shop-token`. Standard output has only the token. */
 export async function shopToken({
   office,
   mayReduce,
 }: OfficeOptions & { readonly mayReduce?: boolean }): Promise<number> {
-  await using desk = await openDesk({ office });
-  const { token, warnings } = await desk.call('shopToken', { mayReduce });
+  await using api = await openStaffApi({ office });
+  const { token, warnings } = await api.call('shopToken', { mayReduce });
   print(token);
   for (const warning of warnings) printError(plain(`Warning: ${warning}`));
   printError("Give this token to your shop. It can't be shown again, and any earlier token no longer works.");
@@ -37,34 +37,31 @@ export async function orders(customer: string | undefined, options: OrdersOption
   if (digest !== undefined && accept === undefined) throw usageError('--digest needs --accept.');
   const hasChoice = options.new === true || options.continue !== undefined;
   if (hasChoice && accept === undefined) throw usageError('--continue and --new need --accept.');
-  await using desk = await openDesk(options);
+  await using api = await openStaffApi(options);
   const signer = key === undefined ? undefined : await signerOf({ key, signer: options.signer });
   const reference = accept ?? dismiss;
   if (reference === undefined) {
-    const { waiting, invoices, serverRequests, damaged = [] } = await desk.call('orders', { customer });
-    const parts = [
-      describeInvoices(invoices),
-      describe(waiting, serverRequests, desk.isRemote ? '' : ' -k vendor.key'),
-    ];
+    const { waiting, invoices, serverRequests, damaged = [] } = await api.call('orders', { customer });
+    const parts = [describeInvoices(invoices), describe(waiting, serverRequests, api.isRemote ? '' : ' -k vendor.key')];
     if (json) print(JSON.stringify({ ok: damaged.length === 0, waiting, invoices, serverRequests }));
     else print(parts.filter((part) => part !== '').join('\n') || 'No order waits.');
     for (const message of damaged) printError(plain(`Warning: ${message}`));
     return damaged.length === 0 ? 0 : 1;
   }
   if (customer === undefined) throw usageError("--accept and --dismiss need the customer's name.");
-  const listed = await desk.call('orders', { customer });
+  const listed = await api.call('orders', { customer });
   const isOrder = listed.waiting.some((one) => one.order.reference === reference);
   if (!isOrder && listed.invoices?.some((one) => one.reference === reference)) {
     if (accept !== undefined)
       throw usageError(`${reference} is a report about an invoice and not an order, so there is nothing to accept.`);
-    await desk.call('dismissInvoice', { customer, reference });
+    await api.call('dismissInvoice', { customer, reference });
     print(json ? JSON.stringify({ ok: true }) : 'The invoice is dismissed.');
     return 0;
   }
   // A shop chooses its references freely, so one may look like that of a request.
   if (!isOrder && /^servers-[\da-f]{16}$/.test(reference)) {
     const isCallOff = listed.serverRequests?.some((one) => one.reference === reference && one.move === 'accepted');
-    const { file, files, isMove }: Partial<CallResult<'acceptServers'>> = await desk.call(
+    const { file, files, isMove }: Partial<CallResult<'acceptServers'>> = await api.call(
       accept === undefined ? 'declineServers' : 'acceptServers',
       { customer, reference },
       signer,
@@ -80,8 +77,8 @@ export async function orders(customer: string | undefined, options: OrdersOption
   }
   const as = options.new === true ? customer : options.continue;
   const answer = await (accept === undefined
-    ? desk.call('dismissOrder', { customer, reference })
-    : desk.call('acceptOrder', { customer, reference, digest, as }, signer));
+    ? api.call('dismissOrder', { customer, reference })
+    : api.call('acceptOrder', { customer, reference, digest, as }, signer));
   if (json) print(JSON.stringify({ ok: true, ...answer }));
   else print(`The order is ${answer.state}.${answer.key === undefined ? '' : ` Its key is ${answer.key}`}`);
   if (!json) printAdminAccess(answer);

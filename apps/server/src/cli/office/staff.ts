@@ -1,7 +1,7 @@
 import type { Role } from '@lic/vendor/internal';
 import { plain, print, printError, printTable } from '../../output/print.ts';
-import { openDesk } from './desk.ts';
 import type { OfficeOptions } from './open-office.ts';
+import { openStaffApi } from './staff-api.ts';
 
 type Options = OfficeOptions & { readonly json?: boolean };
 
@@ -10,8 +10,8 @@ export async function add(
   name: string,
   { office, json, role, expires }: Options & { readonly role: Role; readonly expires?: number | string },
 ): Promise<number> {
-  await using desk = await openDesk({ office });
-  const member = await desk.call('addStaff', { name, role, expires });
+  await using api = await openStaffApi({ office });
+  const member = await api.call('addStaff', { name, role, expires });
   print(json === true ? JSON.stringify({ ok: true, ...member }) : member.token);
   printError(
     `Give this token to ${name}, for LIC_OFFICE_TOKEN. It works until ${member.expires} and can't be shown again. Any earlier token of ${name} no longer works.`,
@@ -21,8 +21,8 @@ export async function add(
 
 /** `lic office staff list`. */
 export async function list({ office, json }: Options): Promise<number> {
-  await using desk = await openDesk({ office });
-  const { staff } = await desk.call('staff', {});
+  await using api = await openStaffApi({ office });
+  const { staff } = await api.call('staff', {});
   const states = { active: 'active', expired: 'expired', restored: 'ended by a restore' };
   if (json === true) print(JSON.stringify({ ok: true, staff }));
   else if (staff.length === 0) print('No staff yet. Add somebody with: lic office staff add NAME --role ROLE');
@@ -36,16 +36,16 @@ export async function list({ office, json }: Options): Promise<number> {
 
 /** `lic office staff remove NAME`. */
 export async function remove(name: string, { office }: OfficeOptions): Promise<number> {
-  await using desk = await openDesk({ office });
-  await desk.call('removeStaff', { name });
+  await using api = await openStaffApi({ office });
+  await api.call('removeStaff', { name });
   print(`Removed ${name}, whose token no longer works.`);
   return 0;
 }
 
 /** `lic office changes`. */
 export async function changes({ office, json, last }: Options & { readonly last?: number }): Promise<number> {
-  await using desk = await openDesk({ office });
-  const { changes: all } = await desk.call('changes', { last });
+  await using api = await openStaffApi({ office });
+  const { changes: all } = await api.call('changes', { last });
   if (json === true) print(JSON.stringify({ ok: true, changes: all }));
   else if (all.length === 0) print('No changes yet.');
   else

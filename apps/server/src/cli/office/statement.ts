@@ -9,9 +9,9 @@ import { askAdmin, tokenMissing } from '../../remote/requests.ts';
 import { resolveAccess, resolveServers, type ServerListOptions } from '../../remote/server-list.ts';
 import { asInvoker } from '../../system/as-owner.ts';
 import { usageError } from '../../system/usage-error.ts';
-import { openDesk } from './desk.ts';
 import type { OfficeOptions } from './open-office.ts';
 import { checkOutput, writeOutput } from './output-file.ts';
+import { openStaffApi } from './staff-api.ts';
 
 /** Options of `lic statement`. */
 export interface StatementOptions extends ServerListOptions {
@@ -69,9 +69,9 @@ export async function checkStatement(
   file: string,
   { office, json }: OfficeOptions & { readonly json?: boolean },
 ): Promise<number> {
-  await using desk = await openDesk({ office });
+  await using api = await openStaffApi({ office });
   const text = await asInvoker(() => readText(file, fileKinds.statement));
-  const checked = await desk.call('statement', { text, source: file });
+  const checked = await api.call('statement', { text, source: file });
   const { customer, statement, path, repeated, findings, notes } = checked;
   const ok = findings.length === 0;
   if (json === true) print(JSON.stringify({ ok, ...checked }));

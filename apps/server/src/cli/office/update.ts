@@ -3,8 +3,8 @@ import { signerOf } from '../../keys/vendor-signer.ts';
 import { plain, print, printError } from '../../output/print.ts';
 import { Questions } from '../../site/setup/questions.ts';
 import { usageError } from '../../system/usage-error.ts';
-import { openDesk } from './desk.ts';
 import type { IssueOptions } from './issue.ts';
+import { openStaffApi } from './staff-api.ts';
 
 /** Options of `lic office update`. */
 export interface UpdateOptions extends Pick<IssueOptions, 'office' | 'seats' | 'key' | 'signer' | 'dryRun' | 'yes'> {
@@ -19,10 +19,10 @@ const namedMax = 5;
 /** `lic office update PRODUCT`. Exits with 1 if a customer has failed, and with 2 if one is not confirmed. */
 export async function update(product: string, options: UpdateOptions): Promise<number> {
   const { seats, key, dryRun = false, yes = false, despiteWarnings = false } = options;
-  await using desk = await openDesk(options);
-  const { customers, damaged } = await desk.call('outdated', { product, seats });
+  await using api = await openStaffApi(options);
+  const { customers, damaged } = await api.call('outdated', { product, seats });
   for (const message of damaged) printError(plain(`Warning: ${message}`));
-  const plans = await inBatches(customers, (some) => desk.call('planUpdates', { product, seats, customers: some }));
+  const plans = await inBatches(customers, (some) => api.call('planUpdates', { product, seats, customers: some }));
   const hasFailed = damaged.length > 0 || plans.length < customers.length;
   preview(plans);
   if (customers.length === 0) print(`No customer has an older edition of ${product}.`);
@@ -30,7 +30,7 @@ export async function update(product: string, options: UpdateOptions): Promise<n
 
   const chosen = plans.filter(({ warnings }) => despiteWarnings || warnings.length === 0);
   const isSigned = chosen.some((one) => one.isSigned);
-  if (isSigned && key === undefined && !desk.isRemote)
+  if (isSigned && key === undefined && !api.isRemote)
     throw usageError("Some customers get a new file. Name the vendor's key with -k FILE, or use --dry-run.");
   if (chosen.length > 0 && !yes && !(await isConfirmed(chosen.length))) {
     printError('Nothing was updated. To update without a question, add --yes.');
@@ -38,7 +38,7 @@ export async function update(product: string, options: UpdateOptions): Promise<n
   }
   const signer = isSigned && key !== undefined ? await signerOf({ key, signer: options.signer }) : undefined;
   const shown = chosen.map(({ customer, digest }) => ({ customer, digest }));
-  const updated = await inBatches(shown, (some) => desk.call('update', { product, seats, plans: some }, signer));
+  const updated = await inBatches(shown, (some) => api.call('update', { product, seats, plans: some }, signer));
   print(`Updated ${updated.length} of ${counted(customers.length)}.`);
   if (isSigned)
     print(

@@ -28,8 +28,8 @@ interface Demand extends AvailableSeats {
 }
 
 /** The refusals that end when other jobs start or end, and those that end only with a new policy. */
-const passingCodes = ['MAX_REACHED', 'RESERVED'];
-const lastingCodes = ['EXCLUDED', 'NOT_INCLUDED'];
+const transientCodes = ['MAX_REACHED', 'RESERVED'];
+const permanentCodes = ['EXCLUDED', 'NOT_INCLUDED'];
 /** Slurm may start a job before the loop has released the seats of the one before it. */
 const graceIntervals = 2;
 /** Slurm has the only record of a hold, in the job's comment, so any later loop can release it. */
@@ -62,7 +62,7 @@ export class PolicyHolds {
     const { identity, seats } = request;
     let refusal = (await this.#refuseReserved(request)) ?? (await book());
     if (refusal === undefined) return undefined;
-    if (![...passingCodes, ...lastingCodes].includes(refusal.code)) return textOf(refusal);
+    if (![...transientCodes, ...permanentCodes].includes(refusal.code)) return textOf(refusal);
     const [job, demands] = await Promise.all([this.#queue.run(() => findJob(id)), this.#demands(identity, seats)]);
     if (job === undefined || demands === undefined) return textOf(refusal);
 
@@ -70,7 +70,7 @@ export class PolicyHolds {
     const canFit = demands.every(({ wanted, max }) => wanted <= max);
     const graceEndMs = runtime.now() + graceIntervals * config.interval;
     const untilMs = Math.min(request.untilMs - config.interval, job.canRequeue ? graceEndMs : request.untilMs);
-    while (canFit && passingCodes.includes(refusal.code) && runtime.now() < untilMs) {
+    while (canFit && transientCodes.includes(refusal.code) && runtime.now() < untilMs) {
       await sleep(runtime, config.interval);
       signal.throwIfAborted();
       // The wait outlasts an election.

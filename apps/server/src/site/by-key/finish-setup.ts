@@ -33,7 +33,7 @@ const starting = 'Waiting for this server to start.';
 const delayAfterMove =
   'Checkouts open at least six minutes after the first server has started, when no hosted seat is left.';
 /** The refusals of a triad whose leader is just changing. */
-const passingCodes: ReadonlySet<string> = new Set(['NOT_READY', 'NOT_IN_CONTROL', 'NO_QUORUM', 'BUSY']);
+const transientCodes: ReadonlySet<string> = new Set(['NOT_READY', 'NOT_IN_CONTROL', 'NO_QUORUM', 'BUSY']);
 
 /**
  * Waits for the triad of a started server, loads the license of a new sale, creates the first administrator, and prints
@@ -42,7 +42,7 @@ const passingCodes: ReadonlySet<string> = new Set(['NOT_READY', 'NOT_IN_CONTROL'
 export async function finishSetup(server: OwnServer, record: SetupRecord, hasMoved = false): Promise<boolean> {
   // A replacement has waited for the vote already, unless the vendor's service was down when the command was repeated.
   const report = await formedTriad(server, isReplacing(record) ? await nameOf(server) : undefined);
-  const newSale = await waitFor(pollMs, () => loadNewSale(server).catch(waitIfPassing));
+  const newSale = await waitFor(pollMs, () => loadNewSale(server).catch(waitIfTransient));
   if (newSale.kind === 'notAdmitted') return false;
   // The server writes a loaded license into its file a moment later.
   const text = newSale.kind === 'loaded' ? newSale.license : await readLicenses(server.config.license);
@@ -158,13 +158,13 @@ async function addAdministrator(server: OwnServer, path: string): Promise<object
     print(plain(`${name} is the first administrator. The secret is in ${path}`));
     return added;
   } catch (error) {
-    return waitIfPassing(error);
+    return waitIfTransient(error);
   }
 }
 
 /** Turns the failure of a request that may be repeated into a reason to wait, and throws any other error. */
-function waitIfPassing(error: unknown): string {
-  const isPassing = isLicError(error) && passingCodes.has(error.code);
-  if (isPassing || isOutcomeUnknown(error)) return `Still trying: ${errorMessage(error)}`;
+function waitIfTransient(error: unknown): string {
+  const isTransient = isLicError(error) && transientCodes.has(error.code);
+  if (isTransient || isOutcomeUnknown(error)) return `Still trying: ${errorMessage(error)}`;
   throw error;
 }

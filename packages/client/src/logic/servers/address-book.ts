@@ -216,7 +216,7 @@ export class AddressBook {
   backOff(endpoint: Endpoint, failure: LinkFailure, nowMs: number): void {
     const { redialMsMin, redialMsMax } = this.#timing;
     if (!isNetworkFailure(failure)) endpoint.failures = Math.max(endpoint.failures, refusedFailures);
-    const pauseMs = Math.min(redialMsMax, redialMsMin * 2 ** Math.min(endpoint.failures, 20));
+    const backoffMs = Math.min(redialMsMax, redialMsMin * 2 ** Math.min(endpoint.failures, 20));
     endpoint.link = null;
     // Leader hints from before the failure are outdated.
     endpoint.isUrgent = false;
@@ -224,8 +224,8 @@ export class AddressBook {
     endpoint.timeouts = timeoutCodes.has(failure.code) ? Math.min(endpoint.timeouts + 1, timeoutsMax) : 0;
     endpoint.failures += 1;
     const jitter = 0.5 + this.#entropy.fraction();
-    endpoint.nextDialMs = nowMs + pauseMs * jitter;
-    endpoint.callDialMs = nowMs + Math.min(pauseMs, callBackoffMsMax) * jitter;
+    endpoint.nextDialMs = nowMs + backoffMs * jitter;
+    endpoint.callDialMs = nowMs + Math.min(backoffMs, callBackoffMsMax) * jitter;
     this.#moveUp(nowMs);
   }
 

@@ -40,10 +40,10 @@ export class SecondDial {
     const acceptTimesMs = silent.map(({ acceptedMs }) => acceptedMs ?? -Infinity);
     const sinceMs = Math.max(this.#dialledMs, ...acceptTimesMs);
     const doublings = this.#isHurried ? 0 : silent.length - 1 + this.#count;
-    const pauseMs = handshakeWaitMs * 2 ** doublings * (1 + (this.#jitter ?? 0));
+    const backoffMs = handshakeWaitMs * 2 ** doublings * (1 + (this.#jitter ?? 0));
     // A new dial of one address restarts the pause, but must not delay the other addresses beyond their limit.
     const turnBeganMs = Math.max(this.#dialledMs, Math.min(...acceptTimesMs));
-    return Math.min(sinceMs + pauseMs, turnBeganMs + redialMsMax / silent.length);
+    return Math.min(sinceMs + backoffMs, turnBeganMs + redialMsMax / silent.length);
   }
 
   /** The address to dial now, if one is due. It is the one that has waited longest. */

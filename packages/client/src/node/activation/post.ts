@@ -9,7 +9,7 @@ import { connectTo, readBody, sendRequest } from '@lic/sockets/internal';
 import { signInAdvice } from '../../errors/sign-in-advice.ts';
 import { Stopwatch } from '../stopwatch.ts';
 import { answerBytesMax, fieldsIn } from './record.ts';
-import { type Outcome, setbackOfAnswer, setbackOfError, withRepeats } from './repeats.ts';
+import { failureKindOfAnswer, failureKindOfError, type Outcome, withRetries } from './retries.ts';
 import { serviceDialers } from './service-dialers.ts';
 import { type SiteProxy, siteProxy } from './site-proxy.ts';
 import { checkedVendorUrl, unavailable, type VendorRequest } from './vendor-request.ts';
@@ -51,7 +51,7 @@ interface Answer {
 /** Implements `postToVendor` (docs/reference/activation.md, Requests). */
 export function post(request: VendorRequest): Promise<string> {
   const { runtime = platformRuntime } = request;
-  return withRepeats(request, runtime, () => postOnce(request, runtime));
+  return withRetries(request, runtime, () => postOnce(request, runtime));
 }
 
 async function postOnce(request: VendorRequest, runtime: Runtime): Promise<Outcome> {
@@ -85,10 +85,10 @@ async function postOnce(request: VendorRequest, runtime: Runtime): Promise<Outco
     const { status, retryAfter, text } = await exchange(new URL(url + request.path), options);
     if (status === 200) return { text };
     const refusal = refusalIn(text, codes);
-    if (refusal !== undefined) return { error: refusal, setback: { kind: 'lasting' } };
+    if (refusal !== undefined) return { error: refusal, failure: { kind: 'permanent' } };
     return {
       error: unavailable(url, `the answer has the status ${status}`),
-      setback: setbackOfAnswer(status, retryAfter),
+      failure: failureKindOfAnswer(status, retryAfter),
     };
   } catch (thrown) {
     signal?.throwIfAborted();
@@ -96,7 +96,7 @@ async function postOnce(request: VendorRequest, runtime: Runtime): Promise<Outco
     const cause = isTimeout ? silence(requestMsMax) : causeOf(thrown);
     const { code, message, retryable } = unavailable(url, before + cause, [advice.signIn, advice.proxy]);
     const error = new LicError(code, blockAdvice + message, { retryable });
-    return { error, setback: isTimeout ? { kind: 'lasting' } : setbackOfError(thrown) };
+    return { error, failure: isTimeout ? { kind: 'permanent' } : failureKindOfError(thrown) };
   } finally {
     timer.cancel();
     signal?.removeEventListener('abort', stop);

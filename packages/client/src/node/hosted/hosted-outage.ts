@@ -3,7 +3,7 @@ import { ClientError } from '../../errors/errors.ts';
 import { signInAdvice } from '../../errors/sign-in-advice.ts';
 import type { LinkFailure } from '../../logic/inputs.ts';
 import { type HostedKey, pauseOf, refusalOf, type Verdict } from '../activation/hosted-key.ts';
-import { inspectionAdvice } from './hosted-ways.ts';
+import { inspectionAdvice } from './proxy-fallback-dialer.ts';
 
 interface Findings {
   readonly key: HostedKey;

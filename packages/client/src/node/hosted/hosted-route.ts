@@ -1,7 +1,7 @@
 import type { ServerClient } from '../../client.ts';
 import type { Destination } from '../../connection/route.ts';
 import type { HostedRecord } from '../activation/hosted-record.ts';
-import type { HostedWays } from './hosted-ways.ts';
+import type { ProxyFallbackDialer } from './proxy-fallback-dialer.ts';
 
 type RouteRecord = Pick<HostedRecord, 'addresses' | 'access'>;
 
@@ -9,7 +9,7 @@ type RouteRecord = Pick<HostedRecord, 'addresses' | 'access'>;
 export type SignOfMove = 'refused' | 'lost';
 
 interface HostedRouteParts {
-  readonly ways: Pick<HostedWays, 'leadTo'>;
+  readonly ways: Pick<ProxyFallbackDialer, 'leadTo'>;
   /** The schemes that the clients' transports serve. Default: all. */
   readonly schemes?: readonly string[] | undefined;
   /** Resolves to the newest record. It is called every second while a seat is lost, so it must limit its requests. */

@@ -17,7 +17,7 @@ import type { CallContext, ServerSeats, ServersState, Source } from '../sources/
 import type { SourceListParts } from '../sources/source-list-parts.ts';
 import { explainOutage, refusingAddressIn } from './hosted-outage.ts';
 import { HostedRoute, leadsElsewhere, type SignOfMove } from './hosted-route.ts';
-import { HostedWays } from './hosted-ways.ts';
+import { ProxyFallbackDialer } from './proxy-fallback-dialer.ts';
 
 type HostedSourceParts = Pick<SourceListParts, 'runtime' | 'schemes' | 'connect' | 'proxy'>;
 
@@ -41,7 +41,7 @@ export class HostedSource implements Source<ServerSeats> {
   readonly servers: ServersState = { wasReached: false };
   readonly #key: HostedKey;
   readonly #parts: HostedSourceParts;
-  readonly #ways: HostedWays;
+  readonly #ways: ProxyFallbackDialer;
   /** The key's only client, which the first call creates, and the route that it follows. */
   #opened: { readonly seats: ServerClient; readonly route: HostedRoute } | undefined;
   /** The names of the servers that the client is connected to. */
@@ -58,7 +58,7 @@ export class HostedSource implements Source<ServerSeats> {
   constructor(key: HostedKey, parts: HostedSourceParts) {
     this.#key = key;
     this.#parts = parts;
-    this.#ways = new HostedWays(parts.proxy);
+    this.#ways = new ProxyFallbackDialer(parts.proxy);
   }
 
   /** A call that reaches no server offers a refresh, and fails without waiting for the service. */

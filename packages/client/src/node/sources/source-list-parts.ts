@@ -2,7 +2,7 @@ import type { BorrowReturns } from '../../borrow/borrow-returns.ts';
 import type { ServerClient } from '../../client.ts';
 import type { ClientOptions } from '../../options/options.ts';
 import type { VendorProxy } from '../activation/vendor-request.ts';
-import type { HostedWays } from '../hosted/hosted-ways.ts';
+import type { ProxyFallbackDialer } from '../hosted/proxy-fallback-dialer.ts';
 import type { FoundSetting, SourcePlan } from './find-settings.ts';
 import type { LocalLicensesParts } from './local-licenses.ts';
 
@@ -15,7 +15,7 @@ export interface SourceListParts extends SourcePlan, LocalLicensesParts {
   /** Creates a client of these servers. `returns` is as for `createServerClient`. */
   readonly connect: (
     setting: Pick<FoundSetting, 'addresses' | 'origin'> &
-      Pick<ClientOptions, 'access'> & { readonly ways?: HostedWays | undefined },
+      Pick<ClientOptions, 'access'> & { readonly ways?: ProxyFallbackDialer | undefined },
     returns?: BorrowReturns,
   ) => ServerClient;
 }

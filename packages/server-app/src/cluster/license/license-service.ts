@@ -7,7 +7,7 @@ import {
   type VerifiedLicenses,
   verifyLoggedLicenses,
 } from '@lic/core';
-import { errorCode, errorMessage, isLicError, isPassing, LicError, type Logger } from '@lic/interfaces';
+import { errorCode, errorMessage, isLicError, isTransient, LicError, type Logger } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import { sleep } from '@lic/runtime/internal/async';
 import { invalidOptions } from '../../options/check-options.ts';
@@ -155,7 +155,7 @@ export class LicenseService {
       if (this.#comparedText !== undefined && wasAdded(file, this.#comparedText, text)) this.logged(file.hash);
     } catch (error) {
       // The status reports what is wrong with the file.
-      if (isPassing(error)) return this.#followLater({ text, hash }, error);
+      if (isTransient(error)) return this.#followLater({ text, hash }, error);
     }
     this.#comparedText = text;
     const { hash: fileHash, isMissing } = this.#file;
@@ -170,7 +170,7 @@ export class LicenseService {
       this.#logger.info('the license in force was written into the license file', { licenseHash: hash });
     } catch (error) {
       this.#writeErrorCode = errorCode(error);
-      if (isPassing(error)) return this.#followLater({ text, hash }, error);
+      if (isTransient(error)) return this.#followLater({ text, hash }, error);
       this.#logger.warn('the license file could not be written; the license in force is in the log', {
         reason: errorMessage(error),
       });

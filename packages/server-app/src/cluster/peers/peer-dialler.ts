@@ -42,7 +42,7 @@ export class PeerDialler {
   readonly #owner: DiallerOwner;
   #attempt: AbortController | undefined;
   #redial: Timer | undefined;
-  #pauseMs: number;
+  #backoffMs: number;
   #addressAt = 0;
   /** The last failure at each address. */
   readonly #failures = new Map<string, LinkFailure>();
@@ -50,7 +50,7 @@ export class PeerDialler {
   constructor(context: LinkContext, owner: DiallerOwner) {
     this.#context = context;
     this.#owner = owner;
-    this.#pauseMs = context.times.redialMinMs;
+    this.#backoffMs = context.times.redialMinMs;
   }
 
   /** Why the dials since the last {@link PeerDialler.stop} have failed. */
@@ -64,13 +64,13 @@ export class PeerDialler {
     this.#attempt?.abort();
     this.#attempt = undefined;
     this.#failures.clear();
-    this.#pauseMs = this.#context.times.redialMinMs;
+    this.#backoffMs = this.#context.times.redialMinMs;
   }
 
   /** Skips the short pauses of the backoff, because the peer's process is gone. Its next process dials by itself. */
   slowDown(): void {
     const { redialMinMs, redialMaxMs } = this.#context.times;
-    this.#pauseMs = Math.max(this.#pauseMs, Math.min(redialMaxMs, goneFactor * redialMinMs));
+    this.#backoffMs = Math.max(this.#backoffMs, Math.min(redialMaxMs, goneFactor * redialMinMs));
   }
 
   /** Dials at once, unless a dial is pending. */
@@ -136,9 +136,9 @@ export class PeerDialler {
     if (this.#attempt !== attempt) return;
     this.#attempt = undefined;
     if (!this.#owner.isNeeded()) return this.stop();
-    const pauseMs = this.#pauseMs * (0.5 + randomFraction(runtime) / 2);
-    this.#pauseMs = backoffAfter(this.#pauseMs, { min: times.redialMinMs, max: times.redialMaxMs });
-    this.#dialAfter(pauseMs);
+    const backoffMs = this.#backoffMs * (0.5 + randomFraction(runtime) / 2);
+    this.#backoffMs = backoffAfter(this.#backoffMs, { min: times.redialMinMs, max: times.redialMaxMs });
+    this.#dialAfter(backoffMs);
   }
 
   async #authenticate(
@@ -154,9 +154,9 @@ export class PeerDialler {
     }
   }
 
-  #dialAfter(pauseMs: number): void {
+  #dialAfter(backoffMs: number): void {
     this.#redial?.cancel();
-    this.#redial = this.#context.runtime.setTimer(pauseMs, () => this.dial());
+    this.#redial = this.#context.runtime.setTimer(backoffMs, () => this.dial());
   }
 }
 

@@ -75,9 +75,9 @@ export class AlertSender {
       return true;
     }
     const count = this.#failures.get(channel.id)?.count ?? 0;
-    const pauseMsMax = repeats ? sendLimits.repeatMs : sendLimits.retryMsMax;
-    const pauseMs = backoff(count, { min: sendLimits.retryMsMin, max: pauseMsMax });
-    this.#failures.set(channel.id, { count: count + 1, retryMs: runtime.monotonic() + pauseMs });
+    const backoffMsMax = repeats ? sendLimits.repeatMs : sendLimits.retryMsMax;
+    const backoffMs = backoff(count, { min: sendLimits.retryMsMin, max: backoffMsMax });
+    this.#failures.set(channel.id, { count: count + 1, retryMs: runtime.monotonic() + backoffMs });
     logger.warn('an alert could not be sent, and is tried again', { ...facts, ...failure });
     return false;
   }
@@ -93,9 +93,9 @@ export class AlertSender {
     const endMs = runtime.monotonic() + sendLimits.testMs;
     for (let leftMs: number = sendLimits.testMs; ; leftMs = endMs - runtime.monotonic()) {
       const failure = await this.#attempt(channel, { ...alert, state: 'test' }, leftMs);
-      const pauseMs = Math.max(failure?.retryAfterMs ?? Infinity, sendLimits.retryMsMin);
-      if (runtime.monotonic() + pauseMs + sendLimits.retryMsMin > endMs) return failure?.reason;
-      await sleep(runtime, pauseMs);
+      const backoffMs = Math.max(failure?.retryAfterMs ?? Infinity, sendLimits.retryMsMin);
+      if (runtime.monotonic() + backoffMs + sendLimits.retryMsMin > endMs) return failure?.reason;
+      await sleep(runtime, backoffMs);
     }
   }
 

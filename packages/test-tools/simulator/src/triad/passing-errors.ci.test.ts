@@ -79,7 +79,7 @@ describe.each([
     for (const [at, call] of calls.entries()) spots.set(purposeOf(call), [...(spots.get(purposeOf(call)) ?? []), at]);
     expect(spots.size).toBeGreaterThan(20);
     let turn = 0;
-    // A short run has a sample of the kinds. `disk/passing-errors.ci.test.ts` fails every call of the log store alone.
+    // A short run has a sample of the kinds. `disk/transient-errors.ci.test.ts` fails every call of the log store alone.
     for (const [purpose, at] of [...spots].filter((__, index) => isLong || index % 8 === offset))
       for (const spot of new Set(isLong ? [at[0], at.at(-1)] : [at[0]])) {
         const code = codes[turn++ % codes.length]!;

@@ -158,14 +158,14 @@ export function orderHash({
   ...rest
 }: Order): string {
   const parts = Object.fromEntries(Object.entries(rest).filter(([, value]) => value !== false));
-  const essence = {
+  const comparisonKey = {
     ...parts,
     bindHosts,
     requests: requests.flatMap(({ servers }) => servers),
     rehost: rehost?.servers,
   };
   // The detour through JSON drops fields that are undefined.
-  return sha256Hex(canonicalize(JSON.parse(JSON.stringify(essence)))).slice(0, 16);
+  return sha256Hex(canonicalize(JSON.parse(JSON.stringify(comparisonKey)))).slice(0, 16);
 }
 
 /** An `ORDER_INVALID` whose words suit every reader. One that names an option is a `refusal`, with a cause. */

@@ -112,11 +112,11 @@ function checkKey({ customer, rekey = false }: Order, keyId: string, lastKeyId: 
 function checkConfirmed(plan: IssuePlan, confirmed: IssueOptions['confirmed'] = false): void {
   if (confirmed === false && plan.warnings.length > 0) throw notConfirmed(plan.warnings, plan.concerns);
   if (typeof confirmed === 'boolean') return;
-  if (essenceOf(confirmed) !== essenceOf(plan)) throw planChanged();
+  if (comparisonKeyOf(confirmed) !== comparisonKeyOf(plan)) throw planChanged();
 }
 
 /** The part of a plan that a confirmation is for. */
-export function essenceOf({ licenses, sale, isHosted, warnings }: IssuePlan): string {
+export function comparisonKeyOf({ licenses, sale, isHosted, warnings }: IssuePlan): string {
   return JSON.stringify([licenses, sale?.machines ?? isHosted, warnings]);
 }
 

@@ -91,7 +91,7 @@ export class Activations implements AsyncDisposable {
   }
 
   /**
-   * The state that the service's other desks share with this one.
+   * The state that the service's other request handlers share with this one.
    *
    * @internal
    */

@@ -12,7 +12,7 @@ import { assertRunning, type SaleState, saleIn } from './sale.ts';
 import { readSale } from './sales.ts';
 import { HostRecorder } from './seen-hosts.ts';
 import { type ServiceContext, unknownKey } from './service-context.ts';
-import { SigningTurns } from './signing-turns.ts';
+import { SigningQueue } from './signing-queue.ts';
 import { type Claim, claimOf, tokenOf, unknownToken } from './token.ts';
 
 /** A request that may add lines to the journal. */
@@ -29,12 +29,12 @@ type ReadState = Omit<Question<unknown>, 'decide'>;
 /** Gives desktops their places and files. `Activations` documents the calls. */
 export class Desktops {
   readonly #context: ServiceContext;
-  readonly #signingTurns: SigningTurns;
+  readonly #signingTurns: SigningQueue;
   readonly #hosts: HostRecorder;
 
   constructor(context: ServiceContext) {
     this.#context = context;
-    this.#signingTurns = new SigningTurns(context.office.store.runtime);
+    this.#signingTurns = new SigningQueue(context.office.store.runtime);
     this.#hosts = new HostRecorder(context.office.store, context.logger);
   }
 

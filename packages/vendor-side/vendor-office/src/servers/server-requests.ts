@@ -157,8 +157,8 @@ export class ServerRequests {
 
     // A single order keeps the reference that 0.6.0 has listed for it.
     const old = machines.map(({ rank }) => head.servers[rank - 1]);
-    const essence = orders.length === 1 ? [orders[0], old[0], warnings] : [orders, old, warnings];
-    const reference = `servers-${sha256Hex(JSON.stringify(essence)).slice(0, 16)}`;
+    const comparisonKey = orders.length === 1 ? [orders[0], old[0], warnings] : [orders, old, warnings];
+    const reference = `servers-${sha256Hex(JSON.stringify(comparisonKey)).slice(0, 16)}`;
 
     const hints = head.servers.length === 0 ? await this.#secondPools(customer, servers) : [];
     if (!isBlocked && missing.length > 0) hints.push({ code: 'machinesExpected', names: missing });

@@ -1,12 +1,12 @@
 import type { LicenseSigner } from '@lic/core';
 import { type HttpHandler, type Logger, silentLogger } from '@lic/interfaces';
 import { boundedLogger } from '@lic/overload/internal';
-import { HostingDesk } from '../hosting/hosting-desk.ts';
-import { MoveDesk } from '../hosting/moving/move-desk.ts';
+import { HostingRequestHandler } from '../hosting/hosting-request-handler.ts';
+import { MoveRequestHandler } from '../hosting/moving/move-request-handler.ts';
 import type { Problem } from '../lifecycle/problems.ts';
 import type { Office } from '../office/office.ts';
 import { type ActivationOptions, Activations } from '../sales/activations.ts';
-import { ServerDesk } from '../servers/server-desk.ts';
+import { ServerRequestHandler } from '../servers/server-request-handler.ts';
 import { Shop } from '../shop/shop.ts';
 import { UnusableInvoices } from '../shop/unusable-invoices.ts';
 import type { StaffSignInOptions } from '../staff-page/provider-sign-in.ts';
@@ -56,7 +56,7 @@ export class OfficeService implements AsyncDisposable {
   /** Answers one of the staff's calls. Give it a listener of its own, which the public can't reach. */
   readonly handleStaff: HttpHandler;
   readonly #activations: Activations;
-  readonly #hosting: HostingDesk;
+  readonly #hosting: HostingRequestHandler;
   readonly #logger: Logger;
   readonly #port: HttpPort;
   readonly #staffPort: StaffPort;
@@ -68,14 +68,14 @@ export class OfficeService implements AsyncDisposable {
     this.#activations = activations;
     this.#logger = options.logger ?? silentLogger;
     this.#metrics = new RequestMetrics(office.store.runtime, options.certificateExpiresAtMs);
-    const desk = new ServerDesk(activations);
+    const handler = new ServerRequestHandler(activations);
     const shop = new Shop(office, { signers: activations.signers });
-    const hosting = new HostingDesk(activations.context);
+    const hosting = new HostingRequestHandler(activations.context);
     this.#hosting = hosting;
     const routes = [
       ...productRoutes(activations),
-      ...serverRoutes(desk),
-      ...moveRoutes(new MoveDesk(activations, desk)),
+      ...serverRoutes(handler),
+      ...moveRoutes(new MoveRequestHandler(activations, handler)),
       hostingRoute(hosting),
       shopRoute(shop, this.#logger),
       ...invoiceRoutes(shop, new UnusableInvoices(office.store), this.#logger),
@@ -93,7 +93,7 @@ export class OfficeService implements AsyncDisposable {
       this.#port.on(route.method, route.path, ({ exchange, refuse }) => route.respond(exchange, refuse));
     this.#port.describe(() => openApiOf(routes, options.version));
     this.#port.on('get', '/', () => showPage(office));
-    this.#port.on('post', '/', ({ exchange, refuse }) => answerForm(exchange, { activations, desk, refuse }));
+    this.#port.on('post', '/', ({ exchange, refuse }) => answerForm(exchange, { activations, handler, refuse }));
     this.handle = this.#port.handle;
     this.#staffPort = new StaffPort(activations, { ...options, logger: this.#logger });
     this.handleStaff = this.#staffPort.handle;

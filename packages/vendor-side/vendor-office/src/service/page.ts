@@ -4,7 +4,7 @@ import type { Activations } from '../sales/activations.ts';
 import { activateRequestSchema } from '../sales/messages.ts';
 import { placesOf, readSale } from '../sales/sales.ts';
 import { serverCalls } from '../servers/messages.ts';
-import type { ServerDesk } from '../servers/server-desk.ts';
+import type { ServerRequestHandler } from '../servers/server-request-handler.ts';
 import { checkBody, readBody } from './body.ts';
 import { type PageState, pageResponse } from './page-view.ts';
 import { pastedRequest } from './pasted-request.ts';
@@ -12,7 +12,7 @@ import type { Refusal } from './refusals.ts';
 
 interface PageContext {
   readonly activations: Activations;
-  readonly desk: ServerDesk;
+  readonly handler: ServerRequestHandler;
   refuse(error: unknown): Refusal;
 }
 
@@ -71,9 +71,9 @@ async function requestIn(form: FormData): Promise<unknown> {
   return pastedRequest(text);
 }
 
-async function exchangeRequest(request: unknown, { activations, desk }: PageContext): Promise<PageState> {
+async function exchangeRequest(request: unknown, { activations, handler }: PageContext): Promise<PageState> {
   if (request instanceof Object && 'licSetup' in request) {
-    const answer = await desk.register(checkBody(serverCalls.register.body, request));
+    const answer = await handler.register(checkBody(serverCalls.register.body, request));
     const download = { name: 'lic-answer.json', text: `${JSON.stringify(answer)}\n` };
     return { notice: answer.message, ...(answer.issued !== undefined && { download }) };
   }

@@ -2,15 +2,15 @@ import { hostingPull } from '@lic/core/internal';
 import { errorCode, type HttpExchange, isLicError, LicError, type Logger } from '@lic/interfaces';
 import * as z from 'zod';
 import { HostedKeys } from '../hosting/hosted-keys.ts';
-import type { HostingDesk } from '../hosting/hosting-desk.ts';
+import type { HostingRequestHandler } from '../hosting/hosting-request-handler.ts';
 import { hostedRecordSchema, keyRequestSchema, tokenRequestSchema } from '../hosting/messages.ts';
-import type { MoveDesk } from '../hosting/moving/move-desk.ts';
+import type { MoveRequestHandler } from '../hosting/moving/move-request-handler.ts';
 import type { Activations } from '../sales/activations.ts';
 import { activateRequestSchema, activationRecordSchema, deactivateRequestSchema } from '../sales/messages.ts';
 import { wrongKind } from '../sales/service-context.ts';
 import { serverCalls } from '../servers/messages.ts';
 import { moveCalls } from '../servers/move-messages.ts';
-import type { ServerDesk } from '../servers/server-desk.ts';
+import type { ServerRequestHandler } from '../servers/server-request-handler.ts';
 import type { Shop } from '../shop/shop.ts';
 import { postedSchema, shopAnswerSchema } from '../shop/shop-order.ts';
 import { invoiceNamesSchema, invoiceReportSchema, type UnusableInvoices } from '../shop/unusable-invoices.ts';
@@ -80,34 +80,34 @@ export function productRoutes(activations: Activations): Route[] {
 }
 
 /** The calls of `lic setup` and `lic license pull`. */
-export function serverRoutes(desk: ServerDesk): Route[] {
+export function serverRoutes(handler: ServerRequestHandler): Route[] {
   return [
-    post(serverCalls.sale, (body) => desk.sale(body)),
-    post(serverCalls.register, (body) => desk.register(body)),
-    post(serverCalls.replace, (body) => desk.replace(body)),
-    post(serverCalls.pull, (body) => desk.pull(body)),
+    post(serverCalls.sale, (body) => handler.sale(body)),
+    post(serverCalls.register, (body) => handler.register(body)),
+    post(serverCalls.replace, (body) => handler.replace(body)),
+    post(serverCalls.pull, (body) => handler.pull(body)),
   ];
 }
 
 /** The calls with which `lic setup` moves a hosted customer out. */
-export function moveRoutes(desk: MoveDesk): Route[] {
+export function moveRoutes(handler: MoveRequestHandler): Route[] {
   return [
-    post(moveCalls.moveSale, (body) => desk.sale(body)),
-    post(moveCalls.move, (body) => desk.move(body)),
-    post(moveCalls.callOff, (body) => desk.callOff(body)),
+    post(moveCalls.moveSale, (body) => handler.sale(body)),
+    post(moveCalls.move, (body) => handler.move(body)),
+    post(moveCalls.callOff, (body) => handler.callOff(body)),
   ];
 }
 
 /** The call of hosting processes. It checks the token before it reads the body. */
-export function hostingRoute(desk: HostingDesk): Route {
+export function hostingRoute(handler: HostingRequestHandler): Route {
   return {
     ...hostingPull,
     method: 'post',
     caller: 'hosting',
     async respond(exchange) {
-      const secret = await desk.authenticate(bearerToken(exchange));
+      const secret = await handler.authenticate(bearerToken(exchange));
       const body = parseJson(await readBody(exchange, serviceLimits.pullBytesMax));
-      return Response.json(await desk.pull(checkBody(hostingPull.body, body), secret));
+      return Response.json(await handler.pull(checkBody(hostingPull.body, body), secret));
     },
   };
 }

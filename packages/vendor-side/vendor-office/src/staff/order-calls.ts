@@ -6,7 +6,7 @@ import { orderSchema } from '../input/order.ts';
 import { requestBytesMax } from '../input/request.ts';
 import type { IssuePlan } from '../issuing/plan-issue.ts';
 import type { IssueOptions } from '../office/office.ts';
-import { essenceOf, planChanged } from '../office/order-change.ts';
+import { comparisonKeyOf, planChanged } from '../office/order-change.ts';
 import { Sales } from '../sales/sales.ts';
 import { serverRequestSchema } from '../servers/listed-request.ts';
 import { ServerRequests } from '../servers/server-requests.ts';
@@ -202,5 +202,5 @@ export function optionsFor(
 }
 
 export function digestOf(plan: IssuePlan): string {
-  return sha256Hex(essenceOf(plan)).slice(0, 16);
+  return sha256Hex(comparisonKeyOf(plan)).slice(0, 16);
 }

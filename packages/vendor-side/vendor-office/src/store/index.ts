@@ -8,6 +8,7 @@ export { type Journal, journalOf } from '../journal/journal.ts';
 export { lineOf, parseLine, termsOf } from '../journal/lines.ts';
 export { catalogName, isDocumentName } from './documents.ts';
 export type { StoreProblem } from './faults.ts';
+export { KeyedMutex, Turns } from './keyed-mutex.ts';
 export {
   type JournalScope,
   lockAbandonedMs,
@@ -21,4 +22,3 @@ export {
   type StoredItem,
   targetNotEmpty,
 } from './office-store.ts';
-export { Turns } from './turns.ts';

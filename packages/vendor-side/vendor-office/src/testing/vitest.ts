@@ -1,8 +1,8 @@
 // What the tests of other packages use, and what loads Vitest. It is not published.
 
 export { HostedKeys } from '../hosting/hosted-keys.ts';
-export { HostingDesk } from '../hosting/hosting-desk.ts';
-export { MoveDesk } from '../hosting/moving/move-desk.ts';
+export { HostingRequestHandler } from '../hosting/hosting-request-handler.ts';
+export { MoveRequestHandler } from '../hosting/moving/move-request-handler.ts';
 export { Moves } from '../hosting/moving/moves.ts';
 export { FigureWriter, readSeatUse } from '../hosting/seat-figures.ts';
 export { healthRoute } from '../service/monitoring.ts';

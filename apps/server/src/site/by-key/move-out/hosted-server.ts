@@ -1,4 +1,4 @@
-import { HostedWays } from '@lic/client/internal';
+import { ProxyFallbackDialer } from '@lic/client/internal';
 import { errorCode, errorMessage } from '@lic/interfaces';
 import { verbResults } from '@lic/protocol/api';
 import { httpProxy } from '@lic/transport-tcp';
@@ -20,7 +20,7 @@ interface WayToHosted {
 /** A customer's hosted server, as rank 1 reaches it for the trial and for the backup. */
 export class HostedServer {
   readonly #servers: readonly KnownServer[];
-  readonly #ways: HostedWays;
+  readonly #ways: ProxyFallbackDialer;
   readonly #access: Access;
   readonly #ledgerVersionMax: number | undefined;
 
@@ -31,7 +31,7 @@ export class HostedServer {
   ) {
     this.#servers = addresses.map((address) => ({ address, name: '', rank: undefined, token }));
     this.#ledgerVersionMax = ledgerVersionMax;
-    this.#ways = new HostedWays(httpProxy(isSiteProxy === true ? undefined : proxy));
+    this.#ways = new ProxyFallbackDialer(httpProxy(isSiteProxy === true ? undefined : proxy));
     this.#access = { vendorKey, access, transports: this.#ways.over(transportsWith()) };
   }
 

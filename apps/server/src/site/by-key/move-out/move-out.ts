@@ -58,7 +58,7 @@ async function register(task: MoveTask, sale: TimedSale, secret: string): Promis
           const closed = new HostedServer(step.hosted, secret, task);
           await new HostedBackup(task, vendor, step.moveId).fetchFrom(closed, step.hosted.serverKey);
         } catch (error) {
-          return waitIfPassing(error);
+          return waitIfTransient(error);
         }
         progress.backupOf = step.moveId;
         return 'Reporting the backup to the vendor.';
@@ -73,7 +73,7 @@ async function register(task: MoveTask, sale: TimedSale, secret: string): Promis
   return configureMoved(task, await waitFor(pollMs, () => reportingOutages(advance)));
 }
 
-function waitIfPassing(error: unknown): string {
+function waitIfTransient(error: unknown): string {
   const verdict = isLicError(error) ? planAfterFailedBackup(error.code) : 'giveUp';
   if (verdict === 'awaitClosing') return 'Waiting for the hosted server to close.';
   if (verdict === 'tryAgain') return `Still trying to take the backup: ${errorMessage(error)}`;

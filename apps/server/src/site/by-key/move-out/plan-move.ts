@@ -14,13 +14,13 @@ type TrialVerdict =
   | { readonly kind: 'tryAgain' | 'unreachable'; readonly reason: string };
 
 /** Refusals of a hosted server that is starting, or has yet to hear of a new key or a call-off. */
-const passingRefusals = ['ACCESS_REFUSED', 'HANDSHAKE_FAILED', 'NOT_READY', 'NOT_IN_CONTROL', 'BUSY', 'UNKNOWN'];
+const transientRefusals = ['ACCESS_REFUSED', 'HANDSHAKE_FAILED', 'NOT_READY', 'NOT_IN_CONTROL', 'BUSY', 'UNKNOWN'];
 
 /** Decides whether rank 1 could take the backup, and so may ask the vendor. */
 export function planAfterTrial(outcome: TrialOutcome, waitedMs: number): TrialVerdict {
   if ('role' in outcome) return { kind: outcome.role === 'admin' ? 'register' : 'lesserRole' };
   if (outcome.code === 'UNAUTHORIZED') return { kind: 'unknownSecret' };
-  const mayPass = passingRefusals.includes(outcome.code) && waitedMs < newsMsMax;
+  const mayPass = transientRefusals.includes(outcome.code) && waitedMs < newsMsMax;
   return { kind: mayPass ? 'tryAgain' : 'unreachable', reason: outcome.message };
 }
 

@@ -216,8 +216,8 @@ export class Moves {
   }
 }
 
-function referenceOf(essence: unknown): string {
-  return `servers-${sha256Hex(JSON.stringify(essence)).slice(0, 16)}`;
+function referenceOf(comparisonKey: unknown): string {
+  return `servers-${sha256Hex(JSON.stringify(comparisonKey)).slice(0, 16)}`;
 }
 
 function reasonsOf(causes: readonly Cause[]): Pick<ServerRequest, 'reasons' | 'causes'> {

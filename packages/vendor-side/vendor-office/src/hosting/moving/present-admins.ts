@@ -48,10 +48,10 @@ function isNews(reported: HostedAdmins, stored: HostedAdmins | undefined, nowMs:
     return reported.ledgerVersionMin !== undefined || reported.keys.some(({ key }) => key !== reported.officeKey);
   // A report from the future comes from a wrong clock, and must not keep later ones out.
   const isOvertaken = reported.atMs < stored.atMs && stored.atMs <= nowMs;
-  return !isOvertaken && essenceOf(reported) !== essenceOf(stored);
+  return !isOvertaken && comparisonKeyOf(reported) !== comparisonKeyOf(stored);
 }
 
-const essenceOf = ({ officeKey, keys, ledgerVersionMin }: HostedAdmins): string =>
+const comparisonKeyOf = ({ officeKey, keys, ledgerVersionMin }: HostedAdmins): string =>
   JSON.stringify([officeKey, keys, ledgerVersionMin]);
 
 /** No clerk should be asked on behalf of a removed administrator. An accepted move is left to the process's check. */

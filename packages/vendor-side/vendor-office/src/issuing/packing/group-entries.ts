@@ -13,7 +13,7 @@ export interface Group {
 }
 
 /** A text that is the same for entries that grant the same from today on. The start of a stock names its counter. */
-export function essenceOf(entry: LicenseFeature, today: Day): string {
+export function comparisonKeyOf(entry: LicenseFeature, today: Day): string {
   const { startsAt: _, ...begun } = entry;
   return canonicalize(entry.metered !== 'once' && firstDayOf(entry, today) === today ? begun : entry);
 }
@@ -34,9 +34,9 @@ export function groupEntries(
   const continued: Group[] = closed
     .map((continues) => ({ continues, features: takeSeatsOf(continues.features, rest, { today }) }))
     .filter(({ features }) => features.length > 0);
-  const byEssence = new Map([...rest].map((entry) => [essenceOf(entry, today), entry]));
+  const byComparisonKey = new Map([...rest].map((entry) => [comparisonKeyOf(entry, today), entry]));
   for (const continues of open) {
-    const features = continues.features.flatMap((entry) => byEssence.get(essenceOf(entry, today)) ?? []);
+    const features = continues.features.flatMap((entry) => byComparisonKey.get(comparisonKeyOf(entry, today)) ?? []);
     if (features.length < continues.features.length || !features.every((entry) => rest.has(entry))) continue;
     for (const entry of features) rest.delete(entry);
     continued.push({ continues, features });

@@ -2,8 +2,8 @@ import type { License, LicenseFeature } from '@lic/core';
 import { expect, it } from 'vitest';
 import { dateOf, dayOf } from '../../input/calendar.ts';
 import { lastDayIn } from '../features.ts';
-import { heirsOf } from './heirs.ts';
 import { type Issued, packFile } from './pack-file.ts';
+import { successorsOf } from './successors.ts';
 
 const today = dayOf('2030-01-01');
 
@@ -81,8 +81,8 @@ it('supersedes a newer version with the only seats that can serve it, although t
   const seatOf = (version: string) => [{ name: 'merge', version, count: 1 }];
   const [older, newer] = [licenseAfter(0, 'older', seatOf('1')), licenseAfter(0, 'newer', seatOf('3'))];
   const [low, high] = [{ features: seatOf('2') }, { features: seatOf('4'), continues: older }];
-  const heirs = heirsOf([older, newer], [low, high], today);
-  expect([heirs.get(older), heirs.get(newer)]).toEqual([new Set([high, low]), new Set([high])]);
+  const successors = successorsOf([older, newer], [low, high], today);
+  expect([successors.get(older), successors.get(newer)]).toEqual([new Set([high, low]), new Set([high])]);
 });
 
 it.each([false, true])(

@@ -2,15 +2,15 @@ import { compareVersions, type License, type LicenseFeature, licenseFilesMax, li
 import type { Day } from '../../input/calendar.ts';
 import { lastDayIn, withMembers } from '../features.ts';
 import {
+  comparisonKeyOf,
   cutAsBefore,
-  essenceOf,
   type Group,
   groupByLicense,
   groupEntries,
   longestFirst,
   newestFirst,
 } from './group-entries.ts';
-import { heirsOf } from './heirs.ts';
+import { successorsOf } from './successors.ts';
 
 // A customer can split files, and load any licenses together unless one supersedes another or has its id. So a new
 // license supersedes each license whose seats it takes over, and all that those supersede. The licenses that ever had a
@@ -22,7 +22,7 @@ import { heirsOf } from './heirs.ts';
  */
 const closingIds = 40;
 /** The length of `supersedes` above which a license is signed again under its own id, which adds no entry. */
-const roomyIdsMax = 95;
+const supersedesSoftMax = 95;
 /** Once a customer has more ids than this, named seats get licenses of their own. */
 const mixedIdsMax = 10;
 /** Ids that outlive their successor for longer are left out, because they would fill the lists of all new licenses. */
@@ -59,7 +59,7 @@ interface Arrangement {
   readonly file: PackedFile;
   /** The number of ids that a new license should supersede, but has no room for. */
   readonly idsLeftOut: number;
-  /** By how much the longest list exceeds `roomyIdsMax`. Each reissue of a revoked license needs one more id. */
+  /** By how much the longest list exceeds `supersedesSoftMax`. Each reissue of a revoked license needs one more id. */
   readonly reserveUsed: number;
 }
 
@@ -92,7 +92,7 @@ export function packFile(
   // The last way is for orders that join versions or undo that, and none of those has to leave room.
   if (!leavesRoom)
     ways.push(() => kinds.flatMap((kind) => groupByLicense(kind, running, { today, precedence: longestFirst })));
-  const idsMax = (id?: string) => (leavesRoom && id === undefined ? roomyIdsMax : licenseLimits.supersedesMax);
+  const idsMax = (id?: string) => (leavesRoom && id === undefined ? supersedesSoftMax : licenseLimits.supersedesMax);
   let best: Arrangement | undefined;
   for (const way of ways) {
     const groups = way();
@@ -119,7 +119,7 @@ function lineageOf({ id, supersedes = [] }: License, { running }: Issued): strin
 function withIds(groups: readonly Group[], issued: Issued, today: Day): Arrangement {
   const textOf = (features: readonly LicenseFeature[]) =>
     features
-      .map((one) => essenceOf(one, today))
+      .map((one) => comparisonKeyOf(one, today))
       .sort()
       .join();
   const kept = issued.keepable.filter((license) =>
@@ -128,15 +128,15 @@ function withIds(groups: readonly Group[], issued: Issued, today: Day): Arrangem
   const keptAs = ({ continues }: Group) => kept.find((license) => license === continues);
   const fresh = groups.filter((group) => keptAs(group) === undefined);
   const replaced = issued.licenses.filter((license) => !kept.includes(license));
-  const heirs = heirsOf(replaced, fresh, today);
+  const successors = successorsOf(replaced, fresh, today);
   const lists = groups.map((group) => {
-    const predecessors = [keptAs(group) ?? replaced.filter((license) => heirs.get(license)?.has(group))].flat();
+    const predecessors = [keptAs(group) ?? replaced.filter((license) => successors.get(license)?.has(group))].flat();
     const ids = new Set(predecessors.flatMap((license) => lineageOf(license, issued)));
     return { group, ids, lastDay: lastDayIn(group.features) };
   });
   const longest = lists.reduce((a, b) => (b.lastDay > a.lastDay ? b : a));
 
-  // Licenses that no heir excludes until their end are superseded by all new ones, and so by the longest.
+  // Licenses that no successor excludes until their end are superseded by all new ones, and so by the longest.
   const unclaimed = [...issued.running]
     .filter(
       ([id, last]) => !lists.some(({ ids, lastDay }) => ids.has(id) && lastDay >= Math.min(last, longest.lastDay)),
@@ -160,7 +160,7 @@ function withIds(groups: readonly Group[], issued: Issued, today: Day): Arrangem
     const isUnrelated = (group: Group) =>
       group !== longest.group && group.features.every(isNamed) && !mayBeNamed.has(id);
     for (const { ids, group } of freshLists)
-      if (ids.size < (isUnrelated(group) ? closingIds : roomyIdsMax)) ids.add(id);
+      if (ids.size < (isUnrelated(group) ? closingIds : supersedesSoftMax)) ids.add(id);
     if (!lists.some(({ ids }) => ids.has(id))) longest.ids.add(id);
     if (freshLists.some(({ ids, group }) => !ids.has(id) && !isUnrelated(group))) leftOut.add(id);
   }
@@ -168,18 +168,18 @@ function withIds(groups: readonly Group[], issued: Issued, today: Day): Arrangem
   const isFree = (id: string) =>
     !issued.revoked.has(id) && !issued.foreign.includes(id) && lists.filter(({ ids }) => ids.has(id)).length === 1;
   const toSign = freshLists.map(({ group: { features }, ids }) => {
-    const isFull = ids.size > roomyIdsMax;
+    const isFull = ids.size > supersedesSoftMax;
     const id = isFull ? replaced.find((one) => ids.has(one.id) && isFree(one.id))?.id : undefined;
     const supersedes = [...issued.running.keys()].filter((one) => ids.has(one) && one !== id);
     return { features, supersedes, ...(id !== undefined && { id }) };
   });
-  const reserveUsed = Math.max(0, ...toSign.map(({ supersedes }) => supersedes.length - roomyIdsMax));
+  const reserveUsed = Math.max(0, ...toSign.map(({ supersedes }) => supersedes.length - supersedesSoftMax));
   return { file: { kept, fresh: toSign }, idsLeftOut: leftOut.size, reserveUsed };
 }
 
 /**
  * The ids that outlive a license that superseded them, as after a file has shortened a grace period. The successor has
- * no seats on the days that were cut off, so a license that grants those days again may not be its heir.
+ * no seats on the days that were cut off, so a license that grants those days again may not be its successor.
  */
 function outlivingIds(replaced: readonly License[], issued: Issued, today: Day): string[] {
   return replaced.flatMap((license) => {

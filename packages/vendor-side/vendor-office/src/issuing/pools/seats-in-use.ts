@@ -93,7 +93,7 @@ function successorsOf({ name, version }: LicenseFeature, supplies: readonly Supp
 }
 
 /** The pool that the use of `old` counts against once the file is loaded. */
-function heirOf(old: Supply, supplies: readonly Supply[], day: Day): Supply | undefined {
+function successorOf(old: Supply, supplies: readonly Supply[], day: Day): Supply | undefined {
   const successors = successorsOf(old.terms, supplies);
   const [lowest] = successors;
   if (lowest?.key === old.key || old.terms.metered !== undefined) return lowest;
@@ -108,13 +108,15 @@ function substituteFor(old: Supply, supplies: readonly Supply[], day: Day): Supp
 }
 
 function leftBehind(olds: readonly Supply[], supplies: readonly Supply[], day: Day): FeatureRemark[] {
-  const heirs = olds.filter((old) => countOn(old, day) > 0).map((old) => ({ old, heir: heirOf(old, supplies, day) }));
+  const successors = olds
+    .filter((old) => countOn(old, day) > 0)
+    .map((old) => ({ old, successor: successorOf(old, supplies, day) }));
   const inherited = ({ key }: Supply): number =>
-    heirs.reduce((sum, { old, heir }) => (heir?.key === key ? sum + countOn(old, day) : sum), 0);
+    successors.reduce((sum, { old, successor }) => (successor?.key === key ? sum + countOn(old, day) : sum), 0);
   const grown = supplies.find((one) => countOn(one, day) > inherited(one));
-  return heirs.flatMap(({ old, heir }) => {
-    const left = heir === undefined ? 0 : countOn(heir, day);
-    if (heir !== undefined && left >= inherited(heir)) return [];
+  return successors.flatMap(({ old, successor }) => {
+    const left = successor === undefined ? 0 : countOn(successor, day);
+    if (successor !== undefined && left >= inherited(successor)) return [];
     const to = grown ?? (left === 0 ? substituteFor(old, supplies, day) : undefined);
     return to === undefined ? [] : moved(old, to, { isWhole: left === 0 });
   });

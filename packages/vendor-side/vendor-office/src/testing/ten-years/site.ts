@@ -155,8 +155,9 @@ export class Site {
   #counter(feature: Feature, period: string | number, versions = this.#versionsLoaded(feature)) {
     const used = this.#used.get(`${feature} ${period}`) ?? [];
     this.#used.set(`${feature} ${period}`, used);
-    const heirOf = (version: number): string => poolKey(feature, Math.min(...versions.filter((one) => one >= version)));
-    return { used, usedIn: (key: string): number => used.filter((version) => heirOf(version) === key).length };
+    const successorOf = (version: number): string =>
+      poolKey(feature, Math.min(...versions.filter((one) => one >= version)));
+    return { used, usedIn: (key: string): number => used.filter((version) => successorOf(version) === key).length };
   }
 
   #consume(feature: Feature): void {

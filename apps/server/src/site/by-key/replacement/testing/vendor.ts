@@ -4,7 +4,14 @@ import { runtime } from '@lic/runtime';
 import type { SeededRandom } from '@lic/testkit';
 import type { AnswerDelay } from '@lic/testkit/internal';
 import { Activations, Office, type ServerAnswer } from '@lic/vendor';
-import { type CallContext, type CallResult, causeInWords, runCall, ServerDesk, withProof } from '@lic/vendor/internal';
+import {
+  type CallContext,
+  type CallResult,
+  causeInWords,
+  runCall,
+  ServerRequestHandler,
+  withProof,
+} from '@lic/vendor/internal';
 import { MemoryStore } from '@lic/vendor/internal/testing';
 import { catalogName } from '@lic/vendor/store';
 import type { ServerWish } from '../server-replacement.ts';
@@ -26,7 +33,7 @@ interface VendorOptions {
 /** The real office on virtual time, with one subscriber and a clerk. */
 export class Vendor {
   readonly #store: MemoryStore;
-  readonly #desk: ServerDesk;
+  readonly #desk: ServerRequestHandler;
   readonly #context: CallContext;
   readonly #activations: Activations;
   #customer = '';
@@ -39,7 +46,7 @@ export class Vendor {
 
   private constructor(store: MemoryStore, activations: Activations) {
     this.#store = store;
-    this.#desk = new ServerDesk(activations);
+    this.#desk = new ServerRequestHandler(activations);
     this.#activations = activations;
     this.#context = {
       office: activations.office,

@@ -8,7 +8,7 @@ import java.util.StringJoiner;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import lic.client.LicenseException;
-import lic.client.internal.runtime.HostedWays.Outcome;
+import lic.client.internal.runtime.ProxyFallbackDialer.Outcome;
 import lic.client.internal.servers.Address;
 import lic.client.internal.servers.Connection;
 
@@ -23,7 +23,7 @@ final class HostedConnection implements Connection {
   private final Address address;
   private final Listener listener;
   private final TlsNetwork network;
-  private final HostedWays ways;
+  private final ProxyFallbackDialer dialer;
   private final Deque<Way> untried = new ArrayDeque<>();
   private final List<Way> dialling = new ArrayList<>();
   private final StringJoiner causes = new StringJoiner("; ");
@@ -35,15 +35,16 @@ final class HostedConnection implements Connection {
   private boolean isForeign;
 
   private HostedConnection(
-      Address address, Listener listener, TlsNetwork network, HostedWays ways) {
+      Address address, Listener listener, TlsNetwork network, ProxyFallbackDialer dialer) {
     this.address = address;
     this.listener = listener;
     this.network = network;
-    this.ways = ways;
+    this.dialer = dialer;
   }
 
-  static Connection dial(Address address, Listener listener, TlsNetwork network, HostedWays ways) {
-    var connection = new HostedConnection(address, listener, network, ways);
+  static Connection dial(
+      Address address, Listener listener, TlsNetwork network, ProxyFallbackDialer dialer) {
+    var connection = new HostedConnection(address, listener, network, dialer);
     try {
       network.threads().start("lic-dial", connection::pace);
     } catch (LicenseException noThread) {
@@ -59,15 +60,15 @@ final class HostedConnection implements Connection {
 
   @Override
   public void verified() {
-    ways.verified(address);
+    dialer.verified(address);
     if (hasTwoWays) {
-      ways.isDirectFirst.set(winner.proxy == null);
+      dialer.isDirectFirst.set(winner.proxy == null);
     }
   }
 
   @Override
   public void refused() {
-    ways.note(address, Outcome.REFUSED);
+    dialer.note(address, Outcome.REFUSED);
   }
 
   @Override
@@ -88,7 +89,7 @@ final class HostedConnection implements Connection {
 
   /** Has a thread of its own, because the choice of a proxy may block. */
   private void pace() {
-    ProxyChoice choice = ways.choose(address);
+    ProxyChoice choice = dialer.choose(address);
     unlessDecided(() -> begin(choice));
     if (!choice.hasFallback()) {
       return;
@@ -115,7 +116,7 @@ final class HostedConnection implements Connection {
   private void begin(ProxyChoice choice) {
     hasTwoWays = choice.hasFallback();
     untried.add(new Way(choice.proxy()));
-    if (hasTwoWays && ways.isDirectFirst.get()) {
+    if (hasTwoWays && dialer.isDirectFirst.get()) {
       untried.addFirst(new Way(null));
     } else if (hasTwoWays) {
       untried.addLast(new Way(null));
@@ -168,7 +169,7 @@ final class HostedConnection implements Connection {
     @Override
     public void accepted() {
       isAccepted = true;
-      ways.accepted(address);
+      dialer.accepted(address);
       listener.accepted();
     }
 
@@ -177,10 +178,10 @@ final class HostedConnection implements Connection {
       winner = this;
       dialling.remove(this);
       endRace();
-      ways.secured(address);
+      dialer.secured(address);
       if (hasTwoWays) {
         // Until a welcome is verified, this way may be one that stays silent.
-        ways.isDirectFirst.set(proxy != null);
+        dialer.isDirectFirst.set(proxy != null);
       }
       // The other way may still have waited for the resolver.
       listener.resolved();
@@ -190,7 +191,7 @@ final class HostedConnection implements Connection {
     @Override
     public void received(String text) {
       hasMessage = true;
-      ways.received(address);
+      dialer.received(address);
       listener.received(text);
     }
 
@@ -203,7 +204,7 @@ final class HostedConnection implements Connection {
     @Override
     public void failed(String why) {
       if (this == winner) {
-        ways.note(address, hasMessage ? Outcome.REACHED : Outcome.SILENT);
+        dialer.note(address, hasMessage ? Outcome.REACHED : Outcome.SILENT);
         report(why);
         return;
       }
@@ -212,7 +213,7 @@ final class HostedConnection implements Connection {
       causes.add(hasTwoWays && proxy == null ? why + " (directly)" : why);
       dialNext();
       if (dialling.isEmpty()) {
-        ways.dialFailed(address, isAccepted);
+        dialer.dialFailed(address, isAccepted);
         report(causes.toString());
       }
     }

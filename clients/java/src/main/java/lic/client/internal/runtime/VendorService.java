@@ -49,14 +49,14 @@ public final class VendorService {
   private static final Set<Integer> TEMPORARY_STATUSES = Set.of(429, 502, 503, 504);
 
   /** A request that has brought no decision of the service. */
-  private static final class Setback extends Exception {
+  private static final class RequestFailure extends Exception {
     private static final long serialVersionUID = 1;
 
     private final LicenseException error;
     private final Breakdown breakdown;
     private final double retryAfterMs;
 
-    Setback(LicenseException error, Breakdown breakdown, double retryAfterMs) {
+    RequestFailure(LicenseException error, Breakdown breakdown, double retryAfterMs) {
       this.error = error;
       this.breakdown = breakdown;
       this.retryAfterMs = retryAfterMs;
@@ -134,18 +134,18 @@ public final class VendorService {
     for (int failures = 0; ; failures++) {
       try {
         return textOf(exchange(request, limitMs));
-      } catch (Setback setback) {
+      } catch (RequestFailure failure) {
         double jitter = ThreadLocalRandom.current().nextDouble();
-        double pauseMs = Math.max(Repeats.pauseMs(failures, jitter), setback.retryAfterMs);
-        if (!repeats.allows(setback.breakdown, HttpPost.msSince(sinceNanos) + pauseMs)) {
-          throw setback.error;
+        double pauseMs = Math.max(Repeats.pauseMs(failures, jitter), failure.retryAfterMs);
+        if (!repeats.allows(failure.breakdown, HttpPost.msSince(sinceNanos) + pauseMs)) {
+          throw failure.error;
         }
         pause(pauseMs);
       }
     }
   }
 
-  private String textOf(HttpAnswer answer) throws Setback {
+  private String textOf(HttpAnswer answer) throws RequestFailure {
     if (answer.status() == 200) {
       return answer.text();
     } else if (objectIn(answer.text()).value("error") instanceof JsonObject error
@@ -160,7 +160,7 @@ public final class VendorService {
           "it redirects to " + target.substring(0, Math.min(target.length(), TARGET_CHARS_MAX)),
           Unavailable.SIGN_IN);
     }
-    throw new Setback(
+    throw new RequestFailure(
         unavailable("it answered with status " + answer.status()),
         TEMPORARY_STATUSES.contains(answer.status()) ? Breakdown.OVERLOADED : Breakdown.OTHER,
         answer.retryAfterMs());
@@ -208,7 +208,7 @@ public final class VendorService {
   }
 
   /** The site's proxy gets half of the time to lead to the service. */
-  private HttpAnswer exchange(String request, int limitMs) throws Setback {
+  private HttpAnswer exchange(String request, int limitMs) throws RequestFailure {
     long sinceNanos = System.nanoTime();
     ProxyChoice choice = chooseProxy();
     HttpProxy proxy = choice.proxy();
@@ -220,7 +220,7 @@ public final class VendorService {
       if (!choice.hasFallback() || first.hasConnected()) {
         String way = proxy == null ? "" : " (through the proxy " + proxy.address + ")";
         String advice = adviceOnSignIn(first) + choice.advice();
-        throw new Setback(unavailable(why + way, advice), first.breakdown(), 0);
+        throw new RequestFailure(unavailable(why + way, advice), first.breakdown(), 0);
       }
       long leftMs = limitMs - HttpPost.msSince(sinceNanos);
       var second = new HttpPost(address, null, request);
@@ -230,7 +230,8 @@ public final class VendorService {
         String both =
             "through the proxy of %s, %s; directly, %s"
                 .formatted(choice.origin(), why, direct.getMessage());
-        throw new Setback(unavailable(both, adviceOnSignIn(first, second)), second.breakdown(), 0);
+        throw new RequestFailure(
+            unavailable(both, adviceOnSignIn(first, second)), second.breakdown(), 0);
       }
     }
   }

@@ -6,8 +6,8 @@ import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import lic.client.LicenseException;
 import lic.client.internal.runtime.Engine;
-import lic.client.internal.runtime.HostedWays;
 import lic.client.internal.runtime.Options;
+import lic.client.internal.runtime.ProxyFallbackDialer;
 import lic.client.internal.runtime.Threads;
 import lic.client.internal.servers.Address;
 import lic.client.internal.session.Call;
@@ -18,22 +18,24 @@ final class FixedServers extends ServerSource {
   private final String origin;
   private final Threads threads;
   private volatile List<Address> addresses;
-  private volatile HostedWays ways;
+  private volatile ProxyFallbackDialer dialer;
   private Engine engine;
   private boolean isClosed;
 
-  /** {@code origin} names where the addresses are from. Only hosted servers have {@code ways}. */
+  /**
+   * {@code origin} names where the addresses are from. Only hosted servers have a {@code dialer}.
+   */
   FixedServers(
       List<Address> addresses,
       String origin,
-      HostedWays ways,
+      ProxyFallbackDialer dialer,
       Options options,
       Clocks clocks,
       Threads threads) {
     super(options, new Outage(clocks));
     this.addresses = addresses;
     this.origin = origin;
-    this.ways = ways;
+    this.dialer = dialer;
     this.threads = threads;
   }
 
@@ -70,16 +72,16 @@ final class FixedServers extends ServerSource {
   }
 
   /** Null unless the servers are hosted. */
-  HostedWays ways() {
-    return ways;
+  ProxyFallbackDialer dialer() {
+    return dialer;
   }
 
   /** Takes calls and seats to other servers. */
-  synchronized void moveTo(List<Address> next, HostedWays nextWays) {
+  synchronized void moveTo(List<Address> next, ProxyFallbackDialer nextDialer) {
     addresses = next;
-    ways = nextWays;
+    dialer = nextDialer;
     if (engine != null) {
-      engine.moveTo(next, nextWays, options);
+      engine.moveTo(next, nextDialer, options);
     }
   }
 
@@ -88,7 +90,7 @@ final class FixedServers extends ServerSource {
     if (isClosed) {
       throw Engine.closed();
     } else if (engine == null || engine.hasFailed()) {
-      engine = Engine.start(addresses, ways, options, threads);
+      engine = Engine.start(addresses, dialer, options, threads);
     }
     return engine;
   }

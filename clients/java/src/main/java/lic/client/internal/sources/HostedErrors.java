@@ -2,7 +2,7 @@ package lic.client.internal.sources;
 
 import java.util.Optional;
 import lic.client.LicenseException;
-import lic.client.internal.runtime.HostedWays;
+import lic.client.internal.runtime.ProxyFallbackDialer;
 import lic.client.internal.servers.Address;
 import lic.client.internal.servers.Unavailable;
 
@@ -45,31 +45,31 @@ final class HostedErrors {
   /**
    * Explains {@code NO_SERVER}.
    *
-   * @param ways null for the customer's own servers
+   * @param dialer null for the customer's own servers
    * @param silence why the service has sent no record; empty if it has sent one
    */
   static LicenseException outage(
       HostedKey key,
       HostedRecord record,
       LicenseException cause,
-      HostedWays ways,
+      ProxyFallbackDialer dialer,
       Optional<String> silence) {
-    if (ways == null) {
+    if (dialer == null) {
       return cause;
     }
     String message = "The hosted seats are out of reach. " + cause.getMessage();
-    Optional<Address> refusing = ways.find(HostedWays.Outcome.REFUSED);
+    Optional<Address> refusing = dialer.find(ProxyFallbackDialer.Outcome.REFUSED);
     if (refusing.isPresent()) {
       message = "The hosted server has refused " + key.name() + ", " + onService(record, silence);
     }
-    Optional<Address> silent = ways.find(HostedWays.Outcome.SILENT);
+    Optional<Address> silent = dialer.find(ProxyFallbackDialer.Outcome.SILENT);
     if (silent.isPresent()) {
       String advice = Unavailable.SIGN_IN + onInspection(silent.get());
       message = message.replace(Unavailable.SIGN_IN, "") + advice;
     } else if (refusing.isPresent() && silence.isEmpty()) {
       message += onInspection(refusing.get());
     }
-    message += ways.adviceOnProxies();
+    message += dialer.adviceOnProxies();
     return new LicenseException(cause.code(), message, cause.details());
   }
 

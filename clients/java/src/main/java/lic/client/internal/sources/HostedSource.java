@@ -14,7 +14,7 @@ import java.util.function.UnaryOperator;
 import lic.client.LicenseException;
 import lic.client.Seat;
 import lic.client.internal.runtime.Engine;
-import lic.client.internal.runtime.HostedWays;
+import lic.client.internal.runtime.ProxyFallbackDialer;
 import lic.client.internal.runtime.Repeats;
 import lic.client.internal.runtime.Threads;
 import lic.client.internal.servers.Access;
@@ -191,14 +191,15 @@ final class HostedSource {
       return;
     }
     List<Address> addresses = Address.servedIn(record.addresses(), key.name());
-    HostedWays ways =
+    ProxyFallbackDialer dialer =
         record.access() == null
             ? null
-            : new HostedWays(all.options, all.isDirectFirst, () -> access, this::refused);
+            : new ProxyFallbackDialer(all.options, all.isDirectFirst, () -> access, this::refused);
     if (servers == null) {
-      servers = new FixedServers(addresses, key.name(), ways, all.options, all.clocks, all.threads);
+      servers =
+          new FixedServers(addresses, key.name(), dialer, all.options, all.clocks, all.threads);
     } else {
-      servers.moveTo(addresses, ways);
+      servers.moveTo(addresses, dialer);
     }
     route = record.route();
   }
@@ -247,8 +248,8 @@ final class HostedSource {
   }
 
   private boolean isShutOut() {
-    HostedWays ways = servers.ways();
-    return ways != null && ways.find(HostedWays.Outcome.REFUSED).isPresent();
+    ProxyFallbackDialer dialer = servers.dialer();
+    return dialer != null && dialer.find(ProxyFallbackDialer.Outcome.REFUSED).isPresent();
   }
 
   private Repeats repeats() {

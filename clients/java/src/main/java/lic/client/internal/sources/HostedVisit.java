@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import lic.client.LicenseException;
-import lic.client.internal.runtime.HostedWays;
+import lic.client.internal.runtime.ProxyFallbackDialer;
 import lic.client.internal.session.Call;
 
 /** One call of the product at the seats of one hosted key. */
@@ -14,7 +14,7 @@ final class HostedVisit extends ServerSource {
 
   /** An attempt that has ended with {@code NO_SERVER}. */
   private record Miss(
-      HostedRecord record, HostedWays ways, boolean wasSent, LicenseException cause) {}
+      HostedRecord record, ProxyFallbackDialer dialer, boolean wasSent, LicenseException cause) {}
 
   private final HostedSource source;
   private final HostedKey key;
@@ -47,7 +47,7 @@ final class HostedVisit extends ServerSource {
       if (!cause.code().equals("NO_SERVER")) {
         throw servers.explained(cause);
       }
-      miss = new Miss(record, servers.ways(), call.wasSent(), servers.explained(cause));
+      miss = new Miss(record, servers.dialer(), call.wasSent(), servers.explained(cause));
       if (mayRefresh) {
         source.refreshAfterMiss();
       }
@@ -103,7 +103,7 @@ final class HostedVisit extends ServerSource {
             .map(
                 problem -> problem.code().equals("NEEDS_CLERK") ? UNANSWERED : problem.getMessage())
             .or(() -> Optional.of(UNANSWERED).filter(text -> isAsking));
-    return HostedErrors.outage(key, miss.record, miss.cause, miss.ways, silence);
+    return HostedErrors.outage(key, miss.record, miss.cause, miss.dialer, silence);
   }
 
   private void awaitRecord() {

@@ -7,7 +7,7 @@ import { folders } from '../store/documents.ts';
 import { keyPairOf, licensesIn, machine, refusal, SampleOffice, vendorKey } from '../testing/sample-office.ts';
 import { type ServerBody, serverCalls, withProof } from './messages.ts';
 import { type Registration, registrationsMax, withRegistration } from './registrations.ts';
-import { pullAgeMsMax, ServerDesk } from './server-desk.ts';
+import { pullAgeMsMax, ServerRequestHandler } from './server-request-handler.ts';
 
 const identities = await Promise.all(Array.from({ length: 6 }, (_, n) => keyPairOf(`server ${n}`)));
 const triad = [1, 2, 3].map((rank) => `tls://lic${rank}.example.com:7411`);
@@ -24,7 +24,7 @@ async function sold(order: Partial<Order> = {}) {
     sample,
     sales,
     key,
-    desk: new ServerDesk(activations),
+    desk: new ServerRequestHandler(activations),
     body(n: number, fields: Partial<ServerBody<'register'>> = {}) {
       const [run, hostId] = [String(runs++).padStart(16, '0'), `host:m${String(n).repeat(16)}`];
       const all = { licSetup: 1, key, servers: triad, rank: n + 1, hostId, run, ...fields } as const;
@@ -38,7 +38,7 @@ async function sold(order: Partial<Order> = {}) {
     async restart(isRestored = false) {
       await activations.close();
       activations = await Activations.open(sample.office, { signers, isRestored });
-      office.desk = new ServerDesk(activations);
+      office.desk = new ServerRequestHandler(activations);
     },
     async [Symbol.asyncDispose]() {
       await activations.close();

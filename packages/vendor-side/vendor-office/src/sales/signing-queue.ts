@@ -11,7 +11,7 @@ const turnMsMax = 20_000;
  *
  * A change must not wait here, because it holds a lock. That lock gives its customer one signature at a time too.
  */
-export class SigningTurns {
+export class SigningQueue {
   readonly #runtime: Runtime;
   readonly #customers = new KeyedMutex();
   readonly #machines = new KeyedMutex();

@@ -41,7 +41,7 @@ interface Seen {
 }
 
 /** Dials hosted addresses through the proxy of the vendor's service (clients/README.md, The way to hosted seats). */
-export class HostedWays {
+export class ProxyFallbackDialer {
   readonly #named: VendorProxy | undefined;
   readonly #seen = new Map<string, Seen>();
   /** The handshakes of the open connections. */

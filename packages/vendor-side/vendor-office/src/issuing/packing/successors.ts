@@ -14,11 +14,15 @@ interface Seats<Owner> {
 }
 
 /**
- * Matches each seat of the replaced licenses, on each day, with a seat of its own in the new ones. The heirs of a
+ * Matches each seat of the replaced licenses, on each day, with a seat of its own in the new ones. The successors of a
  * license are the groups that continue it or got any of its seats. Seats that a correction takes away have no match.
  */
-export function heirsOf(replaced: readonly License[], groups: readonly Group[], today: Day): Map<License, Set<Group>> {
-  const heirs = new Map(
+export function successorsOf(
+  replaced: readonly License[],
+  groups: readonly Group[],
+  today: Day,
+): Map<License, Set<Group>> {
+  const successors = new Map(
     replaced.map((license) => [license, new Set(groups.filter((one) => one.continues === license))]),
   );
   const offers = new Map<string, Seats<Group>[]>();
@@ -30,7 +34,7 @@ export function heirsOf(replaced: readonly License[], groups: readonly Group[], 
   const preferences: ((old: Seats<License>, next: Seats<Group>) => boolean)[] = [
     (old, next) => next.owner.continues === old.owner,
     (old, next) => next.last === old.last,
-    (old, next) => heirs.get(old.owner)?.has(next.owner) === true,
+    (old, next) => successors.get(old.owner)?.has(next.owner) === true,
     (old, next) => next.last > old.last,
     () => true,
   ];
@@ -49,9 +53,9 @@ export function heirsOf(replaced: readonly License[], groups: readonly Group[], 
             subtractPeriods(old.unmatched, next.unmatched),
             subtractPeriods(next.unmatched, old.unmatched),
           ];
-          heirs.get(old.owner)?.add(next.owner);
+          successors.get(old.owner)?.add(next.owner);
         }
-  return heirs;
+  return successors;
 }
 
 function overlap(old: Seats<License>, next: Seats<Group>): boolean {

@@ -12,7 +12,7 @@ import { assertRunning, type SaleState, signedMoveOf } from '../../sales/sale.ts
 import type { ServiceContext } from '../../sales/service-context.ts';
 import { type MoveAnswer, type MoveBody, signerOfCallOff, signerOfMove } from '../../servers/move-messages.ts';
 import { addressOf, rollCall, withRegistration } from '../../servers/registrations.ts';
-import { pullAgeMsMax, type ServerDesk } from '../../servers/server-desk.ts';
+import { pullAgeMsMax, type ServerRequestHandler } from '../../servers/server-request-handler.ts';
 import { reachedNow } from '../../store/clocks.ts';
 import type { OfficeStore } from '../../store/office-store.ts';
 import { issueForPresentKey } from '../hosted-file.ts';
@@ -29,14 +29,14 @@ const tooOld =
   'is too old for seats that have had personal keys, or require them. The seats stay hosted. Upgrade lic on all new servers, and repeat this command there.';
 
 /** Answers the requests with which `lic setup` moves a hosted customer out. move-messages.ts has their order. */
-export class MoveDesk {
+export class MoveRequestHandler {
   readonly #activations: Activations;
   readonly #context: ServiceContext;
   readonly #store: OfficeStore;
-  readonly #servers: ServerDesk;
+  readonly #servers: ServerRequestHandler;
   readonly #moves: Moves;
 
-  constructor(activations: Activations, servers: ServerDesk) {
+  constructor(activations: Activations, servers: ServerRequestHandler) {
     this.#activations = activations;
     this.#context = activations.context;
     this.#store = activations.office.store;

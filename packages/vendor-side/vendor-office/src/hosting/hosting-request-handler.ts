@@ -31,7 +31,7 @@ import { sealReceipt, unsealReceipt } from './receipt.ts';
 import { FigureWriter } from './seat-figures.ts';
 
 /** Answers the pulls of the vendor's hosting processes. */
-export class HostingDesk {
+export class HostingRequestHandler {
   readonly #context: ServiceContext;
   readonly #replacement: FileReplacement;
   readonly #figures: FigureWriter;

@@ -23,7 +23,7 @@ import { openOffice, type SecretOptions } from './open-office.ts';
 const remoteLimits = { requestMsMax: 300_000, answerBytesMax: 256 * 1024 * 1024 };
 
 /** Where a command makes the staff's calls: in its own process, or at the office's service. */
-export interface Desk extends AsyncDisposable {
+export interface StaffApi extends AsyncDisposable {
   /** Whether the service runs the calls, and signs. */
   readonly isRemote: boolean;
   /** Whether the office's files are on this machine. */
@@ -32,7 +32,7 @@ export interface Desk extends AsyncDisposable {
   call<Name extends CallName>(name: Name, input: CallInput<Name>, signer?: LicenseSigner): Promise<CallResult<Name>>;
 }
 
-interface DeskOptions extends SecretOptions {
+interface StaffApiOptions extends SecretOptions {
   /** The vendor's key, and the command that signs for it. */
   readonly key?: string | undefined;
   readonly signer?: string | undefined;
@@ -46,9 +46,9 @@ export function assertNotService(place: string, command: string): void {
     throw usageError(`lic office ${command} needs the office's directory or database, not the URL of its service.`);
 }
 
-/** Opens the desk of a command. The caller disposes of it. */
-export async function openDesk(options: DeskOptions): Promise<Desk> {
-  return isServiceUrl(options.office) ? remoteDesk(options) : await localDesk(options);
+/** Opens the staff API for a command. The caller disposes of it. */
+export async function openStaffApi(options: StaffApiOptions): Promise<StaffApi> {
+  return isServiceUrl(options.office) ? remoteApi(options) : await localApi(options);
 }
 
 /** An office that this process has opened itself, and the user who works in it. */
@@ -74,7 +74,7 @@ export async function openLocalOffice(options: SecretOptions): Promise<LocalOffi
   };
 }
 
-async function localDesk(options: SecretOptions): Promise<Desk> {
+async function localApi(options: SecretOptions): Promise<StaffApi> {
   const local = await openLocalOffice(options);
   const { office, clerk } = local;
   return {
@@ -88,7 +88,7 @@ async function localDesk(options: SecretOptions): Promise<Desk> {
   };
 }
 
-function remoteDesk({ office, key, signer }: DeskOptions): Desk {
+function remoteApi({ office, key, signer }: StaffApiOptions): StaffApi {
   const url = checkedVendorUrl(office.trim());
   if ((key ?? signer) !== undefined)
     throw usageError("The office's service signs with its own keys. Leave out -k and --signer.");

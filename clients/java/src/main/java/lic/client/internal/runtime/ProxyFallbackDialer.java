@@ -15,7 +15,7 @@ import lic.client.internal.servers.Connection;
  * How a client reaches the addresses of a hosted record, and what it has met there
  * (clients/README.md, The way to hosted seats).
  */
-public final class HostedWays {
+public final class ProxyFallbackDialer {
   /** How far the last connection to an address has come. */
   public enum Outcome {
     UNREACHED,
@@ -38,7 +38,7 @@ public final class HostedWays {
   private final Set<Address> failedDials = ConcurrentHashMap.newKeySet();
 
   /** {@code access} is read for each hello. It and {@code onRefused} must not block. */
-  public HostedWays(
+  public ProxyFallbackDialer(
       Options options, AtomicBoolean isDirectFirst, Supplier<Access> access, Runnable onRefused) {
     this.options = options;
     this.isDirectFirst = isDirectFirst;
@@ -67,7 +67,7 @@ public final class HostedWays {
     return new Connection.Network() {
       @Override
       public Connection dial(Address address, Connection.Listener listener) {
-        return HostedConnection.dial(address, listener, network, HostedWays.this);
+        return HostedConnection.dial(address, listener, network, ProxyFallbackDialer.this);
       }
 
       @Override

@@ -4,7 +4,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import type { ClientDialOptions } from '../../connection/handshake-stages.ts';
 import { serveTriad } from '../../testing/served-triad.ts';
 import type { VendorProxy } from '../activation/vendor-request.ts';
-import { HostedWays, otherWayMs } from './hosted-ways.ts';
+import { otherWayMs, ProxyFallbackDialer } from './proxy-fallback-dialer.ts';
 
 const address = 'tls://k3v9x0c2m7q1w5e8r4t6.seats.example.test:443';
 const gate = 'http://ann:no#9@gate.example.test:8080';
@@ -35,7 +35,7 @@ async function network(variable: string, named?: VendorProxy) {
     return Promise.resolve(Object(connection) as Connection);
   };
   const inner: Transport = { schemes: ['tls'], dial: dialOne, listen: () => Promise.reject(new Error('unused')) };
-  const ways = new HostedWays(named);
+  const ways = new ProxyFallbackDialer(named);
   const transport = ways.over([() => inner])[0]!({ runtime, logger: silentLogger });
   const dial = (to = address, options: ClientDialOptions = {}): Promise<Connection> =>
     served.run(transport.dial(to, options));

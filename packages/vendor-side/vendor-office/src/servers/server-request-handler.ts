@@ -37,7 +37,7 @@ const withVendor =
   'The request is with the vendor. Waiting until the vendor accepts it. You can interrupt and repeat this command.';
 
 /** Answers the requests of `lic setup` and `lic license pull`. */
-export class ServerDesk {
+export class ServerRequestHandler {
   readonly #activations: Activations;
   readonly #store: OfficeStore;
 

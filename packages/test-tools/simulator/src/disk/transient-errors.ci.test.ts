@@ -1,4 +1,4 @@
-import { isPassing, type LogEntry, type LogStore, type SnapshotMeta, type StoreContents } from '@lic/interfaces';
+import { isTransient, type LogEntry, type LogStore, type SnapshotMeta, type StoreContents } from '@lic/interfaces';
 import type { DiskCall } from '@lic/testkit';
 import { seededRandom } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
@@ -36,7 +36,7 @@ async function patiently<Value>(work: () => Promise<Value>): Promise<Value> {
     try {
       return await work();
     } catch (error) {
-      if (!isPassing(error) || attempt === attemptsMax) throw error;
+      if (!isTransient(error) || attempt === attemptsMax) throw error;
     }
 }
 
