@@ -4,13 +4,14 @@ import {
   denialCodes,
   encodeCommand,
   type LedgerCommand,
+  ledgerLimits,
   ledgerVersions,
   licenseKeyCredential,
   type PolicyDocument,
   termsVersion,
 } from '@lic/core';
 import { generatedInput, type SeededRandom, seededRandom } from '@lic/testkit';
-import { expect, it } from 'vitest';
+import { afterEach, expect, it } from 'vitest';
 import type { Unstamped } from '../../cluster/replica/propose.ts';
 import type { Claimed } from './masked-denial.ts';
 import { deniedMessage } from './session-replies.ts';
@@ -117,10 +118,10 @@ function denialsOf(random: SeededRandom): { readonly denial: Denial; readonly cl
     const stamped: LedgerCommand = { ...command, at: startMs + index * 500 };
     const { reply, events } = ledger.apply(++index, encodeCommand(stamped));
     if (reply.kind === 'denied' && 'session' in command)
-      found.push({ denial: reply.denial, claimed: claims.get(command.session)! });
+      found.push({ denial: ledger.shownDenial(reply.denial, {}), claimed: claims.get(command.session)! });
     for (const event of events)
       if (event.kind === 'unqueued' && event.denial !== undefined)
-        found.push({ denial: event.denial, claimed: claims.get(event.entry.session)! });
+        found.push({ denial: ledger.shownDenial(event.denial, {}), claimed: claims.get(event.entry.session)! });
   };
   const settings = { leaseMs: 60_000, drift: 0.01, marginMs: 1_000, allowShortLeases: false };
   const ledgerVersion = random.pick([termsVersion, ledgerVersions.current, ledgerVersions.current]);
@@ -146,11 +147,25 @@ function denialsOf(random: SeededRandom): { readonly denial: Denial; readonly cl
   return found;
 }
 
+/** The real limits take 10 000 or more records to reach, so every third run lowers one of them. */
+const lowLimits = [
+  { queuePerFeatureMax: 0 },
+  { grantsPerSessionMax: 1 },
+  { sessionsMax: 2 },
+  { borrowsMax: 0 },
+  { consumptionsMax: 1 },
+];
+const realLimits = { ...ledgerLimits };
+afterEach(() => {
+  Object.assign(ledgerLimits, realLimits);
+});
+
 it('tells a client no name that it has not claimed, for generated input', { tags: 'slow' }, () => {
-  const { seed, numRuns } = generatedInput(process.env, 60);
+  const { seed, numRuns } = generatedInput(process.env, 90);
   const unseen = new Set(Object.keys(denialCodes));
   const faults: unknown[] = [];
-  for (let run = 0; run < numRuns; run++)
+  for (let run = 0; run < numRuns; run++) {
+    Object.assign(ledgerLimits, realLimits, run % 3 === 0 && lowLimits[(run / 3) % lowLimits.length]);
     for (const { denial, claimed } of denialsOf(seededRandom(`${seed}/${run}`))) {
       unseen.delete(denial.code);
       const sent = deniedMessage({ seq: 1, claimed }, { epoch: 1, denial });
@@ -160,8 +175,7 @@ it('tells a client no name that it has not claimed, for generated input', { tags
       if (withoutNames(sent) !== withoutNames(full)) faults.push({ losesFacts: sent, full });
       if (markersIn(full).length !== markersIn(denial).length) faults.push({ losesNames: full });
     }
+  }
   expect(faults.slice(0, 3)).toEqual([]);
-  // These take 10 000 or more records. Their messages have only numbers, and the holders of `QUEUE_FULL` are those of
-  // `NO_SEATS`.
-  expect([...unseen].filter((code) => !/^(TOO_MANY_|QUEUE_FULL)/.test(code))).toEqual([]);
+  expect([...unseen]).toEqual([]);
 });
