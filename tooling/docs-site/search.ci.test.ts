@@ -27,7 +27,7 @@ const answers: Readonly<Record<string, RegExp>> = {
   triad: /guides\/triad/,
   'hardware requirements': /operations\/sizing|reference\/systems/,
   docker: /operations\/containers|install.html#containers/,
-  uninstall: /install.html#debian/,
+  uninstall: /install.html#uninstall/,
   'email notifications': /monitoring.html#alerts/,
   'pay per use': /licenses.html#metered/,
   'ssl certificate':

@@ -7,7 +7,7 @@ import type { LedgerState } from '../state/ledger-state.ts';
 
 // A superseded license is still validly signed, so only the servers' memory shows that it should not count. It is
 // loaded anyway, because that may be the only way back from a faulty successor (guarantee
-// M2 License in force).
+// M2 Active license).
 
 /**
  * Remembers what the licenses in force supersede, and records an incident for each one that was itself superseded. Must

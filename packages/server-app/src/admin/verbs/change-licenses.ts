@@ -1,4 +1,4 @@
-// The one path on which the licenses in force change (guarantee M2 License in force).
+// The one path on which the licenses in force change (guarantee M2 Active license).
 import { movedSeatsVersion, type SupersededLicense } from '@lic/core';
 import { consensusErrors, errorMessage, isLicError, LicError, type PeerId } from '@lic/interfaces';
 import { inSlices } from '@lic/overload';

@@ -7,7 +7,7 @@ const licenseBytesMin = 256;
 
 /**
  * Finds the license that a server starts with: the newest in its log. Without a log it is the license in the license
- * file (guarantee M2 License in force). Throws what reading or verifying the file throws.
+ * file (guarantee M2 Active license). Throws what reading or verifying the file throws.
  */
 export async function readInitialLicense(
   service: LicenseService,

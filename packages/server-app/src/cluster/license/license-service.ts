@@ -48,7 +48,7 @@ const mountCodes: ReadonlySet<string> = new Set(['EROFS', 'EBUSY']);
 
 /**
  * Verifies licenses, and writes the license in force into the license file. A file that was never in the log belongs to
- * the administrator: it is left alone, and reported (guarantee M2 License in force).
+ * the administrator: it is left alone, and reported (guarantee M2 Active license).
  */
 export class LicenseService {
   /** The license that this server was started with. Set when the log was opened, before the server listens. */
@@ -220,7 +220,7 @@ export class LicenseService {
 
   /**
    * As {@link LicenseService.verify}, for licenses that the log has: the vendor key that signed them may have been
-   * retired since they were loaded (guarantee M2 License in force).
+   * retired since they were loaded (guarantee M2 Active license).
    */
   async verifyLogged(text: string): Promise<LoggedLicenses & VerifiedLicense> {
     const known = this.#verified.get(text);
