@@ -5,17 +5,17 @@ import { type RowQuery, type Run, rowOf } from './run.ts';
 
 /** The headline figures, by the label of their row in README.md. All are measured with TLS, which is the default. */
 const headlines: Readonly<Record<string, RowQuery>> = {
-  'from `kill -9` of the server in control to the next checkout, on loopback': {
+  'failover time (`kill -9` of the leader to the next checkout), on loopback': {
     what: failoverName('kills', loopback),
   },
-  'the same between regions, with a round trip of 50 ms': { what: failoverName('kills', regions) },
-  'from a freeze of that server to the next checkout, on loopback': { what: failoverName('freezes', loopback) },
-  'the same between regions': { what: failoverName('freezes', regions) },
-  'the slowest new checkout after `kill -9`, while 2,000 holders reconnect': { what: slowestCheckout },
-  'median latency of one checkout': { what: 'p50', clients: 1 },
-  'checkouts and checkins of 64 clients': { what: 'commands', clients: 64 },
-  'memory of a server for each idle client': { what: 'memory of an idle client' },
-  'from a power cut with a million grants to the next checkout': { what: 'power cut → next checkout' },
+  'failover time between regions, with a 50 ms round trip': { what: failoverName('kills', regions) },
+  'failover time when the leader hangs, on loopback': { what: failoverName('freezes', loopback) },
+  'failover time when the leader hangs, between regions': { what: failoverName('freezes', regions) },
+  'slowest new checkout after `kill -9`, while 2,000 clients reconnect': { what: slowestCheckout },
+  'median checkout latency': { what: 'p50', clients: 1 },
+  'checkout and checkin throughput with 64 clients': { what: 'commands', clients: 64 },
+  'server memory per idle client': { what: 'memory of an idle client' },
+  'recovery time after a power failure, with a million active checkouts': { what: 'power cut → next checkout' },
 };
 
 /** Replaces the headline figures in README.md with those of a run. Throws if README.md lacks one of the rows. */
