@@ -4,7 +4,7 @@ import type { Outgoing } from './messages.ts';
 import type { RaftState } from './state.ts';
 
 /**
- * Asserts that a message promises only what is on disk (packages/consensus/README.md, What has to be on disk first).
+ * Asserts that a message promises only what is on disk (packages/consensus/README.md, Durability requirements).
  */
 export function assertDurable(state: RaftState, { to, message }: Outgoing): void {
   const { log, saved, isProved } = state;
