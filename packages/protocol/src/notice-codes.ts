@@ -43,7 +43,7 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning: 'A server is running but is out of service. The text says why.',
-    advice: 'Read the log of that server, and see "When something fails" in the manual.',
+    advice: 'Read the log of that server, and see "Troubleshooting and recovery" in the manual.',
   },
   SERVER_JOINING: {
     severity: 'info',
