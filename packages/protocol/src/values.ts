@@ -226,6 +226,8 @@ export const statusReportSchema = z.object({
       /** The web origins whose clients are connected, sorted by most connections. Only administrators see them. */
       origins: z.array(z.object({ origin: z.string(), connections: z.int() })).optional(),
       trouble: z.string().optional(),
+      /** For an unreachable server: when the reporting server last heard from it, in ISO format. */
+      lastContact: z.string().optional(),
     }),
   ),
   /** The seats or units of each feature and version. */

@@ -117,13 +117,17 @@ export class Endpoint {
     const url = `${this.address}api/v1/${path}`;
     const response = await this.#fetch(url, { ...init, headers: this.#headers, credentials: 'omit' }).catch(
       (cause: unknown) => {
-        throw new LicError('NO_ANSWER', 'The server did not answer.', { cause, retryable: true });
+        throw new LicError('NO_ANSWER', 'The server did not respond.', { cause, retryable: true });
       },
     );
     if (response.ok) return response;
     // An error from a proxy may have any format.
     const failure = await bodyOf<Failure>(response).catch((): Partial<Failure> => ({}));
-    const { code = 'NO_ANSWER', message = `The answer has HTTP status ${response.status}.`, ...options } = failure;
+    const {
+      code = 'NO_ANSWER',
+      message = `The server responded with HTTP status ${response.status}.`,
+      ...options
+    } = failure;
     throw new LicError(code, message, options);
   }
 }

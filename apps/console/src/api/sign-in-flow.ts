@@ -47,6 +47,6 @@ export async function finishFlow(
   const flow = { uri: home, query: String(query), verifier: pending.verifier };
   const { result } = await new Endpoint(fetch, home, pending.secret).admin({ verb: 'signInFinish', flow });
   // Only the device flow is told to wait.
-  if ('wait' in result) throw new LicError('SIGN_IN_REFUSED', 'The sign-in is not finished. Sign in again.');
+  if ('wait' in result) throw new LicError('SIGN_IN_REFUSED', 'The sign-in did not complete. Sign in again.');
   return { secret: pending.secret, until: result.until };
 }

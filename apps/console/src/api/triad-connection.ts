@@ -81,7 +81,7 @@ export class TriadConnection {
     const attempt = new AbortController();
     this.#attempt = attempt;
     void this.#follow(attempt).then(
-      (end) => end === 'closed' && this.#tryNext(attempt, 'The server has ended the connection.'),
+      (end) => end === 'closed' && this.#tryNext(attempt, 'The server closed the connection.'),
       (error: unknown) => this.#tryNext(attempt, errorMessage(error)),
     );
   }
@@ -106,7 +106,7 @@ export class TriadConnection {
 
   /** Throws `UNAUTHORIZED`, and changes nothing, unless the server knows the token. */
   async signIn(token: string): Promise<void> {
-    if (!/^[!-~]+$/.test(token)) throw new LicError('UNAUTHORIZED', 'A token is one line without spaces.');
+    if (!/^[!-~]+$/.test(token)) throw new LicError('UNAUTHORIZED', 'A token must be a single line without spaces.');
     await new Endpoint(this.#options.fetch, this.current.endpoint.address, token).get('me', {}, this.#requestSignal);
     this.setToken(token);
   }
@@ -131,7 +131,7 @@ export class TriadConnection {
   /** The latest session. Throws `NO_ANSWER` before the first one. */
   get current(): Session {
     const session = this.session.value;
-    if (session === undefined) throw new LicError('NO_ANSWER', 'No server has answered yet.', { retryable: true });
+    if (session === undefined) throw new LicError('NO_ANSWER', 'No server has responded yet.', { retryable: true });
     return session;
   }
 

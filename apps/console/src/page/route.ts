@@ -7,6 +7,7 @@ export type ViewName =
   | 'holders'
   | 'usage'
   | 'license'
+  | 'policy'
   | 'groups'
   | 'keys'
   | 'servers'

@@ -49,7 +49,7 @@ export async function signOut(): Promise<void> {
     signedIn.write(undefined);
     if (!connection.current.isTokenUnused)
       await connection.admin({ verb: 'signOut' }).catch((error: unknown) => {
-        signInFailure.value = `This browser is signed out, but the servers keep the sign-in until it expires. ${errorMessage(error)}`;
+        signInFailure.value = `This browser is signed out, but the session stays valid on the servers until it expires. ${errorMessage(error)}`;
       });
   }
   connection.setToken(undefined);
@@ -93,7 +93,7 @@ async function reportingFailure(step: () => Promise<void>): Promise<void> {
   signInFailure.value = undefined;
   isSigningIn.value = true;
   await step().catch((error: unknown) => {
-    signInFailure.value = `The sign-in failed. ${errorMessage(error)}`;
+    signInFailure.value = `Sign-in failed. ${errorMessage(error)}`;
   });
   isSigningIn.value = false;
 }

@@ -156,7 +156,7 @@ function Dialog({ action, id }: { readonly action: Action; readonly id: number }
         {details}
         <Failure error={task.error} />
         {errorCode(task.error) === 'NO_ANSWER' && (
-          <p>The request may still have arrived. Check the page before you repeat it.</p>
+          <p>The request may have gone through. Check the page before you try again.</p>
         )}
         <div class="row">
           <button type="button" disabled={task.isRunning} onClick={close}>

@@ -15,7 +15,7 @@ export function Sparkline({ peaks, licensed }: { readonly peaks: readonly number
   const points = peaks.map((value, step) => `${step},${100 - (100 * value) / top}`).join(' ');
   return (
     <svg class="sparkline" viewBox={`0 0 ${width} 100`} preserveAspectRatio="none" role="img">
-      <title>{`At most ${peak} in use`}</title>
+      <title>{`Peak: ${peak} in use`}</title>
       <polygon points={`0,100 ${points} ${width},100`} />
       <polyline points={points} />
     </svg>

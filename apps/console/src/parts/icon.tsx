@@ -6,6 +6,7 @@ const paths = {
   holders: 'M12 4a4 4 0 1 0 0 8 4 4 0 0 0 0-8zM5 20c1-6 13-6 14 0',
   usage: 'M4 20h16M7 16v-5M12 16V5M17 16V8',
   license: 'M6 3h8l5 5v13H6zM10 12h5M10 16h5',
+  policy: 'M4 7h9M17 7h3M4 17h3M11 17h9M15 5a2 2 0 1 0 0 4 2 2 0 0 0 0-4zM9 15a2 2 0 1 0 0 4 2 2 0 0 0 0-4z',
   servers: 'M4 4h16v6H4zM4 14h16v6H4zM7 7h1M7 17h1',
   groups: 'M9 5a3 3 0 1 0 0 6 3 3 0 0 0 0-6zM3 19c1-6 11-6 12 0M16 5a3 3 0 0 1 0 6M18 15c2 1 3 2 3 4',
   administrators: 'M12 3l8 3v6c0 5-4 8-8 9-4-1-8-4-8-9V6zM9 12l2 2 4-4',

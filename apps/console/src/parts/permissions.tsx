@@ -10,8 +10,8 @@ const pasteSecret = (buttonText: string): Action => ({
   title: buttonText,
   effect: (
     <>
-      Paste your secret from <code>lic admin add</code>, or the text of <code>admin.token</code> in the data directory
-      of this server. It stays in this tab until you close it or sign out.
+      Paste your secret from <code>lic admin add</code>, or the contents of <code>admin.token</code> in this server's
+      data directory. The secret is kept until you close this tab or sign out.
     </>
   ),
   input: { label: 'Token', isSecret: true },
@@ -31,7 +31,7 @@ export function SignInButtons({ look }: { readonly look: 'small' | 'plain' }) {
       <button
         type="button"
         class={look}
-        title={`At ${signIn.provider}`}
+        title={`Sign in with ${signIn.provider}`}
         aria-disabled={isSigningIn.value}
         onClick={() => void signInAtProvider()}
       >
@@ -60,7 +60,7 @@ export function Restricted({ needs, to, children }: Parent & { readonly needs: R
 }
 
 function WayIn({ who, to }: { readonly who: string; readonly to: string }) {
-  if (isHelpdesk()) return <p>The role helpdesk does not allow you to {to}.</p>;
+  if (isHelpdesk()) return <p>The helpdesk role does not allow you to {to}.</p>;
   if (isHosted()) return <p>Your role does not allow you to {to}.</p>;
   if (maySignIn())
     return (
@@ -74,7 +74,7 @@ function WayIn({ who, to }: { readonly who: string; readonly to: string }) {
   return (
     <p>
       Run <code>lic console --token-file FILE</code>
-      {who} to {to}.{!isThroughCommand() && ' This connection has no TLS, so the page asks for no token.'}
+      {who} to {to}.{!isThroughCommand() && ' Sign-in is disabled because this connection does not use TLS.'}
     </p>
   );
 }

@@ -56,7 +56,7 @@ export function Secret({ text }: { readonly text: string }) {
         {text}
       </code>
       <div class="spread">
-        <b>It is shown only now.</b>
+        <b>Copy it now. It will not be shown again.</b>
         <CopyButton text={text} shownIn={code} />
       </div>
     </>

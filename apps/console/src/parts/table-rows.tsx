@@ -1,6 +1,7 @@
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
 import { isPrinting } from '../page/printing.ts';
 import { useVirtualRows } from '../page/use-virtual-rows.ts';
+import { useWholeRows } from '../page/use-whole-rows.ts';
 import { countText, numberText } from '../text/numbers.ts';
 import { type Column, ColumnHeader, type Sorting } from './table-columns.tsx';
 import { useRowKeys } from './table-keys.ts';
@@ -18,7 +19,7 @@ export interface TableLook<Row> {
   readonly keyOf?: (row: Row) => string;
   /** Shown instead of a table without rows. */
   readonly empty: string;
-  /** A table with more rows than this scrolls, at about this height. By default it may nearly fill the window. */
+  /** Further rows are behind a button. A long table scrolls instead, at about this height, or else the window's. */
   readonly limit?: number;
   /** On narrow screens, names and states are shown without the titles of their columns. */
   readonly isTerse?: boolean;
@@ -35,23 +36,31 @@ interface TableRowsProps<Row> extends TableLook<Row> {
   readonly onRange?: (first: number, end: number) => void;
 }
 
-/** A scrolling table below a fixed header. On narrow screens a row of more than three columns becomes a block. */
+/** A long table scrolls below a fixed header. On narrow screens a row of more than three columns becomes a block. */
 export function TableRows<Row>(props: TableRowsProps<Row>) {
   const { label, columns, keyOf, empty, limit, sorting, rows, offset, total, filter, onRange } = props;
   const [scroller, setScroller] = useState<HTMLElement | null>(null);
   const isLong = total > wholeRowsMax;
   const virtual = useVirtualRows(scroller, isLong ? total : 0);
   const isVirtual = isLong && !isPrinting.value;
+  const [isExpanded, setExpanded] = useState(false);
+  const isCollapsible = !isLong && !isPrinting.value && total > (limit ?? total);
+  const rowsMax = isCollapsible && !isExpanded ? limit : printedRowsMax;
   const items = isVirtual ? virtual.getVirtualItems() : [];
   const indexes = isVirtual
     ? items.map(({ index }) => index)
-    : rows.slice(0, printedRowsMax).map((_row, index) => offset + index);
+    : rows.slice(0, rowsMax).map((_row, index) => offset + index);
   const keyAt = (index: number) => {
     const row = rows[index - offset];
     return row === undefined || keyOf === undefined ? index : keyOf(row);
   };
 
-  useRowKeys({ scroller, total, reveal: isVirtual ? (index) => virtual.scrollToIndex(index) : undefined });
+  useRowKeys({
+    scroller,
+    total: isVirtual ? total : indexes.length,
+    reveal: isVirtual ? (index) => virtual.scrollToIndex(index) : undefined,
+  });
+  useWholeRows(scroller, isVirtual);
   useLayoutEffect(() => scroller?.scrollTo({ top: 0 }), [filter, sorting.sort]);
   const [first = 0] = indexes;
   useEffect(() => onRange?.(first, first + indexes.length), [indexes.map(keyAt).join('\n'), first, filter]);
@@ -59,12 +68,11 @@ export function TableRows<Row>(props: TableRowsProps<Row>) {
   if (total === 0) return <p class="muted">{empty}</p>;
   const stacks = columns.length > 3 || columns.some(({ kind }) => kind === 'prose');
   const isFixed = columns.every(({ width }) => width !== undefined);
-  const scrolls = total > (limit ?? 0);
   const abovePx = (items[0]?.start ?? 0) - virtual.options.paddingStart;
   const belowPx = virtual.getTotalSize() - (items.at(-1)?.end ?? 0);
   return (
     <>
-      <div ref={setScroller} class={scrolls || isLong ? 'scroller limited' : 'scroller'} style={{ '--rows': limit }}>
+      <div ref={setScroller} class={isLong ? 'scroller limited' : 'scroller'} style={{ '--rows': limit }}>
         <table
           class={['table', stacks && 'stacks', isFixed && 'fixed', props.isTerse && 'terse'].filter(Boolean).join(' ')}
           aria-label={label}
@@ -97,13 +105,19 @@ export function TableRows<Row>(props: TableRowsProps<Row>) {
           </tbody>
         </table>
       </div>
-      {(isLong || (scrolls && limit !== undefined)) && (
+      {(isLong || isCollapsible) && (
         <p class="table-foot spread">
           <small>
             {isVirtual || indexes.length === total ? '' : `${numberText(indexes.length)} of `}
             {countText(total, 'row')}
           </small>
-          <small class="keys">↑ ↓ move between rows, Enter opens one</small>
+          {isCollapsible ? (
+            <button type="button" class="small" aria-expanded={isExpanded} onClick={() => setExpanded(!isExpanded)}>
+              {isExpanded ? 'Show fewer' : 'Show all'}
+            </button>
+          ) : (
+            <small class="keys">↑ ↓ to select a row, Enter to open it</small>
+          )}
         </p>
       )}
     </>

@@ -33,7 +33,7 @@ export function HostedSignIn() {
       <form class="card" onSubmit={submit}>
         <h1>Sign in</h1>
         <p class="muted">
-          The first administrator's secret came with the purchase. It is not the license key that users enter.
+          Enter the administrator's secret that came with your purchase, not the license key that users enter.
         </p>
         <label class="field">
           <span>Administrator's secret</span>
@@ -57,8 +57,8 @@ export function HostedSignIn() {
           {isBusy ? 'Signing in…' : 'Sign in'}
         </button>
         <small>
-          The secret stays in this tab until you close it or sign out. If it is lost, the vendor's support can replace
-          it.
+          The secret is kept until you close this tab or sign out. If you have lost it, ask the vendor's support for a
+          new one.
         </small>
       </form>
     </main>

@@ -55,7 +55,7 @@ function Console() {
     <div class={isMenuOpen ? 'shell menu-open' : 'shell'}>
       <header class="side">
         <button type="button" class="skip" onClick={() => heading.current?.focus()}>
-          Skip to the content
+          Skip to content
         </button>
         <div>
           <button
@@ -163,12 +163,12 @@ function ConnectionTrouble() {
   if (outage !== undefined)
     return (
       <Callout tone="critical" isAlert>
-        <b>{isHosted() ? 'The connection is interrupted.' : 'No server is reachable.'} The page keeps trying.</b>{' '}
+        <b>{isHosted() ? 'Connection lost.' : 'No server is reachable.'} Retrying…</b>{' '}
         {outage.lastMessageMs === undefined ? (
           <Message text={outage.reason} />
         ) : (
           <>
-            The data is from <Moment at={outage.lastMessageMs} />.
+            Last updated <Moment at={outage.lastMessageMs} />.
           </>
         )}
       </Callout>
@@ -178,13 +178,14 @@ function ConnectionTrouble() {
   if (usesSignIn())
     return (
       <Callout tone="warning" isAlert>
-        <b>Your sign-in has ended, or is not valid at {me.server}.</b> Sign in again to see more than the public data.
+        <b>Your session has expired or is not valid on {me.server}.</b> Sign in again to see more than the public data.
       </Callout>
     );
   return (
     <Callout tone="warning" isAlert>
-      <b>Your token is not valid at {me.server}.</b> An <code>admin.token</code> is valid only at its own server. A
-      secret from <code>lic admin add</code> is valid at every server with TLS, until its role expires.
+      <b>Your token is not valid on {me.server}.</b> An <code>admin.token</code> is valid only on the server that
+      created it. A secret from <code>lic admin add</code> is valid on every server that uses TLS, until its role
+      expires.
     </Callout>
   );
 }
@@ -211,7 +212,8 @@ function Contained({ children }: Parent) {
   if (useErrorBoundary(reportError)[0] === undefined) return <>{children}</>;
   return (
     <Callout tone="critical" isAlert>
-      This view can't be shown. Reload the page: {isHosted() ? 'the service' : 'the servers'} may have been upgraded.
+      This page can't be displayed. {isHosted() ? 'The service' : 'The servers'} may have been upgraded, so try
+      reloading it.
     </Callout>
   );
 }

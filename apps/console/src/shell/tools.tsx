@@ -24,8 +24,8 @@ export function Tools({ status }: { readonly status: StatusEvent }) {
         <button
           type="button"
           class="quiet"
-          aria-label="Switch between light and dark"
-          title="Light or dark"
+          aria-label="Toggle dark mode"
+          title="Toggle dark mode"
           onClick={switchTheme}
         >
           <Icon name="theme" />

@@ -10,6 +10,7 @@ import { HoldersView } from '../views/holders/holders-view.tsx';
 import { KeysView } from '../views/keys/keys-view.tsx';
 import { LicenseView } from '../views/license/license-view.tsx';
 import { OverviewView } from '../views/overview/overview-view.tsx';
+import { PolicyView } from '../views/policy/policy-view.tsx';
 import { SearchView } from '../views/search/search-view.tsx';
 import { SeatsView } from '../views/seats/seats-view.tsx';
 import { ServersView } from '../views/servers/servers-view.tsx';
@@ -35,7 +36,8 @@ const views: readonly [MenuView, ...MenuView[]] = [
   { name: 'seats', label: 'Seats', heading: 'Seats', Content: SeatsView },
   { name: 'holders', label: 'Holders', heading: 'Holders', Content: HoldersView },
   { name: 'usage', label: 'Usage', heading: 'Usage and advice', Content: UsageView, isForViewers: true },
-  { name: 'license', label: 'License', heading: 'License and policy', Content: LicenseView },
+  { name: 'license', label: 'License', heading: 'License', Content: LicenseView },
+  { name: 'policy', label: 'Policy', heading: 'Policy', Content: PolicyView, isForViewers: true },
   { name: 'groups', label: 'Groups', heading: 'Groups', Content: GroupsView, isForViewers: true },
   { name: 'keys', label: 'Personal keys', heading: 'Personal keys', Content: KeysView },
   { name: 'servers', label: 'Servers', heading: 'Servers', Content: ServersView },

@@ -1,3 +1,5 @@
+import { pluralForm } from '@lic/interfaces';
+
 const format = new Intl.NumberFormat('en', { maximumFractionDigits: 1 });
 
 /** `12,500`, `3.5`. */
@@ -5,8 +7,8 @@ export const numberText = (value: number | 'uncounted'): string =>
   value === 'uncounted' ? value : format.format(value);
 
 /** `1 seat`, `2 seats`. */
-export const countText = (count: number, one: string, many = `${one}s`): string =>
-  `${numberText(count)} ${count === 1 ? one : many}`;
+export const countText = (count: number, one: string, many?: string): string =>
+  `${numberText(count)} ${pluralForm(count, one, many)}`;
 
 /** `1.5 GiB`. */
 export function bytesText(bytes: number): string {

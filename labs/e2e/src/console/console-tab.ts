@@ -11,6 +11,7 @@ export const views = [
   'Holders',
   'Usage',
   'License',
+  'Policy',
   'Groups',
   'Servers',
   'Administrators',
@@ -90,7 +91,7 @@ export class ConsoleTab implements AsyncDisposable {
   async previewList(button: string, text: string, only = ''): Promise<void> {
     await this.button(button).click();
     const file = { name: 'staff.csv', mimeType: 'text/csv', buffer: Buffer.from(text) };
-    await this.dialog.getByLabel('List of staff').setInputFiles(file);
+    await this.dialog.getByLabel('Staff list').setInputFiles(file);
     await this.dialog.getByLabel('Only rows with').fill(only);
     await this.submit();
   }
@@ -134,6 +135,15 @@ export class ConsoleTab implements AsyncDisposable {
     const found = await accessibilityViolations(this.page);
     const isTooWide = await this.page.evaluate('document.documentElement.scrollWidth > innerWidth');
     return isTooWide ? [...found, 'The page scrolls sideways.'] : found;
+  }
+
+  /** The texts of the rows that cross the lower edge of their table's scroll area. */
+  cutRows(): Promise<string[]> {
+    return this.page.evaluate(`[...document.querySelectorAll('.scroller tbody tr')].flatMap((row) => {
+      const { top, bottom } = row.getBoundingClientRect();
+      const edge = row.closest('.scroller').getBoundingClientRect().bottom;
+      return top < edge - 1 && bottom > edge + 1 ? row.textContent : [];
+    })`);
   }
 
   /** Drops a file on the page, as from a file manager. */

@@ -64,22 +64,23 @@ describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
     expect(await veraTab.button('Remove the administrator olga').count()).toBe(0);
     await tab.confirm('Remove the administrator vera');
     await veraTab.shows('Your token is not valid');
-    await expect(tab.confirm('Add an administrator', 'olga')).rejects.toThrow('is an administrator already');
+    await expect(tab.confirm('Add an administrator', 'olga')).rejects.toThrow('is already an administrator');
   });
 
   it('shows whom a policy would deny, and applies it', async () => {
     await using tab = await site.open(`${site.urlOf(1)}#/license`);
     await tab.signIn(token);
+    await tab.page.getByRole('link', { name: 'View policy' }).click();
     const editor = tab.page.getByRole('textbox', { name: 'Policy' });
     const policy = await site.policy();
     const line = policy.split('\n').length + 1;
     await editor.fill(`${policy}  rendr:\n    idle: 1h\n`);
-    await tab.button('Who would be denied now?').click();
+    await tab.button('Check policy').click();
     await tab.shows(new RegExp(`Line ${line}: .*no feature "rendr"`));
 
     const text = `${policy}  render:\n    exclude: [{ user: kira }]\n`;
     await editor.fill(text);
-    await tab.button('Who would be denied now?').click();
+    await tab.button('Check policy').click();
     expect(await textOf(tab.row('Who would be denied', 'kira'))).toMatch(new RegExp(`render\\s+Line ${line}`));
     expect(await site.policy()).toBe(policy);
     expect(await tab.confirm('Apply the policy')).toContain('1 holder or waiting user would be denied');
@@ -95,12 +96,12 @@ describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
     await tab.signIn(token);
     const before = await site.triad.status();
     await tab.drop(path);
-    expect(await textOf(tab.row('Changed features', 'viewer'))).toMatch(/uncounted\s+0\s+11\s+Its grants end/);
+    expect(await textOf(tab.row('Changed features', 'viewer'))).toMatch(/uncounted\s+0\s+11\s+Checkouts end/);
     expect(await textOf(tab.row('Seats over time', 'solver'))).toMatch(/12 seats until .*12 seats until/s);
     expect(await site.triad.status()).toMatchObject({ licenseHash: before.licenseHash });
-    expect(await tab.confirm('Load the license')).toContain('This license ends 11 grants in use.');
-    await tab.card('License in force').getByText('ACME-0043').waitFor();
-    await tab.shows('All is well');
+    expect(await tab.confirm('Load the license')).toContain('This license will end 11 active checkouts.');
+    await tab.card('Active licenses').getByText('ACME-0043').waitFor();
+    await tab.shows(/^Healthy$/);
   });
 
   it('adds a license beside the others, downloads it, and removes it after a warning', { tags: 'long' }, async () => {
@@ -110,7 +111,7 @@ describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
     await using tab = await site.open();
     await tab.signIn(token);
     await tab.drop(path);
-    expect(await tab.confirm('Load the license')).toContain('No feature has fewer seats on any day.');
+    expect(await tab.confirm('Load the license')).toContain('No feature loses seats at any time.');
     const download = tab.page.waitForEvent('download');
     await tab.button('Download ACME-0045').click();
     expect(await readFile(await (await download).path(), 'utf8')).toBe(await readFile(path, 'utf8'));
@@ -136,13 +137,17 @@ describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
     await tab.shows('Degraded');
     await tab.card(name).getByText('Unreachable').waitFor();
     await tab.page.getByRole('list', { name: 'Notices' }).getByText('Start it').waitFor();
+    await tab.card(name).getByText('Last contact').locator('time').waitFor();
+    await tab.go('Servers');
+    expect(await textOf(tab.card(name))).toMatch(/Last contact\s+\d{4}-\d\d-\d\d \d\d:\d\d.*(refused|listens)/is);
+    expect(await textOf(tab.card(name))).not.toContain('–');
 
     await tab.page.getByRole('searchbox').fill('nils');
     expect(await tab.confirm('Revoke render from nils', 'Needed for the release')).toContain(
-      'nils on nils-ws is told to stop',
+      'nils is running on nils-ws will be told to stop',
     );
     expect(await ended).toMatchObject({ code: 'revoked', note: 'Needed for the release' });
-    await tab.card('Holders').getByText('Nothing was found.').waitFor();
+    await tab.card('Holders').getByText('No matches.').waitFor();
     await tab.go('Audit');
     expect(await textOf(tab.row('Administrative actions', "revoked nils's seat of render"))).toContain('olga');
     const loads = tab.requests.filter(({ pathname }) => pathname === '/');

@@ -22,7 +22,7 @@ it.skipIf(needsChromium !== '')(
     await tab.page.goto(JSON.parse(await command.line('"url"')).url);
     await tab.shows('The vendor hosts these seats');
     await tab.go('License');
-    await tab.shows('Ask the vendor to renew');
+    await tab.shows('Contact the vendor to renew');
     expect(await textOf(tab.page.locator('body'))).not.toMatch(/triad|server|license file|Sign out/i);
     expect(tab.requests.filter(({ pathname }) => /\/(site|files)$/.test(pathname))).toEqual([]);
   },

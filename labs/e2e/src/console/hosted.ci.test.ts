@@ -66,11 +66,11 @@ describe.skipIf(whySkipped !== '')(`the console of hosted seats${whySkipped}`, {
     await northTab.button('Revoke render from nadia').waitFor();
     expect(kept.holds).toBe(true);
 
-    await northTab.go('License');
+    await northTab.go('Policy');
     const policy =
       'policy: 1\ngroups:\n  design: [nils, nadia]\nfeatures:\n  render:\n    reserve: [{ group: design, count: 1 }]\n';
     await northTab.page.getByRole('textbox', { name: 'Policy' }).fill(policy);
-    await northTab.button('Who would be denied now?').click();
+    await northTab.button('Check policy').click();
     expect(await northTab.confirm('Apply the policy')).not.toMatch(aboutOwnServers);
 
     // The peak and the denial are from before the process died.
@@ -153,13 +153,13 @@ describe.skipIf(whySkipped !== '')(`the console of hosted seats${whySkipped}`, {
     const east = await site.sell('east', '1y');
     await using tab = await site.signIn(east);
     await tab.go('Personal keys');
-    await tab.shows('The license key still takes seats');
+    await tab.shows('Anyone who knows the license key can still check out seats');
     await tab.button('Issue a key').click();
     await tab.dialog.getByLabel('User name').fill('nightly');
     await tab.dialog.getByLabel('Days until it expires').fill('7');
-    await tab.dialog.getByLabel('For a job').check();
+    await tab.dialog.getByLabel('For an automated job').check();
     await tab.submit();
-    await tab.shows('It is shown only now.');
+    await tab.shows('It will not be shown again.');
     await tab.page.keyboard.press('Escape');
     await site.picture(tab, 'key-issued');
     const job = await site.client({ key: await tab.takeSecret() }, 'root');
@@ -175,7 +175,7 @@ describe.skipIf(whySkipped !== '')(`the console of hosted seats${whySkipped}`, {
     const grant = await (await site.client({ key: key! }, 'bob')).checkout('render');
     const ended = new Promise((resolve) => grant.on('ended', resolve));
     await tab.confirm('Require personal keys');
-    await tab.shows('Seats need a personal key.');
+    await tab.shows('Checkouts require a personal key.');
     await tab.loaded();
     expect(await textOf(tab.row('Personal keys', 'nightly'))).toMatch(/Job.*Soon\s+1\s/s);
     await site.picture(tab, 'keys');

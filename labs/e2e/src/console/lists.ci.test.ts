@@ -58,7 +58,7 @@ describe.skipIf(needsChromium !== '')(`the lists of the console${needsChromium}`
     expect(await tab.page.title()).toBe('ivo · demo licenses');
 
     await tab.page.getByLabel('Feature to try').selectOption('solver');
-    await tab.card('Would this user get a feature now?').getByText('Excluded', { exact: true }).waitFor();
+    await tab.card('Would a checkout succeed now?').getByText('Excluded', { exact: true }).waitFor();
     expect(await tab.flaws()).toEqual([]);
     await tab.page.getByLabel('Feature to try').selectOption('viewer');
     await tab.page.getByLabel('From address').fill('10.1');
@@ -67,6 +67,27 @@ describe.skipIf(needsChromium !== '')(`the lists of the console${needsChromium}`
     await tab.shows(/Yes\. ivo on ws-\d+ would be granted 1 seat of "viewer"/);
     await tab.openTab('History');
     await tab.row('History', 'Excluded').waitFor();
+  });
+
+  it('explain a denial on the page of the policy', async () => {
+    await using tab = await signedIn('policy');
+    await tab.card('Why was this user denied?').getByLabel('User name').fill('ivo');
+    expect(await textOf(tab.row('Denials', 'solver'))).toMatch(/Excluded.*exclude group contractors/s);
+    await tab.page.getByLabel('Feature to try').selectOption('solver');
+    await tab.card('Would a checkout succeed now?').getByText('Excluded', { exact: true }).waitFor();
+  });
+
+  it('show whole rows only, and the rest of a short list on request', async () => {
+    await using tab = await signedIn('license');
+    const features = tab.page.getByRole('table', { name: 'Licensed features' });
+    expect(await features.getByRole('rowheader').count()).toBe(8);
+    await tab.card('Features over time').getByRole('button', { name: 'Show all' }).click();
+    await features.getByRole('rowheader', { name: /^viewer/ }).waitFor();
+    expect(await features.getByRole('row').count()).toBe(Number(await features.getAttribute('aria-rowcount')));
+    for (const view of ['Seats', 'Holders', 'Usage']) {
+      await tab.go(view);
+      await expect.poll(() => tab.cutRows(), { message: view }).toEqual([]);
+    }
   });
 
   it('keep their tab, filters and order in the URL', async () => {
@@ -101,6 +122,7 @@ describe.skipIf(needsChromium !== '')(`the lists of the console${needsChromium}`
     const table = tab.page.getByRole('table', { name: 'Holders' });
     const total = Number(await table.getAttribute('aria-rowcount'));
     expect(total).toBeGreaterThan(500);
+    expect(await tab.cutRows()).toEqual([]);
     const focusedRow = (index: number) => table.locator(`[aria-rowindex="${index}"]:focus`);
     await table.press('End');
     expect(await textOf(focusedRow(total))).toContain('zzz');
@@ -134,7 +156,7 @@ describe.skipIf(needsChromium !== '')(`the lists of the console${needsChromium}`
     await tab.row('Holders', 'Name hidden').waitFor();
     expect(await textOf(tab.page.getByRole('main'))).not.toMatch(/emil|ws-|structures|\*\*\*/);
     await tab.page.goto(`${site.urlOf(1)}#/user?name=ivo`);
-    await tab.shows('Sign in to see the page of a user');
+    await tab.shows('Sign in to see user details');
   });
 
   it('have a header of one row on a narrow screen', async () => {

@@ -24,14 +24,14 @@ describe.skipIf(needsChromium !== '')(`the console of servers with TLS${needsChr
     await withoutSecret.shows('Open the whole address');
 
     await using tab = await site.open(url);
-    await tab.shows('All is well');
+    await tab.shows(/^Healthy$/);
     expect(tab.page.url()).not.toContain('token');
     triad.killServer(inControl);
     await tab.shows(/because .* was lost/);
     triad.startServer(inControl);
-    await tab.shows('All is well');
-    await tab.go('License');
-    await tab.shows('No policy is in force');
+    await tab.shows(/^Healthy$/);
+    await tab.go('Policy');
+    await tab.shows('There is no active policy');
   });
 
   it('switches away from a hung server, reports a lost quorum and a total outage, and recovers', async () => {
@@ -50,8 +50,8 @@ describe.skipIf(needsChromium !== '')(`the console of servers with TLS${needsChr
     expect(await tab.flaws()).toEqual([]);
 
     for (const { rank } of triad.servers) triad.startServer(rank);
-    await tab.shows('All is well');
+    await tab.shows(/^Healthy$/);
     await tab.card('Tools').getByText('olga').waitFor();
-    await tab.shows('Nobody holds a seat.');
+    await tab.shows('No seats are checked out.');
   });
 });

@@ -50,10 +50,10 @@ describe.skipIf(needsChromium !== '')(`overview, license, groups and audit${need
   });
 
   it('refuse a policy that somebody else has changed, and keep the text', async () => {
-    await using tab = await signedIn('license');
+    await using tab = await signedIn('policy');
     const editor = tab.page.getByRole('textbox', { name: 'Policy' });
     await editor.fill(policyOf('ann, cy'));
-    await tab.button('Who would be denied now?').click();
+    await tab.button('Check policy').click();
     expect(await textOf(tab.row('Who joins and leaves', 'design'))).toMatch(/cy\s+bob/);
     await site.admin({ verb: 'policyApply', text: policyOf('ann, bob, eve') });
     await expect(tab.confirm('Apply the policy')).rejects.toThrow('changed meanwhile');
@@ -64,7 +64,7 @@ describe.skipIf(needsChromium !== '')(`overview, license, groups and audit${need
 
     await editor.fill(policyOf('ann, cy, eve'));
     await tab.button('I have merged them').click();
-    await tab.button('Who would be denied now?').click();
+    await tab.button('Check policy').click();
     await tab.confirm('Apply the policy');
     expect(await site.admin({ verb: 'policyShow' })).toMatchObject({ text: policyOf('ann, cy, eve') });
     await tab.go('Audit');

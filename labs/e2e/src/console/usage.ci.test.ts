@@ -62,8 +62,8 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
     const unused =
       (await summary()).features?.flatMap(({ feature, advice }) => (advice?.action === 'cancel' ? feature : [])) ?? [];
     expect(unused).toEqual(expect.arrayContaining(Object.keys(unusedFeatures)));
-    expect(await feature('piping')).toMatch(/Cancel\s+due [\d-]{10}\s+Cancel it, since nobody used it. Why\?\s*$/);
-    expect(await explained('piping')).toMatch(/Nobody used it in \d+ days.*saves €17,600 a year/s);
+    expect(await feature('piping')).toMatch(/Cancel\s+due [\d-]{10}\s+Cancel this unused feature. Why\?\s*$/);
+    expect(await explained('piping')).toMatch(/Not used in \d+ days.*saves €17,600 a year/s);
     await tab.page.getByRole('button', { name: /^To cancel \d+ features saves €/ }).click();
     await tab.shows(/^\d+ of \d+ features/);
     expect(await names('Use of all features')).toEqual(unused);
@@ -81,7 +81,7 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
       `Buy ${change} due ${due} Buy ${range ? 'about ' : ''}${change} more`,
     );
     expect(await explained('merge')).toMatch(
-      new RegExp(`for ${recommended} in all.*spared \\d+ people a wait or a denial, at €`, 's'),
+      new RegExp(`for a total of ${recommended}.*prevented waits or denials for \\d+ people, at €`, 's'),
     );
   });
 
@@ -90,9 +90,9 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
     expect(await feature('mesher')).toContain('Renew');
     expect((await names('Use of all features')).slice(0, 2)).toEqual(['cam', 'mesher']);
     await tab.button('12 months').click();
-    await tab.shows(/days of records, not on all \d+ days/);
-    await tab.button('90 %').click();
-    await tab.shows('90 % of requests');
+    await tab.shows(/days of records out of the \d+ days selected/);
+    await tab.button('90%').click();
+    await tab.shows('90% of requests');
   });
 
   it('says after two clicks who holds seats for long', async () => {
@@ -123,8 +123,8 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
     await tab.button('By project').click();
     await tab.row('Use by project', 'certification').waitFor();
 
-    await visit('groups?name=structures', 'Its holders');
-    await tab.page.getByRole('link', { name: 'Its costs' }).click();
+    await visit('groups?name=structures', 'View holders');
+    await tab.page.getByRole('link', { name: 'View costs' }).click();
     await tab.shows(/structures costs €[\d,.]+ in this period/);
   });
 
@@ -132,8 +132,9 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
     await openUsage();
     // The demo's history differs with the weekday and the time at which it ends.
     const { peak } = (await summary()).features!.find((row) => row.feature === 'tokens')!;
+    expect(await feature('fatigue')).toMatch(/Drop \d+.*The shortages occurred before the count was raised to 14/s);
     expect(await feature('flow')).toContain('Uses the token pool tokens');
-    expect(await explained('vault')).toMatch(/25 owners, 8 idle.*3 people had no seat/s);
+    expect(await explained('vault')).toMatch(/25 owners, 8 idle.*3 people could not get a seat/s);
     expect(await feature('export')).toMatch(/Metered: [\d,]+ units used/);
     for (const name of ['solver', 'cam']) expect(await feature(name), 'other denials').toMatch(/\s[1-9]\d*\s+Renew/);
     expect(await explained('cam')).toMatch(/no longer licensed, and \d+ (people were|person was) denied/);
@@ -144,11 +145,11 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
     await tab.openTab('Denials');
     expect(await textOf(tab.row('Denials by cause', 'EXCLUDED'))).toMatch(/solver\s+Policy\s+Excluded/);
 
-    await visit('usage?feature=flow', 'flow takes its seats from tokens');
-    expect(await figures()).toMatch(new RegExp(`Share of tokens\\s+[\\d.]+ %.*Peak of tokens\\s+${peak} of 100`, 's'));
+    await visit('usage?feature=flow', 'flow uses seats from tokens');
+    expect(await figures()).toMatch(new RegExp(`Share of tokens\\s+[\\d.]+%.*Peak of tokens\\s+${peak} of 100`, 's'));
     await chart('tokens 1.0: the whole pool').waitFor();
     await visit('usage?feature=vault', 'Idle owners');
-    expect(await figures()).toMatch(/Owners\s+25 of 25.*Idle owners\s+8.*Refused\s+3 people/s);
+    expect(await figures()).toMatch(/Owners\s+25 of 25.*Idle owners\s+8.*Denied\s+3 people/s);
     expect(await tab.card('Idle owners').getByRole('link').count()).toBe(8);
     await visit('usage?feature=export', 'Units used');
     // The lowest value is 0 only if the period has the start of a month, and nothing was used in that step.
@@ -186,19 +187,19 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
     await tab.page.mouse.up();
     await chart('fatigue.*Licensed: 4\\.').waitFor();
     expect(tab.page.url()).toContain('zoom=');
-    await tab.button('Day of the peak').click();
+    await tab.button('Peak day').click();
     // The peak is on the day of the purchase, or later.
     await chart('fatigue.*Licensed: (4 to )?14\\.').waitFor();
-    await tab.page.getByText('Values as a table').click();
-    expect(await textOf(tab.row('Values of the curve', '00:00'))).toMatch(/\s1?4\s/);
+    await tab.page.getByText('Show as a table').click();
+    expect(await textOf(tab.row('Chart values', '00:00'))).toMatch(/\s1?4\s/);
     expect(await tab.flaws()).toEqual([]);
   });
 
   it('estimates fewer seats beside more, and says what it assumes', async () => {
     await visit('usage?feature=merge', 'With the licensed');
-    await tab.page.getByRole('spinbutton', { name: 'seats fewer' }).fill('7');
-    await tab.page.getByRole('spinbutton', { name: 'seats more' }).fill('99');
-    expect(await textOf(tab.row('With more', '99 more'))).toMatch(/107 seats\s+nobody/);
+    await tab.page.getByRole('spinbutton', { name: 'fewer seats' }).fill('7');
+    await tab.page.getByRole('spinbutton', { name: 'more seats' }).fill('99');
+    expect(await textOf(tab.row('With more', '99 more'))).toMatch(/107 seats\s+none/);
     expect(await textOf(tab.row('With fewer', '7 fewer'))).toMatch(/1 seat\s+[1-9]/);
     expect(await textOf(tab.page.getByRole('list', { name: 'Assumptions' }))).toMatch(/denied checkout/i);
     expect(await tab.card('By weekday and hour').getByRole('cell').count()).toBe(7 * 24);

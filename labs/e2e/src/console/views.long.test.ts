@@ -34,14 +34,17 @@ describe.skipIf(needsChromium !== '')(`the views of the console${needsChromium}`
     }
     await tab.drop(await site.signLicense('ACME-0044', (await site.features()).slice(1), ['DEMO-0042']));
     await tab.row('Changed features', 'compare').waitFor();
+    expect(await tab.flaws(), 'license preview').toEqual([]);
+    await tab.button('Load the license').click();
+    expect(await tab.flaws(), 'dialog').toEqual([]);
+    await tab.button('Cancel').click();
+    await tab.go('Policy');
     await tab.page
       .getByRole('textbox', { name: 'Policy' })
       .fill(`${await site.policy()}  merge:\n    include: [{ user: ana }]`);
-    await tab.button('Who would be denied now?').click();
+    await tab.button('Check policy').click();
     await tab.row('Who would be denied', 'merge').waitFor();
-    expect(await tab.flaws(), 'previews').toEqual([]);
-    await tab.button('Load the license').click();
-    expect(await tab.flaws(), 'dialog').toEqual([]);
+    expect(await tab.flaws(), 'policy check').toEqual([]);
   });
 
   it('show seats and holders, with local times and UTC', async () => {
@@ -49,7 +52,7 @@ describe.skipIf(needsChromium !== '')(`the views of the console${needsChromium}`
     expect(await textOf(tab.row('Features', 'compare'))).toMatch(/6 free\s+19 of 25\s+0\s+0\s+2\s+.*28\d days/s);
     await tab
       .row('Features', 'compare')
-      .getByRole('img', { name: /At most \d+ in use/ })
+      .getByRole('img', { name: /Peak: \d+ in use/ })
       .waitFor();
     await tab.page.goto(`${site.urlOf(1)}#/holders?feature=merge`);
     const time = tab.row('Holders', 'dev').locator('time');
@@ -95,7 +98,7 @@ describe.skipIf(needsChromium !== '')(`the views of the console${needsChromium}`
 
   it('hide names, and ask for no token, on another machine without TLS', async () => {
     await using tab = await site.open(`${site.urlOf(1).replace('127.0.0.1', 'lic.test')}#/holders`);
-    await tab.shows('This connection has no TLS');
+    await tab.shows('this connection does not use TLS');
     await tab.row('Holders', 'Name hidden').waitFor();
     await tab.openTab('Denials');
     expect(await textOf(tab.row('Denials', 'Excluded'))).not.toMatch(/gus|contractors|\*\*\*/);
@@ -123,7 +126,7 @@ describe.skipIf(needsChromium !== '')(`the views of the console${needsChromium}`
     await keyboard.press('Enter');
     await tab.page.getByRole('dialog').waitFor();
     await keyboard.press('Enter');
-    await tab.card('Holders').getByText('Nothing was found.').waitFor();
+    await tab.card('Holders').getByText('No matches.').waitFor();
   });
 
   it('open a dialog right after another was closed', async () => {
@@ -140,13 +143,13 @@ describe.skipIf(needsChromium !== '')(`the views of the console${needsChromium}`
 
   it('name a user, and return a borrow', async () => {
     await using tab = await signedIn('holders?feature=sketch');
-    await tab.confirm('Name a user of sketch', 'nils');
+    await tab.confirm('Assign a seat of sketch', 'nils');
     await tab.row('Named users of 3.0', 'nils').waitFor();
     await tab.confirm('Free the seat of nils');
     await tab.row('Named users of 3.0', 'nils').waitFor({ state: 'detached' });
     await tab.page.getByRole('searchbox').fill('yuki-laptop');
     await tab.confirm('Return compare for yuki');
-    await tab.card('Holders').getByText('Nothing was found.').waitFor();
+    await tab.card('Holders').getByText('No matches.').waitFor();
   });
 
   it('drain, undrain and transfer, and show who did it', async () => {

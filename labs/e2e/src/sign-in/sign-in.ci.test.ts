@@ -89,7 +89,7 @@ describe.skipIf(needsChromium !== '')(`sign-in${needsChromium}`, () => {
       expect(tab.page.url()).toBe(`${site.urlOf(2)}#/holders`);
       await tab.confirm('Revoke cad from nils');
       await tab.page.goto(`${site.urlOf(2)}#/feature?name=solver`);
-      await tab.confirm('Name a user of solver', 'kira');
+      await tab.confirm('Assign a seat of solver', 'kira');
       await tab.button('Free the seat of kira').waitFor();
       expect(await tab.flaws()).toEqual([]);
     });
@@ -107,7 +107,7 @@ describe.skipIf(needsChromium !== '')(`sign-in${needsChromium}`, () => {
         await tab.page.goto(`${site.urlOf(2)}#/${page}`);
         await tab.loaded();
       }
-      await tab.shows('The role helpdesk does not allow you to see what administrators did.');
+      await tab.shows('The helpdesk role does not allow you to see the audit trail.');
       expect(refused).toEqual([]);
     });
 
@@ -197,7 +197,7 @@ describe.skipIf(needsChromium !== '')(`sign-in${needsChromium}`, () => {
 
     const ending = await runLic(['admin', 'sign-out', 'hanna', ...atSite()], { LIC_ADMIN_TOKEN: secret });
     expect(ending.stdout).toContain('hanna is signed out everywhere');
-    await tab.shows('Your sign-in has ended');
+    await tab.shows('Your session has expired');
     // The server of this page is dead, and the provider still knows the person.
     await provider.resume();
     await tab.button('Sign in').click();

@@ -1,30 +1,30 @@
 // The console imports this file, so it must not import a schema.
-import { hourMs } from '@lic/interfaces';
+import { hourMs, pluralForm } from '@lic/interfaces';
 import type { Advice } from './renewal.ts';
 import type { FeatureUse } from './usage.ts';
 
-const countText = (count: number, one: string, many = `${one}s`): string =>
-  `${count.toLocaleString('en-US')} ${count === 1 ? one : many}`;
+const countText = (count: number, one: string, many?: string): string =>
+  `${count.toLocaleString('en-US')} ${pluralForm(count, one, many)}`;
 const peopleText = (count: number): string => countText(count, 'person', 'people');
 
-/** The advice on a feature in one short sentence, such as "Buy 11 more seats, for 19 in all." */
+/** The advice on a feature in one short sentence, such as "Buy 11 more seats, for a total of 19." */
 export function adviceSentence({ kind, pool }: Pick<FeatureUse, 'kind' | 'pool'>, advice: Advice): string {
   const { action, decision, recommended, change, range, reason } = advice;
   const unit = kind === 'tokens' ? 'token' : kind === 'metered' ? 'unit' : 'seat';
   const about = range === undefined ? '' : 'about ';
   const count = countText(recommended ?? 0, unit);
-  if (decision === 'renew') return recommended === null ? 'Renew it.' : `Renew it with ${about}${count}.`;
-  if (action === 'cancel') return 'Cancel it, since nobody used it.';
+  if (decision === 'renew') return recommended === null ? 'Renew this feature.' : `Renew with ${about}${count}.`;
+  if (action === 'cancel') return 'Cancel this unused feature.';
   if (action === 'buy')
-    return `Buy ${about}${countText(change, `more ${unit}`)}, for ${recommended?.toLocaleString('en-US')} in all.`;
-  if (reason === 'NAMED_SHORT') return `Reassign the idle seats, and ${change < 0 ? 'reduce it to' : 'keep'} ${count}.`;
-  if (action === 'reduce') return `Reduce it to ${count}.`;
-  if (reason === 'RESERVED') return `Keep ${count}, and check the reservations.`;
-  if (action === 'keep') return recommended === null ? 'Keep it.' : `Keep ${count}.`;
-  if (pool !== undefined) return `See the advice on ${pool.feature}.`;
+    return `Buy ${about}${countText(change, `more ${unit}`)}, for a total of ${recommended?.toLocaleString('en-US')}.`;
+  if (reason === 'NAMED_SHORT') return `Reassign the idle seats and ${change < 0 ? 'reduce to' : 'keep'} ${count}.`;
+  if (action === 'reduce') return `Reduce to ${count}.`;
+  if (reason === 'RESERVED') return `Keep ${count} and review the reservations.`;
+  if (action === 'keep') return recommended === null ? 'Keep this feature.' : `Keep ${count}.`;
+  if (pool !== undefined) return `See the advice for ${pool.feature}.`;
   if (reason === 'BLOCKED') return 'Check why people were denied.';
   if (reason === 'TOO_SHORT') return 'The period is too short for advice.';
-  return 'Nothing needs to be done.';
+  return 'No action needed.';
 }
 
 /** What {@link adviceDetails} needs besides the advice. */
@@ -45,9 +45,11 @@ export function adviceDetails(advice: Advice, { lastUsedOn, money }: AdviceDetai
     text,
     centsPerYear !== 0 && `The change ${centsPerYear < 0 ? 'saves' : 'costs'} ${money(Math.abs(centsPerYear))} a year.`,
     people > 0 &&
-      `It would have spared ${peopleText(people)} a wait or a denial${price(centsPerPerson, 'a year each')}.`,
-    waitedMs > 0 && `It would have avoided ${waiting} of waiting${price(centsPerHour, 'an hour')}.`,
-    evidenceDays > 0 && reason !== 'TOO_SHORT' && `The advice rests on ${countText(evidenceDays, 'day')} of records.`,
+      `The change would have prevented waits or denials for ${peopleText(people)}${price(centsPerPerson, 'per person per year')}.`,
+    waitedMs > 0 && `The change would have avoided ${waiting} of waiting${price(centsPerHour, 'per hour')}.`,
+    evidenceDays > 0 &&
+      reason !== 'TOO_SHORT' &&
+      `The advice is based on ${countText(evidenceDays, 'day')} of records.`,
     lastUsedOn !== undefined && `The feature was last used on ${lastUsedOn}.`,
   ].filter((paragraph) => paragraph !== false);
 }

@@ -16,10 +16,10 @@ export type Administrator = VerbResult<'admins'>['administrators'][number];
 const secretBytes = 32;
 
 const roleTexts: Readonly<Record<Role, string>> = {
-  viewer: 'sees everything, and changes nothing',
-  helpdesk: 'sees who has seats, and frees them',
-  operator: 'sees everything, and does the daily work',
-  admin: 'may do everything',
+  viewer: 'has read-only access to everything',
+  helpdesk: 'can see who has seats and free them',
+  operator: 'can see everything and run day-to-day operations',
+  admin: 'has full access',
 };
 
 export const isMe = (name: string): boolean => connection.current.me.name === name;
@@ -27,15 +27,21 @@ export const isMe = (name: string): boolean => connection.current.me.name === na
 export const addAdministrator: Action = {
   buttonText: 'Add an administrator',
   title: 'Add an administrator',
-  effect: 'Your browser generates a secret, and shows it once. Only its public key is stored.',
+  effect: 'Your browser generates a secret and shows it once. Only its public key is stored.',
   input: { label: 'Name' },
   details: <RoleFields present={{ role: 'viewer' }} />,
   async run(name, form) {
     if (!adminNamePattern.test(name))
-      throw new LicError('INVALID_ARGUMENT', 'A name has up to 64 letters and digits, with . _ - or @ between them.');
+      throw new LicError(
+        'INVALID_ARGUMENT',
+        'A name can contain up to 64 characters: letters, digits, and . _ - or @ between them.',
+      );
     const { result } = await connection.admin({ verb: 'admins' });
     if (result.administrators.some((one) => one.name === name))
-      throw new LicError('INVALID_ARGUMENT', `${name} is an administrator already. Use "Replace" in that row.`);
+      throw new LicError(
+        'INVALID_ARGUMENT',
+        `${name} is already an administrator. To issue a new secret, use "Replace".`,
+      );
     return issueSecret(name, form);
   },
 };
@@ -43,9 +49,9 @@ export const addAdministrator: Action = {
 export const replaceSecret = (present: Administrator): Action => ({
   buttonText: 'Replace',
   title: `Replace the secret of ${present.name}`,
-  hint: 'A new secret, role or expiry',
+  hint: 'Issue a new secret, and optionally change the role or expiry',
   effect: plain(
-    `${present.name} gets a new secret, with this role and expiry. The present secret stops working at once.`,
+    `${present.name} will get a new secret with this role and expiry. The current secret will stop working immediately.`,
   ),
   isHarmful: true,
   details: <RoleFields present={present} />,
@@ -56,8 +62,8 @@ export const removeAdministrator = (name: string): Action => ({
   buttonText: 'Remove',
   title: `Remove the administrator ${name}`,
   effect: isMe(name)
-    ? 'Your own secret stops working at once, and you are signed out.'
-    : plain(`The secret of ${name} stops working at once.`),
+    ? 'Your own secret will stop working immediately, and you will be signed out.'
+    : plain(`The secret for ${name} will stop working immediately.`),
   isHarmful: true,
   async run() {
     await connection.adminBeyondSession({ verb: 'adminRemove', name });
@@ -68,7 +74,9 @@ export const removeAdministrator = (name: string): Action => ({
 export const endSignIns = (name: string): Action => ({
   buttonText: 'Sign out',
   title: `Sign out ${name}`,
-  effect: plain(`${name} is signed out everywhere, and can sign in again while the identity provider gives a role.`),
+  effect: plain(
+    `${name} will be signed out everywhere, but can sign in again as long as the identity provider grants them a role.`,
+  ),
   isHarmful: true,
   run: () => send({ verb: 'adminSignOut', name }),
 });
@@ -107,19 +115,19 @@ async function issueSecret(name: string, form: FormData): Promise<undefined> {
     if (!isOutcomeUnknown(error)) throw error;
     doubt = errorMessage(error);
   }
-  const command = isHosted() ? '`lic login`' : 'the option `--token-file`';
+  const command = isHosted() ? '`lic login`' : 'the `--token-file` option';
   showReceipt({
-    title: `The secret of ${name}`,
+    title: `Secret for ${name}`,
     content: (
       <>
         {doubt === undefined ? (
           <p>
-            <Message text={`${name} has the role ${role}. The secret works in this console, and with ${command}.`} />
+            <Message text={`${name} has the ${role} role. The secret works in this console and with ${command}.`} />
           </p>
         ) : (
           <Callout tone="warning" isAlert>
-            <Message text={doubt} /> Keep this secret, and try to sign in with it. If that works, it has replaced any
-            earlier one. If it is refused, repeat the action.
+            <Message text={doubt} /> Keep this secret and try signing in with it. If that works, it has replaced any
+            earlier secret. If it is rejected, issue the secret again.
           </Callout>
         )}
         <Secret text={secret} />

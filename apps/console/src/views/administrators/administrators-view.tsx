@@ -54,7 +54,7 @@ function Administrators() {
   const signIns = answer.value?.signIns;
   const note = isHosted()
     ? "The vendor's support can replace the secret of the first administrator, admin."
-    : 'A role is valid on all servers. The admin.token of a server also gives full access.';
+    : "Roles apply on all servers. A server's admin.token also grants full access.";
   return (
     <>
       <Card
@@ -80,7 +80,7 @@ function Administrators() {
         </Loaded>
       </Card>
       {signIns && (
-        <Card title="Signed in" note="These people have their role from the identity provider.">
+        <Card title="Signed in" note="These users get their role from the identity provider.">
           <Table<(typeof signIns)[number]>
             label="Sign-ins"
             rows={signIns}
@@ -91,7 +91,7 @@ function Administrators() {
             ]}
             initialSort="name"
             keyOf={({ subject, until }) => `${subject} ${until}`}
-            empty="Nobody is signed in."
+            empty="No users are signed in."
           />
         </Card>
       )}

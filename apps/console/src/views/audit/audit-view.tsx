@@ -33,18 +33,18 @@ const columns: readonly Column<RowOf<'acts'>>[] = [
 
 export function AuditView() {
   return (
-    <Restricted needs="viewer" to="see what administrators did">
+    <Restricted needs="viewer" to="see the audit trail">
       <Card
-        title="Administrators' actions"
+        title="Administrative actions"
         note="From the usage record, newest first"
-        aside={<SearchField label="Filter the actions" />}
+        aside={<SearchField label="Filter actions" />}
       >
         <ServerTable
           label="Administrative actions"
           path="acts"
           query={{ q: searched() }}
           columns={columns}
-          empty={searched() === '' ? 'No administrator has done anything yet.' : 'Nothing was found.'}
+          empty={searched() === '' ? 'No administrative actions yet.' : 'No matches.'}
         />
       </Card>
     </Restricted>

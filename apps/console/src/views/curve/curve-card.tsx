@@ -48,16 +48,16 @@ export function CurveCard({ feature, period, peakAt, offersVariants, aside }: Cu
 
   const show = (zoom: string) => setParameters({ zoom: zoom === zoomText(bounds) ? undefined : zoom });
   const presets = new Map([[zoomText(bounds), period.label]]);
-  for (const [at, label] of [[peakAt, 'Day of the peak'] as const, [nowMs.value, 'Today'] as const]) {
+  for (const [at, label] of [[peakAt, 'Peak day'] as const, [nowMs.value, 'Today'] as const]) {
     const day = at ? parseZoom(zoomText(rangeOfDays(dayOf(new Date(at)))), bounds) : undefined;
     if (day !== undefined && !presets.has(zoomText(day))) presets.set(zoomText(day), label);
   }
   const zoom = (asked: Range) => show(zoomText(fitted(asked, bounds)));
 
   return (
-    <Card title="Over time" aside={aside}>
+    <Card title="Usage over time" aside={aside}>
       <div class="spread curve-tools">
-        <Choice label="Range of the curve" options={[...presets]} chosen={shown} onChoose={show} />
+        <Choice label="Time range" options={[...presets]} chosen={shown} onChoose={show} />
         <div class="row">
           <small class="drag-hint">Drag to zoom</small>
           {moves.map(([label, sign, start, end]) => (

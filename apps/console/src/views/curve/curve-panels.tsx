@@ -84,13 +84,13 @@ function panelsOf(curve: Curve, pool: Curve | undefined): readonly Panel[] {
   if (curve.kind !== 'covered' && curve.kind !== 'uncounted') use.push(licensedOf(curve));
   const panels: Panel[] = [{ title: `${name}: ${unitOf(curve)}s in use`, heightPx: pool ? 150 : 220, series: use }];
   if (pool !== undefined) {
-    const peak: Series = { label: 'Peak of the pool', colour: '--chart', shape: 'area', values: pool.peak };
+    const peak: Series = { label: 'Pool peak', colour: '--chart', shape: 'area', values: pool.peak };
     const title = `${plain(poolKey(pool))}: the whole pool`;
     panels.push({ title, heightPx: 150, series: [peak, licensedOf(pool)] });
   }
   if (curve.kind === 'uncounted') return panels;
   const queued: Series = { label: 'Waiting', colour: '--chart-full', shape: 'area', values: curve.queued };
-  return [...panels, { title: 'Queue, and denials for lack of seats', heightPx: 100, series: [queued, denied] }];
+  return [...panels, { title: 'Queue length and denials for lack of seats', heightPx: 100, series: [queued, denied] }];
 }
 
 const licensedOf = ({ licensed }: Curve): Series => ({
@@ -126,15 +126,9 @@ function Values({ edgesMs, series }: { readonly edgesMs: readonly number[]; read
   ];
   return (
     <details class="values" onToggle={(event) => setOpen(event.currentTarget.open)}>
-      <summary>Values as a table</summary>
+      <summary>Show as a table</summary>
       {isOpen && (
-        <Table
-          label="Values of the curve"
-          rows={[...edgesMs.keys()].slice(0, -1)}
-          columns={columns}
-          limit={10}
-          empty=""
-        />
+        <Table label="Chart values" rows={[...edgesMs.keys()].slice(0, -1)} columns={columns} limit={10} empty="" />
       )}
     </details>
   );

@@ -43,7 +43,7 @@ export function FeatureRules({ features }: { readonly features: readonly string[
             rows={rows}
             columns={columns}
             limit={10}
-            empty="No rule applies: the license alone decides."
+            empty="No policy rules apply to this feature."
           />
         );
       }}

@@ -23,7 +23,7 @@ export function FeatureView({ status }: { readonly status: StatusEvent }) {
   if (pools.length === 0)
     return (
       <>
-        <p class="card empty">No license in force has this feature. {report}</p>
+        <p class="card empty">No active license includes this feature. {report}</p>
         <HolderLists feature={feature} />
       </>
     );
@@ -46,14 +46,14 @@ export function FeatureView({ status }: { readonly status: StatusEvent }) {
             <FeatureTerms feature={feature} />
           </Card>
         )}
-        <Card title="Timeline" note="The licensed count from now on; days in UTC">
+        <Card title="Timeline" note="Current and future licensed counts (dates in UTC)">
           {pools.map((pool) => (
             <Timeline key={poolKey(pool)} pool={pool} />
           ))}
         </Card>
       </div>
-      <Card title="Rules of the policy" aside={<a href={linkTo('license')}>Whole policy</a>}>
-        <Restricted needs="viewer" to="see the rules and the use over time">
+      <Card title="Policy rules" aside={<a href={linkTo('policy')}>View the full policy</a>}>
+        <Restricted needs="viewer" to="see the rules and usage over time">
           <FeatureRules features={[feature, ...pools.map((pool) => pool.feature)]} />
         </Restricted>
       </Card>

@@ -32,7 +32,7 @@ const groupColumns: readonly Column<Group>[] = [
     ),
   },
   { title: 'Members', kind: 'number', cell: (group) => numberText(sizeOf(group)) },
-  { title: 'With a seat now', kind: 'number', cell: (group) => numberText(holdersOf(group)) },
+  { title: 'Holding seats', kind: 'number', cell: (group) => numberText(holdersOf(group)) },
   {
     title: 'Rules',
     kind: 'prose',
@@ -46,7 +46,7 @@ const groupColumns: readonly Column<Group>[] = [
 ];
 
 const heldColumn: Column<Member> = {
-  title: 'Holds now',
+  title: 'Checked out',
   kind: 'prose',
   sortBy: ({ holds }) => holds[0],
   cell: ({ holds }) =>
@@ -84,7 +84,7 @@ function AllGroups() {
       title="All groups"
       note={
         <>
-          As <a href={linkTo('license')}>the policy</a> in force defines them
+          As defined in <a href={linkTo('policy')}>the active policy</a>
         </>
       }
       aside={<SearchField label="Filter by group or member" />}
@@ -95,7 +95,7 @@ function AllGroups() {
         query={{ q: searched() }}
         columns={groupColumns}
         keyOf={({ kind, name }) => `${kind} ${name}`}
-        empty={searched() === '' ? 'The policy has no groups.' : 'Nothing was found.'}
+        empty={searched() === '' ? 'The policy has no groups.' : 'No matches.'}
       />
     </Card>
   );
@@ -121,18 +121,18 @@ function GroupCard({ group }: { readonly group: Group }) {
   return (
     <Card
       title={plain(kind === 'group' ? name : `${name} (hosts)`)}
-      note={`${countText(sizeOf(group), 'member')}, ${numberText(holdersOf(group))} with a seat now`}
+      note={`${countText(sizeOf(group), 'member')}, ${numberText(holdersOf(group))} holding seats`}
       aside={
         <div class="row links">
-          {kind === 'group' && <a href={linkTo('holders', { group: name })}>Its holders</a>}
-          {kind === 'group' && <a href={linkTo('usage', { tab: 'payers', payer: name })}>Its costs</a>}
+          {kind === 'group' && <a href={linkTo('holders', { group: name })}>View holders</a>}
+          {kind === 'group' && <a href={linkTo('usage', { tab: 'payers', payer: name })}>View costs</a>}
           <a href={linkTo('groups')}>All groups</a>
         </div>
       }
     >
       <h3>Rules</h3>
       {rules.length === 0 ? (
-        <p class="muted">No rule names this group.</p>
+        <p class="muted">No rules refer to this group.</p>
       ) : (
         <ul>
           {rules.map(({ line, text }) => (

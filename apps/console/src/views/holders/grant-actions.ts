@@ -16,10 +16,10 @@ export function actionsOn(grant: Grant): readonly Action[] {
 
 const revoke = ({ id, feature, count, user, host }: Grant): Action => ({
   buttonText: 'Revoke',
-  hint: 'End this one grant',
+  hint: 'Revoke only this checkout',
   title: `Revoke ${feature} from ${user}`,
   effect: plain(
-    `The product of ${user} on ${host} is told to stop using ${feature}. ${countText(count, 'seat becomes', 'seats become')} free once it has stopped, or soon after its lease expires.`,
+    `The application that ${user} is running on ${host} will be told to stop using ${feature}. ${countText(count, 'seat')} will be freed when it stops, or shortly after its lease expires.`,
   ),
   isHarmful: true,
   input: { label: reasonLabel, initial: 'Revoked by an administrator' },
@@ -29,10 +29,10 @@ const revoke = ({ id, feature, count, user, host }: Grant): Action => ({
 const remove = ({ user, host }: Grant): Action => ({
   buttonText: 'Remove',
   icon: 'remove',
-  hint: 'Remove the holder: end all grants of this user on this host',
+  hint: 'Revoke all checkouts by this user on this host',
   title: `Remove ${user} on ${host}`,
   effect: plain(
-    `Use this for a holder that has crashed or hangs. All grants of ${user} on ${host} end, for every feature. Their seats stay taken until the product stops or its lease has run out, and the list shows how long that can take.`,
+    `Use this if an application has crashed or hung. All checkouts by ${user} on ${host} will be revoked, for every feature. The seats stay in use until the application stops or its lease expires. The list shows the time remaining.`,
   ),
   isHarmful: true,
   input: { label: reasonLabel, initial: 'Removed by an administrator' },
@@ -43,7 +43,7 @@ const giveBack = ({ id, feature, count, user, host }: Grant): Action => ({
   buttonText: 'Return',
   title: `Return ${feature} for ${user}`,
   effect: plain(
-    `${countText(count, 'seat becomes', 'seats become')} free at once. The product on ${host} can't be notified, and may keep working until the borrow expires. Use this for a lost machine.`,
+    `${countText(count, 'seat')} will be freed immediately. The application on ${host} can't be notified and may keep working until the borrow expires. Use this for a lost machine.`,
   ),
   isHarmful: true,
   run: () => send({ verb: 'return', borrow: id }),

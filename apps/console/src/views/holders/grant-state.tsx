@@ -19,7 +19,7 @@ export function GrantState({ grant }: { readonly grant: Grant }) {
     booked !== undefined && `${count} of ${booked} unused`,
     fromBooking && 'from a booking',
     share && 'shared',
-    inGrace && 'in grace',
+    inGrace && 'grace period',
     overdraft && 'overdraft',
   ];
   const note = plain(notes.filter(Boolean).join(', '));

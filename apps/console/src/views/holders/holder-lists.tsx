@@ -10,16 +10,16 @@ import { borrowColumns, denialColumns, grantColumns, queueColumns } from './list
 import { filtersInAddress, ListFilters } from './list-filters.tsx';
 
 const lists = [
-  { name: 'holders', label: 'Holders', empty: 'Nobody holds a seat.' },
-  { name: 'queue', label: 'Queue', empty: 'Nobody waits.' },
-  { name: 'borrows', label: 'Borrows', empty: 'Nothing is borrowed.' },
-  { name: 'denials', label: 'Denials', empty: 'Nobody was denied recently.' },
+  { name: 'holders', label: 'Holders', empty: 'No seats are checked out.' },
+  { name: 'queue', label: 'Queue', empty: 'The queue is empty.' },
+  { name: 'borrows', label: 'Borrows', empty: 'No seats are borrowed.' },
+  { name: 'denials', label: 'Denials', empty: 'No recent denials.' },
 ] as const;
 
-const nobodyIs = {
-  borrowed: 'Nothing is borrowed.',
-  idle: 'No holder is idle. Idleness is known only for products that report activity.',
-  silent: 'No client is silent.',
+const emptyTextByState = {
+  borrowed: 'No seats are borrowed.',
+  idle: 'No idle holders. Idle time is tracked only for applications that report activity.',
+  silent: 'No silent clients.',
 } as const;
 
 /** No event says that a client has fallen silent, so the holders are reloaded in this interval. */
@@ -35,7 +35,7 @@ export function HolderLists({ feature, q }: { readonly feature?: string; readonl
   const list = lists.find(({ name }) => name === route.value.parameters['tab']) ?? lists[0];
   const totals = useTotals(query);
   const isFiltered = query.q !== '' || filters.feature !== '' || filters.group !== '';
-  const empty = isFiltered ? 'Nothing was found.' : list.name === 'holders' && only ? nobodyIs[only] : list.empty;
+  const empty = isFiltered ? 'No matches.' : list.name === 'holders' && only ? emptyTextByState[only] : list.empty;
   return (
     <>
       {!connection.current.me.seesNames && <Restricted needs="viewer" to="see and find users and hosts" />}
@@ -53,12 +53,14 @@ export function HolderLists({ feature, q }: { readonly feature?: string; readonl
           />
           {list.name === 'holders' && totals?.isActivityUnknown && (
             <Callout tone="warning">
-              {isHosted() ? 'It is not known yet' : 'No server in control has said'} which clients are silent or idle.
+              {isHosted()
+                ? 'Silent and idle clients are not known yet.'
+                : 'The leader has not reported which clients are silent or idle.'}
             </Callout>
           )}
           {list.name === 'denials' && (
             <p class="muted">
-              These are the latest denials. Earlier ones are on each user's page, and counted in{' '}
+              These are the latest denials. Older denials are listed on each user's page and counted in{' '}
               <a href={linkTo('usage', { tab: 'denials' })}>the usage report</a>.
             </p>
           )}

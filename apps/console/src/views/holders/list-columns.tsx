@@ -98,15 +98,15 @@ export const queueColumns = (scope: Scope): readonly Column<RowOf<'queue'>>[] =>
   ...requestColumns(scope),
   seats,
   { title: 'Position', sortKey: 'position', width: '6rem', cell: ({ position }) => numberText(position) },
-  timeColumn<RowOf<'queue'>>('Gives up at', 'until', ({ until }) => until),
+  timeColumn<RowOf<'queue'>>('Times out at', 'until', ({ until }) => until),
 ];
 
 export const denialColumns = (scope: Scope): readonly Column<RowOf<'denials'>>[] => [
   ...requestColumns(scope).filter((column) => column !== group),
   timeColumn<RowOf<'denials'>>('When', 'at', ({ at }) => at),
-  { title: 'Times', sortKey: 'times', kind: 'number', width: '4rem', cell: ({ times }) => numberText(times) },
+  { title: 'Count', sortKey: 'times', kind: 'number', width: '4rem', cell: ({ times }) => numberText(times) },
   {
-    title: 'Why',
+    title: 'Reason',
     sortKey: 'code',
     kind: 'prose',
     width: '50%',

@@ -26,8 +26,8 @@ export function NamedUsers({ pool }: { readonly pool: Pool }) {
       title={`Named users of ${plain(poolKey(pool))}`}
       note={
         <>
-          {numberText(named.seats)} of {numberText(count)} seats have a user. {numberText(named.changesLeft)} may go to
-          another user before <Moment at={named.until} />.
+          {numberText(named.seats)} of {numberText(count)} seats are assigned. {numberText(named.changesLeft)} can be
+          reassigned before <Moment at={named.until} />.
         </>
       }
       aside={hasRole('helpdesk') && <ActionButton action={nameUser(pool)} look="plain" />}
@@ -64,7 +64,7 @@ function Owners({ pool }: { readonly pool: Pool }) {
             columns={hasRole('helpdesk') ? [...columns, actions] : columns}
             limit={10}
             keyOf={({ user }) => user}
-            empty="No seat has a user yet."
+            empty="No seats are assigned yet."
           />
           {cut && <small>Only the first {numberText(seats.length)} are listed.</small>}
         </>
@@ -74,10 +74,10 @@ function Owners({ pool }: { readonly pool: Pool }) {
 }
 
 const nameUser = ({ feature, version }: Pool): Action => ({
-  buttonText: 'Name a user',
-  title: `Name a user of ${feature}`,
+  buttonText: 'Assign a seat',
+  title: `Assign a seat of ${feature}`,
   effect:
-    'The user gets a seat that nobody else can take. If it had another user before, this uses one of the changes that the license allows.',
+    'The user will get a seat that no one else can use. If the seat previously belonged to someone else, this counts as one of the reassignments that the license allows.',
   input: { label: 'User' },
   run: (user) => send({ verb: 'name', feature, version, user }),
 });
@@ -86,7 +86,7 @@ const freeSeat = ({ feature, version }: Pool, user: string): Action => ({
   buttonText: 'Free the seat',
   title: `Free the seat of ${user}`,
   effect: plain(
-    `${user} loses the seat of ${feature}, and is told to stop. The next user who is named or checks out gets it, if the license allows another change.`,
+    `${user} will lose their seat of ${feature}, and the application will be told to stop. The seat goes to the next user who is assigned one or checks one out, if the license allows another reassignment.`,
   ),
   isHarmful: true,
   run: () => send({ verb: 'name', feature, version, free: user }),

@@ -19,7 +19,7 @@ export const issueKey: Action = {
   buttonText: 'Issue a key',
   title: 'Issue a key',
   effect:
-    'The key takes seats under this name, which the policy and the reports use. Your browser generates it, and shows it once.',
+    'Checkouts made with the key use this name in the policy and in reports. Your browser generates the key and shows it once.',
   input: { label: 'User name' },
   details: <TermFields />,
   run: (name, form) => issueOne(name, termsIn(form)),
@@ -28,8 +28,10 @@ export const issueKey: Action = {
 export const replaceKey = (owner: KeyOwner): Action => ({
   buttonText: 'Replace',
   title: `Replace the key of ${owner.name}`,
-  hint: 'For a key that is lost or expires',
-  effect: plain(`${owner.name} gets a new key. The present key takes no more seats, but its running seats go on.`),
+  hint: 'Replace a lost or expiring key',
+  effect: plain(
+    `${owner.name} will get a new key. The current key will stop working for new checkouts, but existing checkouts are not affected.`,
+  ),
   details: <TermFields present={owner} />,
   run: (_input, form) => issueOne(owner.name, { ...termsIn(form), isJob: form.has('job'), replace: true }),
 });
@@ -38,14 +40,14 @@ export const issueFromList: Action = {
   buttonText: 'Issue from a list',
   submitText: 'Preview',
   title: 'Issue from a list',
-  effect: 'Each name in the list that has no key gets one. You see these names first.',
+  effect: 'Issues a key to everyone on the list who does not have one yet. You can review the names first.',
   details: (
     <>
       <StaffListFields />
       <TermFields />
       <label class="check">
         <input type="checkbox" name="replace" />
-        Also replace the keys that these names have
+        Also replace existing keys
       </label>
       <Progress />
     </>
@@ -54,14 +56,15 @@ export const issueFromList: Action = {
     const list = await staffListIn(form);
     const terms = { ...termsIn(form), replace: form.has('replace') };
     const keys = await prepare(list.unmarkedNames, terms);
-    const chosenRows = <ChosenRows list={list} title="Marked rows, which are skipped" />;
+    const chosenRows = <ChosenRows list={list} title="Marked rows (skipped)" />;
     if (keys.length === 0) {
       showReceipt({
         title: 'No new keys',
         content: (
           <>
             <p>
-              {staffListText(list)} Each has a key already{list.markedRows.length > 0 && ', or is marked'}.
+              {staffListText(list)} Everyone on it already has a key
+              {list.markedRows.length > 0 && ' or is in a marked row'}.
             </p>
             <Warnings texts={list.warnings} />
             {chosenRows}
@@ -71,11 +74,12 @@ export const issueFromList: Action = {
       return undefined;
     }
     const replaced = keys.filter(({ isReplaced }) => isReplaced).length;
-    const losses = replaced === 0 ? [] : [`${countText(replaced, 'present key')} will take no more seats.`];
+    const losses =
+      replaced === 0 ? [] : [`${countText(replaced, 'existing key')} will stop working for new checkouts.`];
     askToConfirm({
       buttonText: 'Issue and save',
       title: `Issue ${countText(keys.length, 'key')}`,
-      effect: `${staffListText(list)} Your browser saves the new keys as ${fileName}.`,
+      effect: `${staffListText(list)} Your browser will save the new keys as ${fileName}.`,
       isHarmful: replaced > 0,
       details: (
         <>
@@ -97,7 +101,7 @@ function TermFields({ present }: { readonly present?: KeyOwner }) {
       <ValidityField until={present?.until} />
       <label class="check">
         <input type="checkbox" name="job" defaultChecked={present?.isJob} />
-        For a job, which stays when leavers are removed
+        For an automated job (kept when leavers are removed)
       </label>
     </>
   );
@@ -126,21 +130,21 @@ async function issueOne(name: string, terms: KeyTerms): Promise<undefined> {
   const { kept, until, whyStopped } = await issue(await prepare([name], terms), terms);
   const [key] = kept;
   if (key === undefined)
-    throw new LicError('INVALID_ARGUMENT', `${name} has a key already. Use "Replace" in that row for a new one.`);
+    throw new LicError('INVALID_ARGUMENT', `${name} already has a key. To issue a new one, use "Replace".`);
   const doubt = doubtAbout(name, { of: 'user' });
   showReceipt({
-    title: `The key of ${key.name}`,
+    title: `Key for ${key.name}`,
     content: (
       <>
         {whyStopped !== undefined && (
           <Callout tone="warning" isAlert>
-            <Message text={whyStopped} /> The key may have been issued, so keep it and try it. If it is refused, repeat
-            the action.
+            <Message text={whyStopped} /> The key may have been issued, so keep it and try it. If it is rejected, issue
+            the key again.
           </Callout>
         )}
         {doubt !== undefined && <Warnings texts={[`Check the name: ${doubt}`]} />}
         <p>
-          Enter this key in the product, in place of the license key. <Validity until={until} />
+          Enter this key in the application instead of the license key. <Validity until={until} />
         </p>
         <Secret text={key.text} />
       </>
@@ -150,7 +154,7 @@ async function issueOne(name: string, terms: KeyTerms): Promise<undefined> {
 
 async function issueMany(keys: readonly NewKey[], terms: KeyTerms): Promise<string | undefined> {
   const { kept, uncertain, until, whyStopped } = await issue(keys, terms);
-  if (kept.length === 0) return 'Each of these names has got another key meanwhile.';
+  if (kept.length === 0) return 'All of these users were issued another key in the meantime.';
   const save = () => saveFile(fileName, new Blob([keysCsv(kept)], { type: 'text/csv' }));
   showReceipt({
     title: countText(kept.length, 'new key'),
@@ -160,7 +164,7 @@ async function issueMany(keys: readonly NewKey[], terms: KeyTerms): Promise<stri
           <Callout tone="warning" isAlert>
             <Message text={whyStopped} />{' '}
             {uncertain.length > 0 && `The last ${countText(uncertain.length, 'key')} in the file may not be valid. `}
-            Keep the file, and issue from the same list again. If a name is then in both files, use its later key.
+            Keep the file, and issue from the same list again. If a name appears in both files, use the newer key.
           </Callout>
         )}
         <p>
@@ -168,7 +172,7 @@ async function issueMany(keys: readonly NewKey[], terms: KeyTerms): Promise<stri
           <Validity until={until} />
         </p>
         <div class="spread">
-          <b>The keys can be saved only now.</b>
+          <b>You will not be able to download these keys later.</b>
           <button type="button" class="small" onClick={save}>
             Save again
           </button>
@@ -184,7 +188,7 @@ function Validity({ until }: { readonly until: string | undefined }) {
   if (until === undefined) return null;
   return (
     <>
-      The expiry is <Moment at={until} />.
+      Valid until <Moment at={until} />.
     </>
   );
 }

@@ -22,7 +22,7 @@ const kindOf = ({ isJob }: KeyOwner): string => (isJob ? 'Job' : 'Person');
 
 const columns: readonly Column<KeyOwner>[] = [
   { title: 'Name', width: '30%', sortBy: ({ name }) => name, cell: ({ name }) => <User user={name} /> },
-  { title: 'For', width: '6rem', sortBy: kindOf, cell: kindOf },
+  { title: 'Type', width: '6rem', sortBy: kindOf, cell: kindOf },
   { title: 'Expires', width: '14rem', sortBy: ({ until }) => until, cell: (owner) => <Expiry {...owner} /> },
   {
     title: 'Seats in use',
@@ -71,7 +71,7 @@ function Owners({ users }: { readonly users: readonly KeyOwner[] }) {
   const people = users.length - jobs;
   return (
     <Card
-      title="Who has a key"
+      title="Issued keys"
       note={`${countText(people, 'person', 'people')} and ${countText(jobs, 'job')}`}
       aside={
         <div class="row">
@@ -81,7 +81,7 @@ function Owners({ users }: { readonly users: readonly KeyOwner[] }) {
         </div>
       }
     >
-      {users.length > 0 && <SearchField label="Filter the names" />}
+      {users.length > 0 && <SearchField label="Filter by name" />}
       <Table
         label="Personal keys"
         rows={rows}
@@ -92,8 +92,8 @@ function Owners({ users }: { readonly users: readonly KeyOwner[] }) {
         keyOf={({ name }) => name}
         empty={
           users.length > 0
-            ? 'Nothing was found.'
-            : 'Nobody has a personal key yet. With a key for each person, you can shut out one who leaves.'
+            ? 'No matches.'
+            : 'No personal keys have been issued yet. Giving each person their own key lets you revoke access when someone leaves.'
         }
       />
     </Card>

@@ -19,7 +19,7 @@ type Remainder = { readonly user: string; readonly feature: string } & (
   | { readonly kind: 'borrow'; readonly until: string }
 );
 
-const consequences = 'Running programs are told to stop, and queued checkouts are denied.';
+const consequences = 'Running applications will be told to stop, and queued checkouts will be denied.';
 
 const remainderColumns: readonly Column<Remainder>[] = [
   { title: 'User', cell: ({ user }) => <Name text={user} /> },
@@ -30,7 +30,7 @@ const remainderColumns: readonly Column<Remainder>[] = [
 function describeRemainder(remainder: Remainder) {
   switch (remainder.kind) {
     case 'grant':
-      return 'a seat under the license key';
+      return 'a seat checked out with the license key';
     case 'namedSeat':
       return 'a named seat';
     case 'borrow':
@@ -53,7 +53,7 @@ function remaindersOf({ grants = [], borrows, namedSeats }: Removal): Remainder[
 export const removeKey = (name: string): Action => ({
   buttonText: 'Remove',
   title: `Remove the key of ${name}`,
-  effect: plain(`No key that ${name} has had takes a seat again. ${consequences}`),
+  effect: plain(`All keys ever issued to ${name} will stop working. ${consequences}`),
   isHarmful: true,
   run: () => remove([name]),
 });
@@ -62,7 +62,8 @@ export const removeLeavers: Action = {
   buttonText: 'Remove leavers',
   submitText: 'Preview',
   title: 'Remove leavers',
-  effect: 'Choose a list of all who stay. Everybody else loses their key, except for jobs. You see these names first.',
+  effect:
+    'Choose a list of current staff. Anyone who is not on it will lose their key; keys for jobs are kept. You can review the names first.',
   details: (
     <>
       <StaffListFields />
@@ -74,19 +75,21 @@ export const removeLeavers: Action = {
     const { names, people, isMoreThanHalf, respelled } = await withRequests(list.names.length, (ask) =>
       findLeavers(ask, list.names),
     );
-    const spellings = respelled.map(({ name, listed }) => `${name} keeps the key, because the list has "${listed}".`);
+    const spellings = respelled.map(
+      ({ name, listed }) => `${name} keeps their key because the list contains "${listed}".`,
+    );
     const warnings = (
       <>
         <Warnings texts={[...spellings, ...list.warnings]} />
-        <ChosenRows list={list} title="Marked rows, which lose no key" />
+        <ChosenRows list={list} title="Marked rows (keys are kept)" />
       </>
     );
     if (names.length === 0) {
       showReceipt({
-        title: 'Nobody has left',
+        title: 'No leavers found',
         content: (
           <>
-            <p>{staffListText(list)} Nobody who has a key is missing from it.</p>
+            <p>{staffListText(list)} Everyone who has a key is on it.</p>
             {warnings}
           </>
         ),
@@ -96,16 +99,16 @@ export const removeLeavers: Action = {
     askToConfirm({
       buttonText: 'Remove',
       title: `Remove ${countText(names.length, 'key')}`,
-      effect: `${staffListText(list)} It lacks ${numberText(names.length)} of the ${numberText(people)} people who have a key. ${consequences}`,
+      effect: `${staffListText(list)} Missing from the list: ${numberText(names.length)} of the ${countText(people, 'person', 'people')} with a key. ${consequences}`,
       isHarmful: true,
       details: (
         <>
           {warnings}
-          <Names title="Who loses the key" names={names} />
+          <Names title="Who loses their key" names={names} />
           {isMoreThanHalf && (
             <label class="check">
               <input type="checkbox" required />
-              <b>Yes, remove more than half of all people</b>
+              <b>Yes, remove the keys of more than half of all users</b>
             </label>
           )}
           <Progress />
@@ -143,20 +146,20 @@ function report(batches: readonly Removal[], whyStopped?: string): string | unde
       <>
         {whyStopped !== undefined && (
           <Callout tone="critical" isAlert>
-            <Message text={whyStopped} /> Repeat the action to remove the other keys.
+            <Message text={whyStopped} /> Try again to remove the remaining keys.
           </Callout>
         )}
         <Warnings texts={warnings} />
         <p>
-          A seat under the license key goes on until you revoke it. A borrow stays valid until it runs out. A named seat
-          keeps its owner until you free it on its feature's page.
+          A seat checked out with the license key stays in use until you revoke it. A borrow stays valid until it
+          expires. A named seat stays assigned until you free it on the feature's page.
         </p>
         <Table
           label="What remains"
           rows={remainders}
           columns={remainderColumns}
           limit={5}
-          empty="These users keep nothing."
+          empty="These users have no seats left."
         />
       </>
     ),

@@ -4,7 +4,8 @@ import { type Action, ActionButton, send } from '../../parts/confirmation.tsx';
 import { countText } from '../../text/numbers.ts';
 import { type KeyOwner, keyActions } from './key-requests.tsx';
 
-export const licenseKeyWarning = 'The license key still takes seats under any name, also for somebody who has left.';
+export const licenseKeyWarning =
+  'Anyone who knows the license key can still check out seats under any name, including people who have left.';
 
 interface RequirementProps {
   readonly isRequired: boolean;
@@ -18,7 +19,7 @@ export function Requirement({ isRequired, users }: RequirementProps) {
     <div class="requirement">
       <Callout tone={isRequired ? 'good' : 'warning'}>
         <div class="spread">
-          <p>{isRequired ? 'Seats need a personal key. The license key takes none.' : licenseKeyWarning}</p>
+          <p>{isRequired ? 'Checkouts require a personal key. The license key is not accepted.' : licenseKeyWarning}</p>
           {hasRole('admin') && <ActionButton action={isRequired ? allowLicenseKey : requireKeys(validKeys)} />}
         </div>
       </Callout>
@@ -29,12 +30,12 @@ export function Requirement({ isRequired, users }: RequirementProps) {
 function requireKeys(validKeys: number): Action {
   const who =
     validKeys === 0
-      ? 'Nobody has a valid personal key, so nobody can then take a seat.'
-      : `Only the ${countText(validKeys, 'name')} with a valid personal key can then take seats.`;
+      ? 'There are no valid personal keys, so no one will be able to check out a seat.'
+      : `Only the ${countText(validKeys, 'user')} with a valid personal key will be able to check out seats.`;
   return {
     buttonText: 'Require personal keys',
     title: 'Require personal keys',
-    effect: `The license key takes no more seats, but its running seats go on. ${who}`,
+    effect: `The license key will stop working for new checkouts, but existing checkouts are not affected. ${who}`,
     isHarmful: true,
     run: () => change({ isRequired: true }),
   };
@@ -43,7 +44,8 @@ function requireKeys(validKeys: number): Action {
 const allowLicenseKey: Action = {
   buttonText: 'Allow the license key',
   title: 'Allow the license key',
-  effect: 'Whoever knows the license key can take seats again, under any name. That includes people who have left.',
+  effect:
+    'Anyone who knows the license key will be able to check out seats again under any name, including people who have left.',
   isHarmful: true,
   run: () => change({ isRequired: false }),
 };

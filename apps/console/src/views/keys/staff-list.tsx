@@ -15,19 +15,19 @@ export function StaffListFields() {
   return (
     <>
       <label class="field">
-        <span>List of staff: a CSV file, or one name on each line</span>
+        <span>Staff list (CSV, or one name per line)</span>
         <input type="file" name="staff" required />
       </label>
       <label class="field">
-        <span>Column with the user names: its heading or number</span>
+        <span>User name column (heading or number)</span>
         <input type="text" name="column" placeholder="Automatic" maxLength={256} autocomplete="off" />
       </label>
       <label class="field">
-        <span>Only rows with these values: one column on each line</span>
-        <textarea name="only" rows={2} placeholder="Such as Status=Active,On leave" spellcheck={false} />
+        <span>Only rows with these values (one column per line)</span>
+        <textarea name="only" rows={2} placeholder="For example: Status=Active,On leave" spellcheck={false} />
       </label>
       <label class="field">
-        <span>Columns to ignore: one heading on each line</span>
+        <span>Columns to ignore (one heading per line)</span>
         <textarea name="ignore" rows={2} spellcheck={false} />
       </label>
     </>
@@ -38,10 +38,10 @@ export function StaffListFields() {
 export async function staffListIn(form: FormData): Promise<StaffList> {
   const file = form.get('staff');
   if (!(file instanceof File) || file.size > fileBytesMax)
-    throw new LicError('INVALID_ARGUMENT', `Choose a list of staff of at most ${bytesText(fileBytesMax)}.`);
+    throw new LicError('INVALID_ARGUMENT', `Choose a staff list no larger than ${bytesText(fileBytesMax)}.`);
   const [column] = linesIn(form, 'column');
   return readStaffList(new Uint8Array(await file.arrayBuffer()), {
-    subject: `The list of staff ${file.name}`,
+    subject: `The staff list ${file.name}`,
     column,
     only: linesIn(form, 'only'),
     ignore: linesIn(form, 'ignore'),
@@ -74,7 +74,7 @@ export function ChosenRows({ list, title }: { readonly list: StaffList; readonly
 /** Says what was read, so that a wrong column is noticed. */
 export function staffListText({ names, heading }: StaffList): string {
   const place = heading === undefined ? '' : ` in the column "${plain(heading)}"`;
-  return `The list has ${countText(names.length, 'name')}${place}.`;
+  return `The list contains ${countText(names.length, 'name')}${place}.`;
 }
 
 export function Warnings({ texts }: { readonly texts: readonly string[] }) {
@@ -93,5 +93,5 @@ export function Warnings({ texts }: { readonly texts: readonly string[] }) {
 /** The names that an action concerns. */
 export function Names({ title, names }: { readonly title: string; readonly names: readonly string[] }) {
   const column: Column<string> = { title, cell: (name) => <Name text={name} /> };
-  return <Table label={title} rows={names} columns={[column]} limit={5} empty="Nobody." />;
+  return <Table label={title} rows={names} columns={[column]} limit={5} empty="None." />;
 }

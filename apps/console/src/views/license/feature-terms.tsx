@@ -44,7 +44,7 @@ function Entries({ feature }: { readonly feature: string }) {
     <Loaded answer={useLicenseFiles()}>
       {(licenses) => {
         const entries = entriesOf(licenses).filter(({ entry }) => namesIn(entry).includes(feature));
-        if (entries.length === 0) return <p class="muted">No license in force has this feature.</p>;
+        if (entries.length === 0) return <p class="muted">No active license includes this feature.</p>;
         return entries.map(({ id, entry }, index) => (
           <div key={index} class="entry">
             <h3>

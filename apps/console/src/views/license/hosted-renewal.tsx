@@ -8,14 +8,14 @@ export function HostedRenewal() {
     <Card title="Renewal">
       <p>
         {url === undefined ? (
-          'Ask the vendor to renew, or for more seats.'
+          'Contact the vendor to renew or to buy more seats.'
         ) : (
           <>
             Renew or buy more seats at <RenewLink>{url.replace(/^https?:\/\//, '')}</RenewLink>.
           </>
         )}{' '}
-        A purchase counts as soon as somebody needs it, and shows here within ten minutes. The license key stays the
-        same.
+        Purchased seats are available as soon as someone needs them, and appear here within ten minutes. The license key
+        stays the same.
       </p>
     </Card>
   );

@@ -57,7 +57,7 @@ function actionOf(request: ChangeRequest, preview: ChangePreview, task: Task<Dry
     buttonText: title,
     title,
     effect: (
-      <Message text={`This changes the licenses on all servers. ${loss ?? 'No feature has fewer seats on any day.'}`} />
+      <Message text={`This changes the licenses on all servers. ${loss ?? 'No feature loses seats at any time.'}`} />
     ),
     isHarmful: loss !== undefined,
     async run() {

@@ -75,7 +75,7 @@ export function LicenseFiles() {
 async function save(id: string): Promise<void> {
   const { files } = await connection.current.endpoint.get('licenses/files', {});
   const text = files.find((file) => file.id === id)?.text;
-  if (text === undefined) throw new LicError('NOT_FOUND', 'This license is no longer in force.');
+  if (text === undefined) throw new LicError('NOT_FOUND', 'This license is no longer active.');
   saveFile(`${id}.lic`, new Blob([text]));
 }
 

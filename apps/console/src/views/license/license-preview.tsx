@@ -1,11 +1,11 @@
 import type { ChangePreview } from '../../api/admin-results.ts';
 import { Badge, Callout } from '../../parts/blocks.tsx';
+import { Changes } from '../../parts/changes.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { Message, Name, Person } from '../../parts/texts.tsx';
 import { countText, numberText } from '../../text/numbers.ts';
 import { withUploadAdvice } from '../../text/upload-advice.ts';
-import { Changes } from './changes.tsx';
-import { Issues } from './policy-trial.tsx';
+import { Issues } from '../policy/policy-trial.tsx';
 
 type PoolChange = ChangePreview['pools'][number];
 
@@ -24,7 +24,7 @@ const featureColumn: Column<{ readonly feature: string; readonly version: string
 const poolColumns: readonly Column<PoolChange>[] = [
   featureColumn,
   { title: 'Seats now', cell: ({ before }) => numberText(before) },
-  { title: 'Afterwards', cell: ({ after }) => <b>{numberText(after)}</b> },
+  { title: 'After', cell: ({ after }) => <b>{numberText(after)}</b> },
   { title: 'In use', cell: ({ inUse }) => numberText(inUse) },
   { title: 'Effect', cell: effectOf },
 ];
@@ -36,7 +36,7 @@ const timelineColumns: readonly Column<ChangePreview['timelines'][number] & { re
   featureColumn,
   { title: 'Before', kind: 'prose', cell: ({ before }) => <Name text={before} /> },
   {
-    title: 'Afterwards',
+    title: 'After',
     kind: 'prose',
     cell: ({ after }) => (
       <b>
@@ -63,7 +63,7 @@ export function LicensePreview({ preview }: { readonly preview: ChangePreview })
       {lossText(preview) && (
         <Callout tone="critical">
           <b>
-            {preview.lossCount > 0 ? 'With this change there are fewer seats.' : ''} {endingText(preview)}
+            {preview.lossCount > 0 ? 'This change reduces the number of seats.' : ''} {endingText(preview)}
           </b>
           <ul>
             {losses.slice(0, namedLossesMax).map(({ text }) => (
@@ -80,18 +80,18 @@ export function LicensePreview({ preview }: { readonly preview: ChangePreview })
         label="Seats over time"
         rows={rows.toSorted((a, b) => Number(b.isLoss) - Number(a.isLoss))}
         columns={timelineColumns}
-        empty="No seat count changes on any day."
+        empty="No seat counts change at any time."
       />
       <h3>Seats that change today</h3>
       <Table
         label="Changed features"
         rows={pools.toSorted((a, b) => b.over - a.over)}
         columns={poolColumns}
-        empty="No seat count changes today."
+        empty="No seat counts change today."
       />
       {holders.length > 0 && (
         <>
-          <h3>Holders of the features that shrink or end</h3>
+          <h3>Holders of reduced or removed features</h3>
           <Table label="Affected holders" rows={holders} columns={holderColumns} limit={5} empty="" />
         </>
       )}
@@ -101,7 +101,7 @@ export function LicensePreview({ preview }: { readonly preview: ChangePreview })
 
 function LostRules({ lostRules = [], lostRuleCount = 0 }: ChangePreview) {
   if (lostRuleCount === 0) return null;
-  const title = `${countText(lostRuleCount, 'rule of the policy loses its', 'rules of the policy lose their')} effect. Correct the policy after this change.`;
+  const title = `${countText(lostRuleCount, 'policy rule')} will no longer have any effect. Update the policy after this change.`;
   return <Issues tone="warning" title={title} issues={lostRules} />;
 }
 
@@ -113,30 +113,33 @@ export function lossText(preview: ChangePreview): string | undefined {
   } = preview;
   const more =
     lossCount > 1 ? `, and ${countText(lossCount - 1, 'more feature loses', 'more features lose')} seats` : '';
-  return [first && `Afterwards ${first.text}${more}.`, endingText(preview)].filter(Boolean).join(' ') || undefined;
+  return (
+    [first && `After this change, ${first.text}${more}.`, endingText(preview)].filter(Boolean).join(' ') || undefined
+  );
 }
 
 function endingText({ grantsEnding, added, replaced }: ChangePreview): string {
   const cause = added.length + replaced.length > 0 ? 'license' : 'removal';
-  return grantsEnding === 0 ? '' : `This ${cause} ends ${countText(grantsEnding, 'grant')} in use.`;
+  return grantsEnding === 0 ? '' : `This ${cause} will end ${countText(grantsEnding, 'active checkout')}.`;
 }
 
 function effectOf({ after, ends, inUse, drops, over, inGrace, replaces }: PoolChange) {
-  if (ends) return <Badge tone="critical">{inUse > 0 ? 'Its grants end' : 'It ends'}</Badge>;
+  if (ends) return <Badge tone="critical">{inUse > 0 ? 'Checkouts end' : 'Removed'}</Badge>;
   if (drops)
     return (
       <>
-        <Badge tone="critical">Covers less</Badge> <small class="below">Grants of {drops.join(', ')} end</small>
+        <Badge tone="critical">Covers fewer features</Badge>{' '}
+        <small class="below">Checkouts of {drops.join(', ')} end</small>
       </>
     );
   if (after === 0) return <Badge tone="critical">No checkouts until it starts</Badge>;
   if (over > 0)
     return (
       <>
-        <Badge tone="warning">{numberText(over)} too many</Badge>{' '}
-        <small class="below">They stay until they are checked in</small>
+        <Badge tone="warning">{numberText(over)} over the limit</Badge>{' '}
+        <small class="below">Holders keep their seats until they check in</small>
       </>
     );
   if (inGrace) return <Badge tone="warning">Grace period only</Badge>;
-  return <span class="muted">{replaces ? `Takes over from ${replaces.join(', ')}` : 'No holder is affected'}</span>;
+  return <span class="muted">{replaces ? `Replaces ${replaces.join(', ')}` : 'No holders affected'}</span>;
 }

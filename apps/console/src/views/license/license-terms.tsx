@@ -49,7 +49,7 @@ export function LicenseTerms() {
             columns={columns}
             filter={find}
             limit={12}
-            empty="No feature matches."
+            empty="No matching features."
           />
           {licenses.map((license) => (
             <details key={license.id} class="license-details">

@@ -1,6 +1,7 @@
 import type { StatusEvent } from '@lic/http-api';
 import { type Pool, poolKey, poolOrders } from '../../api/pools.ts';
 import { isHosted } from '../../page/connection.ts';
+import { linkTo } from '../../page/route.ts';
 import { useSorted } from '../../page/use-sorted.ts';
 import { Card } from '../../parts/blocks.tsx';
 import { isHelpdesk, Restricted } from '../../parts/permissions.tsx';
@@ -11,11 +12,10 @@ import { HostedRenewal } from './hosted-renewal.tsx';
 import { LicenseFiles } from './license-files.tsx';
 import { LicenseTerms } from './license-terms.tsx';
 import { NewLicense } from './new-license.tsx';
-import { Policy } from './policy.tsx';
 
 const columns: readonly Column<Pool>[] = [
   featureColumn,
-  { title: 'Licensed (days in UTC)', kind: 'prose', cell: (pool) => <Name text={timelineText(pool)} /> },
+  { title: 'Licensed (dates in UTC)', kind: 'prose', cell: (pool) => <Name text={timelineText(pool)} /> },
   timeLeftColumn,
 ];
 
@@ -23,7 +23,7 @@ export function LicenseView({ status: { pools } }: { readonly status: StatusEven
   const byEnd = useSorted(pools, poolOrders.end);
   return (
     <>
-      <Card title="License in force">
+      <Card title="Active licenses" aside={!isHelpdesk() && <a href={linkTo('policy')}>View policy</a>}>
         <LicenseFiles />
       </Card>
       <Card title="Features over time">
@@ -33,12 +33,11 @@ export function LicenseView({ status: { pools } }: { readonly status: StatusEven
           columns={columns}
           keyOf={poolKey}
           limit={8}
-          empty="No license is in force yet."
+          empty="No active licenses yet."
         />
       </Card>
       {isHosted() && <HostedRenewal />}
       {!isHelpdesk() && !isHosted() && <FileCards />}
-      {!isHelpdesk() && <PolicyCard />}
     </>
   );
 }
@@ -46,26 +45,16 @@ export function LicenseView({ status: { pools } }: { readonly status: StatusEven
 function FileCards() {
   return (
     <>
-      <Card title="Terms" note="As the license files state them">
+      <Card title="Terms" note="As stated in the license files">
         <Restricted needs="viewer" to="see the terms">
           <LicenseTerms />
         </Restricted>
       </Card>
-      <Card title="New license" note="A preview comes before any change">
+      <Card title="Add a license" note="You can preview the change before applying it">
         <Restricted needs="admin" to="preview and load a license">
           <NewLicense />
         </Restricted>
       </Card>
     </>
-  );
-}
-
-function PolicyCard() {
-  return (
-    <Card title="Policy" note="Who may have seats, and how many">
-      <Restricted needs="viewer" to="see the policy">
-        <Policy />
-      </Restricted>
-    </Card>
   );
 }

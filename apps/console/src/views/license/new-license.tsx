@@ -25,10 +25,10 @@ export function NewLicense() {
   return (
     <>
       <div ref={zone} class={isDraggingFiles.value ? 'drop ready' : 'drop'}>
-        <b>{task.isRunning ? 'The servers check the license…' : 'Drop license files on this page'}</b>
-        <small>They are added to the licenses in force. Superseded and expired licenses are removed.</small>
+        <b>{task.isRunning ? 'Checking the license…' : 'Drop license files on this page'}</b>
+        <small>They are added to the active licenses. Superseded and expired licenses are removed.</small>
         <small>
-          With a license key you need no file: <code>lic license pull</code> on a server fetches it.
+          If you have a license key, run <code>lic license pull</code> on a server to download the license instead.
         </small>
         <UploadButton text="Choose files" />
       </div>
@@ -40,11 +40,11 @@ export function NewLicense() {
 async function tryFiles(files: readonly File[]): Promise<DryRun> {
   const { reloadBytesMax } = protocolLimits;
   const bytes = sumOf(files, ({ size }) => size);
-  if (bytes === 0) throw new LicError('LICENSE_REFUSED', 'This file is empty, so it is not a license.');
+  if (bytes === 0) throw new LicError('LICENSE_REFUSED', 'This file is empty.');
   if (bytes > reloadBytesMax)
     throw new LicError(
       'LICENSE_REFUSED',
-      `This file is too large for a license: it has ${bytesText(bytes)}. Licenses have up to ${bytesText(reloadBytesMax)} together.`,
+      `This file is too large (${bytesText(bytes)}). License files can total at most ${bytesText(reloadBytesMax)}.`,
     );
   const license = (await Promise.all(files.map(textOf))).join('\n');
   return dryRun({ verb: 'licenseAdd', license });

@@ -8,13 +8,13 @@ const unplanned: ReadonlySet<string> = new Set(['failover', 'election', 'alarm']
 const columns: readonly Column<ControlChange>[] = [
   { title: 'When', cell: ({ since }) => <Moment at={since} /> },
   {
-    title: 'Kind',
+    title: 'Type',
     cell: ({ reason }) => (unplanned.has(reason) ? <Badge tone="warning">Failover</Badge> : <Badge>Planned</Badge>),
   },
   {
     title: 'What happened',
     kind: 'prose',
-    cell: (change) => <Name text={`${change.server} took control, because ${controlReasonText(change)}.`} />,
+    cell: (change) => <Name text={`${change.server} took control because ${controlReasonText(change)}.`} />,
   },
 ];
 
@@ -26,7 +26,7 @@ export function ControlChanges({ changes }: { readonly changes: readonly Control
         rows={changes}
         columns={columns}
         limit={5}
-        empty="None since the servers were started."
+        empty="None since the servers started."
       />
     </Card>
   );

@@ -1,7 +1,7 @@
 import type { Notice } from '@lic/protocol';
 import type { Health, Verdict } from './verdict.ts';
 
-const renew = 'Renew the license. The renewal arrives here by itself within ten minutes.';
+const renew = 'Renew the license. The renewal is applied automatically within ten minutes.';
 
 /** The notices that a hosted customer can act on, with advice that it can follow. The others are the vendor's business. */
 const adviceByCode: Readonly<Record<string, string>> = {
@@ -9,8 +9,8 @@ const adviceByCode: Readonly<Record<string, string>> = {
   FEATURE_ENDING: renew,
   FEATURE_IN_GRACE: renew,
   FEATURE_ENDED: renew,
-  FEATURE_GAP: 'Ask the vendor for seats for the days between.',
-  WRONG_SECRETS: 'Correct the secret that is used there.',
+  FEATURE_GAP: 'Ask the vendor for seats to cover the gap.',
+  WRONG_SECRETS: 'Update the secret on the machine that is sending it.',
 };
 
 /** Only hosted servers have these notices, so their own advice fits. */
@@ -41,17 +41,21 @@ export function hostedVerdictOn({ quorum, open, noticeDetails }: Health, isCurre
     return {
       tone: 'critical',
       title: 'No connection',
-      text: "If this lasts, check this machine's connection to the internet, and then tell the vendor.",
+      text: 'If this persists, check your internet connection, then contact the vendor.',
     };
   if (hasLapsed(noticeDetails))
-    return { tone: 'critical', title: 'Lapsed', text: 'You can still read and export the usage reports.' };
+    return { tone: 'critical', title: 'Expired', text: 'You can still read and export the usage reports.' };
   if (!quorum)
     return {
       tone: 'critical',
       title: 'Interrupted',
-      text: 'Nothing new is granted. Held seats last until their leases expire.',
+      text: 'New checkouts are not possible. Existing checkouts stay valid until their leases expire.',
     };
   if (!open)
-    return { tone: 'warning', title: 'Not open yet', text: 'Checkouts open once all earlier seats have expired.' };
-  return { tone: 'good', title: 'In service', text: 'The vendor hosts these seats for you.' };
+    return {
+      tone: 'warning',
+      title: 'Not open yet',
+      text: 'New checkouts will be accepted once all previously granted seats have expired.',
+    };
+  return { tone: 'good', title: 'Healthy', text: 'The vendor hosts these seats for you.' };
 }

@@ -54,12 +54,12 @@ function Acknowledged({ at, by, note }: NonNullable<Notice['acknowledged']>) {
 
 function linkFor({ code, feature, server }: Notice) {
   if (code === 'POOL_FULL' || code === 'MANY_DENIALS' || code === 'LICENSE_EXCEEDED')
-    return <a href={linkTo('holders', { feature })}>See the holders</a>;
-  if (code === 'POLICY_STALE') return <a href={linkTo('license')}>See the policy</a>;
+    return <a href={linkTo('holders', { feature })}>View holders</a>;
+  if (code === 'POLICY_STALE') return <a href={linkTo('policy')}>View policy</a>;
   if (code === 'SEATS_LAPSED') return <RenewLink>Renew</RenewLink>;
   if (isLicenseNotice({ code }) && renewUrl() !== undefined) return <RenewLink>Renew</RenewLink>;
-  if (isLicenseNotice({ code })) return <a href={linkTo('license')}>See the license</a>;
-  return server !== undefined && <a href={linkTo('servers')}>See the servers</a>;
+  if (isLicenseNotice({ code })) return <a href={linkTo('license')}>View licenses</a>;
+  return server !== undefined && <a href={linkTo('servers')}>View servers</a>;
 }
 
 const acknowledge = (notice: Notice): Action => ({
@@ -67,8 +67,9 @@ const acknowledge = (notice: Notice): Action => ({
   title: `Acknowledge ${notice.code}`,
   effect: (
     <>
-      <Message text={noticeText(notice)} /> For everybody, this notice no longer colours the console
-      {!isHosted() && ' or causes an alert'}, until it changes or gets worse. The audit records who acknowledged it.
+      <Message text={noticeText(notice)} /> Once acknowledged, this notice no longer affects the status that anyone sees
+      in the console{!isHosted() && ' or triggers alerts'}, unless it changes or gets worse. The audit trail records who
+      acknowledged it.
     </>
   ),
   input: { label: 'Note (optional)', isOptional: true },
@@ -78,6 +79,6 @@ const acknowledge = (notice: Notice): Action => ({
 const withdraw = ({ id, code }: Notice): Action => ({
   buttonText: 'Undo',
   title: `Undo the acknowledgement of ${code}`,
-  effect: `For everybody, this notice colours the console${isHosted() ? '' : ' and causes alerts'} again.`,
+  effect: `This notice will again affect the status that everyone sees in the console${isHosted() ? '' : ' and trigger alerts'}.`,
   run: () => send({ verb: 'acknowledge', notice: id, undo: true }),
 });

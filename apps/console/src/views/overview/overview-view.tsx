@@ -57,7 +57,7 @@ export function OverviewView({ status }: { readonly status: StatusEvent }) {
         <>
           <Card
             title="Most in demand"
-            note={`${numberText(used)} of ${countText(pools.length, 'feature')} in use, ${waiting === 0 ? 'nobody' : countText(waiting, 'checkout')} waiting`}
+            note={`${numberText(used)} of ${countText(pools.length, 'feature')} in use, ${waiting === 0 ? 'no checkouts' : countText(waiting, 'checkout')} queued`}
             aside={<a href={linkTo('seats')}>All features</a>}
           >
             <PoolTable pools={busiest} />

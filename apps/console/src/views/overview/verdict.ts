@@ -13,8 +13,7 @@ export type Health = Pick<StatusEvent, 'quorum' | 'degraded' | 'open' | 'servers
 
 const isPressing = ({ severity, acknowledged }: Notice): boolean => severity !== 'info' && acknowledged === undefined;
 const isCritical = ({ severity }: Notice): boolean => severity === 'critical';
-const needText = ({ length }: readonly Notice[]) =>
-  `${countText(length, 'notice needs', 'notices need')} an administrator.`;
+const needText = ({ length }: readonly Notice[]) => `${countText(length, 'notice needs', 'notices need')} attention.`;
 
 /** The health of the service. Notices about the license never hide it, and neither does an acknowledgement. */
 export function verdictOn(health: Health, isCurrent: boolean): Verdict {
@@ -23,7 +22,7 @@ export function verdictOn(health: Health, isCurrent: boolean): Verdict {
     return {
       tone: 'critical',
       title: 'No connection',
-      text: 'Check that the servers run, and that this machine can reach them.',
+      text: 'Check that the servers are running and that this machine can reach them.',
     };
   const forming = describeForming(health);
   if (forming !== undefined)
@@ -36,20 +35,24 @@ export function verdictOn(health: Health, isCurrent: boolean): Verdict {
     return {
       tone: 'critical',
       title: 'No quorum',
-      text: 'Nothing new is granted. Held seats last until their leases expire.',
+      text: 'New checkouts are not possible. Existing checkouts stay valid until their leases expire.',
     };
   const pressing = noticeDetails.filter((one) => isPressing(one) && !isLicenseNotice(one));
   const text = needText(pressing);
   if (pressing.some(isCritical))
     return { tone: 'critical', title: degraded ? 'Degraded, action needed' : 'Action needed', text };
   if (!open)
-    return { tone: 'warning', title: 'Not open yet', text: 'Checkouts open once all earlier seats have expired.' };
+    return {
+      tone: 'warning',
+      title: 'Not open yet',
+      text: 'New checkouts will be accepted once all previously granted seats have expired.',
+    };
   if (degraded)
-    return { tone: 'warning', title: 'Degraded', text: 'Seats are granted, but that stops if another server fails.' };
+    return { tone: 'warning', title: 'Degraded', text: 'Checkouts still work, but will stop if another server fails.' };
   if (pressing.length > 0)
     return { tone: 'warning', title: 'Needs attention', text: `All servers are in service. ${text}` };
-  const title = noticeDetails.some(isPressing) ? 'Service is healthy' : 'All is well';
-  return { tone: 'good', title, text: 'All servers are in service, and none needs an administrator.' };
+  const title = noticeDetails.some(isPressing) ? 'Service is healthy' : 'Healthy';
+  return { tone: 'good', title, text: 'All servers are in service.' };
 }
 
 /** The state of the license. Undefined if there is no notice about it. */
@@ -60,5 +63,5 @@ export function licenseVerdictOn({ noticeDetails = [] }: Pick<Health, 'noticeDet
   const text = needText(pressing);
   if (pressing.some(isCritical)) return { tone: 'critical', title: 'License needs action', text };
   if (pressing.length > 0) return { tone: 'warning', title: 'License needs attention', text };
-  return { tone: 'info', title: 'License notices', text: 'These notices are acknowledged, or need no action.' };
+  return { tone: 'info', title: 'License notices', text: 'These notices have been acknowledged or need no action.' };
 }

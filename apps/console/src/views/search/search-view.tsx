@@ -23,7 +23,7 @@ const userColumns: readonly Column<RowOf<'users'>>[] = [
   },
   { title: 'Hosts', width: '45%', cell: ({ hosts }) => hosts.length > 0 && <Host host={hosts.join(', ')} /> },
   {
-    title: 'Seats now',
+    title: 'Seats in use',
     sortKey: 'seats',
     kind: 'number',
     width: '6rem',
@@ -63,7 +63,7 @@ export function SearchView({ status: { pools } }: { readonly status: StatusEvent
             keyOf={({ user }) => user}
             limit={6}
             isTerse
-            empty="No user was found."
+            empty="No matching users."
           />
         </Card>
       )}

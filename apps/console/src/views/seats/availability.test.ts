@@ -10,7 +10,7 @@ it.each<[Partial<Pool>, string, string]>([
   [{ expiresAt: '2027-03-11' }, '3 free', '12 h'],
   [{ expiresAt: '2027-03-10T12:00Z' }, 'Expired', 'Expired'],
   [{ expiresAt: '2027-03-10', inGrace: true, graceUntil: '2027-03-15' }, '3 free', '4 days of grace'],
-  [{ startsAt: '2027-04-01', free: 0 }, 'Not started', 'Begins in 21 days'],
+  [{ startsAt: '2027-04-01', free: 0 }, 'Not started', 'Starts in 21 days'],
   [{ timeline: [{ count: 5, until: '2027-03-18' }, { count: 3 }] }, '3 free', '7 days, then 3 seats'],
   [{ timeline: [{ count: 5, until: '2027-03-18' }, { count: 9 }] }, '3 free', 'Permanent'],
   [

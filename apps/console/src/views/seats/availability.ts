@@ -43,7 +43,7 @@ export function timeLeftOf(pool: Pool, timeMs: number): Rating {
   const [now, ...later] = stepsOfPool(pool, timeMs);
   if (now === undefined || now.count === 0) {
     if (later[0] === undefined) return { tone: 'critical', text: 'Expired' };
-    return { tone: 'warning', text: `Begins in ${elapsedText(later[0].fromMs - timeMs)}` };
+    return { tone: 'warning', text: `Starts in ${elapsedText(later[0].fromMs - timeMs)}` };
   }
   const seats = paidCount(now);
   if (seats === 0) {

@@ -36,8 +36,8 @@ export function PoolTable({ pools, filter, limit }: PoolTableProps) {
   };
   const columns: readonly Column<Pool>[] = [
     featureColumn,
-    { title: 'Now', kind: 'state', cell: availability },
-    { title: 'In use', hint: 'Sorts the busiest first', sortBy: (pool) => -demandOf(pool), cell: inUse },
+    { title: 'Availability', kind: 'state', cell: availability },
+    { title: 'In use', hint: 'Sort by demand', sortBy: (pool) => -demandOf(pool), cell: inUse },
     ...(pools.some(({ booked }) => booked !== undefined) ? [bookedColumn] : []),
     {
       title: 'Reserved',
@@ -65,14 +65,14 @@ export function PoolTable({ pools, filter, limit }: PoolTableProps) {
       filter={filter}
       limit={limit}
       onShown={setShown}
-      empty="No feature was found."
+      empty="No matching features."
     />
   );
 }
 
 const bookedColumn: Column<Pool> = {
   title: 'Booked',
-  hint: 'Seats in use that are booked for jobs, and that no checkout uses now',
+  hint: 'Seats that are booked for jobs but not currently checked out. They count as in use.',
   kind: 'number',
   sortBy: ({ booked = 0 }) => booked,
   cell: ({ booked = 0 }) => countCell(booked),

@@ -19,7 +19,7 @@ export function SeatsView({ status: { pools } }: { readonly status: StatusEvent 
   return (
     <Card
       title={countText(pools.length, 'feature')}
-      note="Choose one to see who has it"
+      note="Select a feature to see who is using it"
       aside={<Choice label="Order" options={orders} chosen={order} onChoose={(order) => setParameters({ order })} />}
     >
       <PoolTable key={order} pools={sorted} />

@@ -6,20 +6,21 @@ import { withoutScheme } from '@lic/runtime/internal/addresses';
 import { connection } from '../../page/connection.ts';
 import { Badge, Card, type Parent, type Tone } from '../../parts/blocks.tsx';
 import { Moment } from '../../parts/texts.tsx';
+import { LastContact } from './outage.tsx';
 import { mayBeWitness } from './witness.ts';
 
 export type Server = StatusEvent['servers'][number];
 
 const states: Record<Server['state'], { readonly label: string; readonly tone?: Tone; readonly description: string }> =
   {
-    'in-control': { label: 'In control', tone: 'info', description: 'Grants the seats.' },
-    standby: { label: 'Stand-by', description: 'Keeps a copy, and is ready to take over.' },
-    candidate: { label: 'Candidate', tone: 'warning', description: 'Asks the others for their votes.' },
-    forming: { label: 'Forming', tone: 'warning', description: 'Waits for the others, to form the triad.' },
-    learner: { label: 'Joining', tone: 'warning', description: 'Receives the log, and has no vote yet.' },
-    isolated: { label: 'Isolated', tone: 'critical', description: 'Runs, but reaches no quorum.' },
-    fenced: { label: 'Fenced', tone: 'critical', description: 'Runs, but takes no part.' },
-    unreachable: { label: 'Unreachable', tone: 'critical', description: 'Does not answer the other servers.' },
+    'in-control': { label: 'In control', tone: 'info', description: 'The leader. Handles all checkouts.' },
+    standby: { label: 'Standby', description: 'Replicating and ready to take over.' },
+    candidate: { label: 'Candidate', tone: 'warning', description: 'Requesting votes to become the leader.' },
+    forming: { label: 'Forming', tone: 'warning', description: 'Waiting for the other servers to form the triad.' },
+    learner: { label: 'Joining', tone: 'warning', description: 'Catching up on the log. Not yet a voting member.' },
+    isolated: { label: 'Isolated', tone: 'critical', description: 'Running, but cannot reach a quorum.' },
+    fenced: { label: 'Fenced', tone: 'critical', description: 'Running, but not participating in the triad.' },
+    unreachable: { label: 'Unreachable', tone: 'critical', description: 'Not responding to the other servers.' },
   };
 
 /** While a new triad waits for its servers, neither a waiting nor a missing one is an alarm. */
@@ -27,7 +28,7 @@ function lookOf(state: Server['state']): (typeof states)[Server['state']] {
   const status = connection.status.value;
   if (status === undefined || describeForming(status) === undefined) return states[state];
   return state === 'unreachable'
-    ? { label: 'Expected', description: 'Has not answered yet.' }
+    ? { label: 'Expected', description: 'Has not responded yet.' }
     : { ...states[state], tone: 'info' };
 }
 
@@ -71,13 +72,23 @@ export function RoleDescription({
   readonly status: StatusEvent;
 }) {
   if (connection.outage.value !== undefined)
-    return <p class="muted">Last known: {states[server.state].label.toLowerCase()}.</p>;
+    return <p class="muted">Last known state: {states[server.state].label.toLowerCase()}.</p>;
   if (server.rank === inControl && control !== undefined)
     return (
-      <p title={plain(`It took control because ${controlReasonText(control)}.`)}>
+      <p title={plain(`Took control because ${controlReasonText(control)}.`)}>
         Serving seats since <Moment at={control.since} length="local" />
       </p>
     );
+  if (server.lastContact !== undefined)
+    return (
+      <p class="muted">
+        Last contact: <LastContact server={server} />
+      </p>
+    );
   const isPassive = server.drained && server.state === 'standby';
-  return <p class="muted">{isPassive ? 'Votes, but does not take control.' : lookOf(server.state).description}</p>;
+  return (
+    <p class="muted">
+      {isPassive ? 'Votes in elections, but will not become the leader.' : lookOf(server.state).description}
+    </p>
+  );
 }

@@ -1,11 +1,12 @@
 import type { StatusEvent } from '@lic/http-api';
 import { describeForming } from '@lic/protocol/api';
-import { Fragment } from 'preact';
+import { type ComponentChildren, Fragment } from 'preact';
 import { connection, hasRole } from '../../page/connection.ts';
 import { Callout } from '../../parts/blocks.tsx';
 import { type Action, ActionButton, send } from '../../parts/confirmation.tsx';
 import { Message } from '../../parts/texts.tsx';
 import { bytesText, numberText } from '../../text/numbers.ts';
+import { LastContact, OutageCause } from './outage.tsx';
 import { type Server, ServerCard } from './server-card.tsx';
 import { UserSetting } from './user-setting.tsx';
 
@@ -18,6 +19,11 @@ export function ServersView({ status }: { readonly status: StatusEvent }) {
         {servers.map((server) => (
           <ServerCard key={server.name} server={server}>
             <Facts server={server} />
+            {!isForming && server.state === 'unreachable' && (
+              <Callout tone="critical">
+                <OutageCause server={server} status={status} />
+              </Callout>
+            )}
             {!isForming && server.trouble && (
               <Callout tone="warning">
                 <Message text={server.trouble} />
@@ -37,10 +43,11 @@ export function ServersView({ status }: { readonly status: StatusEvent }) {
   );
 }
 
-function Facts({ server }: { readonly server: Server }) {
+function factsOf(server: Server): Readonly<Record<string, ComponentChildren>> {
+  if (server.state === 'unreachable') return { 'Last contact': <LastContact server={server} /> };
   const known = <Value,>(value: Value | undefined, text: (value: Value) => string) =>
     value === undefined ? '–' : text(value);
-  const facts = {
+  return {
     Version: known(server.version, String),
     Clients: known(server.clients, numberText),
     'Log position': known(server.lastApplied, numberText),
@@ -49,11 +56,14 @@ function Facts({ server }: { readonly server: Server }) {
       server.name === connection.current.me.server
         ? 'reference'
         : known(server.clockOffsetMs, (ms) => `${ms > 0 ? '+' : ''}${numberText(ms)} ms`),
-    'Process id': known(server.pid, String),
+    'Process ID': known(server.pid, String),
   };
+}
+
+function Facts({ server }: { readonly server: Server }) {
   return (
     <dl class="facts">
-      {Object.entries(facts).map(([label, value]) => (
+      {Object.entries(factsOf(server)).map(([label, value]) => (
         <Fragment key={label}>
           <dt>{label}</dt>
           <dd>{value}</dd>
@@ -72,20 +82,20 @@ function Facts({ server }: { readonly server: Server }) {
 const drain = ({ name, state }: Server): Action => ({
   buttonText: 'Drain',
   title: `Drain ${name}`,
-  effect: `${state === 'in-control' ? 'Control moves to another server, and clients keep their seats. ' : ''}${name} keeps voting, but does not take control until it is undrained.`,
+  effect: `${state === 'in-control' ? 'Another server will take over, and clients will keep their seats. ' : ''}${name} will still vote, but will not become the leader until it is undrained.`,
   run: () => send({ verb: 'drain', server: name }),
 });
 
 const undrain = ({ name }: Server): Action => ({
   buttonText: 'Undrain',
   title: `Undrain ${name}`,
-  effect: `${name} may take control again.`,
+  effect: `${name} will be able to become the leader again.`,
   run: () => send({ verb: 'undrain', server: name }),
 });
 
 const transferTo = ({ name }: Server): Action => ({
   buttonText: 'Transfer control',
   title: `Transfer control to ${name}`,
-  effect: `Clients move to ${name}, and keep their seats. Failback is suspended until the next unplanned change of control.`,
+  effect: `Clients will switch to ${name} and keep their seats. Failback is suspended until the next unplanned leader change.`,
   run: () => send({ verb: 'transfer', to: name }),
 });

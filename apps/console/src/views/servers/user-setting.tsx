@@ -18,15 +18,15 @@ export function UserSetting({ servers, noticeDetails = [] }: UserSettingProps) {
   if (vendor === undefined) return null;
   if (noticeDetails.some(({ code }) => code === 'ADDRESS_OUTDATED'))
     return (
-      <Card title="Setting for users">
-        <p>It is not shown while a configuration has the address of a replaced machine.</p>
+      <Card title="Client configuration">
+        <p>Not shown while a server's configuration still contains the address of a replaced machine.</p>
       </Card>
     );
   const setting = `${serversVariable(vendor)}=${servers.flatMap(({ addresses }) => addresses.slice(0, 1)).join()}`;
   return (
     <Card
-      title="Setting for users"
-      note="Set this environment variable on each machine that runs the product."
+      title="Client configuration"
+      note="Set this environment variable on each machine that runs the application."
       aside={<CopyButton text={setting} shownIn={code} />}
     >
       <code ref={code} class="setting">

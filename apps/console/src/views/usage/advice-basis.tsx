@@ -5,7 +5,7 @@ import { Choice } from '../../parts/choice.tsx';
 import { countText } from '../../text/numbers.ts';
 import type { Period } from './period.ts';
 
-const targets = ['90', '95', '99', '99.9', '100'].map((percent) => [percent, `${percent} %`] as const);
+const targets = ['90', '95', '99', '99.9', '100'].map((percent) => [percent, `${percent}%`] as const);
 
 /** Says how many days the advice rests on, and chooses its target. */
 export function AdviceBasis({
@@ -21,9 +21,9 @@ export function AdviceBasis({
   return (
     <div class="spread advice-basis">
       <p>
-        The advice rests on <b>{days === 0 ? 'less than a day' : countText(days, 'day')} of records</b>
-        {days < chosenDays - 1 && `, not on all ${countText(chosenDays, 'day')} of the period`}. It aims to serve{' '}
-        <b>{target} % of requests</b> at once.
+        The advice is based on <b>{days === 0 ? 'less than a day' : countText(days, 'day')} of records</b>
+        {days < chosenDays - 1 && ` out of the ${countText(chosenDays, 'day')} selected`}. The target is to serve{' '}
+        <b>{target}% of requests</b> immediately.
       </p>
       <Choice
         label="Target"

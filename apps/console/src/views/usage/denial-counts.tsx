@@ -20,7 +20,7 @@ const columns: readonly Column<Usage['denials'][number]>[] = [
   },
   { title: 'Cause', kind: 'state', sortBy: ({ cause }) => cause, cell: ({ cause }) => cause && causes[cause] },
   {
-    title: 'Why',
+    title: 'Reason',
     kind: 'prose',
     sortBy: ({ code }) => denialTitle(code),
     cell: ({ code }) => (
@@ -32,7 +32,7 @@ const columns: readonly Column<Usage['denials'][number]>[] = [
       </>
     ),
   },
-  { title: 'Times', kind: 'number', sortBy: ({ times }) => times, cell: ({ times }) => numberText(times) },
+  { title: 'Count', kind: 'number', sortBy: ({ times }) => times, cell: ({ times }) => numberText(times) },
   { title: 'People', kind: 'number', sortBy: ({ users }) => users, cell: ({ users }) => numberText(users) },
 ];
 
@@ -44,7 +44,7 @@ export function DenialCounts({ denials }: Pick<Usage, 'denials'>) {
       rows={denials}
       columns={columns}
       keyOf={({ feature, code }) => `${feature} ${code}`}
-      empty="Nobody was denied in this period."
+      empty="No denials in this period."
     />
   );
 }

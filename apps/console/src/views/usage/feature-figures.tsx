@@ -28,7 +28,7 @@ export function FeatureFigures({ row }: { readonly row: FeatureUse }) {
           label={units.per && units.per !== 'once' ? `Most in one ${units.per}` : 'Used so far'}
           value={ofText(peak, licensed)}
         />
-        <Figure label="Used up for" value={durationText(fullMs)} />
+        <Figure label="Time exhausted" value={durationText(fullMs)} />
         {short}
       </dl>
     );
@@ -36,13 +36,13 @@ export function FeatureFigures({ row }: { readonly row: FeatureUse }) {
     return (
       <dl class="figures">
         <Figure label="Owners" value={ofText(named.owners, licensed)}>
-          seats have an owner
+          seats are assigned{' '}
         </Figure>
         <Figure label="Idle owners" value={numberText(named.idle)}>
           did not use their seat
         </Figure>
         <Figure label="Peak" value={numberText(peak)}>
-          in use at one time
+          in use simultaneously{' '}
         </Figure>
         {short}
       </dl>
@@ -51,10 +51,7 @@ export function FeatureFigures({ row }: { readonly row: FeatureUse }) {
     return (
       <dl class="figures">
         {peakFigure}
-        <Figure
-          label={plain(`Share of ${pool.feature}`)}
-          value={`${numberText((100 * seatMs) / (pool.seatMs || 1))} %`}
-        >
+        <Figure label={plain(`Share of ${pool.feature}`)} value={`${numberText((100 * seatMs) / (pool.seatMs || 1))}%`}>
           {hoursText(seatMs)} of {hoursText(pool.seatMs)} {unitOf(pool)} hours
         </Figure>
         <Figure label={plain(`Peak of ${pool.feature}`)} value={ofText(pool.peak, pool.licensed)}>
@@ -67,10 +64,10 @@ export function FeatureFigures({ row }: { readonly row: FeatureUse }) {
     <dl class="figures">
       {peakFigure}
       <Figure label="95th percentile" value={countText(level95, unitOf(row))}>
-        or fewer were in use for 95 % of the busy time. The 99th percentile is {numberText(level99)}.
+        or fewer were in use for 95% of the busy time. The 99th percentile is {numberText(level99)}.
       </Figure>
-      <Figure label="Full for" value={durationText(fullMs)}>
-        In all, {peopleText(users)} used {hoursText(seatMs)} {unitOf(row)} hours
+      <Figure label="Time at capacity" value={durationText(fullMs)}>
+        {peopleText(users)} used a total of {hoursText(seatMs)} {unitOf(row)} hours
       </Figure>
       {short}
     </dl>
@@ -79,12 +76,12 @@ export function FeatureFigures({ row }: { readonly row: FeatureUse }) {
 
 function Shortage({ row: { named, peopleShort, waited, denied } }: { readonly row: FeatureUse }) {
   const facts = [
-    waited.times > 0 && `${countText(waited.times, 'wait')} of ${durationText(waited.ms)} in all`,
+    waited.times > 0 && `${countText(waited.times, 'wait')} (${durationText(waited.ms)} in total)`,
     denied.capacity.times > 0 && countText(denied.capacity.times, 'denial'),
     denied.policy.times > 0 && `the policy also denied ${peopleText(denied.policy.people)}`,
   ];
   return (
-    <Figure label={named ? 'Refused' : 'Waited or denied'} value={peopleText(peopleShort)}>
+    <Figure label={named ? 'Denied' : 'Waited or denied'} value={peopleText(peopleShort)}>
       {facts.filter(Boolean).join('; ')}
     </Figure>
   );

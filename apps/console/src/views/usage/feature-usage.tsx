@@ -13,6 +13,7 @@ import { CsvButton } from './csv-button.tsx';
 import { DenialCounts } from './denial-counts.tsx';
 import { FeatureFigures } from './feature-figures.tsx';
 import { HeatMap } from './heat-map.tsx';
+import { pastShortageText } from './past-shortage.ts';
 import type { Period } from './period.ts';
 import { PurchaseLink } from './purchase-link.tsx';
 import { Ranking, type Share, sharesOf } from './ranking.tsx';
@@ -49,7 +50,7 @@ export function FeatureUsage({ usage, period, feature }: FeatureUsageProps) {
   const ranking = (title: string, table: 'groups' | 'projects' | 'users', rows: readonly Share[]) => (
     <Card
       title={`By ${title.toLowerCase()}`}
-      note={variants.some(({ version }) => version !== row.version) && 'All versions together'}
+      note={variants.some(({ version }) => version !== row.version) && 'All versions combined'}
       aside={<CsvButton table={table} query={query} />}
     >
       <Ranking title={title} unit={unitOf(bought)} rows={sharesOf(row, rows)} />
@@ -79,7 +80,7 @@ export function FeatureUsage({ usage, period, feature }: FeatureUsageProps) {
       {row.heat && row.busyMs > 0 && (
         <Card
           title="By weekday and hour"
-          note={`In use on average, in the time zone ${zone}`}
+          note={`Average usage (time zone: ${zone})`}
           aside={<CsvButton table="heat" query={query} />}
         >
           <HeatMap {...row.heat} unit={unitOf(row)} />
@@ -128,7 +129,7 @@ function AdviceBanner({ row, servedFeature, currency }: AdviceProps) {
       text={
         <>
           <AdviceReasons row={row} currency={currency}>
-            {servedFeature && plain(`${servedFeature} takes its seats from ${row.feature}.`)}{' '}
+            {servedFeature && plain(`${servedFeature} uses seats from ${row.feature}.`)} {pastShortageText(row)}{' '}
             {advice.due && `The decision is due on ${advice.due}.`}
           </AdviceReasons>
           <PurchaseLink advice={advice} />
@@ -141,7 +142,10 @@ function AdviceBanner({ row, servedFeature, currency }: AdviceProps) {
 function IdleOwners({ named }: { readonly named: NonNullable<FeatureUse['named']> }) {
   const column: Column<string> = { title: 'Owner', cell: (user) => <User user={user} /> };
   return (
-    <Card title="Idle owners" note="They did not use their seat in this period, so it could go to somebody else">
+    <Card
+      title="Idle owners"
+      note="These users did not use their seats in this period, so the seats could be reassigned"
+    >
       <Table label="Idle owners" rows={named.idleOwners} columns={[column]} keyOf={String} limit={8} empty="" />
     </Card>
   );

@@ -9,7 +9,7 @@ export function HeatMap({ mean, peak, unit }: NonNullable<FeatureUse['heat']> & 
   const highest = Math.max(...mean.flat());
   const cell = (day: number, hour: number) => {
     const value = mean[day]?.[hour] ?? 0;
-    const text = `${numberText(value)} on average, at most ${numberText(peak[day]?.[hour] ?? 0)}`;
+    const text = `${numberText(value)} on average, peak ${numberText(peak[day]?.[hour] ?? 0)}`;
     return (
       <td
         key={hour}

@@ -27,16 +27,20 @@ const columns: readonly Column<Row>[] = [
     sortBy: poolKey,
     cell: ({ feature, version }) => <Feature feature={feature} version={version} href={linkToReport({ feature })} />,
   },
-  figure('Requests blocked', 'Requests of others that waited or were denied meanwhile', ({ blocked }) => blocked),
+  figure(
+    'Requests blocked',
+    'Requests by other users that were queued or denied during these holds',
+    ({ blocked }) => blocked,
+  ),
   figure('Holds', 'Long holds during which others waited or were denied', ({ holds }) => holds),
-  figure('Overnight', 'Long holds that included 03:00', ({ overnight }) => overnight),
+  figure('Overnight', 'Long holds that were still open at 03:00', ({ overnight }) => overnight),
   figure(
     'Held for',
-    'The longest time that a seat had been held when somebody else needed it',
+    'The longest a seat had been held when someone else needed it',
     ({ longestMs }) => longestMs,
     durationText,
   ),
-  { title: 'Rule that frees the seats', kind: 'prose', cell: ({ rule }) => <code>{plain(rule)}</code> },
+  { title: 'Suggested rule', kind: 'prose', cell: ({ rule }) => <code>{plain(rule)}</code> },
 ];
 
 /** Who kept seats for long while others got none. */
@@ -52,7 +56,7 @@ export function LongHolds({ usage: { longHolds }, period }: { readonly usage: Us
         columns={columns}
         keyOf={(row) => `${poolKey(row)} ${row.pool} ${row.user}`}
         limit={10}
-        empty="None kept anybody else from a seat."
+        empty="None that blocked other users."
       />
     </>
   );
@@ -64,8 +68,8 @@ export function LongHolds({ usage: { longHolds }, period }: { readonly usage: Us
       </div>
       {table('grant', 'Long checkouts')}
       <small>
-        The record does not say whether a holder was working. <code>idle</code> frees a seat only if the product reports
-        that its user is inactive.
+        The usage record does not show whether a holder was working. <code>idle</code> frees a seat only if the
+        application reports that its user is inactive.
       </small>
       {table('borrow', 'Long borrows')}
     </>

@@ -22,7 +22,7 @@ const nameless = '\t';
 /** The row for what nobody is charged for, with which the shares add up to the whole. */
 const unused = '\n';
 
-const percentText = (share: number) => `${numberText(100 * share)} %`;
+const percentText = (share: number) => `${numberText(100 * share)}%`;
 
 /** Use and costs by group or project. Choosing one shows its features. */
 export function Payers({ usage, period }: { readonly usage: Usage; readonly period: Period }) {
@@ -61,7 +61,7 @@ export function Payers({ usage, period }: { readonly usage: Usage; readonly peri
         ),
     },
     ...cost,
-    ...(costs ? [shareColumn<Payer>('Share of all costs', ({ cents = 0 }) => cents / Math.max(1, costs.cents))] : []),
+    ...(costs ? [shareColumn<Payer>('Share of total cost', ({ cents = 0 }) => cents / Math.max(1, costs.cents))] : []),
     { title: 'Checkouts', kind: 'number', sortBy: grantsOf, cell: (payer) => numberText(grantsOf(payer)) },
     { title: 'Main features', kind: 'prose', cell: ({ items }) => namesText(items.map(({ feature }) => feature)) },
   ];
@@ -103,7 +103,7 @@ export function Payers({ usage, period }: { readonly usage: Usage; readonly peri
             <p class="finding">
               The licenses cost <b>{money(costs.cents)}</b> in this period.{' '}
               {costs.unusedCents > 0 && (
-                <span class="muted">{money(costs.unusedCents)} of that is for seats that nobody needed.</span>
+                <span class="muted">{money(costs.unusedCents)} of that went to unused seats.</span>
               )}
             </p>
           )}
@@ -113,7 +113,7 @@ export function Payers({ usage, period }: { readonly usage: Usage; readonly peri
             columns={payerColumns}
             keyOf={({ name }) => name}
             filter={by}
-            empty="Nothing was used in this period."
+            empty="No usage in this period."
           />
         </>
       )}
@@ -139,9 +139,9 @@ const itemColumns: readonly Column<Item>[] = [
     sortBy: ({ feature }) => feature,
     cell: ({ feature }) => <Feature feature={feature} href={linkToReport({ feature })} />,
   },
-  shareColumn('Share of its use', ({ share }) => share),
+  shareColumn('Share of usage', ({ share }) => share),
   {
-    title: 'Use',
+    title: 'Usage',
     kind: 'number',
     cell: ({ units, seatMs, unit }) => (units > 0 ? countText(units, 'unit') : `${hoursText(seatMs)} ${unit} hours`),
   },
@@ -152,15 +152,16 @@ function Notes({ costs, by }: { readonly costs: Usage['costs']; readonly by: str
   if (costs === undefined)
     return (
       <Callout tone="info">
-        To see costs, add <code>prices</code> to <a href={linkTo('license')}>the policy</a>.
+        To see costs, add <code>prices</code> to <a href={linkTo('policy')}>the policy</a>.
       </Callout>
     );
   const unpriced = [...new Set(costs.unpriced.map(({ feature }) => feature))];
   return (
     <small>
-      Costs are split by use.{' '}
-      {by === 'groups' && 'Groups count as they were at the time, and share a member of several groups equally. '}
-      {unpriced.length > 0 && `Without a price: ${namesText(unpriced)}.`}
+      Costs are allocated by usage.{' '}
+      {by === 'groups' &&
+        'Group membership is taken from the time of use. A user in several groups is split equally among them. '}
+      {unpriced.length > 0 && `No price set for: ${namesText(unpriced)}.`}
     </small>
   );
 }

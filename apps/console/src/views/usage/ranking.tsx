@@ -61,7 +61,7 @@ export function Ranking({ title, unit, rows }: RankingProps) {
       columns={columns}
       keyOf={({ name }) => name}
       limit={title === 'User' ? 16 : 8}
-      empty="Nobody used it."
+      empty="No usage."
     />
   );
 }

@@ -12,6 +12,7 @@ import { variantParameters } from '../curve/variants.tsx';
 import { AdviceBasis } from './advice-basis.tsx';
 import { AdviceReasons } from './advice-reasons.tsx';
 import { CsvButton } from './csv-button.tsx';
+import { pastShortageText } from './past-shortage.ts';
 import { linkToReport, type Period } from './period.ts';
 import { PurchaseLink } from './purchase-link.tsx';
 import { actionOf, hoursText, kindText, namesText, yearlyText } from './wording.ts';
@@ -62,8 +63,12 @@ function columnsFor(currency: string | undefined): readonly Column<FeatureUse>[]
       sortBy: ({ kind, licensed }) => (kind === 'covered' ? undefined : (licensed ?? Number.POSITIVE_INFINITY)),
       cell: ({ kind, licensed }) => (kind === 'covered' ? none : licensed === null ? 'no limit' : numberText(licensed)),
     },
-    figure('Peak', 'The most in use at one time; of a metered feature, in one license period', ({ peak }) => peak),
-    figure('Hours full', 'How long nothing was free, in the feature or in its pool', ({ fullMs }) => fullMs, hoursText),
+    figure(
+      'Peak',
+      'Highest simultaneous use. For a metered feature, the most units used in one license period.',
+      ({ peak }) => peak,
+    ),
+    figure('Hours full', 'How long the feature or its pool had no free seats', ({ fullMs }) => fullMs, hoursText),
     {
       ...figure(
         'People without a seat',
@@ -74,13 +79,13 @@ function columnsFor(currency: string | undefined): readonly Column<FeatureUse>[]
     },
     figure(
       'Other denials',
-      'Denials that more seats would not have prevented, as by the policy or after an expiry',
+      'Denials that more seats would not have prevented, such as those caused by the policy or an expired license',
       ({ denied }) => denied.policy.times + denied.other.times,
     ),
     {
       title: 'Action',
       sortKey: 'recommended',
-      hint: 'Sorts by the change of the count',
+      hint: 'Sort by the recommended change',
       kind: 'number',
       sortBy: ({ advice }) => advice?.change,
       cell: (row) => <Recommendation row={row} />,
@@ -90,7 +95,7 @@ function columnsFor(currency: string | undefined): readonly Column<FeatureUse>[]
       kind: 'prose',
       cell: (row) => (
         <AdviceReasons row={row} currency={currency}>
-          {row.advice && <Name text={adviceSentence(row, row.advice)} />}
+          {row.advice && <Name text={adviceSentence(row, row.advice)} />} {pastShortageText(row)}
         </AdviceReasons>
       ),
     },
@@ -148,7 +153,7 @@ export function Renewal({ usage, period }: { readonly usage: Usage; readonly per
       </div>
       <div class="spread">
         <div class="row">
-          <SearchField label="Filter the features" />
+          <SearchField label="Filter features" />
           {rows.length < ranked.length && (
             <small role="status">
               {numberText(rows.length)} of {countText(ranked.length, 'feature')}
@@ -165,7 +170,7 @@ export function Renewal({ usage, period }: { readonly usage: Usage; readonly per
           keyOf={(row) => `${poolKey(row)} ${row.pool ? poolKey(row.pool) : row.kind}`}
           filter={`${action} ${find}`}
           sortParameter="sort"
-          empty={ranked.length === 0 ? 'No feature was licensed in this period.' : 'No feature matches.'}
+          empty={ranked.length === 0 ? 'No feature was licensed in this period.' : 'No matching features.'}
         />
       </div>
     </>
@@ -189,7 +194,7 @@ function Summary({ label, rows, currency }: SummaryProps) {
     <>
       <span class="muted">{label}</span>{' '}
       <span>
-        <b>{rows.length === 0 ? 'Nothing' : countText(rows.length, 'feature')}</b> {yearlyText(cents, currency)}
+        <b>{rows.length === 0 ? 'None' : countText(rows.length, 'feature')}</b> {yearlyText(cents, currency)}
       </span>{' '}
       <small>{namesText(names)}</small>
     </>

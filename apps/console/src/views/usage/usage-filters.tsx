@@ -25,11 +25,11 @@ export function UsageFilters({ period, feature }: FiltersProps) {
   return (
     <>
       <p class="printed">
-        <Name text={licensee} />: use of{' '}
+        <Name text={licensee} />: usage of{' '}
         <b>
           <Name text={feature ?? 'all features'} />
         </b>{' '}
-        from {from} to {to}, in the time zone {zone}
+        from {from} to {to} (time zone: {zone})
       </p>
       {feature !== undefined && (
         <nav class="spread trail" aria-label="Related views">

@@ -53,7 +53,7 @@ function Report({ feature }: { readonly feature: string | undefined }) {
             {usage.from && usage.to && (
               <small>
                 Records from <Moment at={usage.from} /> to <Moment at={usage.to} />.{' '}
-                {usage.cut && 'Very long lists show their largest rows only. The CSV files have all rows.'}
+                {usage.cut && 'Very long lists show only the top rows. The CSV files contain all rows.'}
               </small>
             )}
           </>
@@ -88,15 +88,17 @@ function AllFeatures({ usage, period }: { readonly usage: Usage; readonly period
 /** Says what the figures lack. */
 function Gaps({ usage: { features, skipped, missing = 0 } }: { readonly usage: Usage }) {
   if (features === undefined)
-    return <Callout tone="warning">This server runs an older version, which has no figures for each feature.</Callout>;
+    return (
+      <Callout tone="warning">This server runs an older version, which does not report per-feature figures.</Callout>
+    );
   if (skipped + missing === 0) return null;
   return (
     <Callout tone="warning">
-      {skipped > 0 && `${countText(skipped, 'line')} of the record could not be read. `}
-      {missing > 0 && `${countText(missing, 'record is', 'records are')} missing, so features may look less used. `}
+      {skipped > 0 && `${countText(skipped, 'line')} of the usage record could not be read. `}
+      {missing > 0 && `${countText(missing, 'record is', 'records are')} missing, so usage may be understated. `}
       {!isHosted() && (
         <>
-          <code>lic report verify</code> says where.
+          Run <code>lic report verify</code> for details.
         </>
       )}
     </Callout>

@@ -63,7 +63,7 @@ export function WhatIf({
         <h3>
           With {name} {unit}s
         </h3>
-        <CountField name={name} label={`${unit}s ${name}`} max={max} />
+        <CountField name={name} label={`${name} ${unit}s`} max={max} />
       </div>
       {value && (
         <Table
@@ -78,7 +78,7 @@ export function WhatIf({
   return (
     <Card
       title={`What if there were fewer or more ${unit}s?`}
-      note={`Estimates for ${plain(poolKey(pool))}, from the same requests as the advice`}
+      note={`Estimates for ${plain(poolKey(pool))}, based on the same requests as the advice`}
       aside={isPending && <progress aria-label="Progress of the estimate" value={progress} />}
     >
       <Failure error={error} />
@@ -109,7 +109,7 @@ export function WhatIf({
 
 function unchangedText({ seats, people, waitedMs, denied }: Outcome, unit: string): string {
   const premise = `With the licensed ${countText(seats, unit)}`;
-  if (people === 0) return `${premise}, nobody would have waited or been denied.`;
+  if (people === 0) return `${premise}, no one would have waited or been denied.`;
   return `${premise}, ${peopleText(people)} would have waited or been denied: ${durationText(waitedMs)} of waiting, and ${countText(denied, 'denial')}.`;
 }
 
@@ -131,17 +131,17 @@ function columnsFor(unit: string, recommended: number | undefined): readonly Col
     },
     {
       title: 'People affected',
-      hint: 'Who would have waited or been denied',
+      hint: 'People who would have waited or been denied',
       kind: 'number',
-      cell: ({ people }) => (people === 0 ? 'nobody' : numberText(people)),
+      cell: ({ people }) => (people === 0 ? 'none' : numberText(people)),
     },
-    { title: 'Waiting', hint: 'All waits together', kind: 'number', cell: ({ waitedMs }) => durationText(waitedMs) },
+    { title: 'Waiting', hint: 'Total waiting time', kind: 'number', cell: ({ waitedMs }) => durationText(waitedMs) },
     { title: 'Denials', kind: 'number', cell: ({ denied }) => numberText(denied) },
     {
-      title: 'Served at once',
-      hint: 'The requests that would have got a seat at once',
+      title: 'Served immediately',
+      hint: 'Share of requests that would have been granted without waiting',
       kind: 'number',
-      cell: ({ servedPercent }) => (servedPercent === undefined ? '–' : `${servedPercent} %`),
+      cell: ({ servedPercent }) => (servedPercent === undefined ? '–' : `${servedPercent}%`),
     },
   ];
 }

@@ -1,3 +1,4 @@
+import { pluralForm } from '@lic/interfaces';
 import { useId, useState } from 'preact/hooks';
 import type { Endpoint } from '../../api/endpoint.ts';
 import { route, setParameters } from '../../page/route.ts';
@@ -25,7 +26,7 @@ export function CheckoutTrial({ user, hosts }: { readonly user: string; readonly
       setTyped({ ...typed, [name]: currentTarget.value }),
   });
   return (
-    <Card title="Would this user get a feature now?">
+    <Card title="Would a checkout succeed now?">
       <div class="fields trial-fields">
         <div class="field">
           <span aria-hidden="true">Feature</span>
@@ -48,7 +49,7 @@ export function CheckoutTrial({ user, hosts }: { readonly user: string; readonly
         </label>
         <label class="field">
           <span>From address</span>
-          <input type="text" maxLength={128} placeholder="where seen" {...input('address', address)} />
+          <input type="text" maxLength={128} placeholder="last seen" {...input('address', address)} />
         </label>
         <label class="field">
           <span>Project</span>
@@ -106,7 +107,7 @@ function Forecast(supposed: Supposed) {
           {dependsOn.length > 0 ? (
             <Callout tone="info">
               <b>It depends on the {dependsOn.map(({ property }) => property).join(' and the ')}.</b> Enter{' '}
-              {dependsOn.length === 1 ? 'it' : 'them'} above.
+              {pluralForm(dependsOn.length, 'it', 'them')} above.
               <ul>
                 {dependsOn.map(({ property, line, text }) => (
                   <li key={property}>

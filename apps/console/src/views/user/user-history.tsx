@@ -23,16 +23,16 @@ const refreshMs = 30_000;
 
 const outcomes: Readonly<Record<string, string>> = {
   checkedIn: 'checked in',
-  reclaimed: 'reclaimed, because its client was silent',
-  disconnected: 'its client disconnected',
+  reclaimed: 'reclaimed because the client stopped responding',
+  disconnected: 'client disconnected',
   revoked: 'revoked',
   removed: 'removed by an administrator',
-  idle: 'ended, because it was idle',
-  sessionEnded: 'its client quit',
+  idle: 'released after being idle',
+  sessionEnded: 'client exited',
   superseded: 'ended by a new license',
-  recovered: 'ended by a recovery of the servers',
+  recovered: 'ended by a server recovery',
   granted: 'then granted',
-  waitOver: 'then gave up',
+  waitOver: 'then timed out',
 };
 
 const when: Column<UserEvent> = {
@@ -77,12 +77,12 @@ export function UserHistory({ user }: { readonly user: string }) {
           label={label}
           path="usage/user"
           query={{ user, from, zone: userZone, kind: name === 'denials' ? 'denial' : undefined }}
-          columns={columns(name === 'denials' ? 'Why' : 'What happened')}
+          columns={columns(name === 'denials' ? 'Reason' : 'Event')}
           limit={10}
           isTerse
           isLive={false}
           refreshMs={refreshMs}
-          empty={`${name === 'denials' ? 'No denial' : 'Nothing'} in the last ${periodText}.`}
+          empty={`${name === 'denials' ? 'No denials' : 'No activity'} in the last ${periodText}.`}
         />
       </Tabs>
     </Card>
@@ -107,7 +107,7 @@ function Happening({ event }: { readonly event: UserEvent }) {
   const did = {
     grant: `${until === undefined ? 'Holds' : 'Held'} ${seats}`,
     borrow: `Borrowed ${seats}`,
-    wait: until === undefined ? 'Waits' : 'Waited',
+    wait: until === undefined ? 'Waiting' : 'Waited',
     units: `Used ${countText(count, 'unit')}`,
   }[kind];
   const notes = [outcome && (outcomes[outcome] ?? outcome), project && `project ${project}`].filter(Boolean);

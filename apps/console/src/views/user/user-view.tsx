@@ -1,33 +1,30 @@
 import type { UserPage } from '@lic/http-api';
-import { dayMs } from '@lic/interfaces';
 import type { ComponentChildren } from 'preact';
-import { nowMs } from '../../page/clock.ts';
 import { connection, hasRole } from '../../page/connection.ts';
 import { linkTo, route } from '../../page/route.ts';
-import { useAnswer, useQuery } from '../../page/use-answer.ts';
+import { useQuery } from '../../page/use-answer.ts';
 import { Card } from '../../parts/blocks.tsx';
 import { Failure, Loaded } from '../../parts/loaded.tsx';
 import { Restricted } from '../../parts/permissions.tsx';
 import { ServerTable, Table } from '../../parts/table.tsx';
 import { Feature, Host, Name } from '../../parts/texts.tsx';
-import { dayOf } from '../../text/times.ts';
 import { holdersRefreshMs } from '../holders/holder-lists.tsx';
 import { denialColumns, grantColumns, queueColumns } from '../holders/list-columns.tsx';
 import { CheckoutTrial } from './checkout-trial.tsx';
+import { useHosts } from './use-hosts.ts';
 import { UserHistory } from './user-history.tsx';
 
-const lastHostMs = 30 * dayMs;
 const exclusionTexts = {
   disabled: 'the account is disabled, unreadable or unconfirmed',
-  unread: 'the group was never read',
+  unread: 'the group has never been read from the directory',
   otherDomain: "the policy does not list the user's domain",
 } as const;
 
 /** The page of the user that the URL names. */
 export function UserView() {
   const { name = '' } = route.value.parameters;
-  if (!connection.current.me.seesNames) return <Restricted needs="viewer" to="see the page of a user" />;
-  return name === '' ? <p class="muted">Find a user with the search.</p> : <UserCards user={name} />;
+  if (!connection.current.me.seesNames) return <Restricted needs="viewer" to="see user details" />;
+  return name === '' ? <p class="muted">Use the search box to find a user.</p> : <UserCards user={name} />;
 }
 
 function UserCards({ user }: { readonly user: string }) {
@@ -39,9 +36,9 @@ function UserCards({ user }: { readonly user: string }) {
     <>
       <Failure error={error} />
       <Facts known={known} hosts={hosts ?? []} isPending={isPending} />
-      <Card title="Seats now">
+      <Card title="Current checkouts">
         <ServerTable
-          label="Seats now"
+          label="Current checkouts"
           path="grants"
           query={{ user }}
           columns={grantColumns('user')}
@@ -49,11 +46,11 @@ function UserCards({ user }: { readonly user: string }) {
           limit={6}
           isTerse
           refreshMs={holdersRefreshMs}
-          empty="This user holds no seat."
+          empty="This user has no seats checked out."
         />
       </Card>
       {waits.length > 0 && (
-        <Card title="Waits for">
+        <Card title="Queued requests">
           <Table
             label="Queue"
             rows={waits}
@@ -64,7 +61,7 @@ function UserCards({ user }: { readonly user: string }) {
           />
         </Card>
       )}
-      <Restricted needs="viewer" to="see this user's history, and to try a checkout">
+      <Restricted needs="viewer" to="see this user's history and test a checkout">
         <UserHistory user={user} />
         <Loaded answer={{ value: hosts, isPending: hosts === undefined }}>
           {(hosts) => <CheckoutTrial user={user} hosts={hosts} />}
@@ -77,19 +74,6 @@ function UserCards({ user }: { readonly user: string }) {
       )}
     </>
   );
-}
-
-/** The hosts that the user is on now, or else the last one in the usage record. Undefined while they are loading. */
-function useHosts(user: string, current: readonly string[] | undefined): readonly string[] | undefined {
-  const needsRecord = current?.length === 0 && hasRole('viewer');
-  const query = { user, from: dayOf(new Date(nowMs.value - lastHostMs)), limit: 1 };
-  const { value, isPending } = useAnswer(
-    `${user} ${needsRecord}`,
-    async (endpoint, signal) => (needsRecord ? (await endpoint.get('usage/user', query, signal)).rows : []),
-    { isLive: false },
-  );
-  if (!needsRecord) return current;
-  return isPending ? undefined : (value?.map(({ host }) => host) ?? []);
 }
 
 interface FactsProps {

@@ -45,7 +45,7 @@ it('gives a range if most of the demand is estimated from denials', { tags: 'slo
   expect(features[0].advice).toMatchObject({ recommended: 16, range: { low: 7, high: 21 } });
   const { stdout } = await lic('report', directory.path);
   expect(stdout).toMatch(/ 16 \(7 to 21\) +buy 14 /);
-  expect(stdout).toContain('\ncompare: Buy about 14 more seats, for 16 in all.\n');
+  expect(stdout).toContain('\ncompare: Buy about 14 more seats, for a total of 16.\n');
   const reason = 'Demand above 2 seats is estimated from denials and waits';
   expect(stdout).not.toContain(reason);
   expect((await lic('report', directory.path, '--reasons')).stdout).toContain(reason);

@@ -21,6 +21,8 @@ export class PeerLinkState implements LinkOwner {
   endpoint: PeerEndpoint;
   /** The peer says that another process answers under this server's identity. */
   isIdentityInUse = false;
+  /** When the last frame arrived from the peer, wall time. */
+  lastContactMs: number | undefined;
   readonly #context: LinkContext;
   readonly #isChooser: boolean;
   #current: PhysicalLink | undefined;
@@ -67,6 +69,10 @@ export class PeerLinkState implements LinkOwner {
   /** Why the dials have failed since the peer was last heard. */
   get failure(): LinkFailure | undefined {
     return this.isHeard ? undefined : this.#dialler.failure;
+  }
+
+  onHeard(): void {
+    this.lastContactMs = this.#context.runtime.now();
   }
 
   start(): void {

@@ -22,6 +22,8 @@ import {
 
 /** The callbacks of a link's owner. */
 export interface LinkOwner {
+  /** A frame of any kind has arrived. */
+  onHeard?(): void;
   /** The peer has sent a notice about the link. */
   onNotice(link: PhysicalLink, kind: NoticeKind): void;
   /** The peer named its triad instance. */
@@ -223,6 +225,7 @@ export class PhysicalLink implements LinkCarrier {
 
   #receive(frame: Frame): void {
     if (this.isEnded) return;
+    this.#owner.onHeard?.();
     if (typeof frame === 'string') this.#break(garbage('A text frame came on a peer link.'));
     else if (frame[0] === frameType.data) this.#onData(frame);
     else {

@@ -43,6 +43,8 @@ export interface TriadPeers extends PeerNetwork {
   isUp(peer: PeerId): boolean;
   /** Whether the link is up, and has not gone silent. */
   isHeard(peer: PeerId): boolean;
+  /** When the last frame arrived from the peer, wall time; undefined if none has arrived since this process started. */
+  lastContactMs(peer: PeerId): number | undefined;
   /** Tests the path to the peer on a new connection, and closes it. See {@link probePath}. */
   probePath(peer: PeerId, connection: Connection): Promise<PathReading | undefined>;
   /** Why the peer can't be connected to; undefined while it is heard, and before a dial has failed. */
@@ -191,6 +193,10 @@ class AuthenticatedPeers implements TriadPeers {
 
   isUp(peer: PeerId): boolean {
     return this.#linkStates.get(peer)?.current !== undefined;
+  }
+
+  lastContactMs(peer: PeerId): number | undefined {
+    return this.#linkStates.get(peer)?.lastContactMs;
   }
 
   isHeard(peer: PeerId): boolean {

@@ -32,6 +32,7 @@ const publicReportFields: PublicFields<StatusReport> = {
     stateHash: true,
     plain: { servers: true },
     trouble: true,
+    lastContact: true,
   },
   pools: {
     feature: true,

@@ -37,7 +37,12 @@ function reportsBeside(answer: Json, more: Partial<StatusServiceParts> = {}): St
     runtime: createVirtualWorld({ seed: 1 }).runtime('a'),
     logger: silentLogger,
     ledger: createLedger({ verifyLicense: () => undefined }),
-    peers: { self: 'a', peers: () => ['b'], failureOf: () => undefined } as unknown as TriadPeers,
+    peers: {
+      self: 'a',
+      peers: () => ['b'],
+      failureOf: () => undefined,
+      lastContactMs: () => undefined,
+    } as unknown as TriadPeers,
     calls: { handle() {}, call: async () => answer } satisfies PeerCalls,
     clock: { reports: () => [], stampMs: () => 0 } as unknown as TriadClock,
     timing: { roundMs: 100, electionTimeoutMinMs: 500, electionTimeoutMaxMs: 1_000 },

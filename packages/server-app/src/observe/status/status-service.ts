@@ -361,7 +361,11 @@ export class StatusService {
     const member = this.#parts.roster.memberOf(endpoint.id);
     const relays = this.#parts.relayed().get(endpoint.id);
     const known = { rank, name, addresses, ...(member === undefined ? {} : { member }) };
-    if (facts === undefined) return { ...known, state: 'unreachable' };
+    if (facts === undefined) {
+      const contactMs = peers.lastContactMs(endpoint.id);
+      const contact = contactMs === undefined ? {} : { lastContact: new Date(contactMs).toISOString() };
+      return { ...known, state: 'unreachable', ...contact };
+    }
     const offset = clock.reports().find((report) => report.peer === endpoint.id)?.offsetMs;
     return {
       ...known,

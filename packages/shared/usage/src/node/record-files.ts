@@ -42,7 +42,7 @@ export async function filesOf(path: string, options: ReadOptions = {}): Promise<
   if (names.includes(usageFolder)) return filesOf(join(path, usageFolder), options);
   throw new LicError(
     'USAGE',
-    `${path} has no file of a usage record, with a name such as 2026-12-17-000000000001.jsonl.`,
+    `${path} contains no usage record files. Expected names such as 2026-12-17-000000000001.jsonl.`,
   );
 }
 

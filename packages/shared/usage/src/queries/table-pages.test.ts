@@ -45,6 +45,8 @@ it('refuses to continue with other figures, or to export a summary that is cut',
   const { next: after } = await serverWith().pages.page(query);
   const changed = serverWith(summaryWith({ users: users.slice(1) }));
   await expect(changed.pages.page({ ...query, after })).rejects.toThrow('changed during the export');
-  await expect(serverWith({ ...usage, cut: true }).pages.page(query)).rejects.toThrow("can't list all rows");
-  await expect(changed.pages.page({ ...query, table: 'groupCosts' })).rejects.toThrow('needs prices');
+  await expect(serverWith({ ...usage, cut: true }).pages.page(query)).rejects.toThrow(
+    'does not support exporting all rows',
+  );
+  await expect(changed.pages.page({ ...query, table: 'groupCosts' })).rejects.toThrow('requires prices');
 });

@@ -48,17 +48,22 @@ export class TablePages {
     const table =
       this.#kept.get(id) ?? (await this.#table({ ...query, to: new Date(toMs).toISOString(), nowMs: toMs }));
     if (table.id === id) return table;
-    throw new LicError('USAGE_RECORD_UNREADABLE', 'The figures have changed during the export. Begin it again.');
+    throw new LicError('USAGE_RECORD_UNREADABLE', 'The figures changed during the export. Start the export again.');
   }
 
   async #table({ table, ...query }: TableQuery): Promise<Table> {
     if (table === 'heat' && query.feature === undefined)
-      throw new LicError('BAD_MESSAGE', 'The table "heat" needs one "feature".', { details: { path: 'feature' } });
+      throw new LicError('BAD_MESSAGE', 'The table "heat" requires exactly one "feature".', {
+        details: { path: 'feature' },
+      });
     const usage = await this.#summary({ ...query, isWhole: true, ...(table === 'periods' && { detail: 'all' }) });
     if (usage.cut)
-      throw new LicError('USAGE_RECORD_UNREADABLE', "The reader of this server's usage record can't list all rows.");
+      throw new LicError('USAGE_RECORD_UNREADABLE', "This server's usage reader does not support exporting all rows.");
     if (table.endsWith('Costs') && usage.costs === undefined)
-      throw new LicError('BAD_MESSAGE', `The table "${table}" needs prices in the policy, and no "user" or "group".`);
+      throw new LicError(
+        'BAD_MESSAGE',
+        `The table "${table}" requires prices in the policy, and can't be filtered by "user" or "group".`,
+      );
     const lines = summaryLines(usage, table);
     const text = lines.join('');
     const id = `${Date.parse(usage.to ?? '')}-${sha256Hex(text).slice(0, 16)}`;

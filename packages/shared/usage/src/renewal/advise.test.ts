@@ -30,40 +30,45 @@ function sized(servedPercent: number, needed: number, seats: number, growth = 0)
 }
 
 const cases: readonly (readonly [string, Partial<FeatureUse>, string, string])[] = [
-  ['unused', {}, 'cancel 0 UNUSED', 'Nobody used it in 30 days.'],
-  ['with seats to spare', sized(100, 5, 6), 'reduce 6 SPARE', 'needs 5 seats; 1 more allows for busier weeks.'],
-  ['with just enough seats', sized(100, 10, 10), 'keep 10 ENOUGH', '100 % of 500 requests'],
-  ['scarce', { ...sized(80, 12, 13), ...short }, 'buy 13 SHORT', 'With 13 seats, nobody would have waited'],
-  ['rarely short', { ...sized(99.4, 10, 10), ...short }, 'keep 10 RARELY_SHORT', 'With 10 seats, 99.4 %'],
+  ['unused', {}, 'cancel 0 UNUSED', 'Not used in 30 days.'],
+  ['with seats to spare', sized(100, 5, 6), 'reduce 6 SPARE', 'requires 5 seats; 1 more allows for busier weeks.'],
+  ['with just enough seats', sized(100, 10, 10), 'keep 10 ENOUGH', '100% of 500 requests'],
+  ['scarce', { ...sized(80, 12, 13), ...short }, 'buy 13 SHORT', 'With 13 seats, no one would have waited'],
+  ['rarely short', { ...sized(99.4, 10, 10), ...short }, 'keep 10 RARELY_SHORT', 'With 10 seats, 99.4%'],
   ['that grows', sized(100, 9, 13, 3), 'buy 13 GROWING', '3 more allow for growth; 1 more allows'],
   ['reserved', { feature: 'kept', peak: 2, demand: 4, ...short }, 'keep 10 RESERVED', 'the policy reserves'],
   ['beyond its overdraft', { overdraft: 5, ...sized(90, 16, 12), ...short }, 'buy 12 SHORT', 'overdraft covers 5'],
-  ['cut too far', { ...counts(20, 10), ...sized(70, 14, 15) }, 'buy 15 ABOVE_COUNT', '70 %'],
+  ['cut too far', { ...counts(20, 10), ...sized(70, 14, 15) }, 'buy 15 ABOVE_COUNT', '70%'],
   [
     'raised since',
     { ...counts(5, 10), ...sized(100, 8, 9), ...short },
     'reduce 9 SPARE',
-    'only with the earlier count',
+    'under an earlier, lower count',
   ],
   ['of tokens', { kind: 'tokens', ...sized(80, 14, 15), ...short }, 'buy 15 SHORT', 'With 10 tokens'],
-  ['in a summary of 0.3.0', { peak: 10, demand: 13, ...short }, 'buy 13 SHORT', 'up to 13 seats'],
+  ['in a summary of 0.3.0', { peak: 10, demand: 13, ...short }, 'buy 13 SHORT', 'peaked at 13 seats'],
   [
     'of a full token pool',
     { kind: 'covered', peak: 6, seatMs: 2_064, pool: { ...pool, seatMs: 6_428 }, ...short },
     'none null COVERED',
-    '3 people were denied. It had 32 % of the use of the token pool credits.',
+    '3 people were denied. The feature accounted for 32% of the usage of the token pool credits.',
   ],
-  ['with all names taken', { ...named(25, 0), ...short }, 'buy 28 NAMED_SHORT', '25 of 25 seats have an owner.'],
+  ['with all names taken', { ...named(25, 0), ...short }, 'buy 28 NAMED_SHORT', '25 of 25 seats are assigned.'],
   ['with idle owners and refusals', { ...named(25, 5), ...short }, 'reduce 23 NAMED_SHORT', 'Reassign idle seats'],
   ['with idle owners', named(20, 5), 'reduce 15 NAMED_IDLE', '5 owners did not use theirs'],
   ['with active owners', named(25, 0), 'keep 25 ENOUGH', '25 of 25'],
-  ['with units to spare', metered(3_688), 'reduce 4200 SPARE', 'a month needs 3,749 units, and the license has 5,000'],
+  [
+    'with units to spare',
+    metered(3_688),
+    'reduce 4200 SPARE',
+    'a month needs 3,749 units, and the license allows 5,000',
+  ],
   ['used up', { ...metered(5_000), ...short, fullMs: 240 * hourMs }, 'buy 8400 USED_UP', 'for lack of units'],
   ['that will be used up', metered(600, 'year'), 'buy 8100 USED_UP', 'At this rate, a year needs 7,300 units'],
   ['uncounted', { kind: 'uncounted', licensed: null, peak: 7 }, 'keep null UNCOUNTED', 'The peak was 7 seats'],
-  ['uncounted and unused', { kind: 'uncounted', licensed: null }, 'cancel 0 UNUSED', 'Nobody'],
+  ['uncounted and unused', { kind: 'uncounted', licensed: null }, 'cancel 0 UNUSED', 'Not used'],
   ['denied by the policy', denied('policy', 2), 'none null BLOCKED', '2 people were denied by the policy'],
-  ['lapsed', { ...counts(2, 0), peak: 2 }, 'none 0 LAPSED', 'nobody has asked'],
+  ['lapsed', { ...counts(2, 0), peak: 2 }, 'none 0 LAPSED', 'has not been requested'],
   ['lapsed and missed', { ...counts(4, 0), peak: 2, ...denied('other', 1) }, 'buy 2 LAPSED_WANTED', '1 person was'],
   ['in its grace period', { peak: 10, inGrace: true }, 'keep 10 ENOUGH', 'is in its grace period'],
   ['new and unused', counts(0, 10, '20'), 'none null TOO_SHORT', 'this period has 11 days'],
@@ -84,18 +89,18 @@ function advised(name: string) {
 }
 
 it.each([
-  ['unused', 'Cancel it, since nobody used it.'],
-  ['scarce', 'Buy 3 more seats, for 13 in all.'],
-  ['of tokens', 'Buy 5 more tokens, for 15 in all.'],
-  ['with units to spare', 'Reduce it to 4,200 units.'],
-  ['with idle owners and refusals', 'Reassign the idle seats, and reduce it to 23 seats.'],
+  ['unused', 'Cancel this unused feature.'],
+  ['scarce', 'Buy 3 more seats, for a total of 13.'],
+  ['of tokens', 'Buy 5 more tokens, for a total of 15.'],
+  ['with units to spare', 'Reduce to 4,200 units.'],
+  ['with idle owners and refusals', 'Reassign the idle seats and reduce to 23 seats.'],
   ['rarely short', 'Keep 10 seats.'],
-  ['reserved', 'Keep 10 seats, and check the reservations.'],
-  ['uncounted', 'Keep it.'],
-  ['of a full token pool', 'See the advice on credits.'],
+  ['reserved', 'Keep 10 seats and review the reservations.'],
+  ['uncounted', 'Keep this feature.'],
+  ['of a full token pool', 'See the advice for credits.'],
   ['denied by the policy', 'Check why people were denied.'],
-  ['lapsed', 'Nothing needs to be done.'],
-  ['lapsed and missed', 'Renew it with 2 seats.'],
+  ['lapsed', 'No action needed.'],
+  ['lapsed and missed', 'Renew with 2 seats.'],
   ['new and scarce', 'The period is too short for advice.'],
 ])('has one sentence for a feature %s', (name, sentence) => {
   const use = advised(name);
@@ -108,8 +113,8 @@ it('gives the price, the gain and the last use as reasons, and never 0 days as e
   expect(adviceDetails(advice, { lastUsedOn: '2026-11-30', money: (cents) => `${cents} ct` })).toEqual([
     advice.text,
     'The change costs 900 ct a year.',
-    'It would have spared 2 people a wait or a denial, at 450 ct a year each.',
-    'It would have avoided 3 hours of waiting.',
+    'The change would have prevented waits or denials for 2 people, at 450 ct per person per year.',
+    'The change would have avoided 3 hours of waiting.',
     'The feature was last used on 2026-11-30.',
   ]);
 });
@@ -125,7 +130,7 @@ it('names the other version of a feature', () => {
     featureRow({ version: '0', ...counts(3, 0) }),
   ];
   expect(advise(summaryWith({ features })).features?.map(({ advice }) => advice?.text)).toEqual([
-    'Nobody used this version in 30 days, only version 2.',
+    'This version was not used in 30 days, but version 2 was.',
     expect.stringContaining('10 seats'),
     'This version is no longer licensed, but version 2 is.',
   ]);

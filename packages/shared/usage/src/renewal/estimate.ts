@@ -125,13 +125,13 @@ function changesOf(
 function assumptionsOf({ kind, licensed, counts, overdraft }: Counted): string[] {
   const seats = `${unitOf(kind)}s`;
   return [
-    `The same checkouts come at the same times, and all work ends when it did. With fewer ${seats}, a checkout waits for them; real waits would be longer, since delayed work ends later.`,
-    `A denied checkout has no recorded duration. It is assumed to last as long as others did, and a retry from its host wants the same ${seats}.`,
-    `People who did not ask, because they knew that no ${seats} were free, are not in the record.`,
-    ...(overdraft === undefined ? [] : [`The overdraft of ${overdraft} comes on top of every count.`]),
+    `Checkouts are assumed to start and end at their recorded times. With fewer ${seats}, real waits would be longer, because delayed work also finishes later.`,
+    `A denied checkout has no recorded duration. It is assumed to last as long as other checkouts, and retries from the same host count as one request.`,
+    `The record does not include people who never tried because they knew that no ${seats} were free.`,
+    ...(overdraft === undefined ? [] : [`The overdraft of ${overdraft} is added to every count.`]),
     ...(counts.length > 1
       ? [
-          `The count changed in this period. Each outcome has one count throughout, such as the last ${countText(licensed, unitOf(kind))}.`,
+          `The count changed in this period. Each estimate assumes one count for the whole period, such as the final ${countText(licensed, unitOf(kind))}.`,
         ]
       : []),
   ];

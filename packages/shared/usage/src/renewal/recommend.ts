@@ -1,27 +1,29 @@
-import { dayMs } from '@lic/interfaces';
+import { dayMs, pluralForm } from '@lic/interfaces';
 import type { Advice, FeatureUse, Sizing } from '@lic/protocol/api';
 import { countText, hoursText, peopleText, percentText, unitOf } from './wording.ts';
 
 /** The reasons for a recommended count. docs/reference/advice.md lists them. */
 export const adviceReasons = {
-  UNUSED: 'Nobody used it or asked for it. Cancel it.',
+  UNUSED: 'The feature was neither used nor requested.',
   SHORT: 'So many requests waited or were denied that the count misses the target.',
-  ABOVE_COUNT: 'Nobody was short, but the count has fallen, and the earlier use would miss the target with it.',
+  ABOVE_COUNT: 'There were no shortages, but the count has since been reduced and is too low for the earlier usage.',
   GROWING: 'The count met the target, but will miss it if demand keeps growing.',
   RARELY_SHORT:
-    'People waited or were denied, but the count meets the target, or misses it by so little that it may be chance.',
+    'People waited or were denied, but the count meets the target, or misses it by an amount that may be due to chance.',
   RESERVED: 'People were denied only because free seats were reserved. Check the policy before you buy.',
   SPARE: 'A lower count meets the target, with a margin. Metered units are counted as for `USED_UP`.',
-  ENOUGH: 'The count fits the use.',
-  NAMED_SHORT: 'People had no named seat. The count is the owners who used their seat, plus those people.',
-  NAMED_IDLE: 'Named seats have no owner, or one who did not use it. The count is the owners who did.',
-  USED_UP: 'Metered units ran out, or will at this rate. The count is the need of a license period, plus 10 %.',
-  UNCOUNTED: 'It is used, and has no count to change.',
-  COVERED: 'It has no seats of its own. The advice is on its suite or token pool.',
-  BLOCKED: 'Nobody used it, but people were denied for another reason than its count, such as the policy.',
-  LAPSED: 'It has expired or was removed, and nobody misses it.',
-  LAPSED_WANTED: 'It has expired or was removed, and people were denied. The count is its peak, or those people.',
-  TOO_SHORT: 'It was licensed for less than 28 recorded days of the period, which is too short to advise a count.',
+  ENOUGH: 'The count matches the usage.',
+  NAMED_SHORT: 'People could not get a named seat. The advised count covers them and the active owners.',
+  NAMED_IDLE: 'Some named seats are unassigned or unused. The advised count is the number of active owners.',
+  USED_UP:
+    'Metered units ran out, or will at this rate. The advised count is the demand for one license period, plus 10%.',
+  UNCOUNTED: 'The feature is in use and has no seat limit.',
+  COVERED: 'The feature has no seats of its own. See the advice for its suite or token pool.',
+  BLOCKED: 'The feature was not used, but people were denied for a reason other than its count, such as the policy.',
+  LAPSED: 'The feature expired or was removed, and has not been requested since.',
+  LAPSED_WANTED:
+    'The feature expired or was removed, and people were denied. The advised count is its earlier peak, or else the number of those people.',
+  TOO_SHORT: 'The period has fewer than 28 days of records in which the feature was licensed.',
 } as const;
 
 /** A shorter time may be a holiday or a deadline, and lacks the rhythm of a month. */
@@ -56,7 +58,7 @@ export function recommend(use: FeatureUse, evidence: Evidence): Recommendation {
   const isTooShort = evidence.days < evidenceDaysMin && found[1] !== null && use.licensed !== 0;
   const [reason, recommended, finding, range] = isTooShort ? tooShort(use, found, evidence) : found;
   const change = recommended === null ? 0 : recommended - (use.licensed ?? 0);
-  const text = use.inGrace === true ? `${finding} It has expired, and is in its grace period.` : finding;
+  const text = use.inGrace === true ? `${finding} The feature has expired and is in its grace period.` : finding;
   return { action: actionOf(reason, recommended, change), recommended, ...(range && { range }), change, reason, text };
 }
 
@@ -68,9 +70,13 @@ function actionOf(reason: Recommendation['reason'], recommended: number | null, 
 
 function tooShort(use: FeatureUse, [reason, , text]: Finding, { days }: Evidence): Finding {
   const time = days === 0 ? 'less than a day' : countText(days, 'day');
-  const used = isUnused(use) ? 'Nobody used it.' : `The peak was ${peakText(use)}.`;
+  const used = isUnused(use) ? 'The feature was not used.' : `The peak was ${peakText(use)}.`;
   const seen = ['NAMED_SHORT', 'RESERVED'].includes(reason) ? text : use.peopleShort > 0 ? `${shortText(use)}.` : used;
-  return ['TOO_SHORT', null, `${seen} Advice needs ${evidenceDaysMin} days of records, and this period has ${time}.`];
+  return [
+    'TOO_SHORT',
+    null,
+    `${seen} Advice requires ${evidenceDaysMin} days of records, but this period has ${time}.`,
+  ];
 }
 
 function findingOf(use: FeatureUse, evidence: Evidence): Finding {
@@ -78,7 +84,7 @@ function findingOf(use: FeatureUse, evidence: Evidence): Finding {
   if (kind === 'covered') return covered(use);
   if (licensed === 0) return lapsed(use, evidence);
   if (isUnused(use) && use.peopleShort === 0) return unused(use, evidence);
-  if (licensed === null) return ['UNCOUNTED', null, `It has no limit. The peak was ${peakText(use)}.`];
+  if (licensed === null) return ['UNCOUNTED', null, `The feature has no seat limit. The peak was ${peakText(use)}.`];
   if (kind === 'named') return named({ ...use, licensed });
   return kind === 'metered' ? metered({ ...use, licensed }, evidence) : floating({ ...use, licensed }, evidence);
 }
@@ -88,7 +94,7 @@ const deniedText = (people: number): string => `${countText(people, 'person was'
 
 function shortText({ peopleShort, waited, denied }: FeatureUse): string {
   if (waited.times === 0) return deniedText(peopleShort);
-  const orDenied = denied.capacity.times === 0 ? '' : ` or ${peopleShort === 1 ? 'was' : 'were'} denied`;
+  const orDenied = denied.capacity.times === 0 ? '' : ` or ${pluralForm(peopleShort, 'was', 'were')} denied`;
   return `${peopleText(peopleShort)} waited${orDenied}`;
 }
 
@@ -97,8 +103,8 @@ function covered(use: FeatureUse): Finding {
   const source = `${pool?.kind === 'tokens' ? 'the token pool' : 'the suite'} ${pool?.feature}`;
   const percent = Math.round((100 * seatMs) / (pool?.seatMs || 1));
   const share = isUnused(use)
-    ? `Nobody used it. It is paid for with ${source}.`
-    : `It had ${percent === 0 ? 'less than 1' : percent} % of the use of ${source}.`;
+    ? `The feature was not used. It is licensed through ${source}.`
+    : `The feature accounted for ${percent === 0 ? 'less than 1' : percent}% of the usage of ${source}.`;
   return ['COVERED', null, peopleShort === 0 ? share : `${shortText(use)}. ${share}`];
 }
 
@@ -107,17 +113,20 @@ function lapsed(use: FeatureUse, { otherVersion }: Evidence): Finding {
   if (otherVersion !== undefined && people === 0)
     return ['LAPSED', 0, `This version is no longer licensed, but version ${otherVersion.version} is.`];
   const before = isUnused(use) ? '' : ` Before that, the peak was ${peakText(use)}.`;
-  if (people === 0) return ['LAPSED', 0, `It is no longer licensed, and nobody has asked for it since.${before}`];
+  if (people === 0)
+    return ['LAPSED', 0, `The feature is no longer licensed and has not been requested since.${before}`];
   const last = use.counts.findLast(({ licensed }) => licensed !== 0)?.licensed ?? people;
   const count = use.peak || (use.kind === 'floating' || use.kind === 'named' ? Math.min(people, last) : last);
-  return ['LAPSED_WANTED', count, `It is no longer licensed, and ${deniedText(people)}.${before}`];
+  return ['LAPSED_WANTED', count, `The feature is no longer licensed, and ${deniedText(people)}.${before}`];
 }
 
 function unused({ denied: { policy, other } }: FeatureUse, { otherVersion, days }: Evidence): Finding {
-  if (policy.times > 0) return ['BLOCKED', null, `Nobody used it, but ${deniedText(policy.people)} by the policy.`];
-  if (other.times > 0) return ['BLOCKED', null, `Nobody used it, but ${deniedText(other.people)}: see the denials.`];
-  if (otherVersion === undefined || otherVersion.users === 0) return ['UNUSED', 0, `Nobody used it in ${days} days.`];
-  return ['UNUSED', 0, `Nobody used this version in ${days} days, only version ${otherVersion.version}.`];
+  if (policy.times > 0)
+    return ['BLOCKED', null, `The feature was not used, but ${deniedText(policy.people)} by the policy.`];
+  if (other.times > 0)
+    return ['BLOCKED', null, `The feature was not used, but ${deniedText(other.people)}. See the denials for details.`];
+  if (otherVersion === undefined || otherVersion.users === 0) return ['UNUSED', 0, `Not used in ${days} days.`];
+  return ['UNUSED', 0, `This version was not used in ${days} days, but version ${otherVersion.version} was.`];
 }
 
 function floating(use: Counted, { isOnlyReserved }: Evidence): Finding {
@@ -126,7 +135,7 @@ function floating(use: Counted, { isOnlyReserved }: Evidence): Finding {
     return [
       'RESERVED',
       licensed,
-      `${shortText(use)}, but it was never full: the policy reserves the free ${unitOf(kind)}s.`,
+      `${shortText(use)} although the pool was never full, because the policy reserves the free ${unitOf(kind)}s.`,
     ];
   if (sizing !== undefined) {
     const range = sizing.range && { low: sizing.range.low, high: sizing.range.high };
@@ -135,7 +144,7 @@ function floating(use: Counted, { isOnlyReserved }: Evidence): Finding {
   // A summary of 0.3.0 or earlier has only peaks.
   const count = Math.max(peak, use.demand ?? 0);
   const reason = count < licensed ? 'SPARE' : count === licensed ? 'ENOUGH' : peopleShort > 0 ? 'SHORT' : 'ABOVE_COUNT';
-  return [reason, count, `The demand was up to ${countText(count, unitOf(kind))}.`];
+  return [reason, count, `Demand peaked at ${countText(count, unitOf(kind))}.`];
 }
 
 function reasonOf({ licensed, overdraft = 0, peopleShort }: Counted, { needed, proposed }: Sizing): Finding[0] {
@@ -148,29 +157,31 @@ function reasonOf({ licensed, overdraft = 0, peopleShort }: Counted, { needed, p
 /** How the licensed count does, what the proposed one consists of, and how it would do. */
 function sizingText({ kind, licensed, overdraft, counts, peopleShort }: Counted, sizing: Sizing): string {
   const { target, requests, present, proposed } = sizing;
-  const having = `With ${countText(licensed, unitOf(kind))}${overdraft ? ` and the overdraft of ${overdraft}` : ''}`;
+  const having = `With ${countText(licensed, unitOf(kind))}${overdraft ? ` and an overdraft of ${overdraft}` : ''}`;
   const atMost = sizing.range?.unclearRetries ? 'at most ' : '';
   const served = `${atMost}${percentText(present.servedPercent)} of ${countText(requests, 'request')}`;
   const isSolved = counts.length > 1 && peopleShort > 0 && present.servedPercent === 100;
-  const earlier = isSolved ? ' People waited or were denied only with the earlier count.' : '';
+  const earlier = isSolved ? ' All waits and denials occurred under an earlier, lower count.' : '';
   const now =
-    requests === 0 ? 'There were no new requests.' : `${having}, ${served} would have been served at once.${earlier}`;
+    requests === 0
+      ? 'There were no new requests.'
+      : `${having}, ${served} would have been served immediately.${earlier}`;
   if (proposed.seats === licensed)
-    return present.servedPercent < target ? `${now} Only ${present.short} would not, which may be chance.` : now;
+    return present.servedPercent < target ? `${now} Only ${present.short} would not, which may be due to chance.` : now;
   const parts = partsText(unitOf(kind), sizing);
   const less = overdraft && proposed.seats > licensed ? ` The overdraft covers ${overdraft} of them.` : '';
   if (sizing.range !== undefined) return `${now} ${parts}${less}`;
-  const who = proposed.people === 0 ? 'nobody' : peopleText(proposed.people);
-  const waiting = proposed.waitedMs === 0 ? '' : `, with ${hoursText(proposed.waitedMs)} of waiting in all`;
+  const who = proposed.people === 0 ? 'no one' : peopleText(proposed.people);
+  const waiting = proposed.waitedMs === 0 ? '' : `, with ${hoursText(proposed.waitedMs)} of waiting in total`;
   const then = `With ${countText(proposed.seats, unitOf(kind))}, ${who} would have waited or been denied${waiting}.`;
   return `${now} ${parts}${less} ${then}`;
 }
 
 function partsText(unit: string, { target, needed, growth, margin, range }: Sizing): string {
   const more = (count: number, purpose: string) =>
-    count > 0 ? `; ${count} more ${count === 1 ? 'allows' : 'allow'} for ${purpose}` : '';
+    count > 0 ? `; ${count} more ${pluralForm(count, 'allows', 'allow')} for ${purpose}` : '';
   const count = `${range === undefined ? '' : 'about '}${countText(needed, unit)}`;
-  return `Serving ${percentText(target)} of requests at once needs ${count}${more(growth, 'growth')}${more(margin, 'busier weeks')}.`;
+  return `Serving ${percentText(target)} of requests immediately requires ${count}${more(growth, 'growth')}${more(margin, 'busier weeks')}.`;
 }
 
 /** Says which part of the advice is a guess. */
@@ -187,10 +198,10 @@ function named({ licensed, named: seats, peopleShort, peak }: Counted): Finding 
   const { owners = 0, idle = 0 } = seats ?? {};
   const active = Math.max(owners - idle, Math.min(peak, licensed));
   const unusedBy = idle === 0 ? '' : `, and ${countText(idle, 'owner')} did not use theirs`;
-  const state = `${owners} of ${countText(licensed, 'seat')} ${owners === 1 ? 'has' : 'have'} an owner${unusedBy}.`;
+  const state = `${owners} of ${countText(licensed, 'seat')} ${pluralForm(owners, 'is', 'are')} assigned${unusedBy}.`;
   if (peopleShort === 0) return [active < licensed ? 'NAMED_IDLE' : 'ENOUGH', active, state];
   const reassign = idle === 0 ? '' : ' Reassign idle seats first (`lic name`).';
-  return ['NAMED_SHORT', active + peopleShort, `${peopleText(peopleShort)} had no seat. ${state}${reassign}`];
+  return ['NAMED_SHORT', active + peopleShort, `${peopleText(peopleShort)} could not get a seat. ${state}${reassign}`];
 }
 
 /** A stock that is not renewed is judged by a year. */
@@ -204,7 +215,7 @@ function metered(use: Counted, { licensedMs }: Evidence): Finding {
   const count = roundedUp(1.1 * Math.max(need, peopleShort > 0 ? licensed : 0));
   const period = per === 'once' ? 'year' : per;
   const rate = need > peak ? `At this rate, a ${period} needs` : `The busiest ${period} needed`;
-  const text = `${rate} ${countText(need, 'unit')}, and the license has ${licensed.toLocaleString('en-US')}.`;
+  const text = `${rate} ${countText(need, 'unit')}, and the license allows ${licensed.toLocaleString('en-US')}.`;
   if (peopleShort > 0) return ['USED_UP', count, `${deniedText(peopleShort)} for lack of units. ${text}`];
   if (need > licensed) return ['USED_UP', count, text];
   return count < licensed ? ['SPARE', count, text] : ['ENOUGH', licensed, text];

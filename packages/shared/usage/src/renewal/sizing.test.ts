@@ -37,7 +37,7 @@ it('buys nothing for one busy hour of a month that narrowly misses the target', 
 
 it('reduces to the need and a margin, and not into the overdraft', () => {
   const [cad] = advised(month(3, { name: 'cad', count: 9, overdraft: 2 }));
-  expect(cad?.advice?.text).toContain('needs 3 seats; 1 more allows for busier weeks. With 4 seats, nobody');
+  expect(cad?.advice?.text).toContain('requires 3 seats; 1 more allows for busier weeks. With 4 seats, no one');
 });
 
 it('keeps the seats that are held throughout the period', () => {
@@ -69,6 +69,6 @@ it('sorts by the day of the decision, renews what has expired, and knows use bef
   expect(advised(story, { from: timeAt(24) })).toMatchObject([
     { feature: 'cad', advice: { action: 'keep', decision: 'renew', due: '2026-11-10' } },
     { feature: 'bim', lastUsedAt: timeAt(2), advice: { decision: 'cancel', due: '2026-12-31' } },
-    { feature: 'ageless', advice: { text: 'Nobody used it in 29 days.' } },
+    { feature: 'ageless', advice: { text: 'Not used in 29 days.' } },
   ]);
 });

@@ -34,7 +34,7 @@ describe('an account that starts 30 to 40 jobs each evening', () => {
 
   it('is told that jobs on one host look like retries, with a range that allows for them', () => {
     const { advice } = reportOn(jobs(40), 19, 99);
-    expect(advice?.text).toMatch(/at most 95 %.*count as retries, but may be separate jobs on one host/);
+    expect(advice?.text).toMatch(/at most 95%.*count as retries, but may be separate jobs on one host/);
     expect(advice?.range?.high).toBeGreaterThanOrEqual(cheapestCount(jobs(40), 99));
   });
 });

@@ -1,8 +1,8 @@
-import { hourMs } from '@lic/interfaces';
+import { hourMs, pluralForm } from '@lic/interfaces';
 
 /** `1 seat`, `1,200 seats`. */
-export const countText = (count: number, one: string, many = `${one}s`): string =>
-  `${count.toLocaleString('en-US')} ${count === 1 ? one : many}`;
+export const countText = (count: number, one: string, many?: string): string =>
+  `${count.toLocaleString('en-US')} ${pluralForm(count, one, many)}`;
 
 export const peopleText = (count: number): string => countText(count, 'person', 'people');
 
@@ -12,7 +12,7 @@ export function hoursText(ms: number): string {
   return `${Number((ms / hourMs).toFixed(ms < 10 * hourMs ? 1 : 0))} h`;
 }
 
-export const percentText = (percent: number): string => `${percent} %`;
+export const percentText = (percent: number): string => `${percent}%`;
 
 /** What the count of a feature counts. */
 export const unitOf = (kind: string): string => (kind === 'tokens' ? 'token' : kind === 'metered' ? 'unit' : 'seat');

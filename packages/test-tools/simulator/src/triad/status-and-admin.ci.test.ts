@@ -80,6 +80,9 @@ describe('a status', () => {
     const report = await cluster.status(cluster.server(2));
     expect(report).toMatchObject({ quorum: true, stale: false, degraded: true, inControl: 1 });
     expect(report.servers[2]).toMatchObject({ name: 'secondary-2', state: 'unreachable' });
+    const silentMs = Date.parse(report.licenseTime ?? '') - Date.parse(report.servers[2]?.lastContact ?? '');
+    expect(silentMs).toBeGreaterThan(1_400);
+    expect(silentMs).toBeLessThan(3_000);
   });
 
   it('without a quorum is marked stale, with its timestamp', async () => {

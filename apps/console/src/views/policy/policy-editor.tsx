@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 import { useMemo, useRef } from 'preact/hooks';
-import { type PolicyInForce, type PolicyPreview, policyIssuesOf } from '../../api/admin-results.ts';
+import { type ActivePolicy, type PolicyPreview, policyIssuesOf } from '../../api/admin-results.ts';
 import { connection, hasRole, isHosted } from '../../page/connection.ts';
 import { useAnswer } from '../../page/use-answer.ts';
 import { useTask } from '../../page/use-task.ts';
@@ -17,12 +17,12 @@ const firstLines = `policy: 1
 `;
 
 /**
- * The edited text, and the policy that was in force when editing began. It is kept while the user looks at other views.
+ * The edited text, and the policy that was active when editing began. It is kept while the user looks at other views.
  */
-const draft = signal<{ readonly text: string; readonly base: PolicyInForce } | undefined>(undefined);
+const draft = signal<{ readonly text: string; readonly base: ActivePolicy } | undefined>(undefined);
 
 /** The policy in force, to be edited, tried and applied. */
-export function Policy() {
+export function PolicyEditor() {
   const answer = useAnswer(
     'policy',
     async (endpoint, signal) => (await endpoint.admin({ verb: 'policyShow' }, signal)).result,
@@ -30,11 +30,11 @@ export function Policy() {
   return <Loaded answer={answer}>{(current) => <PolicyForm current={current} />}</Loaded>;
 }
 
-function PolicyForm({ current }: { readonly current: PolicyInForce }) {
-  const inForce = current.text;
+function PolicyForm({ current }: { readonly current: ActivePolicy }) {
+  const activeText = current.text;
   const { text, base } =
-    draft.value === undefined || draft.value.text === inForce
-      ? { text: inForce ?? firstLines, base: current }
+    draft.value === undefined || draft.value.text === activeText
+      ? { text: activeText ?? firstLines, base: current }
       : draft.value;
   const trial = useTask<{ readonly text: string; readonly preview: PolicyPreview }>();
   const edit = (edited?: string) => {
@@ -58,9 +58,9 @@ function PolicyForm({ current }: { readonly current: PolicyInForce }) {
       <div class="stack trial">
         <div class="row">
           <button type="button" aria-disabled={trial.isRunning} onClick={check}>
-            Who would be denied now?
+            Check policy
           </button>
-          {preview && text !== inForce && hasRole('admin') && (
+          {preview && text !== activeText && hasRole('admin') && (
             <ActionButton look="primary" action={apply({ text, ifRevision: base.revision }, preview, edit)} />
           )}
           {draft.value && (
@@ -69,18 +69,20 @@ function PolicyForm({ current }: { readonly current: PolicyInForce }) {
             </button>
           )}
         </div>
-        {base.text !== inForce && <PolicyConflict before={base.text ?? ''} after={inForce ?? ''} onMerged={rebase} />}
+        {base.text !== activeText && (
+          <PolicyConflict before={base.text ?? ''} after={activeText ?? ''} onMerged={rebase} />
+        )}
         {issues ? (
-          <Issues tone="critical" title="This policy would be refused." issues={issues} />
+          <Issues tone="critical" title="This policy would be rejected." issues={issues} />
         ) : (
           <Failure error={trial.error} />
         )}
         {preview && <PolicyTrial preview={preview} />}
         {preview === undefined && trial.error === undefined && (
           <p class="muted">
-            {inForce === null && 'No policy is in force: the license alone decides. '}
-            Edit the text, and try it against current holders and waiting users. Nothing changes until an admin applies
-            it.
+            {activeText === null && 'There is no active policy, so only the license limits checkouts. '}
+            Edit the policy, then check it for errors and see which current holders and waiting users it would deny.
+            Changes take effect only when an admin applies them.
           </p>
         )}
       </div>
@@ -123,7 +125,7 @@ const apply = (
 ): Action => ({
   buttonText: 'Apply',
   title: 'Apply the policy',
-  effect: `It replaces the policy in force${isHosted() ? '' : ', on all servers'}. ${deniedText(preview)}`,
+  effect: `This replaces the active policy${isHosted() ? '' : ' on all servers'}. ${deniedText(preview)}`,
   isHarmful: preview.deniedCount > 0,
   async run() {
     const message = await send({ verb: 'policyApply', ...edited });

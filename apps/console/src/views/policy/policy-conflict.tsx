@@ -1,5 +1,6 @@
+import { plural } from '@lic/interfaces';
 import { Callout } from '../../parts/blocks.tsx';
-import { Changes } from './changes.tsx';
+import { Changes } from '../../parts/changes.tsx';
 
 const linesShownMax = 40;
 
@@ -16,8 +17,8 @@ export function PolicyConflict({ before, after, onMerged }: Props) {
   return (
     <>
       <Callout tone="warning" isAlert>
-        <b>Somebody has changed the policy since you began to edit.</b> Your text is kept, but it is refused until you
-        have merged these lines into it.
+        <b>Someone else changed the policy while you were editing.</b> Your draft is kept, but you must merge these
+        changes into it before you can apply it.
       </Callout>
       <Changes added={added} removed={removed} />
       <div class="row">
@@ -39,5 +40,5 @@ function linesOnlyIn(text: string, other: string): string[] {
     return count > 0 || line.trim() === '' ? [] : `line ${index + 1}: ${line.trim()}`;
   });
   const more = lines.length - linesShownMax;
-  return more > 0 ? [...lines.slice(0, linesShownMax), `${more} more lines`] : lines;
+  return more > 0 ? [...lines.slice(0, linesShownMax), plural(more, 'more line')] : lines;
 }

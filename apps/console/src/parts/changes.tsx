@@ -1,4 +1,4 @@
-import { Name } from '../../parts/texts.tsx';
+import { Name } from './texts.tsx';
 
 const kinds = [
   ['added', 'good'],

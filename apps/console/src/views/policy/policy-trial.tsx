@@ -1,9 +1,9 @@
 import type { PolicyIssues, PolicyPreview } from '../../api/admin-results.ts';
 import { Callout, type Tone } from '../../parts/blocks.tsx';
+import { Changes } from '../../parts/changes.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { Message, Name, Person } from '../../parts/texts.tsx';
 import { countText } from '../../text/numbers.ts';
-import { Changes } from './changes.tsx';
 
 const columns: readonly Column<PolicyPreview['denied'][number]>[] = [
   { title: 'User and host', cell: ({ user, host }) => <Person user={user} host={host} /> },
@@ -39,7 +39,9 @@ export function PolicyTrial({ preview }: { readonly preview: PolicyPreview }) {
       <Callout tone={denied.length > 0 ? 'warning' : 'good'} isAlert>
         {deniedText(preview)}
       </Callout>
-      {warnings.length > 0 && <Issues tone="warning" title="These lines may not do what you mean." issues={warnings} />}
+      {warnings.length > 0 && (
+        <Issues tone="warning" title="These lines may not do what you intend." issues={warnings} />
+      )}
       {/* A server before 0.2.0 only says whether the groups change. */}
       <Changes
         added={[...added, ...directoryGroups.added, ...matching.added, ...prices.added]}
@@ -54,7 +56,7 @@ export function PolicyTrial({ preview }: { readonly preview: PolicyPreview }) {
       {remarks.length > 0 && (
         <Issues
           tone="info"
-          title="These rules have no effect, or only a partial one, under this license."
+          title="These rules have no effect, or only a partial effect, with the active licenses."
           issues={remarks}
         />
       )}
@@ -87,5 +89,5 @@ export function Issues({
 
 export function deniedText({ deniedCount }: PolicyPreview): string {
   if (deniedCount === 0) return 'No current holder or waiting user would be denied.';
-  return `${countText(deniedCount, 'holder or waiting user', 'holders or waiting users')} would be denied. Holders keep their seats, and get no more.`;
+  return `${countText(deniedCount, 'holder or waiting user', 'holders or waiting users')} would be denied. Holders keep their current seats but can't check out more.`;
 }
