@@ -53,7 +53,7 @@ export async function run(args: readonly string[], plugIns?: PlugIns): Promise<n
 export async function start(plugIns?: PlugIns): Promise<void> {
   const args = argumentsForName(process);
   if (args === undefined) {
-    printError('lmutil: this is lic, which has only the command lmstat. For administration, see lic --help.');
+    printError('lmutil: this is lic, which supports only the lmstat command. For administration, see lic --help.');
     process.exitCode = 2;
     return;
   }

@@ -299,7 +299,8 @@ it('does not restart a killed server but prints the command for that, and refuse
   await holder.line('"granted":true');
   process.kill(pids[0] ?? 0, 'SIGKILL');
   const told = await triad.line('primary (pid');
-  const [, config = ''] = / was ended by SIGKILL\. To start it again: {2}node \S+ serve -c (\S+)$/.exec(told) ?? [];
+  const [, config = ''] =
+    / was terminated by SIGKILL\. To start it again: {2}node \S+ serve -c (\S+)$/.exec(told) ?? [];
   await holder.line('"resumed"');
   const degraded = await lic('status', ...here());
   expect(degraded).toMatchObject({ code: 0, stdout: expect.stringContaining('Degraded') as string });

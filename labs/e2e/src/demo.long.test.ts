@@ -34,7 +34,7 @@ it('the demo continues a signed history, whose jobs keep their seats, and starts
     stderr: expect.stringContaining('runs already'),
   });
   expect(await triad.stopAll()).toBe(0);
-  expect(await lic('triad')).toMatchObject({ code: 2, stderr: expect.stringContaining('holds a demo') });
+  expect(await lic('triad')).toMatchObject({ code: 2, stderr: expect.stringContaining('contains demo') });
   const { vendorKey } = triad;
   await triad.startAll();
   expect(triad.vendorKey).not.toBe(vendorKey);

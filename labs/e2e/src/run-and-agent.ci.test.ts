@@ -132,8 +132,8 @@ it('leaves Ctrl-C to the terminal, which sends it once, and ends a loop of progr
 
 it.each([
   ['warn', 0, 'continues without'],
-  ['stop', 124, 'ending the program'],
-  ['kill', 124, 'ending the program'],
+  ['stop', 124, 'stopping the program'],
+  ['kill', 124, 'stopping the program'],
 ] as const)(
   'with --on-lost %s, a program whose seat is revoked exits with %i',
   { timeout },

@@ -102,16 +102,19 @@ describe.skipIf(!canRun)('as another user (needs Linux and root)', () => {
     ["can't write .*/data\\. Check", 'chmod 2755 .'],
     ["can't write .*/data\\. Check", 'chmod 2765 .'],
     ["can't write .*/volume\\. Check", 'rmdir ../data'],
-    ['data is a link', 'cd .. && rmdir data && ln -s gone data'],
+    ['data is a broken symbolic link', 'cd .. && rmdir data && ln -s gone data'],
     ['log is not a directory', 'install -o 7411 /dev/null log'],
     ['admin.token is a directory', 'install -d -o 7411 admin.token'],
     ["can't read .*/tls.pem", `${used} && chown 0 tls.pem`],
-    ['admin.token is a secret that all users can use', `${used} && chown 0 admin.token && chmod 666 admin.token`],
+    [
+      'admin.token contains a secret but is accessible to all users',
+      `${used} && chown 0 admin.token && chmod 666 admin.token`,
+    ],
     ["can't write .*\\.seg", `${used} && chown 0 log/*.seg`],
     ["can't read .*/owner.rec", `${used} && chown 0 log/owner.rec`],
     ["can't write .*\\.jsonl", `${used} && chown 0 usage/*.jsonl`],
-    ['in a read-only mount', 'chown 7411 .', readOnly('volume')],
-    ['has 1 MiB left', 'true', 'mount -t tmpfs -o size=1m,uid=7411 none volume/data'],
+    ['on a read-only file system', 'chown 7411 .', readOnly('volume')],
+    ['has 1 MiB free', 'true', 'mount -t tmpfs -o size=1m,uid=7411 none volume/data'],
   ])('--check predicts an error of the start: %s (%s)', { tags: 'long' }, async (text, script, mounts = '') => {
     await inSite(`cd volume/data && ${script}`);
     const before = await listing();
@@ -119,14 +122,14 @@ describe.skipIf(!canRun)('as another user (needs Linux and root)', () => {
     expect(await run(check, { mounts })).toEqual({ code: 2, output });
     expect(await listing()).toBe(before);
     await using server = start(serve, { mounts });
-    const failure = /EACCES|EEXIST|EISDIR|ENOTDIR|EROFS|ENOSPC|all users can use/;
+    const failure = /EACCES|EEXIST|EISDIR|ENOTDIR|EROFS|ENOSPC|accessible to all users/;
     await expect.poll(() => server.lines.join('\n'), { timeout: 60_000 }).toMatch(failure);
   });
 
   async function followOwnerAdvice(path: string): Promise<void> {
     await inSite(`cd volume/data && ${used} && touch ${path} && chown 0 ${path} && chmod go= ${path}`);
     await using server = start(serve);
-    const { advice } = JSON.parse(await server.line('It belongs to root, and this user has the id 7411'));
+    const { advice } = JSON.parse(await server.line("It belongs to root, but this user's id is 7411"));
     expect(server.lines.join('\n')).not.toContain('Repair the disk');
     await server.stop('SIGTERM');
     await inSite(advice.split('sudo ')[1]);
@@ -177,7 +180,7 @@ describe.skipIf(!canRun)('as another user (needs Linux and root)', () => {
       const admin = [...remote, '--token-file', site.at('volume/data/admin.token')];
       expect(await licInProcess('reload', next, '--yes', ...admin)).toMatchObject({ code: 0 });
       const status = async () => (await licInProcess('status', ...admin)).stdout;
-      await expect.poll(status, { timeout: 60_000 }).toMatch(/read-only mount.*source/s);
+      await expect.poll(status, { timeout: 60_000 }).toMatch(/read-only file system.*source/s);
       expect(await inSite('ls -A etc')).toBe('config.json\nidentity.key\nlicense.lic\n');
       await inSite('cat next.lic >etc/license.lic');
       await expect.poll(status, { timeout: 60_000, interval: 500 }).not.toContain('not the license in force');
@@ -186,7 +189,7 @@ describe.skipIf(!canRun)('as another user (needs Linux and root)', () => {
 
   it.each([
     ['before the command is loaded', 'fs', 'existsSync', '"ready":true'],
-    ['after the configuration was read, and rereads it', 'fs.promises', 'mkdir', 'were reread'],
+    ['after the configuration was read, and rereads it', 'fs.promises', 'mkdir', 'were reloaded'],
   ])('a server survives SIGHUP %s', async (_, owner, method, line) => {
     const script = `const fs = require('node:fs'), real = ${owner}.${method};
       ${owner}.${method} = (...args) => {

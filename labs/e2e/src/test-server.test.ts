@@ -75,7 +75,7 @@ it('lic test-server runs as a background job without input, until a signal', { t
 });
 
 it.each([
-  [[], 'Name the features'],
+  [[], 'Specify the features'],
   [['compare=many'], '"compare=many" is not a feature'],
 ])('lic test-server %j says what is wrong', { tags: 'slow' }, async (args, message) => {
   expect(await runLic(['test-server', ...args])).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });

@@ -52,7 +52,12 @@ it('docs/guides/vendor/office.md: three customers with keys', { timeout: 120_000
   expect(await activate(keyIn(hostedSale))).toContain('Activated hosted seats');
 
   const serverKey = keyIn(await stage.run('office', 'sell-servers'));
-  await leaveRunning(stage, 'example', stage.block('server').replace('KEY', serverKey), 'This command is the server');
+  await leaveRunning(
+    stage,
+    'example',
+    stage.block('server').replace('KEY', serverKey),
+    'The server is running in the foreground',
+  );
 
   await stage.run('office', 'add');
   expect(await stage.sh('home', 'lic run --vendor acme --feature compare --count 7 -- echo held')).toBe('held\n');

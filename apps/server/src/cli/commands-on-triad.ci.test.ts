@@ -128,7 +128,7 @@ it('says in a dry run whose seats shrink, and keeps each license in its file', {
     },
   });
   const { stdout } = await lic('reload', directory.at('a.lic'), smaller, '--dry-run', ...here());
-  expect(stdout).toMatch(/merge +3\.1 +3 +1 +3 +2 too many in use\n {2}\S+@\S+ holds 3 of merge 3\.1\n$/);
+  expect(stdout).toMatch(/merge +3\.1 +3 +1 +3 +2 over the limit\n {2}\S+@\S+ holds 3 of merge 3\.1\n$/);
   await writeFile(directory.at('broken.lic'), '{');
   expect(await json('reload', directory.at('broken.lic'), '--dry-run')).toMatchObject({
     code: 1,
@@ -137,7 +137,7 @@ it('says in a dry run whose seats shrink, and keeps each license in its file', {
   expect((await lic('reload', directory.at('none.lic'), '--dry-run', ...here())).code).toBe(2);
   await writeFile(directory.at('large.lic'), 'x'.repeat(licenseLimits.textBytesMax + 1));
   const large = await lic('reload', directory.at('large.lic'), ...here());
-  expect(large).toMatchObject({ code: 2, stderr: expect.stringContaining('at most 1250000 in total') });
+  expect(large).toMatchObject({ code: 2, stderr: expect.stringContaining('a triad accepts at most 1250000.') });
 
   expect(await json('reload', directory.at('a.lic'), smaller)).toMatchObject({ code: 0 });
   await until('the file has the new license', async () =>
@@ -399,8 +399,8 @@ it('adds and removes an administrator, and lists the recorded actions', {
 });
 
 it.each([
-  [['add', 'ann of sales'], "can't be the name"],
-  [['add', 'ann', '--expires', 'soon'], '--expires takes a duration'],
+  [['add', 'ann of sales'], 'is not a valid administrator name'],
+  [['add', 'ann', '--expires', 'soon'], '--expires must be a duration'],
   [['add', 'ann', '--expires', '99999d'], 'at most ten years'],
   [['add', 'ann', '--json'], '-o FILE'],
 ])('refuses lic admin %j at once', async (args, why) => {

@@ -30,7 +30,7 @@ it.each([
   [{ transports: [serving] }, 'transports[0]: expected the result of a call'],
   [{ transports: [serving('2h')] }, '"2h" is not a scheme'],
   [{ transports: [tcp()] }, 'tcp:// is built in'],
-  [{ transports: [serving('h2'), serving('h2')] }, 'two of them serve h2://'],
+  [{ transports: [serving('h2'), serving('h2')] }, 'two transports handle h2://'],
   [{ engines: { db: engine } }, 'engines.db: expected a function'],
   [{ engines: { raft: () => engine } }, 'engines.raft: this kind is built in'],
 ])('refuses the plug-ins %j: %s', (plugIns, message) => {
@@ -41,7 +41,7 @@ it.each(['h2', 'x-y.z+tls'])('accepts %s:// only with its transport', async (sch
   const address = `${scheme}://a:1`;
   const servers = `${address},${scheme}://2@b,3@c`;
   expect(() => configWith({ listen: [address] })).toThrow('expected tcp://host:port, tls://');
-  await expect(listServers({ servers })).rejects.toThrow(`no transport for ${scheme}:// in --servers`);
+  await expect(listServers({ servers })).rejects.toThrow(`does not support ${scheme}:// in --servers`);
 
   build({ transports: [serving(scheme)] });
   expect(configWith({ listen: [address] }).listen.map(hostIn)).toEqual(['a']);
@@ -50,7 +50,7 @@ it.each(['h2', 'x-y.z+tls'])('accepts %s:// only with its transport', async (sch
 });
 
 it.each(['db', './engine.js', 'constructor'])('the stock command refuses the kind %s', (kind) => {
-  expect(() => configWith({ consensus: { kind } })).toThrow('this command was built with no other engine');
+  expect(() => configWith({ consensus: { kind } })).toThrow('this build includes no other engine');
 });
 
 it('gives an engine the keys other than kind', async () => {

@@ -27,7 +27,7 @@ export function hasTransport(address: string): boolean {
 export function requireTransports(addresses: readonly string[], source: string): readonly string[] {
   const foreign = addresses.find((address) => !hasTransport(address));
   if (foreign === undefined) return addresses;
-  throw usageError(`This command has no transport for ${schemeOf(foreign)}:// in ${source}: ${addressExpected()}.`);
+  throw usageError(`This build does not support ${schemeOf(foreign)}:// in ${source}: ${addressExpected()}.`);
 }
 
 /** Whether the address has the form `scheme://host:port`. That of a plug-in may have another, such as a path. */

@@ -6,10 +6,7 @@ import { durationSchema } from './duration.ts';
 /** The maximum number of webhooks, and of e-mail addresses. */
 const receiversMax = 20;
 
-const severity = z
-  .enum(noticeSeverities)
-  .default('warning')
-  .describe('The lowest severity that is sent to this receiver.');
+const severity = z.enum(noticeSeverities).default('warning').describe('The lowest severity sent to this receiver.');
 const mailbox = z.string().regex(/^[^\s@<>,;"]+@[^\s@<>,;"]+$/, 'expected an address such as licenses@example.com');
 
 const formats = ['json', 'slack', 'teams', 'google-chat', 'pagerduty', 'alertmanager'] as const;
@@ -46,12 +43,12 @@ const emailSchema = (file: z.ZodType<string, string>) =>
         .describe(
           'The mail server. `smtp://HOST` uses port 25 by default. `smtps://HOST` uses TLS from the start, and port 465.',
         ),
-      from: mailbox.describe('The address of the sender.'),
+      from: mailbox.describe("The sender's address."),
       to: z
         .array(mailbox)
         .min(1)
         .max(receiversMax)
-        .describe(`Up to ${receiversMax} addresses. Each gets a message of its own.`),
+        .describe(`Up to ${receiversMax} addresses. Each receives a separate message.`),
       ehlo: z
         .string()
         .regex(
@@ -62,14 +59,14 @@ const emailSchema = (file: z.ZodType<string, string>) =>
         .meta({
           default: "the machine's name",
           description:
-            "The name in the greeting to the mail server. If the machine's name has no domain, the default is its IP address, or over loopback its name in the domain of `from`.",
+            "The host name in the SMTP greeting. If the machine's name has no domain, the default is its IP address or, over loopback, its name in the domain of `from`.",
         }),
       starttls: z.boolean().optional().meta({
         default: '`true`, except on loopback',
         description: 'Whether `smtp` must switch to TLS. With `false` the messages and the password are not encrypted.',
       }),
-      username: z.string().min(1).optional().describe('The account at the mail server.'),
-      passwordFile: file.optional().describe('A file with the password of the account.'),
+      username: z.string().min(1).optional().describe('The SMTP user name.'),
+      passwordFile: file.optional().describe('A file with the SMTP password.'),
       severity,
     })
     .refine(
@@ -110,7 +107,7 @@ export const alertsSchema = (file: z.ZodType<string, string>) =>
       .describe('How long a feature may have no free seat before a notice is raised.'),
     denials: z
       .strictObject({
-        count: z.int().min(0).default(100).describe('The number of denials that is tolerated.'),
+        count: z.int().min(0).default(100).describe('The number of denials tolerated.'),
         within: durationSchema(dayMs).prefault('10m').describe('The time window in which denials are counted.'),
       })
       .prefault({})

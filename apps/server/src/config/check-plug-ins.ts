@@ -37,7 +37,7 @@ function schemesOf(transports: readonly TransportFactory[]): readonly string[] {
       );
     if (builtInSchemes.includes(scheme))
       throw invalid(`transports: ${scheme}:// is built in; pass only other transports`);
-    if (schemes.indexOf(scheme) !== at) throw invalid(`transports: two of them serve ${scheme}://`);
+    if (schemes.indexOf(scheme) !== at) throw invalid(`transports: two transports handle ${scheme}://`);
   }
   return schemes;
 }

@@ -13,7 +13,7 @@ const etcdSchema = (file: z.ZodType<string, string>) =>
         type: '`raft`, `etcd`',
         default: '`raft`',
         description:
-          "`raft`: on the servers' own disks. `etcd`: in an etcd cluster, which the other keys describe. A [custom build](../guides/custom-command.md) may have more kinds, with keys of their own.",
+          "`raft`: on the servers' own disks. `etcd`: in an etcd cluster, which the other keys describe. A [custom build](../guides/custom-command.md) may add other kinds with their own keys.",
       }),
       endpoints: z.array(z.string().refine(isEndpoint, 'expected http://host:port or https://host:port')).min(1).meta({
         type: 'URLs',
@@ -32,7 +32,7 @@ const etcdSchema = (file: z.ZodType<string, string>) =>
           ca: file
             .optional()
             .describe("CA certificates (PEM) that signed the cluster's certificates. Default: the public CAs."),
-          cert: file.optional().describe("This server's client certificate, PEM, if the cluster asks for one."),
+          cert: file.optional().describe("This server's client certificate, PEM, if the cluster requires one."),
           key: file.optional().describe('The private key of that certificate, PEM.'),
         })
         .refine(({ cert, key }) => (cert === undefined) === (key === undefined), 'expected cert and key, or neither')
@@ -49,8 +49,8 @@ const etcdSchema = (file: z.ZodType<string, string>) =>
     .superRefine(({ endpoints, tls, username, password, passwordFile }, context) => {
       const refuse = (key: string, message: string): void => context.addIssue({ code: 'custom', path: [key], message });
       const passwords = [password, passwordFile].filter((each) => each !== undefined).length;
-      if (username !== undefined && passwords !== 1) refuse('username', 'expected password or passwordFile with it');
-      if (username === undefined && passwords > 0) refuse('username', 'expected the user of the password');
+      if (username !== undefined && passwords !== 1) refuse('username', 'expected password or passwordFile as well');
+      if (username === undefined && passwords > 0) refuse('username', 'expected a user name for the password');
       if (tls !== undefined && endpoints.every((endpoint) => endpoint.startsWith('http:')))
         refuse('tls', 'expected https endpoints, or no tls');
     });
@@ -64,8 +64,7 @@ export function consensusSchema(file: z.ZodType<string, string>) {
   const expected = `expected ${forms.join(', ')}`;
   // The manual and the errors take their keys from the last alternative.
   return z.discriminatedUnion('kind', [raftSchema, ...added, etcdSchema(file)], {
-    error: ({ code }) =>
-      code === 'invalid_union' ? `${expected}; this command was built with no other engine` : expected,
+    error: ({ code }) => (code === 'invalid_union' ? `${expected}; this build includes no other engine` : expected),
   });
 }
 

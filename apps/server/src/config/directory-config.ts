@@ -26,15 +26,15 @@ export const directorySchema = (file: z.ZodType<string, string>) =>
       base: z
         .string()
         .includes('=', 'expected a distinguished name, such as dc=example,dc=com')
-        .describe('The entry that holds all users and groups, such as `dc=example,dc=com`.'),
+        .describe('The base DN of all users and groups, such as `dc=example,dc=com`.'),
       bindDn: z.string().min(1).optional().meta({
         default: 'anonymous',
-        description: 'The account that reads the directory. Active Directory also takes `reader@example.com`.',
+        description: 'The account that reads the directory. Active Directory also accepts `reader@example.com`.',
       }),
       passwordFile: file.optional().describe('A file with the password of `bindDn`.'),
       ca: file.optional().meta({
         default: "Node's CAs",
-        description: "CA certificates (PEM) that must have signed the directory server's certificate.",
+        description: "CA certificates (PEM) for verifying the directory server's certificate.",
       }),
       userAttribute: z
         .string()
@@ -45,7 +45,7 @@ export const directorySchema = (file: z.ZodType<string, string>) =>
           description:
             'The attribute with the login name. It is `sAMAccountName` in Active Directory, and `uid` elsewhere.',
         }),
-      every: durationSchema(dayMs).prefault('5m').describe('The pause between two syncs. At most `24h`.'),
+      every: durationSchema(dayMs).prefault('5m').describe('The interval between syncs. At most `24h`.'),
     })
     .refine(({ bindDn, passwordFile }) => (bindDn === undefined) === (passwordFile === undefined), {
       error: 'expected both bindDn and passwordFile, or neither',

@@ -10,7 +10,7 @@ import { asConfigError } from './as-config-error.ts';
 export function readSecret(key: string, path: string): Promise<string> {
   const reading = readText(path, fileKinds.password).then((text) => {
     if (/^.+$/.test(text.trimEnd())) return text.trimEnd();
-    throw new LicError('CONFIG_INVALID', 'it is empty, or has several lines');
+    throw new LicError('CONFIG_INVALID', 'it is empty or contains more than one line');
   });
   return asConfigError(key, path, 'a file with one line', reading);
 }
@@ -28,7 +28,7 @@ export function readAuthorities(key: string, path: string): Promise<string> {
     void new X509Certificate(pem);
     return String(pem);
   });
-  return asConfigError(key, path, 'certificates in PEM', reading);
+  return asConfigError(key, path, 'PEM certificates', reading);
 }
 
 const tlsFileNames = ['cert', 'key', 'ca'] as const;
@@ -42,7 +42,7 @@ export async function readTlsFiles(section: string, paths: TlsFiles<string | und
     const path = paths[name];
     if (path === undefined) continue;
     const kind = name === 'key' ? fileKinds.tlsKey : fileKinds.certificates;
-    files[name] = await asConfigError(`${section}.${name}`, path, 'a file in PEM', readPem(path, kind));
+    files[name] = await asConfigError(`${section}.${name}`, path, 'a PEM file', readPem(path, kind));
   }
   const { cert, key } = files;
   if (paths.cert !== undefined && cert !== undefined && key !== undefined) {

@@ -45,11 +45,11 @@ it.each([
   [{ data: undefined }, 'data: missing; expected text (The data directory)'],
   [
     { license: 5 },
-    'license: got 5; expected a path, or a list of paths (The signed license file, or several whose licenses count together)',
+    'license: got 5; expected a path, or a list of paths (The signed license file, or several files whose licenses are combined)',
   ],
   [{ license: [] }, 'license: got []; expected a list of 1 to'],
   [{ license: ['a.lic', 5] }, 'license[1]: got 5; expected text'],
-  [{ license: ['a.lic', 'a.lic'] }, 'license: got ["a.lic","a.lic"]; expected each file once'],
+  [{ license: ['a.lic', 'a.lic'] }, 'license: got ["a.lic","a.lic"]; expected each file only once'],
   [{ vendorKey: 5 }, 'vendorKey: got 5; expected a key or path, or a list of them'],
   [{ data: '$STATE_DIRECTORY' }, 'variables are not expanded'],
   [{ dta: 1 }, 'dta: unknown key, got 1; expected one of license, vendorKey'],
@@ -63,7 +63,7 @@ it.each([
   [{ listen: ['tcp://a:1', 'http://a:1'] }, `listen[1]: got "http://a:1"; ${address}`],
   [{ listen: ['tcp://a:65536'] }, `listen[0]: got "tcp://a:65536"; ${address}`],
   [{ listen: ['tcp://::1:7411'] }, `listen[0]: got "tcp://::1:7411"; ${address}`],
-  [{ listen: ['tcp://a:1', 'tcp://a:1'] }, 'listen[1]: got "tcp://a:1"; expected each address once'],
+  [{ listen: ['tcp://a:1', 'tcp://a:1'] }, 'listen[1]: got "tcp://a:1"; expected each address only once'],
   [{ servers: [{ name: 'a', addresses: ['tcp://a:0'] }] }, `servers[0].addresses[0]: got "tcp://a:0"; ${address}`],
   [
     { servers: [{ name: 'a', adresses: [] }] },
@@ -82,7 +82,7 @@ it.each([
   ],
   [{ consensus: { ...etcd, namespace: 'a//b' } }, 'consensus.namespace: got "a//b"; expected letters, digits'],
   [{ consensus: { ...etcd, username: 'lic' } }, 'consensus.username: got "lic"; expected password or passwordFile'],
-  [{ consensus: { ...etcd, password: 'x' } }, 'consensus.username: missing; expected the user of the password'],
+  [{ consensus: { ...etcd, password: 'x' } }, 'consensus.username: missing; expected a user name for the password'],
   [{ consensus: { ...etcd, tls: { ca: 'x' } } }, 'consensus.tls: got {"ca":"x"}; expected https endpoints, or no tls'],
   [
     { consensus: { kind: 'etcd', endpoints: ['https://a:1'], tls: { cert: 'x' } } },

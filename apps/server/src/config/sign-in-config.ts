@@ -24,7 +24,7 @@ const claimValues = (role: string) =>
   z
     .array(z.string().min(1))
     .optional()
-    .meta({ type: 'list of texts', description: `The values that give the role \`${role}\`.` });
+    .meta({ type: 'list of strings', description: `The values that grant the role \`${role}\`.` });
 
 /** The schema of the key `signIn`. `file` is the schema of a path. */
 export const signInSchema = (file: z.ZodType<string, string>) =>
@@ -35,25 +35,29 @@ export const signInSchema = (file: z.ZodType<string, string>) =>
         (text) => isConfidentialUrl(text) && !text.includes('/.well-known/'),
         'expected an https URL without /.well-known/openid-configuration, such as https://login.example.com/realms/acme',
       )
-      .meta({ type: 'URL', description: "The provider's issuer. It needs `https`, except on loopback." }),
-    clientId: z.string().min(1).describe('The id under which lic is registered at the provider.'),
+      .meta({ type: 'URL', description: "The provider's issuer. Requires `https`, except on loopback." }),
+    clientId: z.string().min(1).describe("lic's client id at the provider."),
     clientSecretFile: file.optional().describe("A file with the client's secret, unless it is a public client."),
-    ca: file.optional().describe("Further CA certificates (PEM) that may have signed the provider's certificate."),
+    ca: file.optional().describe("Additional CA certificates (PEM) for verifying the provider's certificate."),
     scopes: z
       .array(z.string().regex(/^[!#-[\]-~]+$/, 'expected one scope, without spaces'))
       .default(['profile'])
-      .meta({ type: 'list of texts', default: '`[profile]`', description: 'The scopes to request besides `openid`.' }),
+      .meta({
+        type: 'list of strings',
+        default: '`[profile]`',
+        description: 'The scopes to request besides `openid`.',
+      }),
     nameClaim: z
       .string()
       .min(1)
       .default('preferred_username')
-      .describe('The claim with the name that actions are recorded under. Without it, `sub` is used.'),
+      .describe('The claim with the name that actions are recorded under. If absent, `sub` is used.'),
     rolesClaim: z
       .string()
       .min(1)
       .default('groups')
       .describe(
-        'The claim with groups or roles, in the ID token or else at the userinfo endpoint. Dots lead into objects: `realm_access.roles`.',
+        'The claim with groups or roles, in the ID token or else at the userinfo endpoint. Dots select nested fields: `realm_access.roles`.',
       ),
     roles: z
       .strictObject({
@@ -66,13 +70,13 @@ export const signInSchema = (file: z.ZodType<string, string>) =>
         (roles) => Object.values(roles).flat().length > 0,
         'expected at least one value, such as admin: [lic-admins]',
       )
-      .describe('The values of that claim that give each role. A person with several roles gets the first of these.'),
+      .describe('The claim values that grant each role. A person with several roles gets the first one listed here.'),
     lifetime: durationSchema(lifetimeMsMax).prefault('10h').describe('How long a sign-in lasts. At most `7d`.'),
     loginRedirect: z
       .string()
       .refine(isLoginRedirect, 'expected an http URL on loopback, such as http://127.0.0.1:7400/callback')
       .default('http://127.0.0.1/callback')
-      .meta({ type: 'URL', description: 'The redirect URI of `lic login`. Without a port, it takes a free one.' }),
+      .meta({ type: 'URL', description: 'The redirect URI of `lic login`. Without a port, a free one is used.' }),
   });
 
 /** The checked key `signIn`. */

@@ -14,7 +14,7 @@ export const siteConfigSchema = (file: z.ZodType<string, string>, key: z.ZodType
     others: z
       .array(
         z.strictObject({
-          vendor: z.string().min(1).describe('The name that is shown.'),
+          vendor: z.string().min(1).describe('The display name.'),
           servers: z
             .array(z.string().refine(isDialable, { error: addressExpected }))
             .min(1)

@@ -17,7 +17,7 @@ it.each(['FEATURE_ENDING', 'FEATURE_IN_GRACE', 'FEATURE_ENDED', 'FEATURE_GAP', '
     const config = '/etc/lic/config.yaml';
     const paths = { config, firstConfig: config, license: [], certificate: '' };
     const one = notice(code, 'A license is needed.');
-    expect(adviceWithPaths(one, paths, 'on')).toMatch(/by itself.*`sudo lic license pull`/);
+    expect(adviceWithPaths(one, paths, 'on')).toMatch(/automatically.*`sudo lic license pull`/);
     expect(adviceWithPaths(one, paths, 'manual')).toMatch(/`sudo lic license pull`.*`lic license add FILE`/);
     expect(adviceWithPaths(one, paths, 'on').includes('the days without seats')).toBe(code === 'FEATURE_GAP');
     expect(adviceWithPaths(one, paths, 'none')).toBe(one.advice);
@@ -29,6 +29,6 @@ it('says that a pulled file will be loaded, instead of only advising an order', 
   const paths = { config: undefined, license: [], certificate: '' };
   const ending = notice('FEATURE_ENDING', 'These features expire within a day.');
   expect(adviceWithPaths(ending, paths, 'on', '2026-02-11 UTC')).toMatch(
-    /by itself on 2026-02-11 UTC\. Unless .* order/,
+    /will be loaded automatically on 2026-02-11 UTC\. If it does not contain.* order/,
   );
 });

@@ -14,9 +14,9 @@ function renewalAdvice(code: string, pulls: PullMode, dueText: string | undefine
   const order =
     dueText === undefined
       ? `Order ${wanted} from the vendor`
-      : `A pulled file waits, and the server loads it by itself on ${dueText}. Unless that has the renewal, order ${wanted} from the vendor`;
+      : `A pulled license file is pending and will be loaded automatically on ${dueText}. If it does not contain the renewal, order ${wanted} from the vendor`;
   return {
-    on: `${order}. The server pulls it by itself, or at once if you run \`${pull}\` there.`,
+    on: `${order}. The server pulls it automatically, or immediately if you run \`${pull}\` there.`,
     manual: `${order}, and run \`${pull}\` on a server. If you get a file instead, load it with \`lic license add FILE\`.`,
     none: undefined,
   }[pulls];

@@ -34,7 +34,7 @@ export class CertificateWatch implements Disposable {
     const { logger, read } = this.#options;
     try {
       this.#tls.renew(await asInvoker(read));
-      logger.info('the certificate was reread');
+      logger.info('the certificate was reloaded');
     } catch (error) {
       logger.error('the old certificate stays in use', { reason: errorMessage(error) });
     }

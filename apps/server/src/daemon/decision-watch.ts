@@ -118,7 +118,7 @@ export class DecisionWatch implements IncidentSource {
     } catch (error) {
       // A disk that fails for a moment must not end a critical notice.
       if (errorCode(error) === 'ENOENT') this.#decision = undefined;
-      else logger.debug("the vendor's decision could not be read", { reason: errorMessage(error) });
+      else logger.debug("could not read the vendor's decision", { reason: errorMessage(error) });
     }
     runtime.setTimer(pollMs, () => void this.#watch(), { keepAlive: false });
   }

@@ -69,8 +69,6 @@ async function readingsIn(lines: AsyncIterable<string>): Promise<readonly GroupR
   throw failed();
 }
 
-function failed(
-  message = `The process that reads the directory failed, or needed more than ${readingMsMax / 1_000} s.`,
-) {
+function failed(message = `The directory sync process failed or timed out after ${readingMsMax / 1_000} s.`) {
   return new LicError('DIRECTORY_FAILED', message, { retryable: true });
 }

@@ -58,7 +58,7 @@ export class SystemHostLocks implements HostLocks {
       if (heldCodes.has(errorCode(error))) return undefined;
       if (isTransient(error)) throw error;
       // A sandbox that forbids the lock must not keep a legitimate server from starting.
-      this.#logger.warn('a second server with this identity on this machine would not be noticed', {
+      this.#logger.warn('cannot detect a second server with this identity on this machine', {
         reason: errorMessage(error),
       });
       return () => Promise.resolve();

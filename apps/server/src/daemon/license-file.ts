@@ -93,7 +93,7 @@ function assignToFiles(text: string, before: readonly (string | undefined)[]): r
 
 /** A file that is mounted by itself can't be replaced, even if its directory can be written. */
 async function refuseReadOnly(path: string): Promise<void> {
-  if (await isInReadOnlyMount(path)) throw new LicError('EROFS', `${path} is in a read-only mount.`);
+  if (await isInReadOnlyMount(path)) throw new LicError('EROFS', `${path} is on a read-only file system.`);
 }
 
 /** Callers check the code `ENOENT`. */

@@ -32,7 +32,7 @@ it.each([
   ],
 ] as const)('suggests configuration lines for %o', (listen, plain, lines) => {
   const notices = new ListeningNotices(newRuntime(), { listen: [...listen], plain }, { certificates: [] });
-  expect(notices.list().map(noticeLine)).toEqual([expect.stringContaining(`Write ${lines} into its configuration`)]);
+  expect(notices.list().map(noticeLine)).toEqual([expect.stringContaining(`Set ${lines} in its configuration`)]);
 });
 
 it('gives no notice for loopback, TLS, or a certificate far from expiry', () => {

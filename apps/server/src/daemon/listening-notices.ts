@@ -55,8 +55,8 @@ export class ListeningNotices {
     return [
       notice(
         'NO_TLS',
-        `It listens without TLS on ${open.join(' and ')}: anybody on the network path can read and change the traffic.`,
-        { advice: `Write ${lines.map((line) => `\`${line}\``).join(' and ')} into its configuration, and restart it.` },
+        `It is listening without TLS on ${open.join(' and ')}: anyone on the network path can read and modify the traffic.`,
+        { advice: `Set ${lines.map((line) => `\`${line}\``).join(' and ')} in its configuration, and restart it.` },
       ),
     ];
   }

@@ -21,7 +21,7 @@ type Engine = (config: ServerConfig) => Promise<LogOptions>;
 export async function logOptions(config: ServerConfig): Promise<LogOptions> {
   const { kind } = config.consensus;
   const engine = engines().get(kind);
-  if (engine === undefined) throw unusable(kind, 'this command was built without it');
+  if (engine === undefined) throw unusable(kind, 'not included in this build');
   return engine(config);
 }
 

@@ -44,14 +44,14 @@ export class PullLoop {
 
   notices(): readonly Notice[] {
     const isFailing = this.mode === 'on' && keepsFailing(this.#state);
-    return isFailing ? [notice('LICENSE_PULL_FAILING', 'Its pulls from the vendor keep failing.')] : [];
+    return isFailing ? [notice('LICENSE_PULL_FAILING', 'Its license pulls from the vendor keep failing.')] : [];
   }
 
   /** Looks now and then periodically. Never rejects. */
   async watch(): Promise<void> {
     const { runtime, logger } = this.#parts;
     const leftMs = await this.#step().catch((error: unknown) => {
-      logger.debug('the schedule of pulls could not be read', { reason: errorMessage(error) });
+      logger.debug('could not read the pull schedule', { reason: errorMessage(error) });
       return pollMs;
     });
     runtime.setTimer(Math.min(leftMs, pollMs), () => void this.watch(), { keepAlive: false });
@@ -64,7 +64,7 @@ export class PullLoop {
     // While the record is damaged or can't be read, a server that was pulling goes on, and its failures are reported.
     this.mode = await puller.mode().catch((error: unknown) => {
       const reason = errorMessage(error);
-      if (reason !== this.#lastReason) logger.warn('the switch for pulls could not be read', { reason });
+      if (reason !== this.#lastReason) logger.warn('could not read the automatic pull setting', { reason });
       this.#lastReason = reason;
       return this.mode;
     });
@@ -91,7 +91,7 @@ export class PullLoop {
       this.#isCountSaved = true;
       return 0;
     } catch (error) {
-      logger.warn('a pull from the vendor has failed', { code: errorCode(error), reason: errorMessage(error) });
+      logger.warn('a pull from the vendor failed', { code: errorCode(error), reason: errorMessage(error) });
       this.#isCountSaved = await puller.writeFailures(failures + 1).then(
         () => true,
         () => false,

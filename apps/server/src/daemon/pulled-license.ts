@@ -112,7 +112,7 @@ export class PulledLicense {
     try {
       const outcome = await loadSaved?.();
       if (outcome?.kind === 'loaded') {
-        logger.info('a pulled license no longer waits', { outcome: outcome.message });
+        logger.info('a pulled license is no longer pending', { outcome: outcome.message });
         this.#waiting = undefined;
         return;
       }
@@ -135,9 +135,9 @@ export class PulledLicense {
     this.dueText = dueMs !== Infinity && dueMs > runtime.now() ? startText(dueMs) : undefined;
     const text =
       this.dueText === undefined
-        ? 'A license that was pulled from the vendor needs an administrator.'
-        : `A license that was pulled from the vendor takes seats away. The server loads it by itself on ${this.dueText}.`;
-    const advice = `The file is ${path}. On that server, \`lic license pull\` says why it waits, and how to load it now.`;
+        ? "A license pulled from the vendor needs an administrator's approval."
+        : `A license pulled from the vendor reduces the number of seats. The server will load it automatically on ${this.dueText}.`;
+    const advice = `The file is ${path}. Run \`lic license pull\` on that server to see why it is pending and how to load it now.`;
     this.notices = this.#waiting === undefined ? [] : [notice('LICENSE_NOT_LOADED', text, { about: 'pulled', advice })];
   }
 }

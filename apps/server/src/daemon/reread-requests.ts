@@ -64,7 +64,7 @@ export async function requestReread(data: string, runtime: Runtime): Promise<Rer
     if (errorCode(error) !== 'EEXIST')
       throw new LicError(
         'ADMIN_FAILED',
-        `The request can't be written. Run this as the server's user or as an administrator: ${errorMessage(error)}`,
+        `Could not write the request. Run this as the server's user or as an administrator: ${errorMessage(error)}`,
       );
   });
   const untilMs = runtime.monotonic() + rereadMsMax;
@@ -75,7 +75,7 @@ export async function requestReread(data: string, runtime: Runtime): Promise<Rer
   }
   await rm(request, { force: true });
   throw noServer(
-    `has answered within ${rereadMsMax / 1_000} s. It is not running, can't write there, or is a version that needs SIGHUP.`,
+    `responded within ${rereadMsMax / 1_000} s. The server is not running, can't write to that directory, or is an older version that requires SIGHUP.`,
   );
 }
 

@@ -30,7 +30,7 @@ export async function retryStartup<Value>(
       if (isStopped || !isTransient(error)) throw error;
       if (parts.retriesStart === false)
         throw new LicError('NO_SERVER', `This server can't start yet: ${errorMessage(error)}`);
-      logger.error('this server cannot start yet; trying again', { reason: errorMessage(error), pauseMs });
+      logger.error('this server cannot start yet; retrying', { reason: errorMessage(error), pauseMs });
       await Promise.race([sleep(runtime, pauseMs), stopping]);
     }
   }

@@ -30,8 +30,10 @@ export class UsageDisk {
 
   notices(): readonly Notice[] {
     if (this.#clock.monotonic() - this.#busySinceMs <= silentMsMax) return [];
-    const text = 'The disk of the usage record does not answer. Seats are still granted.';
-    return [notice('USAGE_NOT_WRITTEN', text, { advice: 'Repair that disk. The server then catches up by itself.' })];
+    const text = 'The disk that stores the usage record is not responding. Seats are still being granted.';
+    return [
+      notice('USAGE_NOT_WRITTEN', text, { advice: 'Repair that disk. The server then catches up automatically.' }),
+    ];
   }
 
   #queued(file: OpenFile): OpenFile {

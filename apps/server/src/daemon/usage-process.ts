@@ -131,7 +131,7 @@ class ReaderProcess {
     this.isOver = true;
     this.#child.kill('SIGKILL');
     const { ms, heapMiB } = readerLimits;
-    const message = `The process that reads the usage record failed, or needed more than ${ms / 1_000} s or ${heapMiB} MiB. It keeps what it has summed up, so ask again, or use \`lic report\`.`;
+    const message = `The usage report process failed, or exceeded ${ms / 1_000} s or ${heapMiB} MiB. Its progress is saved, so retry, or use \`lic report\`.`;
     for (const resolve of this.#pending.values()) resolve({ code: 'USAGE_RECORD_UNREADABLE', message });
   }
 }

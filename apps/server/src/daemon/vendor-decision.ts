@@ -45,22 +45,22 @@ export const vendorDecisionPath = (data: string): string => join(data, 'vendor-d
 export function replacementText({ atMs, isSecondPool, servers }: Replacement): string {
   const successors = servers.map(({ address }) => endpointOf(address)).join(', ');
   const effect = isSecondPool
-    ? 'This server keeps granting seats, but gets no renewals.'
-    : 'This server takes part until its successor is admitted, but gets no renewals.';
-  return `The vendor has replaced this server on ${startText(atMs)}, and the license is now for ${successors}. ${effect}`;
+    ? 'This server keeps granting seats, but no longer receives renewals.'
+    : 'This server stays in the triad until its replacement is admitted, but no longer receives renewals.';
+  return `The vendor replaced this server on ${startText(atMs)}, and the license is now for ${successors}. ${effect}`;
 }
 
 /** What to do about a replacement that was planned. */
 export function plannedAdvice({ isSecondPool }: Replacement): string {
   return isSecondPool
     ? 'If this is a planned move, give your users the new addresses, and stop and disable this server.'
-    : 'If this is planned, admit the new server as its set-up says, and stop and disable this one once that has joined.';
+    : 'If this is planned, admit the new server as shown by lic setup. Once it has joined, stop and disable this server.';
 }
 
 /** Says which machines wait to be admitted. */
 export function acceptanceText(joining: readonly { readonly address: string }[]): string {
   const addresses = joining.map(({ address }) => endpointOf(address)).join(' and ');
   return joining.length === 1
-    ? `The vendor has accepted a new server at ${addresses}, which waits to be admitted. Until then, the triad gets no renewal.`
-    : `The vendor has accepted new servers at ${addresses}, which wait to be admitted. The triad gets no renewal until the last one is.`;
+    ? `The vendor has accepted a new server at ${addresses}, which is waiting to be admitted. Until then, the triad receives no renewals.`
+    : `The vendor has accepted new servers at ${addresses}, which are waiting to be admitted. The triad receives no renewals until all are admitted.`;
 }

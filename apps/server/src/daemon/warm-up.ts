@@ -2,7 +2,7 @@ import { setFlagsFromString } from 'node:v8';
 import type { ConsensusTiming, Runtime } from '@lic/interfaces';
 import type { Server } from '@lic/server-app';
 
-/** How long after its start a server first checks whether it is a stand-by, and how often it checks again. */
+/** How long after its start a server first checks whether it is a standby, and how often it checks again. */
 const checkEveryMs = 5_000;
 /** With a longer minimum election timeout, the operator does not count milliseconds of a failover. */
 const electionTimeoutMsMax = 3_000;
@@ -17,7 +17,7 @@ export interface WarmUpParts {
 }
 
 /**
- * Lets a stand-by rehearse a failover, once. Otherwise V8 compiles the code of elections and of the leader during the
+ * Lets a standby rehearse a failover, once. Otherwise V8 compiles the code of elections and of the leader during the
  * real failover, which nearly doubles its CPU time. The rehearsal stops if the server is needed for anything else,
  * and is not repeated, since a real election runs the same code. For that reason a leader needs none.
  */

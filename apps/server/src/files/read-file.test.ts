@@ -74,7 +74,7 @@ it('refuses a file above the size limit of its kind', async () => {
 it('reports a missing file with the error code of its kind', async () => {
   await expect(readBytes('missing', fileKinds.configuration)).rejects.toMatchObject({
     code: 'CONFIG_INVALID',
-    message: "The configuration missing can't be read: there is no such file.",
+    message: "The configuration missing can't be read: no such file.",
   });
   await expect(readBytes('missing', { name: 'license', bytesMax: 1 })).rejects.toMatchObject({ code: 'ENOENT' });
 });

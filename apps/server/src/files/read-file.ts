@@ -15,11 +15,11 @@ const virtualFileSystems: ReadonlySet<number> = new Set([0x9fa0, 0x62656572]);
 const shellPipe = /^\/dev\/(?:stdin|fd\/\d+)$/;
 
 const reasons: Readonly<Record<string, string>> = {
-  ENOENT: 'there is no such file',
-  ENOTDIR: 'there is no such file',
-  ENAMETOOLONG: 'its name is too long',
-  EACCES: 'this user has no permission to read it',
-  EPERM: 'this user has no permission to read it',
+  ENOENT: 'no such file',
+  ENOTDIR: 'no such file',
+  ENAMETOOLONG: 'file name too long',
+  EACCES: 'permission denied',
+  EPERM: 'permission denied',
   EISDIR: 'it is a directory',
   ENXIO: 'it is a socket',
 };
@@ -94,7 +94,7 @@ export async function whyNoFile(path: string, stat: Stats): Promise<string | und
   if (stat.isFIFO()) return shellPipe.test(path) ? undefined : 'it is a named pipe, not a file';
   if (!stat.isFile() && !stat.isDirectory()) return 'it is a device, not a file';
   return virtualFileSystems.has((await statfs(path)).type)
-    ? 'it is a virtual file of the system, not a regular one'
+    ? 'it is a virtual system file, not a regular file'
     : undefined;
 }
 
@@ -120,7 +120,7 @@ function unreadable(path: string, kind: FileKind, error: unknown): LicError {
 }
 
 function tooLarge(path: string, kind: FileKind): LicError {
-  return refusal(path, kind, `it has more than the limit of ${kind.bytesMax} bytes`, 'FILE_TOO_LARGE');
+  return refusal(path, kind, `it exceeds the limit of ${kind.bytesMax} bytes`, 'FILE_TOO_LARGE');
 }
 
 function refusal(path: string, kind: FileKind, why: string, code: string, cause?: unknown): LicError {

@@ -18,7 +18,10 @@ export function canChangeMode({ uid }: Stats): boolean {
 export function needsRestricting(path: string, found: Stats): boolean {
   if (canChangeMode(found)) return (found.mode & groupAndOthers) !== 0;
   if ((found.mode & others) === 0) return false;
-  throw new LicError('EPERM', `${path} is a secret that all users can use. As its owner, run chmod o-rwx ${path}`);
+  throw new LicError(
+    'EPERM',
+    `${path} contains a secret but is accessible to all users. As its owner, run chmod o-rwx ${path}`,
+  );
 }
 
 /**

@@ -20,7 +20,7 @@ export async function readCertificate({ tlsCert, tlsKey }: CertificateFiles): Pr
   // A file is read even without the other, because the owner of a .pfx file has only one to name.
   const cert = tlsCert === undefined ? undefined : await readPem(tlsCert);
   const key = tlsKey === undefined ? undefined : await readPem(tlsKey, fileKinds.tlsKey);
-  if (cert === undefined || key === undefined) throw usageError('--tls-cert and --tls-key need each other.');
+  if (cert === undefined || key === undefined) throw usageError('--tls-cert and --tls-key must be used together.');
   try {
     assertPair({ cert, key });
   } catch (error) {

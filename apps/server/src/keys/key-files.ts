@@ -27,7 +27,7 @@ export interface IdentityFile extends KeyFile {
 
 /** The error for an attempt to overwrite the key at `path`. */
 export const neverOverwritten = (path: string): LicError =>
-  usageError(`${path} exists, and keys are never overwritten. Choose another path.`);
+  usageError(`${path} already exists, and keys are never overwritten. Choose another path.`);
 
 /** Whether there is a file with a private or public key at `path`. */
 export async function isKeyFile(path: string): Promise<boolean> {
@@ -113,7 +113,7 @@ export async function loadOrMakeIdentity(directory: string): Promise<IdentityFil
  */
 export async function readVendorKey(keyOrPath: string): Promise<string> {
   if (keyOrPath.includes('PRIVATE KEY-----')) {
-    const message = "A private key was given in the place of the vendor's public key. Name vendor.pub.";
+    const message = "Expected the vendor's public key, but got a private key. Specify vendor.pub.";
     throw new LicError('USAGE', message, { details: { shownPath: redactedPath(keyOrPath) } });
   }
   if (isKeyText(keyOrPath)) return readVendorKeys(keyOrPath).join('\n');
@@ -121,13 +121,13 @@ export async function readVendorKey(keyOrPath: string): Promise<string> {
     const shownPath = redactedPath(keyOrPath);
     throw new LicError(
       errorCode(cause),
-      `The vendor key ${JSON.stringify(shownPath)} is neither a key (ed25519:… or rsa:…) nor a file with one: ${errorMessage(cause)}`,
+      `The vendor key ${JSON.stringify(shownPath)} is neither a key (ed25519:… or rsa:…) nor a file that contains one: ${errorMessage(cause)}`,
       { cause, details: { shownPath } },
     );
   });
   try {
     return readVendorKeys(text).join('\n');
   } catch (error) {
-    throw usageError(`${keyOrPath} has no public key of a vendor: ${errorMessage(error)}`, 'KEY_INVALID', error);
+    throw usageError(`${keyOrPath} does not contain a vendor public key: ${errorMessage(error)}`, 'KEY_INVALID', error);
   }
 }

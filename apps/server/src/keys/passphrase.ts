@@ -20,7 +20,7 @@ export async function newPassphrase(keyboard: Keyboard = process.stdin): Promise
   const given = passphraseGiven(keyboard);
   if (given !== undefined) return given;
   const typed = await askFor('Passphrase for the private key: ', keyboard);
-  if (typed === '') throw usageError('The passphrase is empty, so it would protect nothing.', 'KEY_PASSPHRASE');
+  if (typed === '') throw usageError('The passphrase must not be empty.', 'KEY_PASSPHRASE');
   if ((await askFor('Repeat the passphrase: ', keyboard)) === typed) return typed;
   throw usageError('The passphrases do not match. No key was created.', 'KEY_PASSPHRASE');
 }
@@ -30,7 +30,7 @@ function passphraseGiven({ isTTY = false }: Keyboard): string | undefined {
   if (given !== undefined && given !== '') return given;
   if (isTTY) return undefined;
   throw usageError(
-    'The private key needs a passphrase, and there is no terminal to ask for it. Set LIC_KEY_PASSPHRASE.',
+    'The private key needs a passphrase, but there is no terminal to prompt for it. Set LIC_KEY_PASSPHRASE.',
     'KEY_PASSPHRASE',
   );
 }
@@ -43,7 +43,7 @@ export function askFor(question: string, keyboard: Keyboard, what = 'passphrase'
   return new Promise<string>((resolve, reject) => {
     lines.once('line', resolve);
     // Handles Ctrl-C and Ctrl-D. It has no effect once a line has been read.
-    lines.once('close', () => reject(new LicError('INTERRUPTED', `No ${what} was typed.`)));
+    lines.once('close', () => reject(new LicError('INTERRUPTED', `No ${what} was entered.`)));
   }).finally(() => {
     lines.close();
     writeError('\n');

@@ -50,6 +50,6 @@ export function openProtectedKey(pem: string, passphrase: string): string {
   try {
     return createPrivateKey({ key: pem, passphrase }).export({ format: 'pem', type: 'pkcs8' }).toString();
   } catch (cause) {
-    throw new LicError('KEY_PASSPHRASE', 'The passphrase does not open the private key.', { cause });
+    throw new LicError('KEY_PASSPHRASE', 'Incorrect passphrase for the private key.', { cause });
   }
 }

@@ -37,7 +37,7 @@ function signatureIn(output: Buffer): Uint8Array {
 }
 
 async function outputOf(command: string, input: Uint8Array, leftMs: number): Promise<Buffer> {
-  if (leftMs <= 0) throw failure(command, 'it takes too long');
+  if (leftMs <= 0) throw failure(command, 'it timed out');
   // The command is root's, also while this process acts as an office's owner.
   const account = isActingAsOwner() ? { uid: 0, gid: process.getgid?.() } : {};
   const child = spawn(command, { ...account, shell: true, stdio: ['pipe', 'pipe', 'inherit'] });
@@ -46,7 +46,7 @@ async function outputOf(command: string, input: Uint8Array, leftMs: number): Pro
     const overdue = runtime.setTimer(leftMs, () => {
       child.kill('SIGKILL');
       // A child of the shell may keep the pipe open.
-      child.stdout.destroy(failure(command, 'it takes too long'));
+      child.stdout.destroy(failure(command, 'it timed out'));
     });
     child.once('close', () => overdue.cancel());
   }
@@ -59,14 +59,14 @@ async function outputOf(command: string, input: Uint8Array, leftMs: number): Pro
     bytes += (chunk as Buffer).length;
     if (bytes > outputBytesMax) {
       child.kill();
-      throw failure(command, `it prints more than ${outputBytesMax} bytes`);
+      throw failure(command, `it printed more than ${outputBytesMax} bytes`);
     }
   }
   const [code, signal] = (await ended) as [number | null, string | null];
-  if (code !== 0) throw failure(command, signal === null ? `it ended with ${code}` : `${signal} ended it`);
+  if (code !== 0) throw failure(command, signal === null ? `it exited with ${code}` : `${signal} terminated it`);
   return Buffer.concat(chunks);
 }
 
 function failure(command: string, why: string): LicError {
-  return new LicError('SIGNER_FAILED', `The signer failed: ${why}. Its command is:  ${command}`);
+  return new LicError('SIGNER_FAILED', `The signer failed: ${why}. Command:  ${command}`);
 }

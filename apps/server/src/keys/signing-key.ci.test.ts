@@ -174,7 +174,7 @@ it.each(['signature', `signature.toString('base64') + '\\n'`, `signature.toStrin
 it('a failing signing program is reported with its reason, and no license is written', async () => {
   await lic('keygen', '-o', directory.at('v'));
   const cases: readonly (readonly [string, string])[] = [
-    ['exit 3', 'it ended with 3'],
+    ['exit 3', 'it exited with 3'],
     [await signer('signature.subarray(1)'), 'expected an Ed25519 signature by key'],
     [await signer(`'x'.repeat(100000)`), 'more than 65536 bytes'],
   ];

@@ -19,7 +19,7 @@ const readByOthers = 0o044;
 export async function readSigningKey(path: string): Promise<LicenseSigner> {
   const text = await readText(path, fileKinds.key);
   if (/^\s*(ed25519:|rsa:|-----BEGIN PUBLIC KEY)/.test(text))
-    throw usageError(`${path} is a public key. Name the private one (vendor.key), or use --signer.`, 'KEY_INVALID');
+    throw usageError(`${path} is a public key. Specify the private key (vendor.key), or use --signer.`, 'KEY_INVALID');
   await warnOfReaders(path);
   const pem = isProtected(text) ? openProtectedKey(text, await passphraseFor(path)) : text;
   const { publicKey, privateKeyPem } = await privateKeyIn(path, pem);

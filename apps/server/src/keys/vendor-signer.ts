@@ -15,8 +15,8 @@ export interface SignerOptions {
 /** The signer that the options name. Prompts for the passphrase if the key has one. */
 export async function signerOf({ key, signer }: SignerOptions, signerMsMax?: number): Promise<LicenseSigner> {
   if (signer === undefined) return asInvoker(() => readSigningKey(key));
-  if (signer.trim() === '') throw usageError('--signer needs a command.');
+  if (signer.trim() === '') throw usageError('--signer requires a command.');
   const publicKey = await asInvoker(() => readVendorKey(key));
   if (!publicKey.includes('\n')) return commandSigner(signer, publicKey, signerMsMax);
-  throw usageError(`${key} has several public keys: name the one that the signer signs with.`);
+  throw usageError(`${key} contains several public keys. Specify the one that the signer uses.`);
 }

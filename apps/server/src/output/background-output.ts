@@ -1,4 +1,5 @@
 // Output of processes that serve or hold seats. They must never wait for a reader, or they would miss heartbeats.
+import { plural } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { LineBuffer, type LineBufferOptions } from './line-buffer.ts';
 import { WriterThread } from './writer-thread.ts';
@@ -44,7 +45,7 @@ export function exitWithoutThreads(code: number): void {
   process.removeAllListeners(signal).kill(process.pid, signal);
 }
 
-const plainGapLine = (dropped: number): string => `lic: ${dropped} lines of this output were dropped so far\n`;
+const plainGapLine = (dropped: number): string => `lic: ${plural(dropped, 'line')} of output dropped so far\n`;
 
 function startThread(target: number | string): WriterThread {
   if (threads.length === 0) process.prependOnceListener('exit', finishAll);

@@ -6,6 +6,7 @@ import {
   featureStartMs,
   type LicenseFeature,
 } from '@lic/core';
+import { plural, pluralForm } from '@lic/interfaces';
 import { coverageTexts } from './coverage.ts';
 import { plain, print, printTable, style } from './print.ts';
 import { momentText } from './readable.ts';
@@ -21,7 +22,8 @@ interface Counted extends Pick<LicenseFeature, 'count' | 'overdraft' | 'metered'
 export function countText({ count, overdraft, metered, named }: Counted): string {
   const number = overdraft === undefined ? String(count) : `${count} + ${overdraft}`;
   if (metered === undefined) return named === undefined ? number : `${number} named`;
-  return metered === 'once' ? `${number} units` : `${number} units a ${metered}`;
+  const units = `${number} ${pluralForm(Number(number), 'unit')}`;
+  return metered === 'once' ? units : `${units} a ${metered}`;
 }
 
 /** A start time: only the date if it is at midnight, else the date and time. */
@@ -51,7 +53,7 @@ export function showFeatures(features: readonly LicenseFeature[], nowMs: number)
       feature.version,
       feature.partOf === undefined ? countText(feature) : `${feature.count} of ${feature.partOf}`,
       feature.startsAt === undefined ? '-' : startText(featureStartMs(feature)),
-      feature.days === undefined ? untilText(feature, nowMs) : trialText(feature, nowMs),
+      feature.days === undefined ? untilText(feature, nowMs) : trialText(feature, feature.days, nowMs),
     ]),
   );
   for (const feature of features) {
@@ -64,9 +66,9 @@ export function showFeatures(features: readonly LicenseFeature[], nowMs: number)
   }
 }
 
-function trialText(feature: LicenseFeature, nowMs: number): string {
-  const days = `${feature.days} ${feature.days === 1 ? 'day' : 'days'} from first use`;
-  return feature.expiresAt === undefined ? days : `${days}, at the latest ${untilText(feature, nowMs)}`;
+function trialText(feature: LicenseFeature, dayCount: number, nowMs: number): string {
+  const days = `${plural(dayCount, 'day')} from first use`;
+  return feature.expiresAt === undefined ? days : `${days}, but no later than ${untilText(feature, nowMs)}`;
 }
 
 function untilText(feature: LicenseFeature, nowMs: number): string {

@@ -142,11 +142,9 @@ async function choicesNamed(
     if (matching.length > 0) return matching;
     // The text is left out, since it may be a license key.
     if (/[.:/]/.test(named))
-      throw usageError(
-        "The URL of the vendor's service in --activation or LIC_ACTIVATION lacks https:// at its beginning.",
-      );
+      throw usageError('The vendor service URL in --activation or LIC_ACTIVATION must begin with https://.');
     throw usageError(
-      `--activation and LIC_ACTIVATION take the URL of the vendor's service, which must begin with https://, or the id of a hosted activation. This machine has ${listed(activated) || 'none'}.`,
+      `--activation and LIC_ACTIVATION must be the URL of the vendor's service (beginning with https://) or the id of a hosted activation. This machine has ${listed(activated) || 'none'}.`,
     );
   }
   const url = checkedVendorUrl(named);

@@ -13,13 +13,13 @@ export function noteLapse(answer: string): void {
   const wasKnown = hasLapsed;
   hasLapsed = lapse !== undefined;
   if (lapse === undefined || wasKnown) return;
-  printError(plain(`${lapse.reason} Products get no seat.`));
+  printError(plain(`${lapse.reason} Products cannot check out seats.`));
   if (lapse.renewUrl !== undefined) printError(plain(`Renew at ${lapse.renewUrl}`));
 }
 
 /** Throws the error of a connection. After a lapse, a refusal must not blame the key that the service has just accepted. */
 export function throwWithLapse(error: unknown): never {
   if (!hasLapsed || !isLicError(error, 'ACCESS_REFUSED')) throw error;
-  const message = 'These hosted seats have ended, and the vendor serves no reports of them.';
+  const message = 'These hosted seats have expired, and the vendor no longer provides reports for them.';
   throw new LicError('SALE_ENDED', message, { cause: error });
 }

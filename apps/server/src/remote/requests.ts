@@ -166,9 +166,8 @@ function afterSending(request: AdminRequest, cause: unknown): unknown {
   const onlyReads = roleFor(request.verb) === 'viewer' || ('dryRun' in request && request.dryRun === true);
   if (isRefused || onlyReads) return error;
   // A server's own advice for `UNKNOWN` is meant for clients with a session.
-  const why =
-    refusalCode(cause) === 'UNKNOWN' ? 'The server in control could not confirm the change.' : errorMessage(error);
-  const message = `${why.replace(/\.?$/, '.')} The command may have been carried out: check that before you repeat it.`;
+  const why = refusalCode(cause) === 'UNKNOWN' ? 'The leader could not confirm the change.' : errorMessage(error);
+  const message = `${why.replace(/\.?$/, '.')} The command may have been applied. Check before you retry.`;
   return new LicError(code, message, { cause, details: { ...details, outcome: 'unknown' } });
 }
 
@@ -176,7 +175,7 @@ function afterSending(request: AdminRequest, cause: unknown): unknown {
 export function tokenMissing(): LicError {
   return new LicError(
     'UNAUTHORIZED',
-    "This needs the secret of an administrator, or the server's admin token (admin.token in its data directory). Use --token-file FILE, LIC_ADMIN_TOKEN, or --dir DIR for a triad on this machine. If your site has sign-in, run lic login. For hosted seats, run lic login --activation URL.",
+    "This command requires an administrator's secret or the server's admin token (admin.token in its data directory). Use --token-file FILE, LIC_ADMIN_TOKEN, or --dir DIR for a triad on this machine. If your site has sign-in, run lic login. For hosted seats, run lic login --activation URL.",
   );
 }
 

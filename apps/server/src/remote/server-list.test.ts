@@ -87,16 +87,14 @@ it('reads addresses, tokens and the vendor key from a directory, ignoring the en
 it('says what is wrong with a directory, a token file, a certificate file', async () => {
   await using temporary = await TemporaryDirectory.make();
   await writeFile(temporary.at('empty'), '\n');
-  await expect(resolveServers({ dir: temporary.path })).rejects.toThrow(/not the directory of a triad.*--servers/);
-  await expect(resolveServers({ tokenFile: temporary.at('none') })).rejects.toThrow(
-    "can't be read: there is no such file",
-  );
+  await expect(resolveServers({ dir: temporary.path })).rejects.toThrow(/not a triad or server directory.*--servers/);
+  await expect(resolveServers({ tokenFile: temporary.at('none') })).rejects.toThrow("can't be read: no such file");
   await expect(resolveServers({ tokenFile: temporary.at('empty') })).rejects.toThrow('is empty');
-  await expect(resolveAccess({ ca: temporary.at('none') })).rejects.toThrow("can't be read: there is no such file");
+  await expect(resolveAccess({ ca: temporary.at('none') })).rejects.toThrow("can't be read: no such file");
   await expect(resolveAccess({ vendorKey: temporary.at('none') })).rejects.toMatchObject({ code: 'KEY_FILE_MISSING' });
   await expect(resolveAccess({ vendorKey: temporary.at('empty') })).rejects.toMatchObject({
     code: 'KEY_INVALID',
-    message: expect.stringContaining('has no public key'),
+    message: expect.stringContaining('does not contain a vendor public key'),
   });
 });
 

@@ -81,7 +81,7 @@ export function hostedSeatsOf(
   const find = async (): Promise<HostedSeats | undefined> => {
     if ((options.servers ?? options.dir) !== undefined) {
       if (options.activation === undefined) return undefined;
-      throw usageError('--activation names hosted seats, so it does not go with --servers or --dir.');
+      throw usageError('--activation selects hosted seats, so it cannot be combined with --servers or --dir.');
     }
     // The option of lic lmstat may lack the name.
     const vendor = options.vendor === true ? undefined : options.vendor;
@@ -130,7 +130,7 @@ function addressesIn(entry: string): readonly string[] {
   } catch (error) {
     throw usageError(errorMessage(error));
   }
-  throw usageError('The list of servers has an empty entry. Write host or host:port, and separate several by commas.');
+  throw usageError('The server list contains an empty entry. Use host or host:port, separated by commas.');
 }
 
 /** Products read the same variable, so it accepts the same short forms. */
@@ -138,7 +138,7 @@ function serversFromEnvironment(): string | undefined {
   const text = process.env['LIC_SERVERS'];
   const { addresses, paths } = settingOf({});
   if (addresses.length === 0 && paths.length > 0)
-    throw usageError('LIC_SERVERS names only license files, and this command needs addresses. Pass --servers.');
+    throw usageError('LIC_SERVERS lists only license files, but this command needs addresses. Pass --servers.');
   return text && addresses.join(',');
 }
 
@@ -163,9 +163,7 @@ export function tokenFromEnvironment(): string | undefined {
 export async function readToken(path: string): Promise<string> {
   const text = await readText(path, fileKinds.token);
   if (text.trim() === '')
-    throw usageError(
-      `The token file ${path} is empty: expected the secret of an administrator, or the admin.token of a server.`,
-    );
+    throw usageError(`The token file ${path} is empty: expected an administrator's secret or a server's admin.token.`);
   return pastedSecret(text);
 }
 
@@ -175,7 +173,7 @@ async function setUpIn(directory: string): Promise<ConfiguredTriad | undefined> 
   const triad = path === undefined ? undefined : await configuredTriad(path);
   if (path === undefined || triad !== undefined) return triad;
   throw usageError(
-    `${path} or its license can't be used, and lic serve --check says why. Or pass --servers HOST instead of --dir.`,
+    `${path} or its license can't be used. Run lic serve --check for details, or pass --servers HOST instead of --dir.`,
   );
 }
 
@@ -194,7 +192,7 @@ async function triadServers(directory: string): Promise<readonly KnownServer[]> 
 async function triadConfigs(directory: string) {
   const text = await readFile(join(directory, 'license.json'), 'utf8').catch((error: unknown) => {
     throw usageError(
-      `${directory} is not the directory of a triad or a server: it has no config.yaml, and its license.json can't be read (${errorCode(error)}). lic setup and lic triad create one with --dir. For other servers, pass --servers HOST and --vendor-key FILE instead.`,
+      `${directory} is not a triad or server directory: it has no config.yaml, and its license.json can't be read (${errorCode(error)}). lic setup and lic triad create one with --dir. For other servers, pass --servers HOST and --vendor-key FILE instead.`,
     );
   });
   const { splitLicenses } = await import('@lic/core');
@@ -258,7 +256,7 @@ async function resolveTrust(options: ServerListOptions, isListed: boolean): Prom
   const isDefault = isListed && options.servers === undefined && !process.env['LIC_SERVERS'];
   const vendorKey = (await resolveVendorKey(options)) ?? (isDefault ? (await configuredTriad())?.vendorKey : undefined);
   if (vendorKey !== undefined) return { vendorKey };
-  printError('servers not verified: no --vendor-key and no LIC_VENDOR_KEY');
+  printError('servers not verified: neither --vendor-key nor LIC_VENDOR_KEY is set');
   return { insecure: true };
 }
 

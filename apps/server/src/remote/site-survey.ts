@@ -58,7 +58,7 @@ async function summaryOf(member: SiteMember, transports: readonly TransportFacto
   const report = bestReport(answers);
   if (report !== undefined) return summarizeTriad(report);
   const [reason] = answers.flatMap((answer) => ('error' in answer ? [describeFailure(answer.error)] : []));
-  return summarizeFailure('unreachable', `No server answers. ${reason}`);
+  return summarizeFailure('unreachable', `No server responded. ${reason}`);
 }
 
 /** A server's view of its site, or the error. */

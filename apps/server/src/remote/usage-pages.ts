@@ -1,6 +1,6 @@
 import type { ServerConnection } from '@lic/client';
 import { parseBySchema, splitLicenses, type UsageLines } from '@lic/core';
-import { isLicError, LicError } from '@lic/interfaces';
+import { isLicError, LicError, plural } from '@lic/interfaces';
 import { type VerbResult, verbResults } from '@lic/protocol/api';
 import { runtime } from '@lic/runtime';
 import { sleep } from '@lic/runtime/internal/async';
@@ -70,7 +70,7 @@ export async function* usagePages(
   // A server with a full disk still has the older records.
   if (!isBehind) throw unwrapped(failure);
   printError(
-    `Records ${position.next} to ${last} are left out: the servers have not written them. lic status says why.`,
+    `Records ${position.next} to ${last} are omitted because the servers have not written them. Run lic status for details.`,
   );
 }
 
@@ -114,7 +114,7 @@ export async function readCommittedPage(connection: ServerConnection, token: str
     if (attempts >= attemptsMax)
       throw new LicError(
         'USAGE_RECORD_BEHIND',
-        `The server has only ${page.records} usage records, and the log has more. lic status says why.`,
+        `The server has only ${plural(page.records, 'usage record')}, but the log contains more. Run lic status for details.`,
       );
     await sleep(runtime, pauseMs);
   }

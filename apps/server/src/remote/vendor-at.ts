@@ -18,7 +18,7 @@ export async function vendorAt(
   try {
     return vendorSchema.parse(JSON.parse(answer));
   } catch {
-    const message = `${url} does not answer like a vendor's service. Check the URL, and whether this network needs a sign-in.`;
+    const message = `${url} does not appear to be a vendor's service. Check the URL, and whether this network requires you to sign in.`;
     throw new LicError('ACTIVATION_UNAVAILABLE', message, { retryable: true });
   }
 }

@@ -49,7 +49,9 @@ export function untilInterrupted(options: StopOptions = {}): Interruption {
     if (firstAtMs === undefined) {
       firstAtMs = runtime.monotonic();
       resolveFirst(signal);
-      stopping.abort(new LicError('INTERRUPTED', `${signal} came before the answer, so the outcome is unknown.`));
+      stopping.abort(
+        new LicError('INTERRUPTED', `Received ${signal} before the server responded, so the outcome is unknown.`),
+      );
     } else if (!isForwarding()) {
       const delayMs = runtime.monotonic() - firstAtMs < duplicate.withinMs ? duplicate.graceMs : graceMs;
       // The timer outlives the command, in case a leftover socket keeps the process alive.

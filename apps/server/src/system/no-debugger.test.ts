@@ -34,7 +34,7 @@ it('SIGUSR1 neither opens the debugger of a server nor ends it', { tags: 'slow' 
   await server.line('"ready"');
   server.signal('SIGUSR1');
   server.signal('SIGHUP');
-  await server.line('were reread');
+  await server.line('were reloaded');
   expect(await server.stop('SIGTERM')).toBe(0);
   expect(server.lines.filter((line) => /debugger/i.test(line))).toEqual(['debugger closed']);
 });

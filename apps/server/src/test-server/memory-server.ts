@@ -43,7 +43,7 @@ export class MemoryServer {
   /** Returns the server's ledger. Throws `NO_SERVER` unless the server runs. */
   ledger(): Ledger {
     if (this.#server !== undefined) return this.#server.inspect().ledger;
-    throw new LicError('NO_SERVER', 'The test server does not run. After kill(), call restart() first.');
+    throw new LicError('NO_SERVER', 'The test server is not running. After kill(), call restart() first.');
   }
 
   /** Resolves once the server grants seats. */

@@ -10,14 +10,14 @@ const featuresSchema = z.array(licenseFeatureSchema.partial().extend({ name: lic
 export function checkFeatures(value: unknown): readonly TestFeature[] {
   const parsed = featuresSchema.safeParse(value, inWords);
   if (parsed.success) return parsed.data;
-  throw invalid(`These are not the features of a license:\n  ${schemaProblems(parsed.error).join('\n  ')}`);
+  throw invalid(`These are not valid license features:\n  ${schemaProblems(parsed.error).join('\n  ')}`);
 }
 
 /** Reads words such as `compare`, `compare=5` and `compare=uncounted`. Throws `INVALID_ARGUMENT`. */
 export function parseFeatures(words: readonly string[]): readonly TestFeature[] {
   return words.map((word) => {
     const [, name, count = '1'] = /^([^=]+)(?:=([1-9]\d*|uncounted))?$/.exec(word) ?? [];
-    if (name === undefined) throw invalid(`"${word}" is not a feature. Write its name, or NAME=COUNT.`);
+    if (name === undefined) throw invalid(`"${word}" is not a feature. Use NAME or NAME=COUNT.`);
     return { name, count: count === 'uncounted' ? count : Number(count) };
   });
 }
@@ -60,7 +60,7 @@ export class RemoteControl {
       case 'restart':
         return this.#server[command]();
       default:
-        throw invalid(`There is no command "${command}". There are ${commands}.`);
+        throw invalid(`Unknown command "${command}". Available commands: ${commands}.`);
     }
   }
 

@@ -151,7 +151,10 @@ function policyExcluding(features: readonly string[]): string {
 
 function checkFeature(feature: string, licensed: ReadonlySet<string>): void {
   if (licensed.has(feature)) return;
-  throw invalid('feature', `The test server has no feature "${feature}". It has ${[...licensed].join(', ')}.`);
+  throw invalid(
+    'feature',
+    `The test server has no feature "${feature}". Available features: ${[...licensed].join(', ')}.`,
+  );
 }
 
 function invalid(argument: string, message: string): LicError {

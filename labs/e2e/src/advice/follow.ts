@@ -80,7 +80,7 @@ async function carryOut(terminal: Terminal, command: string, step: Step): Promis
   await step.before?.();
   if (step.asksFirst === true) {
     const asked = await terminal.lic(...args);
-    expect(asked).toMatchObject({ code: 2, stderr: expect.stringContaining('repeat the command with --yes') });
+    expect(asked).toMatchObject({ code: 2, stderr: expect.stringContaining('rerun the command with --yes') });
     args.push('--yes');
   }
   const { code, stdout, stderr } = await terminal.lic(...args);

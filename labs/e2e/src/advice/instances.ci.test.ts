@@ -31,7 +31,7 @@ it('servers that have missed a recovery are started and rejoin, one at a time', 
   await using site = await recoveredSite();
   const { first, second, third, start } = site;
   expect((await third.lic('status')).stdout).not.toContain('catches up');
-  const notRunning = { code: 1, stderr: expect.stringContaining('No server called primary answers') };
+  const notRunning = { code: 1, stderr: expect.stringContaining('No server named primary responded') };
   expect(await first.lic('repair', 'primary', '--join', 'secondary-2')).toMatchObject(notRunning);
 
   await start(1);

@@ -32,7 +32,7 @@ it('names the silent servers, the license and the opening times, and changes not
   expect(JSON.parse(stdout)).toMatchObject({
     code: 'NOT_CONFIRMED',
     server: 'secondary-2',
-    consequences: expect.arrayContaining([expect.stringContaining('Data that only the other servers have is lost')]),
+    consequences: expect.arrayContaining([expect.stringContaining('Data held only by the other servers is lost')]),
     licenses: [{ id: expect.any(String), issuedAt: expect.any(String) }],
     opening: { earlier: [{ inMs: expect.any(Number), features: ['compare'] }], othersInMs: expect.any(Number) },
     warning: expect.arrayContaining([stayStopped]),
@@ -68,7 +68,7 @@ it('says that the silent servers still run, if only the line to them is cut', as
   cluster.network.partition(['secondary-2'], ['primary', 'secondary-1']);
   await cluster.run(5_000);
   const { stderr } = await terminal.lic('recover', 'secondary-2');
-  expect(stderr).toContain('Still running: primary and secondary-1 answered this command');
+  expect(stderr).toContain('Still running: primary and secondary-1 responded to this command');
 });
 
 it('does not tell anybody to stop a server while there is a quorum', async () => {
@@ -77,12 +77,12 @@ it('does not tell anybody to stop a server while there is a quorum', async () =>
   cluster.server(2).kill();
   await terminal.untilStatus(/^Degraded/);
   const { stderr } = await terminal.lic('recover', 'primary');
-  expect(stderr).toContain('primary has a quorum, so the recovery would be refused.');
+  expect(stderr).toContain('primary has a quorum, so the recovery would be rejected.');
   expect(stderr).not.toContain('Warning');
 
   const rollback = await terminal.lic('recover', '--rolled-back');
-  expect(rollback.stderr).toContain('Features open, counted from the recovery:');
-  expect(rollback.stderr).toContain('Warning: no answer from secondary-1, which may have the newer data.');
+  expect(rollback.stderr).toContain('Checkouts reopen this long after the recovery:');
+  expect(rollback.stderr).toContain('Warning: no response from secondary-1, which may have newer data.');
   expect(rollback.stderr).not.toMatch(/stopped|twice/);
 });
 
@@ -102,7 +102,7 @@ it('lets the servers of a shared log run', async () => {
   await cluster.run(5_000);
   const { stderr } = await terminal.lic('recover', leader.name);
   expect(stderr).toContain(`${leader.name} would continue from the shared log:`);
-  expect(stderr).toContain('Features open, counted from the recovery:');
+  expect(stderr).toContain('Checkouts reopen this long after the recovery:');
   expect(stderr).not.toMatch(/--join|Warning|refused/);
 });
 

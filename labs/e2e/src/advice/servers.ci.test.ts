@@ -246,7 +246,7 @@ describe('two lost disks', () => {
     await restart(cluster, cluster.server(1), () => cluster.server(1).disk.damage());
     await restart(cluster, cluster.server(2), () => cluster.server(2).disk.wipe());
     await cluster.run(15_000);
-    const refused = { code: 2, stderr: expect.stringContaining('Name the server to recover') };
+    const refused = { code: 2, stderr: expect.stringContaining('Specify the server to recover') };
     expect(await terminal.lic('recover', '--yes')).toMatchObject(refused);
     // After the recovery the damaged server belongs to the former instance.
     await using onDamaged = await ClusterTerminal.withToken(cluster, cluster.server(1));

@@ -131,13 +131,15 @@ it('lic activate needs only the URL and the key', async () => {
   expect((await activate(key, '--vendor-key', (await ed25519Scheme.generate()).publicKey)).stderr).toContain(
     'NO_COMMON_VENDOR_KEY',
   );
-  expect((await activate(key)).stdout).toMatch(/^Activated license \S+ for Ann, paid until .* Its file lasts until /);
+  expect((await activate(key)).stdout).toMatch(
+    /^Activated license \S+ for Ann, paid until .* The license file is valid until /,
+  );
   expect(JSON.parse((await activate(key, '--json')).stdout)).toMatchObject({
     licenseId: await start(),
     licensee: 'Ann',
   });
   front.removeAllListeners('request').on('request', (_, response) => response.end('<html>'));
-  expect((await activate(key)).stderr).toMatch(/needs a sign-in.*ACTIVATION_UNAVAILABLE/);
+  expect((await activate(key)).stderr).toMatch(/requires you to sign in.*ACTIVATION_UNAVAILABLE/);
 });
 
 it.for(['a refresh', 'an admin'])('a product outlives the service with a whole-term file from %s', async (source) => {

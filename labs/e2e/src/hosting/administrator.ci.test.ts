@@ -38,7 +38,7 @@ it("an administrator's commands need no options after lic login, and follow the 
     code: 2,
     text: expect.stringContaining("needs the administrator's secret"),
   });
-  expect(await login(key)).toEqual({ code: 1, text: expect.stringContaining('the secret is not that of') });
+  expect(await login(key)).toEqual({ code: 1, text: expect.stringContaining('the secret does not belong to any of') });
   expect(await login(adminSecret)).toEqual(success('admin is signed in as admin for the seats of Test'));
   const profile = `${profiles}/${(await readdir(profiles)).join()}`;
   expect((await stat(profile)).mode & 0o777).toBe(0o600);
@@ -74,7 +74,7 @@ it("an administrator's commands need no options after lic login, and follow the 
   expect(await lic(['admin', 'list'])).toEqual(success('ann'));
   expect(await lic(['status'])).toEqual(success('cad'));
 
-  expect(await lic(['logout'])).toEqual(success('The profile of admin is deleted'));
+  expect(await lic(['logout'])).toEqual(success('The profile of admin was deleted'));
   expect(await readdir(profiles)).toEqual([]);
 
   // After the sale has ended, an administrator still signs in and reads.
@@ -87,5 +87,5 @@ it("an administrator's commands need no options after lic login, and follow the 
   await using afterLapse = start(homeOf('desk'), 'console', '--no-open', '--json');
   expect(await callerAt(afterLapse)).toMatchObject({ name: 'admin' });
   expect(await lic(['hosting', 'erase', label, '--data', vendor.data, '--yes'])).toMatchObject({ code: 0 });
-  expect(await lic(['report'])).toEqual({ code: 1, text: expect.stringContaining('serves no reports') });
+  expect(await lic(['report'])).toEqual({ code: 1, text: expect.stringContaining('no longer provides reports') });
 });

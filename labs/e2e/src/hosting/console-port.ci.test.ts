@@ -133,7 +133,7 @@ describe.skipIf(whyNoHostingCluster)('the consoles on the port of the seats, beh
     const served = await hosting().metric('lic_hosting_connections_total{outcome="served"}');
     await writePair(second);
     hosting().child.signal('SIGHUP');
-    await hosting().child.line('the certificate was reread');
+    await hosting().child.line('the certificate was reloaded');
     expect(await shownCertificate()).toBe(new X509Certificate(second.cert).fingerprint256);
     await grant.checkin();
     await using after = await productOf(bob.key);

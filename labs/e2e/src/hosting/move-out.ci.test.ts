@@ -190,8 +190,8 @@ it('moves a customer out to a triad, with each step interrupted, and never excee
   first = customer.setUp(1);
   expect(await first.ended(), first.lines.join('\n')).not.toBe(0);
   const served = await runLic(['serve', '-c', directory.at('lic1/config.yaml')]);
-  expect(served.stderr, first.lines.join('\n')).toContain('is not restored yet');
-  for (const other of [second, third]) await other.line('to answer');
+  expect(served.stderr, first.lines.join('\n')).toContain('has not been restored yet');
+  for (const other of [second, third]) await other.line('to respond');
   await rm(obstacle, { recursive: true });
 
   // The first start.
@@ -311,7 +311,7 @@ it('moves to one server for a later admin, after a call-off without hosting', {
   const unconfirmed = await runLic([...customer.line(1), ...customer.secret]);
   expect(unconfirmed).toMatchObject({ code: 2, stderr: expect.stringContaining('--yes') });
   const guessed = await runLic([...customer.line(1), '--yes'], { LIC_ADMIN_TOKEN: customer.key });
-  expect(guessed.stderr).toContain('not the present secret');
+  expect(guessed.stderr).toContain('not a current administrator secret');
 
   const ann = await activatedHome(vendor, customer.key);
   const removed = ['--token-file', vendor.directory.at('removed.secret')];

@@ -73,7 +73,7 @@ describe('the README', { timeout: buildMsMax }, () => {
     const { run, terminal } = machine;
 
     const triad = terminal(start);
-    await triad.line('The triad runs.');
+    await triad.line('The triad is running.');
     expect(await run(runProduct)).toBe('at work under a seat\n');
     await triad.line('://127.0.0.1:7412');
 
@@ -116,9 +116,9 @@ describe('the README', { timeout: buildMsMax }, () => {
     await sh(`npm init -y\n${install}`, project.path);
 
     await using machine = await startMachine();
-    await machine.terminal(start).line('The triad runs.');
+    await machine.terminal(start).line('The triad is running.');
     expect(await machine.run(`cd '${project.path}'\n${runProduct}`)).toBe('at work under a seat\n');
-    await machine.terminal(demo).line('The demo runs.');
+    await machine.terminal(demo).line('The demo is running.');
   });
 });
 
@@ -141,12 +141,12 @@ describe('pnpm dev', { timeout: buildMsMax }, () => {
     expect(await run(runProduct)).toBe('at work under a seat\n');
 
     await sh(`sed -i '$s/.*/console.error("fixed");/' ${source}`, clone.path);
-    await dev.line('The triad runs.');
+    await dev.line('The triad is running.');
     expect(readFileSync(clone.at('.lic-data/primary/server.log'), 'utf8')).toContain('fixed\n');
 
     // The console is a bundle of its own.
     save('apps/console/src/index.html', '<!-- edited -->\n');
-    await dev.line('The triad runs.');
+    await dev.line('The triad is running.');
     expect(
       await run(`node -e "fetch('http://127.0.0.1:7412').then((page) => page.text()).then(console.log)"`),
     ).toContain('<!-- edited -->');

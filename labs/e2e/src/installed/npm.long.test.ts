@@ -128,7 +128,7 @@ describe.each(ways)('installed $way', { timeout: buildMsMax }, ({ installation, 
       '--base-port',
       port,
     );
-    await triad.line('The triad runs.');
+    await triad.line('The triad is running.');
     for (const program of ['product.mjs', 'product.cjs', '--no-experimental-require-module product.cjs'])
       expect(await run(`node ${program} $(cat lic-triad/vendor/vendor.pub) ${port}`)).toBe(
         'tcp 12.0\nws 12.0\ntls 12.0\nwss 12.0\n',

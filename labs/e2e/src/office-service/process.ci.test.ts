@@ -95,7 +95,7 @@ it('signs with the key that a product knows, also through --signer, whose failur
 it('gives up on a signer that hangs, also for the signatures that wait for it', async () => {
   const signer = commandSigner('exec sleep 600', vendorKey.publicKey, 300);
   const signatures = Array.from({ length: 1_000 }, () => signer.sign(new Uint8Array(1)));
-  await Promise.all(signatures.map((signature) => expect(signature).rejects.toThrow('it takes too long')));
+  await Promise.all(signatures.map((signature) => expect(signature).rejects.toThrow('it timed out')));
 });
 
 it('serves its own certificate, rereads it at SIGHUP, and believes only the listed proxies', async () => {
@@ -116,14 +116,14 @@ it('serves its own certificate, rereads it at SIGHUP, and believes only the list
   const second = await install();
   await expect(served.ask('/health', second)).rejects.toThrow('self-signed');
   service.signal('SIGHUP');
-  await service.line('the certificate was reread');
+  await service.line('the certificate was reloaded');
   expect((await served.ask('/metrics', { ...second, localAddress: '127.0.0.2' })).status).toBe(200);
 });
 
 it.each([
   ['--listen 8080', 'needs HOST:PORT'],
   ['--listen 0.0.0.0:0 --office missing', 'without TLS'],
-  ['--tls-cert /etc/hosts', 'need each other'],
+  ['--tls-cert /etc/hosts', 'must be used together'],
   ['--trusted-proxy proxy', 'needs an IP address'],
   ['--signer a --signer b', 'needs its public key'],
 ])('refuses %s with the exit code that systemd does not restart', async (options, message) => {

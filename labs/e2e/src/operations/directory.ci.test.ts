@@ -117,7 +117,7 @@ describe.skipIf(missing)(`groups from OpenLDAP${missing}`, { timeout }, () => {
 
     await reread(slapd.config);
     const checked = await runLic(['serve', '--check', '-c', site.triad.servers[0]!.config]);
-    expect(checked.stdout).toContain(`${slapdBase} can be read`);
+    expect(checked.stdout).toContain(`${slapdBase} is readable`);
     await slapd.modify(`dn: cn=layout,${slapdBase}\nchangetype: delete\n`);
     await slapd.modify(change('cn=design', 'delete', `member: cn=layout,${slapdBase}`));
     const held = await lic('directory sync');

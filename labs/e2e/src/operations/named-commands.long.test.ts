@@ -32,7 +32,7 @@ it('shows holders, denials and peaks', { timeout }, async () => {
   const backup = join(triad.directory, 'triad.backup');
   await sh(`lic backup '${backup}'`);
   expect(await sh(`${named('lic restore --check', plainLic)} '${backup}'`)).toContain('undamaged');
-  expect(await sh(`${named('lic serve --reread', plainLic)} -c '${triad.servers[0]?.config}'`)).toContain('has reread');
+  expect(await sh(`${named('lic serve --reread', plainLic)} -c '${triad.servers[0]?.config}'`)).toContain('reloaded');
 
   const limits = await readFile(`/proc/${triad.pidOf(1)}/limits`, 'utf8');
   expect(/^Max open files +(\d+)/m.exec(limits)?.[1]).toBe((await sh(named('ulimit -Hn'))).trim());

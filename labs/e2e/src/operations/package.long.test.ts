@@ -52,7 +52,7 @@ describe.skipIf(whyNoDebian !== undefined || missingForMachines() !== '')(
     });
 
     it('takes a backup, and lets cron take the next', async () => {
-      expect(await site.admin.run('backup')).toContain('is complete and undamaged');
+      expect(await site.admin.run('backup')).toContain('is complete and intact');
       await site.admin.sh("sudo sed -i 's/^30 2/* */' /etc/cron.d/lic-backup");
     });
 

@@ -26,7 +26,7 @@ describeFirstRelease((released) => {
     await runLic(['sign', terms, '-k', join(triad.triadPath, 'vendor', 'vendor.key'), '-o', next]);
     expect(await runLic(['reload', next, ...here])).toMatchObject({
       code: 2,
-      stdout: expect.stringContaining('would end grants'),
+      stdout: expect.stringContaining('would revoke grants'),
     });
 
     await triad.stopServer(3);

@@ -52,6 +52,6 @@ describeLastWithoutPersonalKeys((released) => {
     await using server = new LicProcess(...setup(oldKey));
     await server.line('Ctrl-C stops it');
     expect(server.lines.join() + (await readFile(`${site}/setup.json`, 'utf8'))).not.toContain('K7QX');
-    expect(await runLic(setup(ownKey))).toMatchObject(success('stays as it is'));
+    expect(await runLic(setup(ownKey))).toMatchObject(success('exists and was not changed'));
   });
 });

@@ -148,7 +148,7 @@ describe.each(servedSince('0.5.0'))('what $version has sold', async (release) =>
     // The command sets this variable, which must not outlast the test.
     vi.stubEnv('UV_THREADPOOL_SIZE', undefined);
     // Repeating the set-up waits for the server, and saves the new URL of the service.
-    expect(await succeeds('setup', url, keys.site, '--dir', copy.at('server'))).toContain('stays as it is');
+    expect(await succeeds('setup', url, keys.site, '--dir', copy.at('server'))).toContain('exists and was not changed');
     const identity = { user: 'ann', host: 'desk' };
     await using product = createClient({ servers: [address], transports: [tcp()], vendorKey, identity });
     expect(await product.checkout('compare', { count: 25 })).toMatchObject({ holds: true });

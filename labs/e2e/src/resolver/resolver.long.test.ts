@@ -56,7 +56,7 @@ it.concurrent('lic works while the first name server is silent, and so does sign
   ]);
   expect(run).toEqual({ code: 0, output: expect.not.stringContaining('UV_THREADPOOL_SIZE') });
   expect(status.output).toMatch(/primary.*secondary.*tertiary/s);
-  expect(status.output).not.toMatch(/firewall|not answer/);
+  expect(status.output).not.toMatch(/firewall|not (answer|respond)/);
   expect(lmstat).toMatchObject({ code: 0 });
   await login.line('ABCD-1234');
 });

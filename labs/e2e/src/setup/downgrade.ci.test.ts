@@ -173,7 +173,7 @@ it.each([
     await triad.start(start);
     await cluster.run(2 * minuteMs - 1_000 - cluster.world.nowMs);
     expect(await triad.seats()).toBe(20);
-    expect(triad.notices()).toEqual(cluster.servers.map(() => expect.stringContaining(`by itself on ${due}`)));
+    expect(triad.notices()).toEqual(cluster.servers.map(() => expect.stringContaining(`automatically on ${due}`)));
 
     (await cluster.leader()).kill();
     await cluster.run(2 * minuteMs);

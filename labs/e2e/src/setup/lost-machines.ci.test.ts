@@ -138,7 +138,7 @@ it('tells a single server that has moved and boots again, which keeps granting u
   expect(shown).toMatchObject({ code: 1, stdout: expect.stringMatching(/^Replaced by the vendor: /) });
   expect(shown.stdout).toContain(`the license is now for ${address(2)}`);
   expect(await runLic(['run', '--feature', 'compare', ...access(1), '--', 'true'])).toMatchObject({ code: 0 });
-  expect(await pull(1)).toMatchObject({ code: 1, stderr: expect.stringContaining('has replaced this server') });
+  expect(await pull(1)).toMatchObject({ code: 1, stderr: expect.stringContaining('replaced this server') });
 
   await rebooted.stop('SIGTERM');
   await boot(1);
@@ -185,7 +185,7 @@ it('names the set-up line to a clone with another host id, whose original then l
   expect(await onClone('license', 'pull', '--dir', directory(2)).ended()).toBe(0);
 
   await boot(1);
-  expect(await pull(1)).toMatchObject({ code: 1, stderr: expect.stringContaining('has replaced this server') });
+  expect(await pull(1)).toMatchObject({ code: 1, stderr: expect.stringContaining('replaced this server') });
   await untilStatus(1, /^Replaced by the vendor/);
 });
 

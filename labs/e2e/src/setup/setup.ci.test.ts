@@ -86,7 +86,7 @@ it('registers nothing while a port is taken, and keeps the wait after a wiped di
     expect(server.lines.join().includes('73 s')).toBe(!open);
   }
   for (const name of ['setup.json', 'license.lic']) await rm(site.at('one', name));
-  expect(await runLic(single(key))).toMatchObject(failure(2, 'Repair or remove it'));
+  expect(await runLic(single(key))).toMatchObject(failure(2, 'repair or remove it'));
 });
 
 it('keeps the wait for a license that supersedes another', async () => {
@@ -133,11 +133,11 @@ it('lets a server from a file pull, and leaves a loss to the administrator', { t
   await vendor.run('issue', 'example', '--reduce', 'studio=5', '--yes');
   const held = await pull();
   expect(held).toMatchObject(failure(2, '20 seats instead of 25'));
-  const [due = 'no time'] = /The server loads it by itself on \S+ UTC/.exec(held.stderr) ?? [];
+  const [due = 'no time'] = /The server will load it automatically on \S+ UTC/.exec(held.stderr) ?? [];
   const pulled = site.at('one/data/pulled.lic');
   await server.stop('SIGTERM');
   await using _restarted = new LicProcess('serve', '-c', config);
-  await until('the notice', async () => (await ask('status')).stdout.includes(`takes seats away. ${due}`));
+  await until('the notice', async () => (await ask('status')).stdout.includes(`reduces the number of seats. ${due}`));
   expect(await status()).toMatchObject({ pools: [{ count: 25 }] });
 
   const [, advised = ''] = /Preview it with: .*?(license add .*) --dry-run/.exec(held.stderr) ?? [];
@@ -157,13 +157,13 @@ it('lets a running server pull a renewal by itself once a repeated set-up has tu
   const key = JSON.parse(await vendor.run('sell', 'example', '--product', 'studio=25', '--for', '2d')).key;
   await using server = new LicProcess(...single(key), '--no-pull');
   await server.line(ready);
-  expect(server.lines.join()).toContain('does not pull renewals by itself');
+  expect(server.lines.join()).toContain('does not pull renewals automatically');
   expect((await ask('status')).stdout).toMatch(/run `lic license pull --dir \S+` on a server.*FEATURE_ENDING/);
   const office = ['--office', vendor.directory.path, '-k', vendor.directory.at('vendor.key')];
   expect((await runLic(['issue', 'example', '--renew', '1y', ...office])).stdout).toContain('sudo lic license pull');
 
-  expect((await runLic(single(key))).stdout).toContain('does not pull renewals by itself');
-  expect((await runLic([...single(key), '--pull'])).stdout).toContain('pulls renewals from the vendor by itself');
+  expect((await runLic(single(key))).stdout).toContain('does not pull renewals automatically');
+  expect((await runLic([...single(key), '--pull'])).stdout).toContain('pulls renewals from the vendor automatically');
   await server.line('a license was pulled from the vendor');
   expect((await ask('status')).stdout).not.toContain('FEATURE_ENDING');
 

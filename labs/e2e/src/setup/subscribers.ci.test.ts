@@ -86,7 +86,7 @@ it('loads a saved downgrade by itself in the grace period, while the vendor is d
 
   await writeFile(site.at('lic1/data/pulled.lic'), paid);
   await using server = new LicProcess(...setup);
-  await server.line('a pulled license no longer waits');
+  await server.line('a pulled license is no longer pending');
   expect(await status()).toMatchObject({ pools: [{ count: 5 }] });
   expect(existsSync(site.at('lic1/data/pulled.lic'))).toBe(false);
 });
@@ -102,7 +102,7 @@ it('gives a running triad the license of a new key, once its old one has expired
 
   const key = await vendor.sell('new');
   for (const result of await Promise.all(triad.map((n) => runLic(line(key, n, triad)))))
-    expect(result).toMatchObject({ code: 0, stdout: expect.stringContaining('The new license is in force') });
+    expect(result).toMatchObject({ code: 0, stdout: expect.stringContaining('The new license is active') });
   expect(await status()).toMatchObject({ pools: [{ count: 25 }] });
   expect((await ask('status')).stdout).not.toContain('FEATURE_ENDED');
   await vendor.run('issue', 'new', '--add', 'studio=5');
@@ -133,7 +133,7 @@ it('admits two machines after the old term has expired, and the second brings th
   await using fourth = new LicProcess(...line(key, 4, [1, 4, 5]));
   await using fifth = new LicProcess(...line(key, 5, [1, 4, 5]));
   const admitted = await admit(notices);
-  expect(admitted).toContain('The last admission brings the renewal');
+  expect(admitted).toContain('The renewal is loaded when the last new server is admitted');
   await fourth.line(ready);
   await admit(admitted);
   await fifth.line(ready);
@@ -159,7 +159,7 @@ it('takes the same line on all machines of a returning customer, of which one is
   expect(await status()).toMatchObject({ quorum: true, pools: [{ count: 25 }] });
   expect(await ask('admin', 'list', '--token-file', site.at('lic1/admin.secret'))).toMatchObject({ code: 0 });
   expect(await runLic(line(key, 2, list))).toMatchObject({
-    stdout: expect.stringContaining('new license is in force'),
+    stdout: expect.stringContaining('new license is active'),
   });
   expect(await runLic(['license', 'pull', '--dir', site.at('lic4')])).toMatchObject({ code: 0 });
 });
@@ -173,11 +173,11 @@ it('lets a returning customer with two new machines take a backup, and begins an
   const list = [1, 2, 3];
   await using second = new LicProcess(...line(key, 2, list));
   await using third = new LicProcess(...line(key, 3, list));
-  expect((await runLic(line(key, 1, list))).stderr).toContain('Repeat this command, with --backup FILE');
+  expect((await runLic(line(key, 1, list))).stderr).toContain('Rerun this command with --backup FILE');
   const secret = ['--token-file', site.at('lic1/admin.secret')];
   expect(await ask('backup', site.at('backup.gz'), ...secret)).toMatchObject({ code: 0 });
   await using first = new LicProcess(...line(key, 1, list), '--backup', site.at('backup.gz'));
-  await first.line('Waiting until you stop the old server');
+  await first.line('Waiting for you to stop the old server');
   await old.stop('SIGINT');
   for (const server of [first, second, third]) await server.line(ready);
   expect(await status()).toMatchObject({ quorum: true, pools: [{ count: 25 }] });

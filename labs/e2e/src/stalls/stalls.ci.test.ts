@@ -98,14 +98,14 @@ it('serves, reports and stops while all disks but that of the Raft log hang', { 
     lab.get('/api/v1/site').catch(() => {});
     await lab.checkOut();
   }
-  await lab.untilStatus('The disk of the usage record does not answer');
+  await lab.untilStatus('The disk that stores the usage record is not responding');
   await lab.untilStatus('The disk of the license file does not answer');
   await lab.checkOut();
   const hung = lab.read('hung').trimEnd().split('\n');
   expect(hung).toEqual([...new Set(hung)]);
 
   await lab.hang();
-  await lab.untilStatus('The disk of the', false);
+  await lab.untilStatus('The disk ', false);
   await lab.hang('admin.token');
   lab.signal('SIGHUP');
   await lab.untilIn('hung', 'admin.token');

@@ -56,7 +56,7 @@ async function firstHour(stage: GuideStage): Promise<void> {
   expect(await stage.run(reader, 'try')).toMatch(shown(stage, 'activate'));
   expect(await stage.run(reader, 'deactivate')).toMatch(shown(stage, 'try'));
   await stage.run(reader, 'sell-floating');
-  const printed = await leaveRunning(stage, 'server', stage.block('server'), /This command is the server/);
+  const printed = await leaveRunning(stage, 'server', stage.block('server'), /The server is running in the foreground/);
   expect(printed).toMatch(shown(stage, 'server'));
   expect(printed).toMatch(/^ {2}lic console /m);
   expect(printed).not.toContain('the servers to agree');
@@ -91,7 +91,7 @@ async function fromFlexnet(stage: GuideStage, startServer: string): Promise<void
   await check(stage, 'sell');
 
   // This stands for the customer's tutorial, which ../operations/one-key.long.test.ts follows on Debian.
-  await leaveRunning(stage, 'server', startServer, /This command is the server/);
+  await leaveRunning(stage, 'server', startServer, /The server is running in the foreground/);
   Object.assign(stage.env, {
     LIC_SERVERS: stage.addresses[0],
     LIC_VENDOR_KEY: 'initech/vendor.pub',

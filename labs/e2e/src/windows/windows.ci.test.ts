@@ -111,7 +111,7 @@ it('lic run leaves Ctrl-C to the console, and ends a program whose seat is lost'
   run.pressCtrlC();
   const [grant] = await held(1);
   expect(await lic('revoke', grant?.id ?? '', '--dir', 'triad')).toMatchObject({ code: 0 });
-  expect(await run.ended()).toEqual({ code: 124, output: expect.stringMatching(/revoked.*ending the program\n$/) });
+  expect(await run.ended()).toEqual({ code: 124, output: expect.stringMatching(/revoked.*stopping the program\n$/) });
 });
 
 it('the agent serves jobs on a named pipe, once for each user', { timeout }, async () => {
@@ -151,7 +151,7 @@ it('a server rereads its configuration and replaces its token on request', { tim
   await appendFile(config, 'lease: 90s\n');
   expect(await lic('serve', '--reread', '-c', windowsPath(config))).toEqual({
     code: 0,
-    output: 'The server has reread its configuration.\nThese changes need a restart: lease\n',
+    output: 'The server reloaded its configuration.\nThese changes require a restart: lease\n',
   });
   expect(await readFile(token, 'utf8')).not.toBe(tokenBefore);
   await writeFile(config, configBefore);
@@ -164,7 +164,7 @@ it('a seat survives a killed leader, which returns, and Ctrl-C stops servers cle
   const { inControl } = await status();
   const { pid, config = '' } = servers.find(({ rank }) => rank === inControl) ?? {};
   expect(await wine.run('taskkill', '/f', '/pid', String(pid))).toMatchObject({ code: 0 });
-  await run.line('resumed under the same seat');
+  await run.line('resumed with the same seat');
   expect(await held(1)).toMatchObject([{ id: grant?.id }]);
 
   // As a service wrapper runs it: without a console, and stopped by Ctrl-C.

@@ -86,12 +86,14 @@ export interface RemoveOptions extends ServerListOptions {
 /** `lic remove`: ends all grants of a session, a user, a host, or a user on a host. */
 export async function remove({ session, user, host, reason, ...options }: RemoveOptions): Promise<number> {
   if (session !== undefined && (user ?? host) !== undefined)
-    throw usageError('Use either --session, or --user and --host: a session has one user and host.');
+    throw usageError('--session cannot be combined with --user or --host.');
   const at = host === undefined ? {} : { host };
   if (session !== undefined) return admin({ verb: 'remove', holder: { session }, reason }, options);
   if (user !== undefined) return admin({ verb: 'remove', holder: { user, ...at }, reason }, options);
   if (host !== undefined) return admin({ verb: 'remove', holder: { host }, reason }, options);
-  throw usageError('Whose grants? Use --session ID, --user USER, --host HOST, or --user and --host together.');
+  throw usageError(
+    'Specify whose grants to remove: use --session ID, --user USER, --host HOST, or --user and --host together.',
+  );
 }
 
 /** `lic time [accept]`. */
@@ -108,7 +110,7 @@ interface ClockFacts {
 /** Clock offsets are relative to the leader. License time is the time of the last applied command. */
 function showClocks({ clocks, agreed }: Result): void {
   if (!Array.isArray(clocks)) return;
-  print(`The agreed time is ${String(agreed)}.`);
+  print(`The servers agree that the time is ${String(agreed)}.`);
   print('');
   printTable(
     ['SERVER', 'CLOCK', 'ALARM'],

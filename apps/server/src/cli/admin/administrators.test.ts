@@ -71,7 +71,7 @@ describe('lic admin add', () => {
   it('prints the new secret if the answer is lost and there is no file', async () => {
     await using relay = await tamperingRelay(server, { adminAnswer: loseAnswer });
     const { code, stdout, stderr } = await lic('admin', 'add', 'ben', ...at([relay.address]));
-    expect([code, stderr]).toEqual([1, expect.stringContaining('may have been carried out')]);
+    expect([code, stderr]).toEqual([1, expect.stringContaining('may have been applied')]);
     expect(await isPrintedValid('ben', stdout)).toBe(true);
   });
 
@@ -107,7 +107,7 @@ describe('an administrative command', () => {
     await using lossy = await tamperingRelay(server, { adminAnswer: loseAnswer });
     expect(await lic('undrain', 'lic1', ...at([busy.address, server]))).toMatchObject({ code: 0 });
     const lost = await lic('undrain', 'lic1', ...at([busy.address, lossy.address, server]));
-    expect([lost.code, lost.stderr]).toEqual([1, expect.stringContaining('may have been carried out')]);
+    expect([lost.code, lost.stderr]).toEqual([1, expect.stringContaining('may have been applied')]);
     await until('both acts are recorded', async () => (await undrains()) >= 2 || undefined);
     expect(await undrains()).toBe(2);
   });

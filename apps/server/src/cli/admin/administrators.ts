@@ -30,15 +30,19 @@ export type AddOptions = AdminOptions & {
 export async function addAdministrator(name: string, { role, expires, out, ...options }: AddOptions): Promise<number> {
   if (!adminNamePattern.test(name))
     throw usageError(
-      `${JSON.stringify(name)} can't be the name of an administrator: use letters, digits, and . _ - @ between them.`,
+      `${JSON.stringify(name)} is not a valid administrator name: use letters and digits, optionally separated by . _ - or @.`,
     );
-  if (options.json === true && out === undefined) throw usageError('--json needs a file for the secret: -o FILE.');
+  if (options.json === true && out === undefined) throw usageError('--json requires -o FILE for the secret.');
   const validity = validityOf(expires);
   const secret = Buffer.from(runtime.random(secretBytes)).toString('base64url');
   const { publicKey: key } = await adminKeyOf(secret);
   const request = { verb: 'adminAdd' as const, name, key, role, ...validity };
   const showSecret = (): void =>
-    print(out === undefined ? `The secret of ${name}, which is shown only now:\n${secret}` : `The secret is in ${out}`);
+    print(
+      out === undefined
+        ? `Secret for ${name} (it will not be shown again):\n${secret}`
+        : `The secret was saved to ${out}`,
+    );
   return administering(options, async (ask) => {
     using interrupted = untilInterrupted();
     // The secret is written first, so that no role is assigned to a secret that is then lost.
@@ -62,7 +66,7 @@ export function validityOf(expires: string | undefined): { readonly forMs?: numb
   const forMs = parseDurationMs(expires);
   if (forMs === undefined || forMs < 1 || forMs > protocolLimits.rightMsMax)
     throw usageError(
-      `--expires takes a duration such as 90d or 12h, of at most ten years, not ${JSON.stringify(expires)}.`,
+      `--expires must be a duration of at most ten years, such as 90d or 12h, not ${JSON.stringify(expires)}.`,
     );
   return { forMs };
 }
@@ -75,8 +79,8 @@ function withAdvice(error: LicError, name: string, out: string | undefined): Lic
   const advice = [
     out === undefined ? 'Save the new secret above in a file.' : `Keep the new secret, which is in ${out}.`,
     `Once the servers have a quorum, run lic admin list --token-file ${out === undefined ? 'FILE' : quoted(out)}.`,
-    `If that works, the new secret is valid, and has replaced any previous one of ${name}.`,
-    'If the secret is refused, nothing has changed: delete the file and repeat this command.',
+    `If that works, the new secret is valid, and has replaced any previous secret for ${name}.`,
+    'If the secret is rejected, nothing has changed: delete the file and rerun this command.',
   ];
   const details = { ...error.details, ...(out === undefined ? {} : { secretFile: out }) };
   return new LicError(error.code, [error.message, ...advice].join(' '), { cause: error, details });

@@ -14,20 +14,22 @@ export async function backup(file: string, options: AdminOptions): Promise<numbe
   const facts = backupFacts(taken.backup);
   if (options.json === true) print(JSON.stringify({ ...outcomeOf(facts), file, ...facts, damagedCopies, keptAs }));
   else {
-    print(`Wrote ${file}, and read it back:`);
+    print(`Wrote and verified ${file}:`);
     printBackup(facts);
-    print('It contains user names. It contains no identity keys and no configuration: back those up separately.');
+    print(
+      'The backup contains user names. Identity keys and the configuration are not included: back those up separately.',
+    );
   }
   for (const { server, record } of damagedCopies)
     printError(
-      `Usage record ${record} is damaged or missing on ${plain(server)}, and was taken from another server. ` +
+      `Usage record ${record} is damaged or missing on ${plain(server)}, and was copied from another server. ` +
         'Stop that server, and replace the file with a copy from another server.',
     );
   warnOfDamage(facts);
   if (facts.usageDamage === null) return 0;
   printError(
-    "No server that answered has an undamaged copy. An administrator's secret works on all servers, an admin.token on only one.",
+    "None of the servers that responded has an intact copy. An administrator's secret works on all servers, but an admin.token works on only one.",
   );
-  if (keptAs !== undefined) printError(`The previous backup is undamaged, and was kept as ${keptAs}.`);
+  if (keptAs !== undefined) printError(`The previous backup is intact and was kept as ${keptAs}.`);
   return 1;
 }

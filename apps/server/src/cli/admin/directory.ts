@@ -60,7 +60,7 @@ function showGroups({ groups }: Report): void {
   const incomplete = troubled.filter(({ isIncomplete }) => isIncomplete === true);
   if (incomplete.length > 0)
     print(
-      `Let the account read those entries, or take them out of the group. ${confirmation(incomplete)} ends the exclusion of users who can't be found.`,
+      `Give the account read access to those entries, or remove them from the group. ${confirmation(incomplete)} stops excluding users who can't be found.`,
     );
 }
 

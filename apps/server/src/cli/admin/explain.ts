@@ -50,9 +50,7 @@ function explainCode(code: DenialCode, { json }: ExplainOptions): number {
     const of = source === 'server' ? 'the servers' : `the ${source}`;
     print(`${style('bold', code)}: ${explanation}`);
     print(`Decided by ${of}${field === undefined ? '' : ` (${field})`}.`);
-    print(
-      retryable ? 'The same request may be granted later.' : 'The same request is denied again until that changes.',
-    );
+    print(retryable ? 'The same request may succeed later.' : 'Retrying will not help until that changes.');
   }
   return 0;
 }
@@ -114,12 +112,12 @@ async function assumeHost(
     });
     const { seen, dependsOn: rules = [] } = parseBySchema(detailsSchema, answer.result);
     if (seen?.host !== undefined) {
-      const lines = [`  assuming host ${seen.host}, where ${user} has or awaits a seat`];
+      const lines = [`  assuming host ${seen.host}, where ${user} holds or is waiting for a seat`];
       return { host: seen.host, details: { seen: { host: seen.host }, lines } };
     }
     dependsOn.push(...rules.filter(({ property }) => property === 'host'));
   }
-  const lines = dependsOn.length === 0 ? [] : [`  assuming host ${hostname()}, which is this machine`];
+  const lines = dependsOn.length === 0 ? [] : [`  assuming host ${hostname()} (this machine)`];
   return { host: hostname(), details: { dependsOn, lines } };
 }
 

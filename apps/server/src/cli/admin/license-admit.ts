@@ -75,7 +75,7 @@ export async function admitServer(key: string, options: AdmitOptions): Promise<n
   }
   if (exitCodes.length > 0) return Math.max(...exitCodes);
   throw usageError(
-    `No vendor of the servers that lic setup has configured in ${dirname(first)} has issued a file with this identity key. Check the key and --dir, and that the vendor has accepted this machine, and no later one in its place.`,
+    `No license file with this identity key has been issued for the servers that lic setup configured in ${dirname(first)}. Check the key and --dir. Also check that the vendor accepted this machine and has not replaced it since.`,
   );
 }
 
@@ -92,11 +92,11 @@ async function admit(task: Task): Promise<number | undefined> {
       throw new LicError('ONE_SERVER_AT_A_TIME', stalledText(admission));
     case 'admitFirst': {
       const { address, key } = admission.server;
-      const message = `Only one server can join at a time. Admit ${endpointOf(address)} first, and then repeat this command: ${admitCommand(key, task.dir)}`;
+      const message = `Only one server can join at a time. Admit ${endpointOf(address)} first, and then rerun this command: ${admitCommand(key, task.dir)}`;
       throw new LicError('ONE_SERVER_AT_A_TIME', message);
     }
     case 'alreadyIn':
-      print('The licenses in force name this server already.');
+      print('This server is already listed in the active licenses.');
       printNextSteps(admission.server, { ...task, remaining: admission.remaining, servers: triad.servers });
       return 0;
     case 'load':
@@ -120,7 +120,7 @@ function awaitTurn(task: Task): Promise<{ triad: Triad; admission: Admission }> 
     if (triad.state === 'noQuorum' && admission.kind !== 'refused' && waitedMs < quorumWaitMsMax)
       return 'Waiting for a quorum.';
     if (triad.state === 'ready' && admission.kind === 'wait' && waitedMs < memberWaitMsMax)
-      return `Waiting until ${describe(admission.server)} has joined.`;
+      return `Waiting for ${describe(admission.server)} to join.`;
     return { triad, admission };
   });
 }
@@ -170,10 +170,12 @@ async function load(admission: Of<'load'>, task: Task): Promise<number> {
   print(plain(`Joins: ${describe(joins)}, ${joins.key}`));
   showPreview(previewSchema.parse(tried));
   if (remaining.length > 0 && licenses.every((one) => licenseEndMs(one) <= nowMs))
-    print('This file has expired, because it still names a replaced server. The last admission brings the renewal.');
+    print(
+      'This file has expired because it still lists a replaced server. The renewal is loaded when the last new server is admitted.',
+    );
   if (down !== undefined) printError(plain(downWarning(down)));
   if (yes !== true && !(await isConfirmed())) {
-    printError('Nothing has changed. To confirm without a question, repeat the command with --yes.');
+    printError('Nothing has changed. To skip the confirmation prompt, rerun the command with --yes.');
     return 2;
   }
   print(plain((await server.ask({ ...request, changeId: String(tried['changeId']) })).message));
@@ -204,15 +206,15 @@ function printNextSteps(
 
 const describe = ({ name, address }: LicenseServer): string => `${name} at ${endpointOf(address)}`;
 
-const ifLostAdvice = 'If that machine is lost, replace it first: run lic setup on another one.';
+const ifLostAdvice = 'If that machine is lost, replace it first: run lic setup on another machine.';
 
 const refusalTexts = {
   singleServer:
-    'A single server is not exchanged while it runs, so nothing has to be admitted. Stop it, and run lic setup on each new machine.',
+    'A single server cannot be replaced while it is running, so there is nothing to admit. Stop it, and run lic setup on each new machine.',
   newTriad:
-    "The vendor's last file is for a new triad, so nothing has to be admitted. Stop the old servers, and run lic setup on each new machine. To keep the data, run lic backup first, and give its file to lic setup with --backup.",
+    "The vendor's latest file is for a new triad, so there is nothing to admit. Stop the old servers, and run lic setup on each new machine. To keep the data, run lic backup first, and pass the backup to lic setup with --backup.",
   severalAtOnce:
-    "The vendor's last file brings in another server's key too, and its service offers no file in between. Only one server can join at a time: ask the vendor for the earlier file, load that with lic license add, and repeat this command.",
+    "The vendor's latest file also adds another server's key, and no intermediate file is available. Only one server can join at a time. Ask the vendor for the earlier file, load it with lic license add, and rerun this command.",
 };
 
 function notReadyError(state: Exclude<Triad['state'], 'ready'>, server: OwnServer): LicError {
@@ -220,30 +222,30 @@ function notReadyError(state: Exclude<Triad['state'], 'ready'>, server: OwnServe
     case 'stopped':
       return new LicError(
         'NO_QUORUM',
-        "This machine's server does not answer. Start it, or run this command on another server of the triad.",
+        'The server on this machine is not responding. Start it, or run this command on another server of the triad.',
       );
     case 'fenced':
       return new LicError(
         'NO_QUORUM',
-        'This server has left the triad. Run this command on one of its present servers.',
+        "This server has left the triad. Run this command on one of the triad's current servers.",
       );
     case 'forming':
       return new LicError(
         'NO_QUORUM',
-        'This server has not joined a triad yet, so it can admit nobody. If an old server remains, run this command there. If none does, nothing has to be admitted: run lic setup on each new machine, and they form a new triad once the vendor has accepted all.',
+        'This server has not joined a triad yet, so it cannot admit other servers. If an old server remains, run this command there. Otherwise there is nothing to admit: run lic setup on each new machine. They form a new triad once the vendor has accepted all of them.',
       );
     case 'noQuorum':
       return new LicError(
         'NO_QUORUM',
-        `This server has no quorum. If another server is merely stopped, start it. If both others are lost, run this first, and then repeat this command: ${server.commandLine('recover', '--yes')}`,
+        `This server has no quorum. If another server is only stopped, start it. If both others are lost, run this first, and then rerun this command: ${server.commandLine('recover', '--yes')}`,
       );
   }
 }
 
 function stalledText({ server }: Of<'wait'>): string {
-  return `${describe(server)} has not joined yet, and only one server can join at a time. Run lic setup there, and repeat this command. ${ifLostAdvice}`;
+  return `${describe(server)} has not joined yet, and only one server can join at a time. Run lic setup there, and rerun this command. ${ifLostAdvice}`;
 }
 
 function downWarning(down: LicenseServer): string {
-  return `Warning: ${describe(down)} does not answer. Until it is back, the triad can neither finish this change nor begin another. ${ifLostAdvice}`;
+  return `Warning: ${describe(down)} is not responding. Until it is back, the triad cannot complete this change or start another. ${ifLostAdvice}`;
 }

@@ -64,7 +64,7 @@ afterAll(() => triad[Symbol.asyncDispose](), timeout);
 it('refuses to reload a renewal that starts next month, and adds it without a question', { timeout }, async () => {
   const refused = await triad.lic('reload', files.renewal);
   expect(refused.code).toBe(2);
-  expect(refused.stdout).toContain('would leave compare, merge, mesh without seats until a future start');
+  expect(refused.stdout).toContain('would leave compare, merge, mesh without seats until a future start date');
   expect(refused.stderr).toContain('"compare" 12.0 has no seats instead of 20 from now on');
   expect(refused.stderr).toContain(`You probably meant:\n  lic license add ${files.renewal}`);
   expect(await inForce()).toEqual(['main']);

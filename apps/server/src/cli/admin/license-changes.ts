@@ -1,5 +1,5 @@
 import { licenseLimits } from '@lic/core';
-import { isLicError, LicError } from '@lic/interfaces';
+import { isLicError, LicError, plural } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import { readLicenses } from '../../keys/license-input.ts';
 import { plain, print, printError, style } from '../../output/print.ts';
@@ -52,7 +52,7 @@ function change(wanted: Change, options: ChangeOptions): Promise<number> {
         const isOutdated =
           isLicError(error) && ['LICENSES_CHANGED', 'NOT_CONFIRMED'].includes(String(error.details['reason']));
         if (!isOutdated || previews === previewsMax) throw error;
-        printError('The licenses in force have changed meanwhile, so the change is previewed again.');
+        printError('The active licenses changed in the meantime. Here is an updated preview.');
       }
     }
   });
@@ -90,7 +90,7 @@ async function previewAndChange(ask: Ask, wanted: Change, { dryRun, yes, json }:
       ok: false,
       code: 'NOT_CONFIRMED',
     });
-    printError(`To ${request.verb === 'licenseRemove' ? 'remove' : 'load'} it anyway, repeat the command with --yes.`);
+    printError(`To ${request.verb === 'licenseRemove' ? 'remove' : 'load'} it anyway, rerun the command with --yes.`);
     return 2;
   }
   showDetails(preview, wanted, json);
@@ -124,17 +124,17 @@ async function isConfirmed(): Promise<boolean> {
  */
 function lossToConfirm(preview: Preview, isScriptedReload: boolean): string | undefined {
   const { pools, grantsEnding, losses = lossesToday(preview) } = preview;
-  if (grantsEnding === undefined && pools.some(({ ends, inUse }) => ends === true && inUse > 0)) return 'end grants';
-  if (grantsEnding) return grantsEnding === 1 ? 'end 1 grant' : `end ${grantsEnding} grants`;
+  if (grantsEnding === undefined && pools.some(({ ends, inUse }) => ends === true && inUse > 0)) return 'revoke grants';
+  if (grantsEnding) return `revoke ${plural(grantsEnding, 'grant')}`;
   const {
     waiting = pools
       .filter(({ before, after, ends }) => before !== 0 && after === 0 && !ends)
       .map(({ feature }) => feature),
   } = preview;
-  if (waiting.length > 0) return `leave ${listText(waiting)} without seats until a future start`;
+  if (waiting.length > 0) return `leave ${listText(waiting)} without seats until a future start date`;
   return isScriptedReload || losses.length === 0
     ? undefined
-    : `take seats from ${listText(losses.map(({ feature }) => feature))}`;
+    : `remove seats from ${listText(losses.map(({ feature }) => feature))}`;
 }
 
 /** The losses that the preview of a server before 0.2.0 shows. */
@@ -153,14 +153,14 @@ function showDetails(preview: Preview, { request, files = [] }: Change, json: bo
   const { losses = lossesToday(preview), lossCount = losses.length, advice = [], removed, superseded } = preview;
   if (lossCount === 0) return;
   if (json !== true) printError('');
-  printError(style('yellow', 'Warning: with this change there are fewer seats.', process.stderr));
+  printError(style('yellow', 'Warning: this change reduces the number of seats.', process.stderr));
   for (const { text } of losses.slice(0, namedFeaturesMax)) printError(`  ${plain(text)}`);
-  if (lossCount > namedFeaturesMax) printError(`  and ${lossCount - namedFeaturesMax} more features`);
+  if (lossCount > namedFeaturesMax) printError(`  and ${plural(lossCount - namedFeaturesMax, 'more feature')}`);
   // `lic license add` ignores a superseded license, so only a reload goes back to one.
   if (superseded !== undefined)
     printError("The vendor's statement shows a superseded license as an INCIDENT. Ask the vendor for a corrected one.");
   else if (request.verb === 'reload' && removed.length > 0) {
-    printError(plain(`A reload replaces all licenses, and so unloads ${removed.join(', ')}. You probably meant:`));
+    printError(plain(`A reload replaces all licenses, so it would unload ${removed.join(', ')}. You probably meant:`));
     printError(plain(`  lic license add ${files.length === 0 ? 'FILE' : files.map(typed).join(' ')}`));
   }
   if (request.verb === 'licenseRemove')
@@ -170,7 +170,7 @@ function showDetails(preview: Preview, { request, files = [] }: Change, json: bo
 
 function withAdviceForOlderServers({ code, message, details }: LicError): LicError {
   const advice =
-    'Until then, save the licenses in force with `lic license get`, and name all that should count in `lic reload`.';
+    'Until then, save the active licenses with `lic license get`, and pass all the licenses you need to `lic reload`.';
   return new LicError(
     code,
     `${message.replace(' Update all servers first.', '')} Update all servers first. ${advice}`,
@@ -184,7 +184,7 @@ function checkSize(license: string): string {
   const bytesMax = licenseLimits.textBytesMax;
   if (bytes <= bytesMax) return license;
   throw usageError(
-    `These licenses have ${bytes} bytes, and a triad accepts at most ${bytesMax} in total. ` +
-      'Indentation and line ends count and can be removed: jq -c . FILE',
+    `These licenses total ${bytes} bytes, but a triad accepts at most ${bytesMax}. ` +
+      'Whitespace counts toward the limit. To remove it, run: jq -c . FILE',
   );
 }

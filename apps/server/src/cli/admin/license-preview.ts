@@ -18,10 +18,10 @@ export function listText(features: readonly string[]): string {
 }
 
 function remarkOn({ after, over, inUse, ends, inGrace, drops, replaces }: Preview['pools'][number]): string {
-  if (ends === true) return style('red', inUse > 0 ? 'its grants end' : 'it ends');
+  if (ends === true) return style('red', inUse > 0 ? 'its grants are revoked' : 'it ends');
   if (drops !== undefined) return style('red', `no longer covers ${plain(drops.join(', '))}`);
   if (after === 0) return style('red', 'not started');
-  if (over > 0) return style('yellow', `${over} too many in use`);
+  if (over > 0) return style('yellow', `${over} over the limit`);
   if (inGrace === true) return style('yellow', 'expired, in its grace period');
   return replaces === undefined ? '' : `takes over from ${plain(replaces.join(', '))}`;
 }
@@ -35,10 +35,10 @@ export function showPreview(preview: Preview): void {
 function showLostRules({ lostRules = [], lostRuleCount = lostRules.length }: Preview): void {
   if (lostRuleCount === 0) return;
   print('');
-  print(style('yellow', 'These rules of the policy lose their effect:'));
+  print(style('yellow', 'These policy rules will no longer have any effect:'));
   for (const { line, message } of lostRules) print(`  line ${line}: ${plain(message)}`);
   if (lostRuleCount > lostRules.length) print(`  and ${lostRuleCount - lostRules.length} more`);
-  print('Once the licenses have changed, correct the policy with `lic policy apply FILE`.');
+  print('After the license change, update the policy with `lic policy apply FILE`.');
 }
 
 function showSeats({ pools, holders, added, replaced, removed, endChanges = [], timelines }: Preview): void {
@@ -50,7 +50,7 @@ function showSeats({ pools, holders, added, replaced, removed, endChanges = [], 
   }
   showTimelines(timelines ?? []);
   if (pools.length === 0) {
-    print(`${timelines?.length ? '\n' : ''}No pool changes its number of seats today.`);
+    print(`${timelines?.length ? '\n' : ''}Today's seat counts do not change.`);
     return;
   }
   print('');

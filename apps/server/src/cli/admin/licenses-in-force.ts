@@ -54,7 +54,7 @@ export function getLicenses(
     const known = all.map(({ license }) => license.id);
     const unknown = ids.find((id) => !known.includes(id));
     if (unknown !== undefined)
-      throw new LicError('NOT_FOUND', `No license in force has the id ${unknown}. In force: ${known.join(', ')}.`);
+      throw new LicError('NOT_FOUND', `No active license has the id ${unknown}. Active licenses: ${known.join(', ')}.`);
     const files = all.filter(({ license }) => ids.length === 0 || ids.includes(license.id));
     const paths = options.out === undefined ? undefined : await save(files, options.out);
     if (options.json === true)
@@ -70,7 +70,7 @@ async function withFiles(options: AdminOptions, work: (files: Files) => Promise<
   const servers = await resolveServers(options);
   const run = async (): Promise<number> => {
     const { files, isCurrent } = await askLicenses(servers, await resolveAccess(options));
-    if (!isCurrent) printError('Warning: no server is in control, so other licenses may be in force.');
+    if (!isCurrent) printError('Warning: there is no leader, so this list of active licenses may be out of date.');
     await work(files);
     return 0;
   };
@@ -102,7 +102,7 @@ async function save(files: Files, out: string): Promise<readonly string[]> {
     } catch (error) {
       if (errorCode(error) !== 'EEXIST') throw usageError(`${path} can't be written: ${errorMessage(error)}`);
       if ((await readFile(path, 'utf8')) !== text)
-        throw usageError(`${path} exists with other content. Choose another path.`);
+        throw usageError(`${path} already exists with different content. Choose another path.`);
     }
   return targets.map(({ path }) => path);
 }

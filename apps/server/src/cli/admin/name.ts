@@ -18,10 +18,10 @@ interface SeatFacts {
 export function name(feature: string | undefined, user: string | undefined, options: NameOptions): Promise<number> {
   const { free, version, ...rest } = options;
   if (user === undefined && free === undefined) {
-    if (version !== undefined) throw usageError('--version needs a user. Use lic name FEATURE USER --version V.');
+    if (version !== undefined) throw usageError('--version requires a user. Use lic name FEATURE USER --version V.');
     return admin({ verb: 'names', ...(feature === undefined ? {} : { feature }) }, rest, showSeats);
   }
-  if (feature === undefined) throw usageError('--free needs a feature. Use lic name FEATURE --free USER.');
+  if (feature === undefined) throw usageError('--free requires a feature. Use lic name FEATURE --free USER.');
   const asked = { ...(user && { user }), ...(free && { free }), ...(version && { version }) };
   return admin({ verb: 'name', feature, ...asked }, rest);
 }
@@ -39,5 +39,5 @@ function showSeats({ seats, cut }: Readonly<Record<string, unknown>>): void {
       isFree === true ? style('yellow', 'free') : '',
     ]),
   );
-  if (cut === true) print(style('dim', `… and more: only the first ${seats.length} are shown`));
+  if (cut === true) print(style('dim', `… only the first ${seats.length} are shown`));
 }

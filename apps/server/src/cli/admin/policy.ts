@@ -36,7 +36,10 @@ export async function applyPolicy(
   return administering(options, async (ask) => {
     // An older server would only say that it does not know a field.
     if (ifRevision !== undefined && (await ask({ verb: 'policyShow' })).result['revision'] === undefined)
-      throw new LicError('ADMIN_FAILED', '--if-revision needs servers of version 0.2.0 or later. Nothing was applied.');
+      throw new LicError(
+        'ADMIN_FAILED',
+        '--if-revision requires servers of version 0.2.0 or later. Nothing was applied.',
+      );
     const request = { verb: 'policyApply', text, ...(ifRevision !== undefined && { ifRevision }) } as const;
     printAnswer(await sendPolicy(ask, request), options, showLines);
     return 0;
@@ -74,7 +77,7 @@ async function sendPolicy(ask: Ask, request: AdminRequest): Promise<AdminResult>
 /** Servers up to 0.2.0 say this about an empty group, and about one from the directory. */
 function withVersionAdvice(error: LicError): LicError {
   if (!error.message.includes('has no members: write a list of them.')) return error;
-  const advice = 'Empty groups and groups from a directory need servers newer than 0.2.0. Update all servers first.';
+  const advice = 'Empty groups and groups from a directory require servers newer than 0.2.0. Update all servers first.';
   return new LicError(error.code, `${error.message} ${advice}`, { details: error.details });
 }
 

@@ -1,4 +1,5 @@
 import { describeOpeningTimes, type OpeningTimes } from '@lic/core/internal';
+import { pluralForm } from '@lic/interfaces';
 import { commandWord } from '@lic/protocol';
 import type { RecoverySurvey } from './recovery-survey.ts';
 import { type SilentServers, stayStoppedWarning } from './stay-stopped.ts';
@@ -14,9 +15,11 @@ export interface RecoveryPreview {
   readonly warning: readonly string[];
 }
 
-const wait = 'Each feature stays closed for its longest hold, since clients may still use seats that the log lacks.';
-const borrows = 'Borrows that the log lacks count as free until their users run `lic borrow FEATURE --present`.';
-const damage = 'If the data directory is damaged, the log after the damage is lost.';
+const wait =
+  'Checkouts of each feature stay closed for its longest reclaim timeout, because clients may still be using seats that are missing from the log.';
+const borrows =
+  'Borrows that are missing from the log count as free until their users run `lic borrow FEATURE --present`.';
+const damage = 'If the data directory is damaged, log entries after the damaged point are lost.';
 
 /** The preview of `lic recover SERVER`. */
 export function previewRecovery(survey: RecoverySurvey): RecoveryPreview {
@@ -40,7 +43,7 @@ export function previewRollback(leader: RecoverySurvey | undefined): RecoveryPre
     consequences: rollbackConsequences,
     ...(leader === undefined ? { details: [] } : ledgerFacts(leader)),
     warning: mayHaveNewerData
-      ? [`Warning: no answer from ${silent}, which may have the newer data.`, '  Hint: start it first.']
+      ? [`Warning: no response from ${silent}, which may have newer data.`, '  Hint: start it first.']
       : [],
   };
 }
@@ -57,33 +60,33 @@ function triadConsequences(survey: RecoverySurvey): readonly string[] {
   const { name } = survey;
   const mayBeShared = isLogShared(survey) === undefined;
   return [
-    !mayBeShared && hasQuorum(survey) && `${name} has a quorum, so the recovery would be refused.`,
-    'Data that only the other servers have is lost: seats granted by them may be in use, and their sessions end (reason recovered).',
+    !mayBeShared && hasQuorum(survey) && `${name} has a quorum, so the recovery would be rejected.`,
+    'Data held only by the other servers is lost. Seats they granted may still be in use, and those sessions are closed (reason: recovered).',
     wait,
     borrows,
     damage,
-    'Running servers with an older copy or another history keep a copy of their log, and are resynced.',
+    'Running servers with an older copy or a diverged history save a copy of their log and are resynced.',
     `Any other server that has data must stay stopped until it rejoins with \`lic repair SERVER --join ${commandWord(name)}\`.`,
     mayBeShared &&
-      'With a shared log, as in etcd: entries lost there are lost as above, and the other servers return after `lic repair SERVER`.',
+      'With a shared log such as etcd, the same applies to entries lost there, and the other servers rejoin after `lic repair SERVER`.',
   ].filter((text) => text !== false);
 }
 
-const singleConsequences = [`${damage} Sessions from that part end (reason recovered).`, wait, borrows];
+const singleConsequences = [`${damage} Sessions from that part are closed (reason: recovered).`, wait, borrows];
 
 const sharedConsequences = [
-  'Entries that the log has lost stay lost: seats granted by them may be in use, and their sessions end (reason recovered).',
+  'Lost log entries cannot be restored. Seats they granted may still be in use, and those sessions are closed (reason: recovered).',
   wait,
   borrows,
-  'Other servers that are fenced return after `lic repair SERVER`.',
+  'Other fenced servers rejoin after `lic repair SERVER`.',
   'If the log was restored into another cluster, the old cluster must stay stopped. Servers that use it can grant the same seats.',
 ];
 
 const rollbackConsequences = [
   `${wait} Grants that the servers know about are kept.`,
-  'Seats borrowed since the copy count again once their users run `lic borrow FEATURE --present`.',
-  'License, policy, administrators, named users and metered units revert to their state in the copy. Repeat any later changes.',
-  'The usage record gets a record of the kind "recovered", and the notice ROLLED_BACK ends.',
+  'Seats borrowed since the copy was made are counted again once their users run `lic borrow FEATURE --present`.',
+  'License, policy, administrators, named users and metered units revert to their state in the copy. Reapply any later changes.',
+  'A "recovered" entry is added to the usage record, and the ROLLED_BACK notice is cleared.',
 ];
 
 function ledgerFacts(survey: RecoverySurvey): Pick<RecoveryPreview, 'details' | 'licenses' | 'opening'> {
@@ -95,9 +98,9 @@ function ledgerFacts(survey: RecoverySurvey): Pick<RecoveryPreview, 'details' | 
 function licenseLines({ name, licenses }: RecoverySurvey): readonly string[] {
   if (licenses === undefined) return [];
   return [
-    `${licenses.length === 1 ? 'License' : 'Licenses'} on ${name}:`,
+    `${pluralForm(licenses.length, 'License')} on ${name}:`,
     ...licenses.map(({ id, issuedAt }) => `  ${id}, issued ${issuedAt.slice(0, 10)}`),
-    '  If a newer license with longer leases was lost with the log, its seats can stay in use after the features open.',
+    '  If a newer license with longer leases was lost with the log, its seats can stay in use after checkouts reopen.',
   ];
 }
 
@@ -107,7 +110,7 @@ function openingLines({ name, preview }: RecoverySurvey): readonly string[] {
   if (opening === undefined)
     return [`Opening times: unknown until ${name} has applied its log. After the recovery, \`lic status\` shows them.`];
   const lines = [
-    'Features open, counted from the recovery:',
+    'Checkouts reopen this long after the recovery:',
     ...describeOpeningTimes(opening).map((line) => `  ${line}`),
   ];
   if (unappliedEntries === 0) return lines;

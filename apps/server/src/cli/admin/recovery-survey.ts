@@ -40,7 +40,7 @@ export async function surveyServer(
     answered: given.flatMap(({ from }) => (from === undefined ? [] : [from.name])),
     licenses: licenses?.map(({ id, issuedAt }) => ({ id, issuedAt })),
     preview:
-      own === undefined ? { whyUnknown: `${name} has not answered this command` } : await ask(name, own, options),
+      own === undefined ? { whyUnknown: `${name} did not respond to this command` } : await ask(name, own, options),
   };
 }
 

@@ -22,7 +22,7 @@ export interface RecoverOptions extends AdminOptions {
 /** `lic repair [SERVER]`: the default is the server that reports a problem, if there is one. */
 export async function repair(server: string | undefined, options: RepairOptions): Promise<number> {
   if (options.join !== undefined) return rejoin(server, options.join, options);
-  if (options.yes === true) throw usageError('--yes goes only with --join.');
+  if (options.yes === true) throw usageError('--yes requires --join.');
   const target = server ?? (await troubledServer(options));
   return send({ verb: 'repair' }, target, options);
 }
@@ -42,7 +42,7 @@ export async function recover(server: string | undefined, options: RecoverOption
   const { keep, yes } = options;
   if (options.rolledBack === true) {
     if ((server ?? keep) !== undefined)
-      throw usageError('--rolled-back is for all servers: omit the server name and --keep.');
+      throw usageError('--rolled-back applies to all servers: omit the server name and --keep.');
     if (yes === true) return admin({ verb: 'rollbackAccept' }, options);
     return notConfirmed(previewRollback(await surveyLeader(options)), options);
   }
@@ -74,7 +74,7 @@ function notConfirmed(
   if (details.length > 0) printError('');
   for (const line of details) printError(plain(line));
   printWarning(facts.warning);
-  printError('\nNothing has changed. To do this, repeat the command with --yes.');
+  printError('\nNothing has changed. To proceed, rerun the command with --yes.');
   return 2;
 }
 
@@ -115,7 +115,7 @@ async function duplicatedServer(keep: true | string, options: AdminOptions): Pro
   );
   // A boot id of another server would make the peers refuse the process that receives the request.
   if (more.length > 0 || (first === undefined && keep !== true))
-    throw usageError('Name the server whose process is to be kept.');
+    throw usageError('Specify the server whose process you want to keep.');
   return first?.name;
 }
 
@@ -126,11 +126,14 @@ function serverToRecover(answers: readonly StatusAnswer[]): string {
   if (first === undefined) {
     const reasons = answers.flatMap((answer) => ('error' in answer ? [describeFailure(answer.error)] : []));
     throw usageError(
-      ['No server could be reached. The server that you want to recover must run and answer.', ...reasons].join('\n'),
+      [
+        'No server could be reached. The server that you want to recover must be running and reachable.',
+        ...reasons,
+      ].join('\n'),
     );
   }
   const only = more.length === 0 ? first : soleSurvivor(reachable);
-  if (only === undefined) throw usageError(`Name the server to recover: ${listed(reachable)}.`);
+  if (only === undefined) throw usageError(`Specify the server to recover: ${listed(reachable)}.`);
   return only.name;
 }
 

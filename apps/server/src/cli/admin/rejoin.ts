@@ -15,7 +15,7 @@ export interface RepairOptions extends AdminOptions {
 /** `lic repair SERVER --join OTHER`: without `--yes` it only prints what the server would give up. */
 export function rejoin(server: string | undefined, join: string, options: RepairOptions): Promise<number> {
   if (server === undefined)
-    throw usageError(`Name the server that gives up its data: lic repair SERVER --join ${join}`);
+    throw usageError(`Specify the server whose data will be discarded: lic repair SERVER --join ${join}`);
   return reportingRefusals(options, async () => {
     const asked = await addressesOf(server, options);
     const request = { verb: 'rejoin', server, join } as const;
@@ -28,7 +28,7 @@ export function rejoin(server: string | undefined, join: string, options: Repair
         printError(style('bold', plain(message), process.stderr));
         const lines: unknown = result['lines'];
         if (Array.isArray(lines)) for (const line of lines) printError(plain(String(line)));
-        printError('To do this, repeat the command with --yes.');
+        printError('To proceed, rerun the command with --yes.');
         return 2;
       },
       asked,
@@ -54,7 +54,7 @@ async function addressesOf(server: string, options: AdminOptions): Promise<reado
   const found = answers.filter(({ isNamed }) => isNamed).map(({ known }) => known);
   if (found.length > 0) return found;
   const lines = [
-    `No server called ${server} answers. It must run, and get this command directly: run it on that machine, or pass its address with --servers.`,
+    `No server named ${server} responded. The server must be running and must receive this command directly: run the command on that machine, or pass its address with --servers.`,
     ...answers.map(({ known, text }) => `  ${known.address}: ${text}`),
   ];
   throw new LicError('REPAIR_NOT_POSSIBLE', lines.join('\n'), { details: { server, reason: 'NOT_THIS_SERVER' } });

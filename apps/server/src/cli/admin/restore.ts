@@ -27,7 +27,7 @@ export async function restore(file: string, options: RestoreOptions): Promise<nu
   const { yes = false, json = false } = options;
   if (options.check === true) return checkBackup(file, json);
   if (options.config === undefined)
-    throw usageError('Name the configuration of the server with -c FILE, or only read the backup with --check.');
+    throw usageError("Specify the server's configuration with -c FILE, or use --check to only verify the backup.");
   const config = await readServerConfig(options.config);
   const backup = await readBackup(file);
   const path = options.config;
@@ -46,17 +46,19 @@ export async function restore(file: string, options: RestoreOptions): Promise<nu
   } else {
     print(`${plan.name} ${yes ? 'begins' : 'would begin'} a new triad instance from ${file}:`);
     printBackup(facts);
-    print('\nWhat has happened since then is not known:');
+    print('\nChanges made after the backup are lost:');
     for (const consequence of consequences) print(`  - ${plain(consequence)}`);
     if (setAside.length > 0)
-      print(`\nUsage records that are damaged, or were in ${usageDirectory(config.data)}, are kept there as:`);
+      print(
+        `\nUsage records that are damaged or were already in ${usageDirectory(config.data)} are preserved there as:`,
+      );
     for (const name of setAside) print(`  ${plain(name)}`);
     if (yes)
       print(
-        `\nRestore no other server: two would grant the same seats. Start this one, and then the others that have no data:\n\n  ${next}`,
+        `\nDo not restore any other server, or both would grant the same seats. Start this server first, then the others with empty data directories:\n\n  ${next}`,
       );
     printWarning(warning);
-    if (!yes) printError('\nNothing has changed. To do this, repeat the command with --yes.');
+    if (!yes) printError('\nNothing has changed. To proceed, rerun the command with --yes.');
   }
   warnOfDamage(facts);
   return yes ? 0 : 2;
@@ -67,7 +69,7 @@ async function checkBackup(file: string, json: boolean): Promise<number> {
   if (json) print(JSON.stringify({ ...outcomeOf(facts), file, ...facts }));
   else {
     const whole =
-      facts.usageRecordsGone > 0 ? 'is undamaged, but lacks older usage records' : 'is complete and undamaged';
+      facts.usageRecordsGone > 0 ? 'is intact, but older usage records are missing' : 'is complete and intact';
     print(`${file} ${facts.usageDamage === null ? whole : 'has a damaged usage record'}:`);
     printBackup(facts);
   }

@@ -20,18 +20,18 @@ export function stayStoppedWarning({ silent, running = [], survivor, unit }: Sil
   if (silent.length === 0) return [];
   const names = silent.join(' and ');
   const isOne = silent.length === 1;
-  const otherUnit = unit === undefined ? ' (for a further vendor, the unit is lic@NAME)' : '';
+  const otherUnit = unit === undefined ? ' (for an additional vendor, the unit is lic@NAME)' : '';
   return [
     `Warning: ${names} must be stopped, and stay stopped until ${isOne ? 'it rejoins' : 'they rejoin'}.`,
     running.length > 0
-      ? `  Still running: ${running.join(' and ')} answered this command, but can't be reached from ${survivor}.`
-      : `  No answer from ${names}. From here, a network failure looks the same as a stopped server.`,
+      ? `  Still running: ${running.join(' and ')} responded to this command, but can't be reached from ${survivor}.`
+      : `  No response from ${names}. From here, a network failure looks the same as a stopped server.`,
     `  Servers that still run with their old data can grant the same seats as ${survivor}.`,
     `  Hint: services start at boot. Keep ${isOne ? 'the' : 'each'} machine off, or disable its service${otherUnit}:`,
     `    sudo systemctl disable --now ${unit ?? 'lic'}`,
     isOne
-      ? '  To bring it back, start it, and run this with its own admin token:'
-      : '  Together they have a quorum, so bring back one at a time. Start it, and run its line with its own admin token:',
+      ? '  To bring it back, start it, and run this command with its own admin token:'
+      : '  Together they have a quorum, so bring them back one at a time. Start each server, and run its command with its own admin token:',
     ...silent.map((name) => `    lic repair ${commandWord(name)} --join ${commandWord(survivor)}`),
     '  A server without data only needs to be started.',
   ];

@@ -38,10 +38,10 @@ export async function openConsole(options: ConsoleOptions): Promise<number> {
     print(`Console: ${style('cyan', local.url)}`);
     print(
       name === null
-        ? 'It shows only public data. To see more, run lic login, or use --token-file or LIC_ADMIN_TOKEN.'
-        : `It acts as ${plain(name)} (${role}) for whoever has this address on this machine.`,
+        ? 'The console shows only public data. To see more, run lic login, or use --token-file or LIC_ADMIN_TOKEN.'
+        : `Anyone on this machine who has this URL can act as ${plain(name)} (${role}).`,
     );
-    print(style('dim', 'Ctrl-C ends it.'));
+    print(style('dim', 'Press Ctrl-C to stop.'));
   }
   await interrupted.first;
   return 0;

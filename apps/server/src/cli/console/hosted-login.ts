@@ -48,7 +48,9 @@ export function hostedLogin(url: string, options: AdminOptions): Promise<number>
     const message = `${name} is signed in as ${role} for the seats of ${licensee} (${vendor} ${licenseId}), until lic logout.`;
     printAnswer({ message, result: { name, role, vendor, licenseId } }, options, () => {});
     if (!(await isChosenByDefault(licenseId)))
-      printError(`This machine knows other servers or seats too, so commands need --activation ${licenseId}.`);
+      printError(
+        `Other servers or hosted seats are also configured on this machine, so commands need --activation ${licenseId}.`,
+      );
     return 0;
   });
 }
@@ -57,7 +59,11 @@ export function hostedLogin(url: string, options: AdminOptions): Promise<number>
 export async function hostedLogout(profile: HostedProfile, options: AdminOptions): Promise<number> {
   await forgetProfile(profile);
   const { name } = profile;
-  printAnswer({ message: `The profile of ${name} is deleted from this machine.`, result: { name } }, options, () => {});
+  printAnswer(
+    { message: `The profile of ${name} was deleted from this machine.`, result: { name } },
+    options,
+    () => {},
+  );
   return 0;
 }
 
@@ -74,7 +80,7 @@ async function withLicenseKey<Result>(variable: string, redeem: (key: string) =>
 function personalKeyRefusal(subject: string): LicError {
   return new LicError(
     'LICENSE_KEY_WRONG_KIND',
-    `${subject} a personal key, which only takes seats. lic login needs your organization's license key in its place, and an administrator's secret. To take seats, use lic activate.`,
+    `${subject} a personal key, which can only check out seats. lic login requires your organization's license key and an administrator's secret. To use seats, run lic activate.`,
   );
 }
 
@@ -85,9 +91,9 @@ async function typedSecret(): Promise<string> {
 
 async function typed(what: string, advice: string): Promise<string> {
   if (process.stdin.isTTY !== true)
-    throw usageError(`lic login needs the ${what}, and there is no terminal to ask for it. ${advice}`);
+    throw usageError(`lic login needs the ${what}, but there is no terminal to prompt for it. ${advice}`);
   const text = (await askFor(`The ${what} (not shown): `, process.stdin, what)).trim();
-  if (text === '') throw usageError(`No ${what} was typed.`);
+  if (text === '') throw usageError(`No ${what} was entered.`);
   return text;
 }
 
@@ -108,7 +114,7 @@ async function callerOf({ record, secret, vendorKeys }: Omit<HostedProfile, 'nam
 const wrongSecret = (): LicError =>
   new LicError(
     'UNAUTHORIZED',
-    'The license key is valid, but the secret is not that of one of its administrators. A new secret from the vendor may take ten seconds to count.',
+    'The license key is valid, but the secret does not belong to any of its administrators. A new secret from the vendor can take ten seconds to become active.',
   );
 
 async function isChosenByDefault(licenseId: string): Promise<boolean> {

@@ -45,21 +45,28 @@ async function callerAt(triad: TriadLink): Promise<Caller> {
     return { ...caller, role: laterRole ?? caller.role };
   } catch (cause) {
     if (!isLicError(cause, 'BAD_MESSAGE')) throw cause;
-    throw new LicError('PROTOCOL_UNSUPPORTED', 'These servers are too old for the console: update one of them.', {
-      cause,
-    });
+    throw new LicError(
+      'PROTOCOL_UNSUPPORTED',
+      'These servers are too old for the console: upgrade at least one of them.',
+      {
+        cause,
+      },
+    );
   }
 }
 
 function backendOf(triad: TriadLink, secret: string): ApiBackend {
   return {
-    health: () => Promise.reject(new LicError('NOT_FOUND', 'This is `lic console`. Ask a server for its health.')),
+    health: () =>
+      Promise.reject(
+        new LicError('NOT_FOUND', 'This is `lic console`, not a license server. Send health checks to a server.'),
+      ),
     addresses: () => [],
     rightOfPage: () => 'none',
     async access(_address, sent = '') {
       // Hashes are compared so that the timing reveals nothing about the secret.
       if (sha256Hex(sent) !== sha256Hex(secret))
-        throw new LicError('UNAUTHORIZED', 'Open the whole address that `lic console` has printed.');
+        throw new LicError('UNAUTHORIZED', 'Open the full URL printed by `lic console`.');
       return {
         caller: await callerAt(triad),
         // The servers check the caller's role with each request.

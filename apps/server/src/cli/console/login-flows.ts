@@ -37,14 +37,14 @@ export async function signInByRedirect(
   { loginRedirect, open }: { readonly loginRedirect: string; readonly open: boolean },
 ): Promise<SignedIn> {
   if (!isLoginRedirect(loginRedirect))
-    throw new LicError('BAD_MESSAGE', 'The server names a redirect to another machine.');
+    throw new LicError('BAD_MESSAGE', 'The server specified a redirect to another machine.');
   const [state, verifier] = [randomText(), randomText()];
   using redirect = await listenForRedirect(loginRedirect, state);
   const { uri } = redirect;
   const challenge = createHash('sha256').update(verifier).digest('base64url');
   const started = await ask({ verb: 'signInStart', key, redirect: { uri, state, challenge } });
   const { href } = new URL(parseBySchema(verbResults.signInStart, started).url);
-  printError(`Sign in with a browser on this machine, or else use --device:\n${style('cyan', href, process.stderr)}`);
+  printError(`Sign in with a browser on this machine, or use --device:\n${style('cyan', href, process.stderr)}`);
   await using _browser = open ? await openBrowser(href) : undefined;
   const late = new Promise<never>((_, reject) => {
     runtime.setTimer(redirectMsMax, () => reject(notInTime()), { keepAlive: false });
@@ -61,7 +61,7 @@ export async function signInByRedirect(
 /** The device flow, through a browser on any machine. */
 export async function signInByDevice({ key, ask }: LoginFlow): Promise<SignedIn> {
   const { url, device } = parseBySchema(verbResults.signInStart, await ask({ verb: 'signInStart', key }));
-  if (device === undefined) throw new LicError('BAD_MESSAGE', 'The server has not started the device flow.');
+  if (device === undefined) throw new LicError('BAD_MESSAGE', 'The server did not start the device flow.');
   printError(`Open this page on any device:\n${style('cyan', new URL(url).href, process.stderr)}`);
   printError(`The code is ${style('bold', plain(device.userCode), process.stderr)}`);
   const endMs = runtime.monotonic() + device.expiresInMs;
@@ -83,4 +83,4 @@ function slowDownIfTransient(error: unknown): VerbResult<'signInFinish'> {
   return { wait: 'slowDown' };
 }
 
-const notInTime = (): LicError => new LicError('TIMEOUT', 'Nobody has signed in in time. Run lic login again.');
+const notInTime = (): LicError => new LicError('TIMEOUT', 'Sign-in timed out. Run lic login again.');

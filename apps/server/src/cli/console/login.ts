@@ -24,7 +24,7 @@ export async function login(options: LoginOptions): Promise<number> {
   const url = options.device === true ? undefined : await serviceToLogInAt(options);
   if (url !== undefined) return hostedLogin(url, options);
   if (options.tokenFile !== undefined)
-    throw usageError('lic login takes --token-file only for hosted seats: add --activation URL.');
+    throw usageError('lic login accepts --token-file only for hosted seats: add --activation URL.');
   const [servers, access] = [await listServers(options), await resolveAccess(options)];
   return reportingRefusals(options, async () => {
     const { server, loginRedirect, known } = await findServer(servers, access);
@@ -44,7 +44,7 @@ export async function login(options: LoginOptions): Promise<number> {
     const message = `${name} is signed in as ${role} until ${momentText(until)}.`;
     printAnswer({ message, result: { name, role, until } }, options, () => {});
     if (servers.some(({ token }) => token !== undefined))
-      printError('Commands use the sign-in only without LIC_ADMIN_TOKEN, and without an admin.token in --dir.');
+      printError('Commands use this sign-in only if LIC_ADMIN_TOKEN is not set and --dir contains no admin.token.');
     return 0;
   });
 }
@@ -61,10 +61,10 @@ export async function logout(options: Omit<AdminOptions, 'tokenFile'>): Promise<
     if (saved !== undefined)
       await signOut(servers, access, saved).catch((cause: unknown) => {
         if (isLicError(cause, 'UNAUTHORIZED')) return;
-        const message = `The secret is deleted, but the sign-in may last until ${momentText(saved.until)}. ${errorMessage(cause)}`;
+        const message = `The secret was deleted, but the sign-in may stay valid until ${momentText(saved.until)}. ${errorMessage(cause)}`;
         throw new LicError('ADMIN_FAILED', message, { cause });
       });
-    const message = saved === undefined ? 'You are not signed in at these servers.' : `${saved.name} is signed out.`;
+    const message = saved === undefined ? 'You are not signed in to these servers.' : `${saved.name} is signed out.`;
     printAnswer({ message, result: { name: saved?.name ?? null } }, options, () => {});
     return 0;
   });
@@ -99,14 +99,14 @@ async function offerOf(connection: ServerConnection) {
   if (signIn === undefined) throw notOffered();
   const { control, servers } = connection.welcome;
   if (control === null)
-    throw new LicError('NO_QUORUM', 'A sign-in needs a server in control. See lic status, or use a secret.');
+    throw new LicError('NO_QUORUM', 'Sign-in requires a leader. Check lic status, or use a secret.');
   return { loginRedirect: signIn.loginRedirect, known: servers.flatMap(({ addresses }) => addresses) };
 }
 
 const notOffered = (): LicError =>
   new LicError(
     'SIGN_IN_NOT_CONFIGURED',
-    'These servers offer no sign-in: they have no `signIn` in their configuration, or are older than 0.3.0. Use --token-file.',
+    'These servers do not support sign-in: `signIn` is not configured, or they are older than 0.3.0. Use --token-file.',
   );
 
 async function resultOf(connection: ServerConnection, request: AdminRequest): Promise<unknown> {

@@ -21,12 +21,12 @@ export async function listenForRedirect(loopbackUrl: string, state: string): Pro
       response.writeHead(isExpected ? 200 : 404, { 'content-type': 'text/plain; charset=utf-8', connection: 'close' });
       if (isExpected)
         response.end('You can close this tab. lic login shows the result.', () => resolve(String(parameters)));
-      else response.end('This is not the sign-in that lic login waits for.');
+      else response.end('This is not the sign-in that lic login is waiting for.');
     });
   });
   server.listen(Number(url.port), url.hostname === 'localhost' ? '127.0.0.1' : url.hostname.replaceAll(/[[\]]/g, ''));
   await once(server, 'listening').catch((cause: unknown) => {
-    const message = `lic login can't listen at ${url.host} (${errorCode(cause)}). End the program that uses it, or use --device.`;
+    const message = `lic login can't listen on ${url.host} (${errorCode(cause)}). Stop the program that is using that port, or use --device.`;
     throw new LicError('LISTEN_FAILED', message, { cause });
   });
   const bound = server.address();

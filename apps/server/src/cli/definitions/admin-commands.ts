@@ -18,37 +18,37 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   const loadRecovery = () => import('../admin/recovery.ts');
   const loadPolicy = () => import('../admin/policy.ts');
 
-  admin('drain <server>', 'keep a server (name or rank) from being in control until it is undrained').action(
+  admin('drain <server>', 'prevent a server (name or rank) from being the leader until undrained').action(
     (server, options) => send({ verb: 'drain', server }, options),
   );
-  admin('undrain <server>', 'let a drained server take control again').action((server, options) =>
+  admin('undrain <server>', 'let a drained server become the leader again').action((server, options) =>
     send({ verb: 'undrain', server }, options),
   );
-  admin('transfer [server]', 'hand control over, by default to the best other server').action((to, options) =>
+  admin('transfer [server]', 'transfer leadership, by default to the best other server').action((to, options) =>
     send({ verb: 'transfer', ...(to === undefined ? {} : { to }) }, options),
   );
 
-  const licenses = addCommand('license', 'add, pull, list, save and remove the licenses in force');
+  const licenses = addCommand('license', 'add, pull, list, save and remove the active licenses');
   const licenseCommand = <Usage extends string>(usage: Usage, description: string) =>
     withAdminOptions(licenses.command(usage).description(description));
   const withChangeOptions = optionSet((command) =>
     command
-      .option('--dry-run', 'change nothing: the servers check the change, and it is printed')
-      .option('--yes', 'make the change even if seats are lost or grants end'),
+      .option('--dry-run', 'check and preview the change without applying it')
+      .option('--yes', 'make the change even if seats are lost or grants are revoked'),
   );
   const loadChanges = () => import('../admin/license-changes.ts');
   const loadInForce = () => import('../admin/licenses-in-force.ts');
-  withChangeOptions(licenseCommand('add <file...>', 'add licenses to those in force, on all servers')).action(
+  withChangeOptions(licenseCommand('add <file...>', 'add licenses on all servers')).action(
     runs(loadChanges, 'addLicenseFiles'),
   );
   licenses
     .command('pull')
-    .description("on a server: fetch the vendors' latest files, and load those that need no administrator")
-    .option('--dir <dir>', 'the directory that lic setup was given')
-    .addOption(new Option('-c, --config <file>', 'pull only for the server of this configuration').conflicts('dir'))
-    .option('--proxy <url>', 'use only this HTTP proxy (LIC_PROXY; default: that of lic setup, or try HTTPS_PROXY)')
-    .option('--saved', "don't ask the vendor: load the file that a pull has held back, if that is due")
-    .option('--json', 'one line of JSON for each vendor')
+    .description("on a server: fetch the vendors' latest files, and load those that need no approval")
+    .option('--dir <dir>', 'the directory passed to lic setup')
+    .addOption(new Option('-c, --config <file>', 'pull only for the server with this configuration').conflicts('dir'))
+    .option('--proxy <url>', 'use only this HTTP proxy (LIC_PROXY; default: the one from lic setup, else HTTPS_PROXY)')
+    .option('--saved', "don't contact the vendor; load a previously deferred file if it is due")
+    .option('--json', 'print one JSON line per vendor')
     .action(runs(() => import('../servers/license-pull.ts'), 'pullLicenses'));
   licenses
     .command('admit <key>')
@@ -57,33 +57,30 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     .option('--proxy <url>', 'as in lic license pull')
     .option('--yes', "don't ask")
     .action(runs(() => import('../admin/license-admit.ts'), 'admitServer'));
-  licenseCommand('list', 'list the licenses in force, and the seats of each feature over time').action(
+  licenseCommand('list', "list the active licenses, and each feature's seats over time").action(
     runs(loadInForce, 'listLicenses'),
   );
-  licenseCommand('get [id...]', 'print or save the signed files of licenses in force (default: all)')
-    .option('-o, --out <path>', 'a new file for all of them, or a directory for one file each')
+  licenseCommand('get [id...]', 'print or save the signed files of active licenses (default: all)')
+    .option('-o, --out <path>', 'a new file for all licenses, or a directory for one file each')
     .action(runs(loadInForce, 'getLicenses'));
-  withChangeOptions(licenseCommand('remove <id...>', 'remove licenses from those in force, on all servers')).action(
+  withChangeOptions(licenseCommand('remove <id...>', 'remove active licenses from all servers')).action(
     runs(loadChanges, 'removeLicenses'),
   );
   withChangeOptions(
-    admin(
-      'reload [file...]',
-      "replace all licenses in force with these files (default: the server's own license files)",
-    ),
+    admin('reload [file...]', "replace all active licenses with these files (default: the server's own license files)"),
   ).action(runs(loadChanges, 'reload'));
 
-  admin('revoke <grant...>', 'end grants')
+  admin('revoke <grant...>', 'revoke grants')
     .option('--reason <text>', 'the reason shown to the client', 'revoked by an administrator')
     .action((grants, options) => send({ verb: 'revoke', grants, reason: options.reason }, options));
-  admin('remove', 'end all grants of a dead holder: a session, a user, a host, or a user on a host')
+  admin('remove', 'revoke all grants of a dead session, a user, a host, or a user on a host')
     .option('--session <id>', "a client's session id, as shown by lic status --json with a token")
     .option('--user <user>', 'this user, on any host unless --host is given')
     .option('--host <host>', 'this host, with any user unless --user is given')
     .option('--reason <text>', 'the reason shown to the client', 'removed by an administrator')
     .action(runs(loadAdmin, 'remove'));
   admin('name [feature] [user]', 'list the owners of named seats, or change an owner (with a user or --free)')
-    .option('--free <user>', 'this user loses the seat and is told to stop')
+    .option('--free <user>', "unassign this user's seat and tell the client to stop")
     .option('--version <version>', 'the feature version, if several versions have named seats')
     .action(runs(() => import('../admin/name.ts'), 'name'));
 
@@ -93,12 +90,12 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   const loadAdministrators = () => import('../admin/administrators.ts');
   adminCommand('add <name>', 'add an administrator on all servers, and print their secret')
     .addOption(
-      new Option('--role <role>', 'what the administrator may do (helpdesk: see names, revoke, remove, name users)')
+      new Option('--role <role>', "the administrator's role (helpdesk: see names, revoke, remove, assign named seats)")
         .choices(roles)
         .default('viewer'),
     )
-    .option('--expires <duration>', 'how long the access lasts, such as 90d (default: no expiry)')
-    .option('-o, --out <file>', 'a new file for the secret (default: it is printed)')
+    .option('--expires <duration>', 'how long access lasts, such as 90d (default: no expiry)')
+    .option('-o, --out <file>', 'a new file for the secret (default: print it)')
     .action(runs(loadAdministrators, 'addAdministrator'));
   adminCommand('list', 'list the administrators, and who is signed in').action(
     runs(loadAdministrators, 'listAdministrators'),
@@ -106,46 +103,46 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   adminCommand('remove <name>', 'remove an administrator from all servers').action((name, options) =>
     send({ verb: 'adminRemove', name }, options),
   );
-  adminCommand('sign-out <name>', 'end all sign-ins of a person').action((name, options) =>
+  adminCommand('sign-out <name>', 'sign a person out everywhere').action((name, options) =>
     send({ verb: 'adminSignOut', name }, options),
   );
 
   const loadLogin = () => import('../console/login.ts');
   withClientOptions(
-    addCommand('login', "sign in at the site's identity provider or for hosted seats, so that commands need no secret"),
+    addCommand('login', "sign in to the site's identity provider or hosted seats, so commands need no secret"),
   )
     .option(
       '--token-file <file>',
-      "for hosted seats: a file with the administrator's secret (LIC_ADMIN_TOKEN; else it asks)",
+      "for hosted seats: a file with the administrator's secret (LIC_ADMIN_TOKEN; default: prompt)",
     )
     .option('--device', 'show a code to enter on another device, for a machine without a browser')
-    .option('--no-open', 'only print the address, and do not open a browser')
+    .option('--no-open', 'print the URL instead of opening a browser')
     .action(runs(loadLogin, 'login'));
-  withClientOptions(addCommand('logout', 'end the sign-in of lic login')).action(runs(loadLogin, 'logout'));
+  withClientOptions(addCommand('logout', 'sign out after lic login')).action(runs(loadLogin, 'logout'));
 
-  admin('acknowledge <notice>', 'acknowledge a notice (code or id) for everybody, until it changes')
-    .option('--note <text>', 'why nothing is done about it')
+  admin('acknowledge <notice>', 'acknowledge a notice (code or id) for everyone, until it changes')
+    .option('--note <text>', 'why no action is needed')
     .option('--undo', 'withdraw the acknowledgement')
     .action((notice, { undo, note, ...options }) =>
       send({ verb: 'acknowledge', notice, ...(undo && { undo }), ...(note !== undefined && { note }) }, options),
     );
 
-  const alerts = addCommand('alerts', 'check the alerts by webhook and e-mail');
+  const alerts = addCommand('alerts', 'test webhook and e-mail alerts');
   withAdminOptions(alerts.command('test').description('have every server send a test alert to its receivers')).action(
     runs(() => import('../admin/alerts.ts'), 'testAlerts'),
   );
 
-  const policy = addCommand('policy', 'show, check and change the policy: who may have how many seats');
+  const policy = addCommand('policy', 'show, check and change the seat allocation policy');
   const policyCommand = <Usage extends string>(usage: Usage, description: string) =>
     withAdminOptions(policy.command(usage).description(description));
   policyCommand('check <file>', 'print what a policy would change, and who would be denied now').action(
     runs(loadPolicy, 'checkPolicy'),
   );
-  policyCommand('apply <file>', 'check a policy and put it into force on all servers')
-    .option('--if-revision <revision>', 'refuse if the policy in force is no longer this one of lic policy show')
+  policyCommand('apply <file>', 'check a policy and apply it on all servers')
+    .option('--if-revision <revision>', 'fail unless this revision, from lic policy show, is still active')
     .action(runs(loadPolicy, 'applyPolicy'));
-  policyCommand('show', 'print the policy in force').action(runs(loadPolicy, 'showPolicy'));
-  policyCommand('explain <user> <feature>', 'say which rule decides for a user, and why')
+  policyCommand('show', 'print the active policy').action(runs(loadPolicy, 'showPolicy'));
+  policyCommand('explain <user> <feature>', 'show which rule applies to a user, and why')
     .option('--host <host>', "the client's host (default: where the user has a seat)")
     .option('--display <display>', "the client's display")
     .option('--address <address>', "the client's address (default: where the user has a seat)", ipAddress)
@@ -163,7 +160,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   )
     .option(
       '--confirm <group...>',
-      'accept that these groups of the policy have vanished, lost most of their members, or lost those not found',
+      "confirm that these policy groups were deleted, lost most of their members, or lost members who can't be found",
     )
     .action(runs(loadDirectory, 'syncDirectory'));
   directory.command('read', { hidden: true }).action(runs(() => import('../servers/read-groups.ts'), 'readGroups'));
@@ -175,14 +172,14 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     ),
   )
     .option('--user <user>', 'the user to check (default: you)')
-    .option('--host <host>', 'the host to check (default: where --user has a seat, or else this one)')
-    .option('--project <project>', 'the project that the seats are for, matched by policy rules')
-    .option('--product <product>', 'the product that would ask, matched by policy rules')
+    .option('--host <host>', 'the host to check (default: where --user has a seat, else this machine)')
+    .option('--project <project>', 'the project to request seats for, matched by policy rules')
+    .option('--product <product>', 'the requesting product, matched by policy rules')
     .option('--address <address>', "the client's address (default: where the user has a seat on that host)", ipAddress)
     .action(runs(() => import('../admin/explain.ts'), 'explain'));
   admin('time', 'show license time and the clocks of all servers')
     .addArgument(
-      new Argument('[accept]', 'let license time jump to the time that the servers agree on').choices(['accept']),
+      new Argument('[accept]', 'advance license time to the time that the servers agree on').choices(['accept']),
     )
     .action(runs(loadAdmin, 'time'));
 
@@ -192,20 +189,20 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   )
     .option(
       '--join <server>',
-      "instead, set the server's log and usage files aside as a copy, and join the instance of this other server",
+      "instead, set aside the server's log and usage files, and join this other server's instance",
     )
-    .option('--yes', 'confirm --join; without this option, only the consequences are printed')
+    .option('--yes', 'confirm --join; otherwise only a preview is shown')
     .action(runs(loadRecovery, 'repair'));
   admin('form', 'form a triad with two of three servers; the third can join later').action(runs(loadRecovery, 'form'));
   admin('recover [server]', 'let one server continue alone while the other servers are lost or stopped')
-    .option('--yes', 'confirm the action; without this option, only the consequences are printed')
+    .option('--yes', 'confirm the action; otherwise only a preview is shown')
     .option(
       '--keep [boot]',
-      'instead of recovering, keep one of two processes with the same identity: the one at an address in --servers, or the one with this boot id',
+      'instead of recovering, keep one of two processes with the same identity, selected by its address in --servers or by this boot id',
     )
     .option(
       '--rolled-back',
-      'if all servers run on older copies of their data directories: record the loss, and continue with all of them',
+      'if all servers are running from older copies of their data directories: record the loss, and continue with all of them',
     )
     .action(runs(loadRecovery, 'recover'));
   admin('backup <file>', 'copy the ledger, license, policy and usage record from running servers into one file').action(
@@ -213,8 +210,8 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   );
   addCommand('restore <file>', 'restore a stopped server from a backup, if the data of all servers is lost')
     .option('-c, --config <file>', "the server's configuration")
-    .option('--yes', 'confirm the action; without this option, only the consequences are printed')
+    .option('--yes', 'confirm the action; otherwise only a preview is shown')
     .option('--check', 'only verify the backup, and show its contents')
-    .option('--json', 'one line of JSON')
+    .option('--json', 'print single-line JSON')
     .action(runs(() => import('../admin/restore.ts'), 'restore'));
 }

@@ -9,54 +9,48 @@ export function addLicenseCommands({ addCommand, runs }: CommandLine): void {
     .requiredOption('-o, --out <dir>', 'directory for vendor.key and vendor.pub')
     .addOption(new Option('--alg <alg>', 'signature algorithm').choices(['Ed25519', 'RSA-PSS']).default('Ed25519'))
     .option('--passphrase', 'encrypt vendor.key with a passphrase, read from the terminal (or LIC_KEY_PASSPHRASE)')
-    .option('--json', 'one line of JSON')
+    .option('--json', 'print single-line JSON')
     .action(runs(keys, 'keygen'));
   addCommand('identity', "generate or show this server's identity: the key and host id that the vendor needs")
     .option('-o, --out <dir>', 'directory for identity.key', '.')
-    .option('--address <address>', 'where clients reach this server (default: tls://HOSTNAME:7411)')
-    .option('--explain', 'also show which facts of this machine the host id is derived from')
-    .option('--json', 'one line of JSON')
+    .option('--address <address>', 'the address that clients connect to (default: tls://HOSTNAME:7411)')
+    .option('--explain', 'also show the machine attributes that the host id is derived from')
+    .option('--json', 'print single-line JSON')
     .action(runs(keys, 'identity'));
   addCommand('sign <terms>', 'sign terms (JSON or YAML) into a license file')
     .requiredOption('-k, --key <file>', "the vendor's private key; with --signer, the public key")
     .option('--signer <command>', 'a command that reads the bytes to sign from standard input and prints the signature')
     .requiredOption('-o, --out <file>', 'the license file to write')
     .option('--id <id>', "the license's id (default: a random one)")
-    .option('--json', 'one line of JSON')
+    .option('--json', 'print single-line JSON')
     .action(runs(keys, 'sign'));
   addCommand('inspect <files...>', 'show and verify license files, and their seats over time')
-    .option('--key <key>', "the vendor's public key, or its file; without it the signature is not checked")
-    .option('--json', 'one line of JSON')
+    .option('--key <key>', "the vendor's public key, or its file; if omitted, the signature is not checked")
+    .option('--json', 'print single-line JSON')
     .action(runs(() => import('../licenses/inspect.ts'), 'inspect'));
-  addCommand('install <file>', "verify a license, and save it where its vendor's products on this machine find it")
+  addCommand('install <file>', "verify a license, and install it for its vendor's products on this machine")
     .option('--vendor-key <key>', "the vendor's public key, or its file (LIC_VENDOR_KEY)")
     .option('--machine', 'install it for all users (the default for root)')
     .addOption(new Option('--user', 'install it only for this user').conflicts('machine'))
-    .option('--json', 'one line of JSON')
+    .option('--json', 'print single-line JSON')
     .action(runs(() => import('../licenses/install.ts'), 'install'));
-  addCommand(
-    'activate <url> <key>',
-    "get this machine's license or hosted seats for a license key from the vendor's service",
-  )
-    .option(
-      '--vendor-key <key>',
-      "accept only this public key of the vendor, or its file (default: the service's keys)",
-    )
+  addCommand('activate <url> <key>', "use a license key to get this machine's license or hosted seats from the vendor")
+    .option('--vendor-key <key>', "accept only this vendor public key, or its file (default: the service's keys)")
     .option(
       '--proxy <url>',
       'use only this HTTP proxy: http://[user:password@]host:port (LIC_PROXY; default: try HTTPS_PROXY)',
     )
     .option('--machine', 'activate it for all users (the default for root)')
     .addOption(new Option('--user', 'activate it only for this user').conflicts('machine'))
-    .option('--json', 'one line of JSON')
+    .option('--json', 'print single-line JSON')
     .action(runs(() => import('../licenses/activate.ts'), 'activate'));
 
-  const imports = addCommand('import', 'convert files of another license server');
+  const imports = addCommand('import', 'convert files from another license server');
   imports
     .command('flexnet <files...>')
     .description('convert FlexNet license files to terms')
     .option('-o, --out <terms>', 'the file to write (default: standard output)')
-    .option('--json', 'one line of JSON: the terms, and notes on what has no counterpart')
+    .option('--json', 'print single-line JSON: the terms, and notes on anything not converted')
     .action(runs(() => import('../licenses/import-flexnet.ts'), 'importFlexnet'));
   imports
     .command('flexnet-options <file>')
@@ -66,6 +60,6 @@ export function addLicenseCommands({ addCommand, runs }: CommandLine): void {
       '--license <license>',
       'the FlexNet license file; used to expand packages, spell feature names and find rules that have no effect',
     )
-    .option('--json', 'one line of JSON')
+    .option('--json', 'print single-line JSON')
     .action(runs(() => import('../licenses/import-options.ts'), 'importFlexnetOptions'));
 }

@@ -6,7 +6,7 @@ import { collect, date, ignoreOption, onlyOption, optionSet, withAdminOptions } 
 function quantity(text: string, before: Readonly<Record<string, number>> = {}): Readonly<Record<string, number>> {
   const [, name, digits] = /^([A-Za-z0-9][\w.-]*)=(\d{1,7})$/.exec(text) ?? [];
   if (name === undefined) throw new InvalidArgumentError('expected a product and its quantity, such as studio=25');
-  if (Object.hasOwn(before, name)) throw new InvalidArgumentError('expected each product once');
+  if (Object.hasOwn(before, name)) throw new InvalidArgumentError('expected each product only once');
   return { ...before, [name]: Number(digits) };
 }
 
@@ -61,43 +61,52 @@ const sales = () => import('../office/sales.ts');
 
 /** Declares the commands with which customers request licenses, and vendors issue and list them. */
 export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
-  withAdminOptions(addCommand('request', 'write a request for the vendor: of a running triad, or of this machine'))
+  withAdminOptions(addCommand('request', 'write a license request for a running triad or this machine'))
     .option('-o, --out <file>', 'the request to write', 'request.json')
     .option('--identity <dir>', "describe only this machine, with the directory's identity.key (generated if missing)")
-    .option('--address <address>', 'with --identity: where clients reach this server (default: tls://HOSTNAME:7411)')
+    .option(
+      '--address <address>',
+      'with --identity: the address that clients connect to (default: tls://HOSTNAME:7411)',
+    )
     .option('--name <name>', 'with --identity: a name for this server, or the name of the server that it replaces')
     .action(runs(() => import('../office/request.ts'), 'request'));
 
   withOfficeOption(
     addCommand('sell <customer>', 'record a sale before any machine is known, and print its license key'),
   )
-    .requiredOption('--product <name=quantity...>', 'the products; with --machines, those of each machine', quantity)
+    .requiredOption('--product <name=quantity...>', 'the products; with --machines, per machine', quantity)
     .requiredOption('--for <term>', 'the term: 1y, 18m, 90d, its last day, or permanent', term)
     .option('--machines <count>', 'sell seats on this many desktops (default: floating seats on servers)', machines)
     .option('--hosted', 'sell floating seats on a server that you run with lic hosting serve')
     .option('--start <date>', 'the first day (default: today)', date)
-    .option('--maintenance <term>', 'the maintenance of permanent products', term)
+    .option('--maintenance <term>', 'the maintenance term for permanent products', term)
     .option('--terms-of <product>', 'the product whose vendorData and lease a shared feature gets')
     .option('--licensee <text>', "the customer's name in the license (default: CUSTOMER)")
     .option('--email <address>', "the customer's e-mail address, which is kept outside the journal and git")
-    .option('--bind-hosts', 'bind the servers to their machines (default: as the catalog says)')
+    .option('--bind-hosts', 'bind the servers to their machines (default: as in the catalog)')
     .option('--no-bind-hosts', "don't bind them")
     .option('--supersedes <id>', 'a license signed outside the office that the sale replaces (repeatable)', collect)
-    .option('--reference <text>', 'an order number; the same order again returns its key, another is refused')
-    .option('--note <text>', "a remark for the customer's history")
-    .option('-k, --key <file>', 'ignored, because a sale signs nothing')
+    .option(
+      '--reference <text>',
+      'an order number; repeating an order returns its key, but a different order is rejected',
+    )
+    .option('--note <text>', "a note for the customer's history")
+    .option('-k, --key <file>', 'ignored, because nothing is signed at sale time')
     .addOption(secretOption())
     .option('--dry-run', 'only show what would be sold')
     .option('--yes', 'sell despite warnings')
-    .option('--json', 'one line of JSON')
+    .option('--json', 'print single-line JSON')
     .action(runs(sales, 'sell'));
 
   withOfficeOption(addCommand('issue <customer>', "sign and record a customer's first or next license file"))
     .option('--request <file...>', "the customer's requests; for a first license, in the order of the servers' ranks")
-    .option('--host-id <id>', 'instead of servers: the machine of a single seat or trial; another id moves the seat')
-    .option('--machines <count>', 'the new number of desktops that may activate with the key of lic sell', machines)
-    .option('--trial <days>', 'a trial without servers that ends this long after its first use, such as 30d', days)
-    .option('--product <name=quantity...>', 'the products; with --renew, those that change (0 ends one)', quantity)
+    .option(
+      '--host-id <id>',
+      'instead of servers: the machine for a single seat or trial; a different id moves the seat',
+    )
+    .option('--machines <count>', 'the new number of desktops that may activate with the key from lic sell', machines)
+    .option('--trial <days>', 'a trial without servers that expires this long after its first use, such as 30d', days)
+    .option('--product <name=quantity...>', 'the products; with --renew, those that change (0 removes one)', quantity)
     .option('--for <term>', 'the term of a first license or add-on: 1y, 18m, 90d, its last day, or permanent', term)
     .option(
       '--start <date>',
@@ -105,51 +114,55 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
       date,
     )
     .option('--renew <term>', 'extend the license and its maintenance by this term', term)
-    .option('--add <name=quantity...>', 'add products, by default until the license ends', quantity)
+    .option('--add <name=quantity...>', 'add products, by default until the license expires', quantity)
     .option(
       '--maintenance <term>',
-      'the maintenance of permanent products; alone, it extends what the customer has',
+      'the maintenance term for permanent products; on its own, extends existing maintenance',
       term,
     )
-    .option('--reduce <name=quantity...>', 'take this many away, from --start on', quantity)
+    .option('--reduce <name=quantity...>', 'remove this many, effective from --start', quantity)
     .option(
       '--seats <which>',
       'the seats to reduce, update or renew: permanent, subscription, rented, all, or their last day',
       term,
     )
     .addOption(
-      new Option('--edition <which>', "the added products as in today's catalog, or as they were sold").choices([
-        'catalog',
-        'sold',
-      ] as const),
+      new Option('--edition <which>', 'define added products as in the current catalog, or as originally sold').choices(
+        ['catalog', 'sold'] as const,
+      ),
     )
     .option('--terms-of <product>', 'the product whose vendorData and lease a shared feature gets')
-    .option('--cancel', 'take away all that the customer has, and revoke the licenses')
-    .option('--reissue', 'sign what the customer has again, after its license was revoked')
-    .option('--undo <order>', "take back a wrong order: its reference, or its file's name")
-    .option('--merge', 'combine the orders that two copies of the office have issued to the customer')
-    .option('--rehost <file>', 'replace one server with the machine of this request')
+    .option('--cancel', "remove all of the customer's products, and revoke the licenses")
+    .option('--reissue', "reissue the customer's products after its license was revoked")
+    .option('--undo <order>', 'undo an incorrect order, by reference or file name')
+    .option('--merge', 'merge orders issued to the customer by two copies of the office')
+    .option('--rehost <file>', 'replace one server with the machine in this request')
     .option('--replaces <name>', 'the server that --rehost replaces (default: the one with its name or address)')
-    .option('--rekey', 'sign with another vendor key than before')
-    .option('--update', "apply today's catalog to the products that the customer has")
+    .option('--rekey', 'sign with a different vendor key')
+    .option('--update', "apply the current catalog to the customer's products")
     .option('--only <product>', 'the only product that --update applies to')
-    .option('--start-over', 'discard what the customer has, and issue --product as in a first license')
+    .option('--start-over', "discard the customer's products, and issue --product as in a first license")
     .option('--licensee <text>', "the customer's name in the license (default: as before, else CUSTOMER)")
-    .option('--bind-hosts', 'bind the servers to their machines (default: as before, else as the catalog says)')
+    .option('--bind-hosts', 'bind the servers to their machines (default: as before, else as in the catalog)')
     .option('--no-bind-hosts', "don't bind them")
     .option('--supersedes <id>', 'a license signed outside the office that the file replaces (repeatable)', collect)
-    .option('--reference <text>', 'an order number; the same order again returns its file, another is refused')
-    .option('--note <text>', "a remark for the customer's history")
+    .option(
+      '--reference <text>',
+      'an order number; repeating an order returns its file, but a different order is rejected',
+    )
+    .option('--note <text>', "a note for the customer's history")
     .option('-k, --key <file>', "the vendor's private key; with --signer, the public key")
-    .option('--signer <command>', 'a command that signs, as in lic sign')
+    .option('--signer <command>', 'a signing command, as in lic sign')
     .option('-o, --out <file>', 'also write the license file here')
     .option('--dry-run', 'only show what would be issued; needs no key')
     .option('--yes', "issue despite warnings, such as lost seats; let -o replace another customer's file")
-    .option('--json', 'one line of JSON')
+    .option('--json', 'print single-line JSON')
     .action(runs(() => import('../office/issue.ts'), 'issue'));
 
-  withOfficeOption(addCommand('customers [name]', 'list who has which products until when, or show one customer'))
-    .option('--ending <when>', 'only those who need a renewal by then, such as 60d or 2027-12-31', daysOrDate)
+  withOfficeOption(
+    addCommand('customers [name]', 'list customers, their products and expiry dates, or show one customer'),
+  )
+    .option('--ending <when>', 'only customers due for renewal by then, such as 60d or 2027-12-31', daysOrDate)
     .addOption(
       new Option('--find <text>', 'search by name, e-mail address, key, machine or reference').conflicts([
         'ending',
@@ -158,17 +171,17 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
         'revoked',
       ]),
     )
-    .option('-o, --out <file>', "with a name: write the customer's last license file here")
+    .option('-o, --out <file>', "with a name: write the customer's latest license file here")
     .option('--yes', "let -o replace another customer's file")
-    .addOption(new Option('--csv', 'CSV instead of a table').conflicts('json'))
+    .addOption(new Option('--csv', 'print CSV instead of a table').conflicts('json'))
     .addOption(
-      new Option('--revoked', "print the value of a product's option revoked instead").conflicts(['csv', 'ending']),
+      new Option('--revoked', "print the value for a product's revoked option instead").conflicts(['csv', 'ending']),
     )
-    .option('--json', 'one line of JSON')
+    .option('--json', 'print single-line JSON')
     .action(runs(() => import('../office/customers.ts'), 'customers'));
 
   const statements = () => import('../office/statement.ts');
-  const statement = addCommand('statement', "write a month's totals for the vendor: without names, signed by a server");
+  const statement = addCommand('statement', "write a month's anonymous, server-signed totals for the vendor");
   withAdminOptions(statement)
     .option('--month <month>', 'the month in UTC, such as 2026-11', month)
     .option('-o, --out <file>', 'the statement to write (default: statement-MONTH.json)')
@@ -176,7 +189,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .action(runs(statements, 'writeStatement'));
   withOfficeOption(statement.command('check <file>'))
     .description("verify a customer's statement, file it in the office, and report findings (exit code 1)")
-    .option('--json', 'one line of JSON')
+    .option('--json', 'print single-line JSON')
     .action(runs(statements, 'checkStatement'));
 
   const commands = addCommand('office', "create or migrate a vendor's office, or record a revocation in it");
@@ -184,59 +197,59 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .requiredOption('--vendor <name>', "the vendor's name in licenses")
     .action(runs(office, 'init'));
   withOfficeOption(commands.command('migrate'))
-    .description('give each customer a journal; lic 0.4.0 and earlier then refuse the office')
+    .description('give each customer a journal; lic 0.4.0 and earlier can then no longer open the office')
     .action(runs(office, 'migrate'));
   commands
     .command('copy <source> <target>')
     .description('copy an office into an empty directory or PostgreSQL database; the copy counts as a restore')
-    .option('--move', 'close the source for good, so that the copy does not count as a restore')
-    .option('--json', 'one line of JSON')
+    .option('--move', 'close the source permanently, so the copy does not count as a restore')
+    .option('--json', 'print single-line JSON')
     .action(runs(() => import('../office/copy.ts'), 'copy'));
   withOfficeOption(commands.command('key <customer>'))
-    .description("print a customer's license key; a customer without one gets one")
-    .option('--replace', 'make a new key; the old one stops working, but activated desktops go on')
+    .description("print a customer's license key, creating one if necessary")
+    .option('--replace', 'generate a new key; the old one stops working, but activated desktops are unaffected')
     .addOption(secretOption())
-    .option('--yes', "turn a single seat into a sale for one desktop, which can't be undone")
-    .option('--json', 'one line of JSON')
+    .option('--yes', 'convert a single seat into a sale for one desktop (irreversible)')
+    .option('--json', 'print single-line JSON')
     .action(runs(sales, 'key'));
   withOfficeOption(commands.command('admin-secret <customer>'))
     .description("print the secret of a hosted customer's first administrator")
-    .option('--replace', 'make a new secret; the old one stops working, but the license key stays')
+    .option('--replace', 'generate a new secret; the old one stops working, but the license key is unchanged')
     .addOption(secretOption())
-    .option('--json', 'one line of JSON')
+    .option('--json', 'print single-line JSON')
     .action(runs(sales, 'adminSecret'));
   withOfficeOption(commands.command('update <product>'))
-    .description("give all holders of a product today's edition, after a preview")
+    .description('update all customers of a product to its current edition, after a preview')
     .option('--seats <which>', 'the seats to update: permanent, subscription, rented or all', term)
     .option('-k, --key <file>', "for customers with files: the vendor's private key; with --signer, the public key")
-    .option('--signer <command>', 'a command that signs, as in lic sign')
+    .option('--signer <command>', 'a signing command, as in lic sign')
     .option('--dry-run', 'only show the preview')
     .option('--yes', "don't ask")
     .option('--despite-warnings', 'also update the customers whose plans have warnings')
     .action(runs(() => import('../office/update.ts'), 'update'));
   withOfficeOption(commands.command('email <customer> [address]'))
     .description("replace or erase a customer's e-mail address")
-    .option('--erase', "erase it; the shop's orders don't bring it back")
+    .option('--erase', 'erase the address; shop orders will not restore it')
     .action(runs(sales, 'email'));
   withOfficeOption(commands.command('release <customer> <machine>'))
-    .description("release a desktop's place, by its name or id in lic customers NAME")
+    .description("release a desktop's activation slot, by its name or id in lic customers NAME")
     .action(runs(sales, 'release'));
   withOfficeOption(commands.command('file <customer> <machine>'))
-    .description("write a desktop's file for the whole term, which needs no service")
+    .description('write an offline license file for a desktop, valid for the whole term')
     .requiredOption('-o, --out <file>', 'the license file to write')
     .option('-k, --key <file>', "the vendor's private key; with --signer, the public key")
-    .option('--signer <command>', 'a command that signs, as in lic sign')
+    .option('--signer <command>', 'a signing command, as in lic sign')
     .option('--yes', "let -o replace another customer's file")
     .action(runs(sales, 'file'));
   withOfficeOption(commands.command('approve [customer]'))
-    .description('let new machines of an older sale activate, after the office was restored or copied')
+    .description('let new machines activate under an older sale, after the office was restored or copied')
     .option('--all', 'approve all sales')
     .action(runs(sales, 'approve'));
   withOfficeOption(commands.command('revoke <customer>').description('add to the list of revoked licenses and keys'))
     .option('--license <id>', 'a license of the customer (repeatable)', collect)
     .option('--server-key <key>', 'a server key of the customer (repeatable)', collect)
     .option('--reason <text>', 'a note for the journal')
-    .option('--yes', 'revoke even what the customer may still use')
+    .option('--yes', 'revoke even licenses and keys that may still be in use')
     .action(runs(office, 'revoke'));
   addImportCommands(commands, runs);
   addServiceCommands(commands, runs);
@@ -247,16 +260,16 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
 function addImportCommands(commands: Command, runs: CommandLine['runs']): void {
   const dateOrder = new Option('--date-order <order>', 'whether 02/01/2027 begins with the day or the month');
   withOfficeOption(commands.command('import <file>'))
-    .description("check a CSV file of another system's customers and keys, and import it with --yes")
+    .description('check a CSV file of customers and keys from another system; import it with --yes')
     .option('--column <column=heading>', "the file's heading for a column, such as key=Serial (repeatable)", collect)
     .option(
       '--default <column=value>',
-      'the value of empty or missing cells, such as kind=hosted (repeatable)',
+      'the value for empty or missing cells, such as kind=hosted (repeatable)',
       collect,
     )
     .option(
       '--map <column:old=new>',
-      'read a value as another, such as "product:Studio Pro=studio" (repeatable)',
+      'map one value to another, such as "product:Studio Pro=studio" (repeatable)',
       collect,
     )
     .addOption(onlyOption())
@@ -264,7 +277,7 @@ function addImportCommands(commands: Command, runs: CommandLine['runs']): void {
     .addOption(dateOrder.choices(['dmy', 'mdy'] as const))
     .addOption(secretOption())
     .option('--yes', 'import the file, unless a row has a problem')
-    .option('--json', 'one line of JSON')
+    .option('--json', 'print single-line JSON')
     .action(runs(() => import('../office/import-customers.ts'), 'importCustomers'));
   withOfficeOption(commands.command('export'))
     .description('write the customers as a CSV file, with the columns of lic office import')
@@ -277,32 +290,36 @@ function addImportCommands(commands: Command, runs: CommandLine['runs']): void {
 /** Declares the commands of `lic office` that run the vendor's service, and look after its shop. */
 function addServiceCommands(commands: Command, runs: CommandLine['runs']): void {
   withOfficeOption(commands.command('serve'))
-    .description("answer license keys, a shop's orders and the customers' page over HTTP")
+    .description('serve activations, shop orders and the customer page over HTTP')
     .option('--listen <host:port>', 'the address to listen on; port 0 selects a free one', '127.0.0.1:8080')
-    .option('--staff-listen <host:port>', "also serve the staff's page and calls, on this address")
+    .option('--staff-listen <host:port>', 'also serve the staff page and API on this address')
     .option('-k, --key <file>', "the vendor's private key; with --signer, the public key (repeatable)", collect)
-    .option('--signer <command>', 'a command that signs for the -k at the same position (repeatable)', collect)
+    .option('--signer <command>', 'a signing command for the -k at the same position (repeatable)', collect)
     .addOption(secretOption())
-    .option('--tls-cert <file>', 'serve HTTPS with this certificate chain in PEM; SIGHUP rereads it')
+    .option('--tls-cert <file>', 'serve HTTPS with this PEM certificate chain; SIGHUP reloads it')
     .option('--tls-key <file>', "that certificate's private key")
-    .option('--trusted-proxy <range>', 'a proxy that may name the client (repeatable; default: loopback)', collect)
+    .option(
+      '--trusted-proxy <range>',
+      'a proxy trusted to report client addresses (repeatable; default: loopback)',
+      collect,
+    )
     .option('--metrics-from <range>', 'addresses that may read /metrics (repeatable; default: loopback)', collect)
-    .option('--restored', "declare a restore that can't be noticed, such as a virtual machine's snapshot")
-    .option('--staff-url <url>', "the staff's page in a browser, for an OpenID Connect provider's redirect")
+    .option('--restored', "declare a restore that can't be detected, such as from a VM snapshot")
+    .option('--staff-url <url>', "the staff page's public URL, for the OpenID Connect redirect")
     .option('--sign-in-issuer <url>', "that provider's issuer")
-    .option('--sign-in-client-id <id>', "the page's id at the provider")
+    .option('--sign-in-client-id <id>', 'the client id at the provider')
     .option('--sign-in-client-secret-file <file>', "the client's secret")
-    .option('--sign-in-ca <file>', 'further CA certificates for the provider')
+    .option('--sign-in-ca <file>', 'additional CA certificates for the provider')
     .option('--sign-in-scopes <scope>', 'a scope besides openid (repeatable; default: profile)', collect)
     .option('--sign-in-name-claim <claim>', "the claim with a person's name (default: preferred_username)")
-    .option('--sign-in-roles-claim <claim>', 'the claim that gives roles (default: groups)')
-    .option('--sign-in-role <role=value>', 'a value of that claim that gives a role (repeatable)', collect)
+    .option('--sign-in-roles-claim <claim>', 'the claim that assigns roles (default: groups)')
+    .option('--sign-in-role <role=value>', 'a claim value that assigns a role (repeatable)', collect)
     .addOption(
-      new Option('--demo', 'serve a temporary office with sample customers, on free ports of loopback')
+      new Option('--demo', 'serve a temporary office with sample customers, on free loopback ports')
         .conflicts(['key', 'signer', 'tlsCert', 'tlsKey', 'trustedProxy', 'restored'])
         .implies({ listen: '127.0.0.1:0', staffListen: '127.0.0.1:0' }),
     )
-    .option('--json', 'one line of JSON once it listens')
+    .option('--json', 'print single-line JSON once listening')
     .action(runs(() => import('../office/serve.ts'), 'serve'));
 
   withOfficeOption(commands.command('hosting-secret'))
@@ -313,43 +330,45 @@ function addServiceCommands(commands: Command, runs: CommandLine['runs']): void 
 
   const shop = () => import('../office/shop.ts');
   withOfficeOption(commands.command('shop-token'))
-    .description('print a new token with which a shop posts orders; it replaces the last one')
-    .option('--may-reduce', "let it reduce, end and refund a subscription's periods without a clerk")
+    .description('print a new token for posting shop orders; it replaces the previous one')
+    .option('--may-reduce', 'let the shop reduce, cancel and refund subscription periods without manual approval')
     .action(runs(shop, 'shopToken'));
   withOfficeOption(commands.command('orders [customer]'))
-    .description("list the shop's orders and the requests for servers that wait for a clerk, or decide one")
+    .description('list shop orders and server requests awaiting approval, or decide one')
     .option('--accept <reference>', "record the customer's order despite the listed warnings")
-    .option('--digest <digest>', 'accept it only if it still has this digest in the list of --json')
+    .option('--digest <digest>', 'accept the order only if its digest, as listed by --json, is unchanged')
     .option(
       '--continue <customer>',
-      'with --accept: the subscription is the return of this customer, who keeps its key',
+      'with --accept: treat the subscriber as this returning customer, who keeps the key',
     )
     .addOption(
-      new Option('--new', 'with --accept: the subscription is no return, and gets a key').conflicts('continue'),
+      new Option('--new', 'with --accept: treat the subscriber as a new customer, with a new key').conflicts(
+        'continue',
+      ),
     )
     .addOption(
       new Option(
         '--dismiss <reference>',
-        'ignore it, also if the shop repeats it; decline a request for servers',
+        'ignore the order, even if the shop resends it, or decline a server request',
       ).conflicts('accept'),
     )
     .option('-k, --key <file>', "for a customer with servers: the vendor's private key; with --signer, the public key")
-    .option('--signer <command>', 'a command that signs, as in lic sign')
+    .option('--signer <command>', 'a signing command, as in lic sign')
     .addOption(secretOption())
-    .option('--json', 'one line of JSON')
+    .option('--json', 'print single-line JSON')
     .action(runs(shop, 'orders'));
 }
 
 /** Declares the commands of `lic office` for its catalog and its staff. */
 function addStaffCommands(commands: Command, runs: CommandLine['runs']): void {
   withOfficeOption(commands.command('catalog').description('print the catalog, or replace it'))
-    .option('--replace <file>', 'validate this YAML text, and make it the catalog')
+    .option('--replace <file>', 'validate this YAML text and save it as the catalog')
     .option('--base <file>', 'replace the catalog only if it still has this text')
     .action(runs(() => import('../office/catalog.ts'), 'catalog'));
 
   const staff = () => import('../office/staff.ts');
   const members = commands.command('staff').description("manage who may use the service's --staff-listen");
-  const role = new Option('--role <role>', 'what the member may do').choices([
+  const role = new Option('--role <role>', "the member's role").choices([
     'viewer',
     'support',
     'sales',
@@ -358,17 +377,17 @@ function addStaffCommands(commands: Command, runs: CommandLine['runs']): void {
   withOfficeOption(members.command('add <name>').description("print a member's token; it replaces an earlier one"))
     .addOption(role.makeOptionMandatory())
     .option('--expires <when>', "the token's last day, such as 30d or 2027-12-31 (default: 90d)", daysOrDate)
-    .option('--json', 'one line of JSON')
+    .option('--json', 'print single-line JSON')
     .action(runs(staff, 'add'));
-  withOfficeOption(members.command('list').description('list the members with their roles'))
-    .option('--json', 'one line of JSON')
+  withOfficeOption(members.command('list').description('list members and their roles'))
+    .option('--json', 'print single-line JSON')
     .action(runs(staff, 'list'));
   withOfficeOption(members.command('remove <name>'))
-    .description('remove a member, whose token stops working at once')
+    .description('remove a member, whose token stops working immediately')
     .action(runs(staff, 'remove'));
   withOfficeOption(commands.command('changes'))
-    .description("list who has changed the catalog, staff or shop's token, approved sales, or dismissed orders")
+    .description('list who changed the catalog, staff or shop token, approved sales, or dismissed orders')
     .option('--last <count>', 'how many changes to list (default: 100)', Number)
-    .option('--json', 'one line of JSON')
+    .option('--json', 'print single-line JSON')
     .action(runs(staff, 'changes'));
 }

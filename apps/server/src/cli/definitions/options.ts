@@ -19,7 +19,7 @@ const numberParser =
   };
 
 /** Parses a whole number from 1. */
-export const wholeNumber = numberParser('a whole number from 1', (value) => Number.isSafeInteger(value) && value >= 1);
+export const wholeNumber = numberParser('a positive integer', (value) => Number.isSafeInteger(value) && value >= 1);
 
 /** Parses the target of the advice. */
 export const targetPercent = numberParser('a percentage from 50 to 100', (value) => value >= 50 && value <= 100);
@@ -75,27 +75,21 @@ export const withServerOptions = optionSet((command) =>
   command
     .option(
       '--servers <list>',
-      'hosts or addresses, comma-separated (LIC_SERVERS; else those of /etc/lic, or of a lic triad here)',
+      'hosts or addresses, comma-separated (LIC_SERVERS; default: from /etc/lic or a local lic triad)',
     )
-    .option(
-      '--activation <url|id>',
-      "use hosted seats: those of this vendor's service, or of this activation (LIC_ACTIVATION)",
-    )
+    .option('--activation <url|id>', 'use hosted seats from this vendor service or activation (LIC_ACTIVATION)')
     .option('--vendor-key <key>', "the vendor's public key, or its file (LIC_VENDOR_KEY)")
     .option(
       '--dir <dir>',
-      'the directory of lic setup or lic triad on this machine, to read its addresses, vendor key and admin tokens',
+      'a local lic setup or lic triad directory to read addresses, vendor key and admin tokens from',
     )
-    .option(
-      '--ca <file>',
-      'CA certificates (PEM) that must have signed the certificates of tls and wss servers (LIC_CA)',
-    )
+    .option('--ca <file>', 'CA certificates (PEM) for verifying tls and wss servers (LIC_CA)')
     .option('--proxy <url>', 'connect through this HTTP proxy: http://[user:password@]host:port (LIC_PROXY)'),
 );
 
 /** {@link withServerOptions}, plus `--json`. */
 export const withClientOptions = optionSet((command) =>
-  withServerOptions(command).option('--json', 'one line of JSON'),
+  withServerOptions(command).option('--json', 'print single-line JSON'),
 );
 
 /** {@link withClientOptions}, plus `--token-file`. */
@@ -148,5 +142,5 @@ export const onlyOption = () =>
 export const ignoreOption = () =>
   new Option(
     '--ignore <heading>',
-    'use the rows that this column marks as revoked, disabled or the like (repeatable)',
+    'use the rows that this column marks as revoked, disabled or similar (repeatable)',
   ).argParser<string[]>(collect);

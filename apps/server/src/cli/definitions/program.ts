@@ -21,7 +21,7 @@ import { addUserCommands } from './user-commands.ts';
  */
 export function buildProgram(setExitCode: (code: number) => void): Command {
   const program = new Command('lic')
-    .description('lic is a license server for software that is sold by the seat.')
+    .description('lic is a license server for software sold by the seat.')
     .version(productVersion)
     // Options after a command belong to that command: in `lic checkout compare --version 12.0`, the version is the
     // feature's.

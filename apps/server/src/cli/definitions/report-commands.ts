@@ -6,7 +6,7 @@ import { collect, date, optionSet, port, targetPercent, wholeNumber, withAdminOp
 const withSourceOptions = optionSet((command) =>
   withAdminOptions(command).option(
     '--license <file>',
-    'the license in force before the first record, if older records were deleted (repeatable)',
+    'the license that was active before the first record, if older records were deleted (repeatable)',
     collect,
   ),
 );
@@ -14,9 +14,9 @@ const withSpanOptions = optionSet((command) =>
   command
     .option('--from <date>', 'from this day, or from a timestamp such as 2026-12-17T08:00Z', date)
     .option('--to <date>', 'until the end of this day, or until a timestamp', date)
-    .option('--zone <zone>', 'the time zone of days, such as Europe/Berlin (default: UTC)'),
+    .option('--zone <zone>', 'the time zone for dates, such as Europe/Berlin (default: UTC)'),
 );
-const target = 'advise the counts with which this share of requests gets a seat at once (default: 99)';
+const target = 'recommend seat counts that serve this percentage of requests immediately (default: 99)';
 const csvFile = 'the CSV file to write (default: standard output)';
 const withSelectionOptions = optionSet((command) =>
   withSpanOptions(withSourceOptions(command))
@@ -29,7 +29,7 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
   const load = () => import('../reports/report.ts');
   const report = addCommand(
     'report [path...]',
-    'summarize the usage record of the servers or in files: what to cancel or buy, who pays, denials and users',
+    'summarize usage from the servers or from files: recommendations, costs, denials and users',
   );
   withSelectionOptions(report)
     .addOption(
@@ -38,14 +38,14 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
         .default('month'),
     )
     .option('--target <percent>', target, targetPercent)
-    .option('--reasons', 'explain each piece of advice')
-    .option('--user <user>', "this user's shares, waits and denials only, without advice and costs")
-    .option('--group <group>', 'the same for a group of the policy, as it was at the time')
-    .addOption(new Option('--sort <column>', 'the order of the features').choices(sortColumns).default('advice'))
+    .option('--reasons', 'explain each recommendation')
+    .option('--user <user>', "this user's shares, waits and denials only, without recommendations or costs")
+    .option('--group <group>', 'the same for a policy group, with its members at the time')
+    .addOption(new Option('--sort <column>', 'how to sort the features').choices(sortColumns).default('advice'))
     .option('--csv <table>', 'write one table with all rows as CSV, such as features, users or groupCosts')
     .option('-o, --out <file>', csvFile)
     .option('--verify', 'read all records and verify their signatures (default: for small records, and with --json)')
-    .option('--no-verify', 'use the summaries of the servers or of a directory')
+    .option('--no-verify', 'use the summaries stored on the servers or in a directory')
     .addOption(
       new Option('--acts', 'list administrative actions and their authors instead').conflicts([
         'user',
@@ -59,24 +59,26 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
   const loadFeature = () => import('../reports/feature-reports.ts');
   withSpanOptions(withAdminOptions(report.command('curve <feature> [directory]')))
     .description('print the seats in use, the licensed count and the queue over time (default: the last day)')
-    .option('--steps <n>', 'the most steps (default: 50, or 700 for CSV and JSON)', wholeNumber)
+    .option('--steps <n>', 'the maximum number of steps (default: 50, or 700 for CSV and JSON)', wholeNumber)
     .option('--csv', 'write CSV')
     .option('-o, --out <file>', csvFile)
     .action(runs(loadFeature, 'reportCurve'));
   withSpanOptions(withAdminOptions(report.command('estimate <feature> [directory]')))
-    .description('estimate the waits and denials with more seats and with fewer (default: several counts)')
+    .description('estimate waits and denials with more or fewer seats (default: several counts)')
     .option('--target <percent>', target, targetPercent)
     .option('--more <n>', 'with this many more seats or tokens', wholeNumber)
     .option('--fewer <n>', 'with this many fewer', wholeNumber)
     .action(runs(loadFeature, 'reportEstimate'));
   withSourceOptions(report.command('verify [path...]'))
-    .description('check that no record was changed, added or removed, and name the first invalid record (exit code 1)')
+    .description(
+      'check that no record was changed, added or removed, and report the first invalid record (exit code 1)',
+    )
     .option(
       '--known <record:hash>',
-      'a record that an earlier check printed as the newest, and that must still be there (repeatable)',
+      'a record that an earlier check reported as the newest, and that must still exist (repeatable)',
       collect,
     )
-    .option('--require-signed', 'exit with 1 unless a server of a vendor-signed license has signed all records')
+    .option('--require-signed', 'exit with 1 unless all records are signed by a vendor-licensed server')
     .action(runs(load, 'verifyReport'));
   withSelectionOptions(report.command('export [path...]'))
     .description('write the records as JSON Lines, byte for byte, or as CSV')
@@ -94,6 +96,6 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
     addCommand('console', 'open the console in a browser on this machine, through a verified connection'),
   )
     .option('--port <port>', 'the port on 127.0.0.1 (default: a free one)', port)
-    .option('--no-open', 'only print the address')
+    .option('--no-open', 'only print the URL')
     .action(runs(() => import('../console/console.ts'), 'openConsole'));
 }

@@ -18,7 +18,7 @@ import {
 
 const withPolicyOptions = optionSet((command) =>
   command
-    .option('--project <project>', 'the project that the seats are for, matched by policy rules')
+    .option('--project <project>', 'the project to request seats for, matched by policy rules')
     .option('--product <product>', 'the product that uses the seats, matched by policy rules'),
 );
 
@@ -29,23 +29,26 @@ const asProxy = <Declared extends CommandUnknownOpts>(command: Declared): Declar
   });
 
 const withVendorOption = optionSet((command) =>
-  command.option('--vendor <name>', "use this vendor's variable and settings files too, as its products do"),
+  command.option(
+    '--vendor <name>',
+    "also use this vendor's environment variable and settings files, as its products do",
+  ),
 );
 
 const withLocalOptions = optionSet((command) =>
   withVendorOption(command)
-    .option('--local-licenses', 'accept licenses without servers; with --vendor, also those of lic install')
-    .option('--trial <file>', 'a license without servers, as a product ships it; its vendor is the default of --vendor')
-    .option('--license-store <file>', "the store of licenses without servers (default: that of the vendor's products)"),
+    .option('--local-licenses', 'accept licenses without servers; with --vendor, including those from lic install')
+    .option('--trial <file>', 'a license without servers, as shipped with a product; sets the default for --vendor')
+    .option(
+      '--license-store <file>',
+      "the store for licenses without servers (default: the one the vendor's products use)",
+    ),
 );
 
 const withPurposeOptions = optionSet((command) =>
   withLocalOptions(withPolicyOptions(command))
-    .option(
-      '--agent',
-      'use the local agent at its default socket; an agent named in LIC_AGENT is used without this option',
-    )
-    .option('--wait <seconds>', 'wait in the queue if too few seats are free; not with several features', seconds),
+    .option('--agent', 'use the local agent at its default socket; implied if LIC_AGENT is set')
+    .option('--wait <seconds>', 'wait in the queue if too few seats are free (single feature only)', seconds),
 );
 
 const withBorrowFile = optionSet((command) =>
@@ -58,32 +61,26 @@ const withBorrowFile = optionSet((command) =>
 /** Declares the commands that show, take and return seats. */
 export function addSeatCommands({ addCommand, runs }: CommandLine): void {
   withClientOptions(
-    addCommand(
-      'status',
-      'show the server in control, the other servers, the seats and their holders (exit code 1: nothing can be granted)',
-    ),
+    addCommand('status', 'show the servers, seats and seat holders (exit code 1: no seats can be granted)'),
   )
     .option('--token-file <file>', 'the admin token, to show users and hosts (LIC_ADMIN_TOKEN)')
     .addOption(new Option('--lmstat', "print in the format of FlexNet's lmstat -a, with all holders").conflicts('json'))
     .addOption(
-      new Option(
-        '--all',
-        'list the triads of all vendors of the site (exit code 1: one of them grants nothing)',
-      ).conflicts('lmstat'),
+      new Option('--all', 'list the triads of all vendors at the site (exit code 1: one cannot grant seats)').conflicts(
+        'lmstat',
+      ),
     )
     .addOption(
       new Option(
         '-c, --config <file>',
-        "list the site of this server's configuration, without asking a server for it; implies --all",
+        'read the site from this server configuration instead of querying a server; implies --all',
       )
         .implies({ all: true })
         .conflicts(['servers', 'dir', 'lmstat']),
     )
     .action(runs(() => import('../status/status.ts'), 'status'));
 
-  withServerOptions(
-    addCommand('lmstat', "answer like FlexNet's lmstat, for schedulers and monitors (exit code 1: no figures)"),
-  )
+  withServerOptions(addCommand('lmstat', "emulate FlexNet's lmstat for schedulers and monitors (exit code 1: no data)"))
     .option('--token-file <file>', 'the admin token, to show users and hosts (LIC_ADMIN_TOKEN)')
     .option('-a, --all', 'show the seats and holders of all features')
     .option('-A, --active', 'show the features that have seats in use')
@@ -92,26 +89,26 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
     .option('-i, --info [feature]', 'list the seats and expiry dates of this feature, or of all')
     .option('-s, --server [host]', 'has no effect: all servers are always shown')
     .option('-S, --vendor [vendor]', "show the seats and holders of this vendor's features, or of all")
-    .option('-t, --timeout <seconds>', 'how long to wait for an answer of a connected server', wholeNumber)
+    .option('-t, --timeout <seconds>', 'how long to wait for a connected server to respond', wholeNumber)
     .option('--lm', 'also -lm: the state of the servers, which is always shown')
     .option('--vd', 'also -vd: the state of the vendor daemon, which is always shown')
-    .option('--no-user-info', 'leave out the holders and queues')
-    .option('-v, --version', 'print the version, without asking a server')
+    .option('--no-user-info', 'omit holders and queues')
+    .option('-v, --version', 'print the version without contacting a server')
     .action(runs(() => import('../status/lmstat.ts'), 'lmstat'));
 
   const checkout = addCommand(
     'checkout <feature...>',
-    'take seats and hold them until interrupted; several features are granted together or not at all (exit code 1: denied, or a grant was ended)',
+    'check out seats and hold them until interrupted; multiple features are all-or-nothing (exit code 1: denied, or a grant ended)',
   );
   withPurposeOptions(withSeatOptions(withClientOptions(checkout))).action(
     runs(() => import('../seats/checkout.ts'), 'checkout'),
   );
 
-  const run = addCommand('run <command...>', "run any program under a seat; the exit code is the program's")
+  const run = addCommand('run <command...>', "run any program while holding a seat; exits with the program's exit code")
     .usage('--feature <feature> [options] -- <command> [args...]')
     .requiredOption(
       '--feature <feature>',
-      'the feature (repeatable: all are granted, or none); a single --count applies to all, or each is followed by its own',
+      'the feature (repeatable: all-or-nothing); give one --count for all features, or one after each',
       collect,
     );
   withPurposeOptions(withSeatOptions(withServerOptions(asProxy(run))))
@@ -126,20 +123,20 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
     .option('--grace <seconds>', 'with --on-lost kill: seconds between the two signals', seconds, 10)
     .option(
       '--offline <seconds>',
-      'how long the program may continue after its lease has expired while no server answers (default: no limit)',
+      'how long the program may continue after its lease expires while no server responds (default: no limit)',
       seconds,
     )
-    .option('--verbose', 'also report events that need no action, such as a change of control')
+    .option('--verbose', 'also report events that need no action, such as a leader change')
     .action(runs(() => import('../seats/run.ts'), 'run'));
 
   const book = addCommand(
     'book <command...>',
-    "book seats, then run a job whose checkouts take them from the booking; the exit code is the job's",
+    "book seats, then run a job that checks them out; exits with the job's exit code",
   )
     .usage('--feature <feature> [options] -- <command> [args...]')
     .requiredOption(
       '--feature <feature>',
-      'the feature (repeatable: all are booked, or none); a single --count applies to all, or each is followed by its own',
+      'the feature (repeatable: all-or-nothing); give one --count for all features, or one after each',
       collect,
     );
   withPolicyOptions(withCountOrder(withOwnSeatOptions(withServerOptions(asProxy(book)))))
@@ -158,26 +155,26 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--keep <seconds>',
-      'reuse seats for further jobs for this long after they were granted; with 0, each seat is checked in at once',
+      'reuse seats for other jobs for this long after they were granted; 0 checks each seat in immediately',
       seconds,
       0,
     )
-    .option('--json', 'print one line of JSON once it listens')
+    .option('--json', 'print single-line JSON once listening')
     .usage('[options] [-- <command> [args...]]')
     .enablePositionalOptions()
     .passThroughOptions()
     .action(runs(loadAgent, 'agent'));
   agent
     .command('status')
-    .description('show what an agent holds, and for how many jobs (exit code 1: no agent runs)')
+    .description('show what an agent holds, and for how many jobs (exit code 1: no agent running)')
     .option('--socket <path>', "the agent's socket")
-    .option('--json', 'one line of JSON')
+    .option('--json', 'print single-line JSON')
     .action(runs(loadAgent, 'agentStatus'));
 
   const loadBorrowing = () => import('../seats/borrow.ts');
   const borrow = addCommand(
     'borrow [feature]',
-    'borrow seats for offline use; without a feature, list the borrows of this machine',
+    "borrow seats for offline use; without a feature, list this machine's borrows",
   );
   withBorrowFile(withOwnSeatOptions(withClientOptions(borrow)))
     .option('--for <duration>', 'how long to borrow, such as 8h or 5d')
@@ -191,7 +188,7 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
   withBorrowFile(withAdminOptions(giveBack)).action(runs(loadBorrowing, 'giveBack'));
 
   withLocalOptions(
-    withClientOptions(addCommand('consume <feature>', 'use up units of a metered feature (exit code 1: denied)')),
+    withClientOptions(addCommand('consume <feature>', 'consume units of a metered feature (exit code 1: denied)')),
   )
     .option('--count <n>', 'the number of units', wholeNumber, 1)
     .option('--count-min <n>', 'the fewest units to accept if fewer than --count are left', wholeNumber)

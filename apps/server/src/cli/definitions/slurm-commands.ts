@@ -14,10 +14,10 @@ export function addSlurmCommands({ addCommand, runs }: CommandLine): void {
   const load = () => import('../seats/slurm.ts');
   const slurm = addCommand('slurm', 'book the seats of Slurm jobs before they start');
   withConfig(slurm.command('loop'))
-    .description("hold the bookings of running jobs, and keep Slurm's counts of free seats true")
+    .description("hold the bookings of running jobs, and keep Slurm's free seat counts accurate")
     .action(runs(load, 'loop'));
   withMunge(withConfig(slurm.command('prolog')))
-    .description("for PrologSlurmctld: wait until the job's seats are booked (exit code 1: they are not)")
+    .description("for PrologSlurmctld: wait until the job's seats are booked (exit code 1: not booked)")
     .action(runs(load, 'prolog'));
   withMunge(slurm.command('task-prolog'))
     .description("for TaskProlog: set LIC_BOOKING in the task's environment")

@@ -14,7 +14,7 @@ it.each([
   ['borrow cad --until 2027-04-31', 'no such day'],
   ['report --from 2027-04-31T08:00Z', 'no such day'],
   ['issue acme --renew 1/2/2027', '2027-02-01 or 2027-01-02'],
-  ['login --activation keys.example.test', 'lacks https://'],
+  ['login --activation keys.example.test', 'must begin with https://'],
   ['consume render --count 5.000', '5000 or 5'],
   ['checkout cad --wait 3.600', '3600 or 3.6'],
 ])('refuses lic %s', async (args, why) => {

@@ -2,7 +2,7 @@ import { Argument, Option } from '@commander-js/extra-typings';
 import type { CommandLine } from './command-line.ts';
 import { ignoreOption, onlyOption, withAdminOptions } from './options.ts';
 
-const columnHelp = "the heading of the list's column with the names, or its number if there are no headings";
+const columnHelp = 'the heading of the name column, or its number if there are no headings';
 
 /** Declares `lic user`. */
 export function addUserCommands({ addCommand, runs, send }: CommandLine): void {
@@ -11,27 +11,27 @@ export function addUserCommands({ addCommand, runs, send }: CommandLine): void {
     withAdminOptions(users.command(usage).description(description));
 
   userCommand('add [user]', 'issue a personal key, and print it once')
-    .option('--from <file>', 'a list of staff in CSV: issue a key to each name that has none')
+    .option('--from <file>', 'a staff list in CSV: issue a key to each user without one')
     .option('--column <heading>', columnHelp)
     .addOption(onlyOption())
     .addOption(ignoreOption())
-    .option('--job', 'the key is for a job, which lic user remove --except leaves alone')
+    .option('--job', 'the key is for an automated job, so lic user remove --except keeps it')
     .option('--expires <duration>', 'how long the key is valid, such as 90d (default: no expiry)')
-    .addOption(new Option('--replace', "replace the user's key; running seats go on").conflicts('from'))
+    .addOption(new Option('--replace', "replace the user's key; seats in use are unaffected").conflicts('from'))
     .option('-o, --out <file>', 'a new file for the key, or with --from for a CSV of names and keys')
     .action(runs(() => import('../admin/users/add-users.ts'), 'addUsers'));
-  userCommand('list', 'list the names that have a key, with its expiry and their seats in use').action(
+  userCommand('list', 'list users with keys, their expiry dates and seats in use').action(
     runs(() => import('../admin/users/list-users.ts'), 'listUsers'),
   );
-  userCommand('remove [user...]', 'remove personal keys, and end their grants')
-    .option('--except <file>', 'a list of staff in CSV: remove all people whom it lacks, but no job')
+  userCommand('remove [user...]', 'remove personal keys, and revoke their grants')
+    .option('--except <file>', 'a staff list in CSV: remove everyone not on it, except jobs')
     .option('--column <heading>', columnHelp)
     .addOption(onlyOption())
     .addOption(ignoreOption())
-    .option('--dry-run', 'with --except: change nothing, and print who would be removed')
-    .option('--yes', 'with --except: remove them even if they are more than half of all people')
+    .option('--dry-run', 'with --except: only print who would be removed')
+    .option('--yes', 'with --except: proceed even if more than half of all users would be removed')
     .action(runs(() => import('../admin/users/remove-keys.ts'), 'removeKeys'));
   userCommand('require', 'set whether seats need a personal key')
-    .addArgument(new Argument('<state>', 'on: the license key takes no more seats').choices(['on', 'off']))
+    .addArgument(new Argument('<state>', 'on: the license key can no longer check out seats').choices(['on', 'off']))
     .action((state, options) => send({ verb: 'userRequire', isRequired: state === 'on' }, options));
 }

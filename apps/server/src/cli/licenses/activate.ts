@@ -23,14 +23,16 @@ export async function activate(
   const { licenseId, licensee, paidUntilMs = Infinity, fileEndsAtMs = Infinity } = activation;
   const paid = paidUntilMs === Infinity ? 'permanent' : `paid until ${endText(paidUntilMs)}`;
   const file =
-    fileEndsAtMs < paidUntilMs ? ` Its file lasts until ${endText(fileEndsAtMs)}, unless a product refreshes it.` : '';
+    fileEndsAtMs < paidUntilMs
+      ? ` The license file is valid until ${endText(fileEndsAtMs)}, unless a product refreshes it.`
+      : '';
   const what = activation.isHosted ? `hosted seats (activation ${licenseId})` : `license ${licenseId}`;
   print(
     options.json === true ? JSON.stringify(activation) : `Activated ${what} for ${plain(licensee)}, ${paid}.${file}`,
   );
   if (proxy !== undefined && !process.env['https_proxy'] && !process.env['HTTPS_PROXY'])
     printError(
-      'Note: Products read HTTPS_PROXY, not --proxy or LIC_PROXY. Set it, so that they can refresh the license.',
+      'Note: Products read HTTPS_PROXY, not --proxy or LIC_PROXY. Set HTTPS_PROXY so that they can refresh the license.',
     );
   return 0;
 }
@@ -43,6 +45,6 @@ function scopeFor(key: string, options: InstallOptions): ReturnType<typeof scope
   if (scope !== 'machine') return 'user';
   throw new LicError(
     'LICENSE_KEY_WRONG_KIND',
-    'This is a personal key, so all users of this machine would take seats under its name. Run lic activate with --user, in the account that runs the product.',
+    'This is a personal key, so all users of this machine would check out seats under its name. Run lic activate with --user from the account that runs the product.',
   );
 }

@@ -29,12 +29,15 @@ export function explainHost(facts: HostFacts): void {
     ['FACT', 'COUNTS', 'HASH'],
     known.map(([kind, hashes]) => [titles[kind], counts(kind, hashes), hashes.map(marked).join(' ')]),
   );
-  if (removable.length > 0) print('Removable devices enter no new host id, but existing ids still match them.');
+  if (removable.length > 0)
+    print('Removable devices are not used for new host ids, but existing ids still match them.');
   if (facts.unreadable !== undefined || known.every(([, hashes]) => hashes.length === 0)) return;
   print('');
-  print('A license bound to this hostId stays valid while more than half of the readable machine facts are unchanged.');
+  print(
+    'A license bound to this hostId stays valid while more than half of the readable machine attributes are unchanged.',
+  );
   const older = singleFactIdOf(facts);
-  if (older !== undefined) print(`Older servers need a host id of one fact: ${older}`);
+  if (older !== undefined) print(`Older servers need a single-attribute host id: ${older}`);
 }
 
 function unknownText(kind: HostFactKind): string {

@@ -9,5 +9,5 @@ export async function readFlexnetFile(path: string, kind: FileKind): Promise<Dec
   const read = await readAnyText(path, kind);
   const other = otherMakerOf(read.text);
   if (other === undefined) return read;
-  throw usageError(`${path} is ${other.kind}, as line ${other.line} shows. Only FlexNet's files are converted.`);
+  throw usageError(`${path} is ${other.kind} (see line ${other.line}). Only FlexNet files can be converted.`);
 }

@@ -2,7 +2,7 @@ import { extname } from 'node:path';
 import type { Terms } from '@lic/core';
 import type { ImportedLicense, ImportNote } from '@lic/flexnet';
 import { encodingNotes, groupNotes, importLicense } from '@lic/flexnet';
-import { errorCode, errorMessage, LicError } from '@lic/interfaces';
+import { errorCode, errorMessage, LicError, pluralForm } from '@lic/interfaces';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { replaceFile } from '../../files/replace-file.ts';
 import { plain, print, printError, style } from '../../output/print.ts';
@@ -20,7 +20,7 @@ export async function importFlexnet(
   const { terms, moreTerms, notes } = await importFiles(paths);
   if (terms.features.length === 0) {
     printNotes(notes);
-    throw usageError(`No line of ${paths.join(', ')} licenses a feature, so there are no terms to write.`);
+    throw usageError(`No licensed features were found in ${paths.join(', ')}, so there are no terms to write.`);
   }
   const files = options.out === undefined ? [] : await writeTerms(options.out, [terms, ...moreTerms]);
   if (options.json === true) {
@@ -33,11 +33,11 @@ export async function importFlexnet(
   if (files.length > 0) print("To sell a key instead, copy the features into your office's catalog.");
   if (options.out === undefined && moreTerms.length > 0)
     printError(
-      `This file needs more than one license. Use -o FILE to write the ${moreTerms.length} other terms files too.`,
+      `This file needs more than one license. Use -o FILE to write the other terms files too (${moreTerms.length} more).`,
     );
   if ([terms, ...moreTerms].some(({ features }) => features.some((one) => one.expiresAt ?? one.startsAt)))
     printError(
-      'Dates are in UTC. A feature begins at 00:00 UTC of its first day, and expires at 24:00 UTC of its last day.',
+      'Dates are in UTC. A feature starts at 00:00 UTC on its first day, and expires at 24:00 UTC on its last day.',
     );
   printNotes(notes);
   return 0;
@@ -76,7 +76,7 @@ async function writeTerms(path: string, all: readonly Terms[]): Promise<readonly
   for (const [i, terms] of all.entries()) {
     const file = i === 0 ? path : `${stem}-${i + 1}${ending}`;
     await replaceFile(file, `${JSON.stringify(terms, null, 2)}\n`).catch((error: unknown) => {
-      throw new LicError(errorCode(error), `The terms ${file} can't be written: ${errorMessage(error)}`);
+      throw new LicError(errorCode(error), `Could not write the terms file ${file}: ${errorMessage(error)}`);
     });
     files.push(file);
   }
@@ -88,7 +88,7 @@ function printNotes(notes: readonly ImportNote[]): void {
   if (notes.length > 0) printError(style('bold', 'Please check these lines:', process.stderr));
   for (const { file, keyword, why, lines } of groupNotes(notes)) {
     const ofFile = file === undefined ? '' : ` of ${file}`;
-    printError(plain(`  ${lines.length === 1 ? 'line' : 'lines'} ${spans(lines)}${ofFile}  ${keyword}: ${why}`));
+    printError(plain(`  ${pluralForm(lines.length, 'line')} ${spans(lines)}${ofFile}  ${keyword}: ${why}`));
   }
 }
 

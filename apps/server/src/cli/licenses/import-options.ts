@@ -22,13 +22,13 @@ export async function importFlexnetOptions(file: string, options: ImportOptionsO
   const imported = importOptions(read.text, license);
   if (imported === undefined)
     throw usageError(
-      `${file} is not a FlexNet options file: no line begins with one of its keywords, such as INCLUDE or RESERVE.`,
+      `${file} is not a FlexNet options file: no line begins with an options keyword such as INCLUDE or RESERVE.`,
     );
   const { policy } = imported;
   const notes = [...encodingNotes(read), ...imported.notes];
   if (options.out !== undefined)
     await writeFile(options.out, policy, { mode: 0o640 }).catch((error: unknown) => {
-      throw usageError(`The policy can't be written to ${options.out}: ${errorMessage(error)}`);
+      throw usageError(`Could not write the policy to ${options.out}: ${errorMessage(error)}`);
     });
   if (options.json === true) {
     print(JSON.stringify({ policy, notes }));
@@ -43,5 +43,5 @@ async function readLicense(file: string): Promise<ImportedLicense> {
   const { text } = await readFlexnetFile(file, fileKinds.flexnetLicense);
   const license = importLicense(text);
   if (license !== undefined && license.terms.features.length > 0) return license;
-  throw usageError(`${file} is not a FlexNet license file: no line in it licenses a feature.`);
+  throw usageError(`${file} is not a FlexNet license file: it contains no licensed features.`);
 }

@@ -74,7 +74,7 @@ describe('lic sign', () => {
   it('warns of an expiry in the past', async () => {
     expect(await sign('old', { expiresAt: '2020-12-31' })).toMatchObject({
       code: 0,
-      stderr: 'Warning: The expiry of these features is in the past: cad 1.0 (2020-12-31 UTC).\n',
+      stderr: 'Warning: These features have already expired: cad 1.0 (2020-12-31 UTC).\n',
     });
   });
 

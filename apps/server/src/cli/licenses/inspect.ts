@@ -13,7 +13,7 @@ import {
   verifyLicense,
   withFirstUse,
 } from '@lic/core';
-import { isLicError, LicError } from '@lic/interfaces';
+import { isLicError, LicError, pluralForm } from '@lic/interfaces';
 import { reportedTimeline } from '@lic/protocol/api';
 import { runtime } from '@lic/runtime';
 import { readVendorKey } from '../../keys/key-files.ts';
@@ -81,7 +81,7 @@ function checkedSet(all: readonly Inspected[]): readonly License[] {
   if (licenses.length === 1) return licenses;
   const counted = licensesInForce(licenses);
   if (counted.length > 1 && counted.some(({ servers }) => servers.length === 0))
-    throw new LicError('LICENSE_SET', "A license without servers is opened alone, so it can't be part of a set.");
+    throw new LicError('LICENSE_SET', "A license without servers can't be combined with other licenses.");
   combineLicenses(counted.length === 0 ? licenses : counted);
   checkSetSize(all.filter(({ license }) => counted.includes(license)).map(({ text }) => text));
   return counted;
@@ -123,7 +123,7 @@ function show({ all, counted, timelines, isVerified }: Found): void {
     print(
       style(
         'bold',
-        `Set       valid; ${counted.length} of ${all.length} licenses ${counted.length === 1 ? 'counts' : 'count'}`,
+        `Set       valid; ${counted.length} of ${all.length} licenses ${pluralForm(counted.length, 'counts', 'count')}`,
       ),
     );
     print(`Hash      ${licenseSetHash(counted.map(licenseHash))}`);

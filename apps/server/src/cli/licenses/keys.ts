@@ -59,9 +59,9 @@ export async function identity(options: {
     print(JSON.stringify({ key: publicKey, hostId: hostId ?? null, address, ...facts }));
     return 0;
   }
-  print(`${isNew ? 'Made' : 'Found'} ${path}. Send these lines to the vendor:`);
+  print(`${isNew ? 'Generated' : 'Found'} ${path}. Send these lines to the vendor:`);
   print(`  key     ${publicKey}`);
-  print(`  hostId  ${hostId ?? "(nothing identifies this machine, so a license can't be bound to it)"}`);
+  print(`  hostId  ${hostId ?? "(this machine has no usable identifier, so a license can't be bound to it)"}`);
   print(`  address ${address}`);
   if (options.explain === true) explainHost(hostFacts);
   return 0;
@@ -86,7 +86,7 @@ export async function sign(terms: string, options: SignOptions): Promise<number>
     issuedAt: issuedNow(),
   });
   await replaceFile(options.out, text).catch((error: unknown) => {
-    throw new LicError(errorCode(error), `The license file ${options.out} can't be written: ${errorMessage(error)}`);
+    throw new LicError(errorCode(error), `Could not write the license file ${options.out}: ${errorMessage(error)}`);
   });
   const license = parseLicense(text);
   if (options.json === true) print(JSON.stringify({ id: license.id, hash: licenseHash(license), file: options.out }));

@@ -21,7 +21,7 @@ export async function signWarnings(
     .map((license) => `${license.id} for ${license.licensee}`);
   return [
     ...(await hostIdWarnings(terms)),
-    ...(expired.length === 0 ? [] : [`The expiry of these features is in the past: ${listed(expired)}.`]),
+    ...(expired.length === 0 ? [] : [`These features have already expired: ${listed(expired)}.`]),
     ...(others.length === 0 ? [] : [`This overwrites another license in ${out}: ${listed(others)}.`]),
   ];
 }
@@ -34,7 +34,7 @@ async function hostIdWarnings(terms: Terms): Promise<readonly string[]> {
     .filter((hostId) => !hostIdSchema.safeParse(hostId).success)
     .map(
       (hostId) =>
-        `The hostId "${hostId}" is not a host id as "lic identity" prints it, so the license may match no machine. Copy the whole id, in lower case.`,
+        `The hostId "${hostId}" is not in the format printed by "lic identity", so the license may not match any machine. Copy the whole id, in lower case.`,
     );
 }
 

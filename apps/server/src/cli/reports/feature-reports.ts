@@ -25,7 +25,7 @@ export async function reportCurve(feature: string, path: string | undefined, opt
   const { to, zone = 'UTC', json, csv, out } = options;
   const { toMs } = spanOf(options);
   if (csv === true && json === true) throw usageError('Use either --csv or --json.');
-  if (csv !== true && out !== undefined) throw usageError('-o is for a table, so it needs --csv.');
+  if (csv !== true && out !== undefined) throw usageError('-o requires --csv.');
   const source = await requireFigures(path, options);
   const from = options.from ?? new Zone(zone).at(Math.min(toMs - 1, await source.endMs())).day;
   const steps = options.steps ?? (csv === true || json === true ? undefined : terminalSteps);
@@ -57,7 +57,7 @@ export async function reportEstimate(
   try {
     do {
       estimate = await source.estimate({ feature, from, to, zone, target, more, fewer });
-      showProgress(`Replaying the record: ${Math.floor(100 * estimate.progress)} %`);
+      showProgress(`Replaying the record: ${Math.floor(100 * estimate.progress)}%`);
     } while (estimate.pools === undefined);
   } finally {
     showProgress('');
@@ -70,7 +70,7 @@ export async function reportEstimate(
 }
 
 function refuse(message: string): number {
-  printError(`${plain(message)} lic report lists the features.`);
+  printError(`${plain(message)} Run lic report to list the features.`);
   return 1;
 }
 
@@ -87,14 +87,14 @@ function showEstimate({
   assumptions,
 }: NonNullable<Estimate['pools']>[number]): void {
   showSection({
-    title: plain(`${feature} ${version}: an estimate with other counts`),
+    title: plain(`${feature} ${version}: estimates for other seat counts`),
     head: ['COUNT>', 'CHANGE', 'AT ONCE>', 'PEOPLE SHORT>', 'DENIED>', 'WAITS>', 'WAITED', 'LONGEST'],
     rows: outcomes.map(({ seats, change, servedPercent, people, denied, waits, waitedMs, longestMs }) => [
       String(seats),
       change === 0
         ? style('bold', 'as licensed')
         : `${Math.abs(change)} ${change > 0 ? 'more' : 'fewer'}${seats === recommended ? ', as advised' : ''}`,
-      servedPercent === undefined ? '-' : `${servedPercent.toFixed(2)} %`,
+      servedPercent === undefined ? '-' : `${servedPercent.toFixed(2)}%`,
       ...[people, denied, waits].map((count) => warningText(count)),
       ...[waitedMs, longestMs].map((ms) => warningText(ms, spanText(ms))),
     ]),

@@ -43,7 +43,8 @@ export async function openFigures(paths: readonly string[], options: AdminOption
 /** Like {@link openFigures}, but throws a usage error if the path is no directory. */
 export async function requireFigures(path: string | undefined, options: AdminOptions): Promise<FigureSource> {
   const source = await openFigures(path === undefined ? [] : [path], options);
-  if (source === undefined) throw usageError(`${path} is not a directory: name a server's data directory, or none.`);
+  if (source === undefined)
+    throw usageError(`${path} is not a directory: specify a server's data directory, or omit the argument.`);
   return source;
 }
 

@@ -42,7 +42,7 @@ async function answer(reader: Methods, { id, method, argument }: ReaderRequest):
   try {
     const line = lineOf({ result: (await reader[method]?.(argument as never)) ?? null });
     if (line.length <= readerLimits.answerBytes) return line;
-    const message = 'The answer is too large. Ask for a shorter time or fewer features, or use `lic report`.';
+    const message = 'The response is too large. Request a shorter period or fewer features, or use `lic report`.';
     return lineOf({ code: 'USAGE_RECORD_UNREADABLE', message });
   } catch (error) {
     const isRefusal = isLicError(error, 'BAD_MESSAGE') || isLicError(error, 'STATEMENT_UNAVAILABLE');

@@ -1,4 +1,4 @@
-import { hourMs } from '@lic/interfaces';
+import { hourMs, plural } from '@lic/interfaces';
 import { plain, print, printTable, style } from '../../output/print.ts';
 
 /** The maximum number of names in one cell. */
@@ -29,7 +29,7 @@ export const warningText = (value: number, text = String(value)): string => (val
 export function mostText(rows: readonly (readonly [name: string, figure: number | string])[]): string {
   const named = rows.slice(0, namedMax).map(([name, figure]) => `${plain(name) || '?'} ${figure}`);
   const others = rows.length - named.length;
-  return others === 0 ? named.join(', ') : `${named.join(', ')}, ${others} ${others === 1 ? 'other' : 'others'}`;
+  return others === 0 ? named.join(', ') : `${named.join(', ')}, ${plural(others, 'other')}`;
 }
 
 /** A table of a report. */
@@ -50,5 +50,5 @@ export function showSection({ title, head, rows, cut }: Section): void {
   const right = new Set(head.flatMap((name, at) => (name.endsWith('>') ? [at] : [])));
   const names = head.map((name) => name.replace(/>$/, ''));
   printTable(names, rows.slice(0, cut?.rowsMax), right);
-  if (cut !== undefined && rows.length > cut.rowsMax) print(style('dim', `… and more: --csv ${cut.csv} has all`));
+  if (cut !== undefined && rows.length > cut.rowsMax) print(style('dim', `… use --csv ${cut.csv} for the full list`));
 }

@@ -1,4 +1,5 @@
 import { checkUsage, type UsageLine, type UsageLines, type UsageVerdict } from '@lic/core';
+import { plural } from '@lic/interfaces';
 import { describeActions, refusedVerb } from '@lic/protocol/api';
 import { type AdminAction, adminActionOf, IncidentCount, isSelected, recordCsvHeader, recordCsvLine } from '@lic/usage';
 import { print, visible } from '../../output/print.ts';
@@ -31,7 +32,7 @@ export async function verifyReport(paths: readonly string[], options: VerifyOpti
     (options.known ?? []).map((text) => {
       const [, record, hash] = knownPattern.exec(text) ?? [];
       if (record !== undefined && hash !== undefined) return [Number(record), hash];
-      throw usageError(`--known takes NUMBER:HASH of a record, as lic report verify prints it, not ${text}.`);
+      throw usageError(`--known must be a record's NUMBER:HASH, as printed by lic report verify, not ${text}.`);
     }),
   );
   const incidents = new IncidentCount();
@@ -80,8 +81,8 @@ export interface ExportOptions extends SelectionOptions {
 /** `lic report export [PATH…]`: writes the records as JSON Lines, byte for byte, or as CSV. */
 export async function exportReport(paths: readonly string[], options: ExportOptions): Promise<number> {
   const { format, out, json, bom } = options;
-  if (bom === true && format !== 'csv') throw usageError('--bom is for spreadsheets, so it needs --format csv.');
-  if (json === true && out === undefined) throw usageError('--json needs a file for the records: -o FILE.');
+  if (bom === true && format !== 'csv') throw usageError('--bom requires --format csv.');
+  if (json === true && out === undefined) throw usageError('--json requires -o FILE for the records.');
   const selection = parseSelection(options);
   const { mask } = selection;
   const isOnTerminal = out === undefined && process.stdout.isTTY;
@@ -109,7 +110,7 @@ export async function exportReport(paths: readonly string[], options: ExportOpti
     return checked;
   });
   if (json === true) print(JSON.stringify({ file: out, records, record: verdictJson(verdict) }));
-  else if (out !== undefined) print(`${records} ${records === 1 ? 'record' : 'records'} written to ${out}`);
+  else if (out !== undefined) print(`${plural(records, 'record')} written to ${out}`);
   warnIfNotValid(verdict);
   return exitCodeOf(verdict);
 }

@@ -11,7 +11,7 @@ export function showCurve({ from, stepMs, curves }: UsageCurve, zone: string): v
   for (const { feature, version, kind, pool, peak, licensed, queued, denied } of curves) {
     const top = Math.max(1, ...peak, ...licensed.map((count) => count ?? 0));
     const name = plain(`${feature} ${version}${pool === undefined ? '' : ` in ${pool}`}`);
-    const what = kind === 'metered' ? 'units used so far' : `the most ${kind === 'tokens' ? 'tokens' : 'seats'} in use`;
+    const what = kind === 'metered' ? 'units used so far' : `peak ${kind === 'tokens' ? 'tokens' : 'seats'} in use`;
     showSection({
       title: `${name}: ${what}, in steps of ${spanText(stepMs)}`,
       head: [plain(zone), 'PEAK>', 'LICENSED>', 'QUEUE>', 'DENIED>', ''],

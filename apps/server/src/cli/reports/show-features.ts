@@ -25,14 +25,9 @@ export function showFeatures({ features = [], costs, target }: Usage, column: So
     }),
   });
   if (sorted.length === 0) return;
-  print(
-    style(
-      'dim',
-      '95%, 99%: the count that sufficed for that share of the busy time; FULL H: hours without a free seat',
-    ),
-  );
+  print(style('dim', '95%, 99%: seats needed to cover that share of the busy time; FULL H: hours without a free seat'));
   print(style('dim', 'SHORT: people who waited or were denied for lack of seats; POLICY: people denied by the policy'));
-  const aim = target === undefined ? '' : `, for a target of ${target} % of requests served at once`;
+  const aim = target === undefined ? '' : `, for a target of ${target}% of requests served immediately`;
   if (sorted.every(({ advice }) => advice === undefined)) return;
   print('');
   print(style('bold', `Advice${aim}`));

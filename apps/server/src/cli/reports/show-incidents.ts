@@ -1,3 +1,4 @@
+import { pluralForm } from '@lic/interfaces';
 import type { Incidents } from '@lic/usage';
 import { plain, print, style } from '../../output/print.ts';
 import { momentText } from '../../output/readable.ts';
@@ -6,7 +7,7 @@ import { momentText } from '../../output/readable.ts';
 export function showIncidents(all: readonly Incidents[]): void {
   if (all.length === 0) return;
   const total = all.reduce((sum, { times }) => sum + times, 0);
-  print(style('red', `The servers have recorded ${total === 1 ? 'an incident' : `${total} incidents`}:`));
+  print(style('red', `The servers have recorded ${pluralForm(total, 'an incident', `${total} incidents`)}:`));
   for (const { code, times, first, last, record, text } of all) {
     const more = times === 1 ? '' : `, the last of ${times} since ${momentText(first)}`;
     print(plain(`  ${code} at ${momentText(last)}, record ${record}${more}`));

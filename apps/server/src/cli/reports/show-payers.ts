@@ -1,3 +1,4 @@
+import { plural } from '@lic/interfaces';
 import type { Costs, Usage } from '@lic/protocol/api';
 import { plain, print, style } from '../../output/print.ts';
 import { amountText, hoursText, mostText, showSection } from './report-texts.ts';
@@ -30,7 +31,7 @@ function showKind(kind: 'group' | 'project', shares: readonly Share[], costs: Co
   const centsOf = (some: readonly string[]) =>
     payers.reduce((sum, { name, cents }) => sum + (some.includes(name) ? cents : 0), 0);
   const row = (name: string, cents: number, use = '') =>
-    costs ? [name, amountText(cents), `${((100 * cents) / (costs.cents || 1)).toFixed(1)} %`, use] : [name, use];
+    costs ? [name, amountText(cents), `${((100 * cents) / (costs.cents || 1)).toFixed(1)}%`, use] : [name, use];
   const others = names.splice(payersMax);
   const useOf = (name: string) => mostText(shares.filter((share) => share.name === name).map(figureOf));
   showSection({
@@ -38,7 +39,9 @@ function showKind(kind: 'group' | 'project', shares: readonly Share[], costs: Co
     head: [kind.toUpperCase(), ...(costs ? [`COST ${plain(costs.currency)}>`, 'SHARE>'] : []), 'USE'],
     rows: [
       ...names.map((name) => row(plain(name) || `(no ${kind})`, centsOf([name]), useOf(name))),
-      ...(others.length === 0 ? [] : [row(`(${others.length} more)`, centsOf(others), `--csv ${kind}s has all`)]),
+      ...(others.length === 0
+        ? []
+        : [row(`(${others.length} more)`, centsOf(others), `use --csv ${kind}s for the full list`)]),
       ...(costs ? [row('(unused seats)', costs.unusedCents), row(style('bold', 'Total'), costs.cents)] : []),
     ],
   });
@@ -47,6 +50,6 @@ function showKind(kind: 'group' | 'project', shares: readonly Share[], costs: Co
 function figureOf({ feature, pool, seatMs, units }: Share): [string, string] {
   return [
     feature,
-    units ? `${units} units` : `${hoursText(seatMs)} h${pool === undefined ? '' : ` of ${plain(pool)}`}`,
+    units ? plural(units, 'unit') : `${hoursText(seatMs)} h${pool === undefined ? '' : ` of ${plain(pool)}`}`,
   ];
 }

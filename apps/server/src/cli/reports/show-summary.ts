@@ -1,4 +1,5 @@
 import type { Period } from '@lic/core';
+import { plural } from '@lic/interfaces';
 import type { Usage } from '@lic/protocol/api';
 import { plain, print, printError } from '../../output/print.ts';
 import { spanText } from '../../output/readable.ts';
@@ -36,7 +37,9 @@ export function showSummary(usage: Usage, { sort, per, reasons }: SummaryLayout)
   showPayers(usage);
   for (const section of [periodsOf(usage, per), ...peopleOf(usage, timeText)]) showSection(section);
   if (skipped + missing > 0)
-    printError(`${skipped + missing} records are damaged or missing, so the use was higher than these figures.`);
+    printError(
+      `${plural(skipped + missing, 'record is', 'records are')} damaged or missing, so actual usage was higher than shown.`,
+    );
 }
 
 function periodsOf({ features = [] }: Usage, per: Period): Section {

@@ -1,8 +1,9 @@
 import type { UnsignedReason, UsageVerdict } from '@lic/core';
+import { plural, pluralForm } from '@lic/interfaces';
 import { plain, print, printError, style } from '../../output/print.ts';
 import { momentText } from '../../output/readable.ts';
 
-const recordsText = (count: number): string => `${count} ${count === 1 ? 'record' : 'records'}`;
+const recordsText = (count: number): string => plural(count, 'record');
 
 /** Prints the result of a check. `isVendorKnown`: the licenses in the record were verified, too. */
 export function showVerdict(verdict: UsageVerdict, isVendorKnown: boolean): void {
@@ -16,11 +17,11 @@ export function showVerdict(verdict: UsageVerdict, isVendorKnown: boolean): void
       ['found', plain(found)],
     ]);
     if (records === 0) return;
-    print(`Before that the chain has ${recordsText(records)}:`);
+    print(`Up to that point, the chain contains ${recordsText(records)}:`);
   } else if (valid) print(`${style('green', 'The usage record is valid')}: ${recordsText(records)}.`);
   else print(unsignedText(verdict, process.stdout));
   if (first === null || last === null) return;
-  const begin = first.record === 1 ? 'the first of all' : 'older ones are missing';
+  const begin = first.record === 1 ? 'the start of the chain' : 'older ones are missing';
   showFacts([
     ['from', `record ${first.record}, ${plain(momentText(first.at))}: ${begin}`],
     ['to', `record ${last.record}, ${plain(momentText(last.at))}`],
@@ -43,21 +44,21 @@ export function warnIfNotValid(verdict: UsageVerdict): void {
 
 const unsignedAdvice: Readonly<Record<UnsignedReason, string>> = {
   NO_SIGNATURE: 'Servers with a quorum sign all records for lic report export.',
-  NO_LICENSE: 'No known license names the key that signed. Use --license FILE.',
+  NO_LICENSE: 'The signing key is not listed in any known license. Use --license FILE.',
   NO_VENDOR_KEY: "Signatures can't be verified without the vendor's key. Use --vendor-key KEY.",
 };
 
 function unsignedText({ records, unsignedRecords, unsignedReason }: UsageVerdict, stream: NodeJS.WriteStream): string {
   const reason = unsignedReason ?? 'NO_SIGNATURE';
-  const count = `${unsignedRecords} of ${recordsText(records)} ${unsignedRecords === 1 ? 'has' : 'have'}`;
-  const what = `${count} no verified signature, and may have been changed or invented.`;
+  const count = `${unsignedRecords} of ${recordsText(records)} ${pluralForm(unsignedRecords, 'has', 'have')}`;
+  const what = `${count} no verified signature, and may have been altered or forged.`;
   return `${style('yellow', 'Unsigned records', stream)}: ${what} ${unsignedAdvice[reason]} (${reason})`;
 }
 
 function signedText({ signed, unsigned }: UsageVerdict): string {
   if (signed === null) return style('yellow', 'not signed');
   const { record, server, key, at } = signed;
-  const rest = unsigned === null ? '' : `; not from record ${unsigned.record} on`;
+  const rest = unsigned === null ? '' : `; unsigned from record ${unsigned.record} on`;
   return `up to record ${record}, by ${plain(server ?? `the unknown key ${key}`)}, ${plain(momentText(at))}${rest}`;
 }
 
@@ -67,7 +68,9 @@ const unsignedMsMax = 3_600_000;
 function lateText({ unsigned, last }: UsageVerdict): readonly (readonly [string, string])[] {
   if (unsigned === null || last === null || Date.parse(last.at) - Date.parse(unsigned.at) < unsignedMsMax) return [];
   const since = `record ${unsigned.record}, ${plain(momentText(unsigned.at))}`;
-  return [['', style('yellow', `Servers sign within minutes: find out why there is no signature since ${since}.`)]];
+  return [
+    ['', style('yellow', `Servers normally sign within minutes. Find out why nothing has been signed since ${since}.`)],
+  ];
 }
 
 function licensesText(licenses: number, isVendorKnown: boolean): string {

@@ -25,7 +25,7 @@ it('splits costs by group and project, alike from the records and from the summa
   const { record, ...figures } = JSON.parse(read.stdout);
   expect([record.holds, JSON.parse(summed.stdout)]).toEqual([true, { ...figures, record: null }]);
   const { stdout } = await report();
-  expect(stdout).toMatch(/\nstructures +225\.00 +74\.9 % +compare 36\.0 h\n=fluids +75\.27 /);
+  expect(stdout).toMatch(/\nstructures +225\.00 +74\.9% +compare 36\.0 h\n=fluids +75\.27 /);
   expect(stdout).toMatch(/\nbridge +300\.00 .*\n(.*\n)*Total +300\.40 /);
   expect((await report('--csv', 'groupCosts')).stdout).toContain("\r\n'=fluids,compare,used,75,EUR\r\n");
   expect((await report('--mask')).stdout).not.toMatch(/structures|bridge|EUR/);
@@ -33,7 +33,7 @@ it('splits costs by group and project, alike from the records and from the summa
 });
 
 it.each(['--verify', '--no-verify'])('advises for the chosen target with %s', async (flag) => {
-  expect((await lic('report', example, flag, '--target', '97.5')).stdout).toContain('for a target of 97.5 %');
+  expect((await lic('report', example, flag, '--target', '97.5')).stdout).toContain('for a target of 97.5%');
 });
 
 it('gives a range if most of the demand is estimated from denials', { tags: 'slow' }, async () => {

@@ -1,5 +1,5 @@
 import { checkUsage, type Period, type UsageVerdict } from '@lic/core';
-import { isLicError } from '@lic/interfaces';
+import { isLicError, plural } from '@lic/interfaces';
 import type { Usage } from '@lic/protocol/api';
 import { runtime } from '@lic/runtime';
 import { advise, CapacityReport, type SummaryTable, summaryTables, TablePages, usageSummaryOf } from '@lic/usage';
@@ -55,7 +55,7 @@ export async function report(paths: readonly string[], options: ReportOptions): 
 
 function tableOf({ csv }: ReportOptions): SummaryTable | undefined {
   const table = summaryTables.find((name) => name === csv);
-  if (table !== csv) throw usageError(`--csv takes one of ${summaryTables.join(', ')}, not ${JSON.stringify(csv)}.`);
+  if (table !== csv) throw usageError(`--csv must be one of ${summaryTables.join(', ')}, not ${JSON.stringify(csv)}.`);
   return table;
 }
 
@@ -64,9 +64,10 @@ function selectionOf(options: ReportOptions): Selection {
   parseSelection(options);
   const csv = tableOf(options);
   if (csv !== undefined && json === true) throw usageError('Use either --csv or --json.');
-  if (csv === undefined && out !== undefined) throw usageError('-o is for a table, so it needs --csv TABLE.');
-  if (csv === 'heat' && feature.length !== 1) throw usageError('--csv heat needs one --feature.');
-  if (mask === true && (user ?? group) !== undefined) throw usageError('--mask hides what --user and --group select.');
+  if (csv === undefined && out !== undefined) throw usageError('-o requires --csv TABLE.');
+  if (csv === 'heat' && feature.length !== 1) throw usageError('--csv heat requires exactly one --feature.');
+  if (mask === true && (user ?? group) !== undefined)
+    throw usageError('--mask cannot be combined with --user or --group.');
   const features = csv === 'heat' ? { feature: feature[0] } : feature.length > 0 && { features: [...feature] };
   return { from, to, zone, per, target, user, group, ...features };
 }
@@ -163,4 +164,4 @@ async function show(
 }
 
 const verifiedText = ({ valid, records }: UsageVerdict): string =>
-  `Verified: the chain of ${records === 1 ? '1 record' : `${records} records`} is unbroken${valid ? ' and signed' : ''}.`;
+  `Verified: the chain of ${plural(records, 'record')} is unbroken${valid ? ' and signed' : ''}.`;

@@ -19,7 +19,7 @@ it('does not rank the hours of cores against those of seats', () => {
     users: [row('cores', 900, 'ann'), row('cad', 8, 'bob')],
   };
   expect(usersSection(usage, 10).rows.map((cells) => cells.slice(0, 3).join(' '))).toEqual([
-    'bob cad 80 %',
-    'ann cores 10 %',
+    'bob cad 80%',
+    'ann cores 10%',
   ]);
 });

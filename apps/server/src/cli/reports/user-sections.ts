@@ -38,7 +38,7 @@ export function usersSection(
   for (const { feature, seatMs } of pools) wholeMs.set(feature, (wholeMs.get(feature) ?? 0) + seatMs);
   const tokens = new Set(features.filter(({ kind }) => kind === 'tokens').map(({ feature }) => feature));
   return {
-    title: 'Users, by their share of the use of a pool',
+    title: 'Users by share of pool usage',
     head: ['USER', 'FEATURE', 'SHARE>', 'GRANTS>', 'HOSTS>', 'USE>', 'LONGEST'],
     rows: users
       .filter(({ grants, seatMs }) => grants + seatMs > 0)
@@ -48,7 +48,7 @@ export function usersSection(
       .map(({ share, row: { user, feature, pool, grants, hosts, seatMs, longestMs } }) => [
         plain(user) || '?',
         plain(pool === undefined ? feature : `${feature} in ${pool}`),
-        `${Math.round(100 * share)} %`,
+        `${Math.round(100 * share)}%`,
         String(grants),
         String(hosts),
         `${hoursText(seatMs)} ${tokens.has(pool ?? feature) ? 'token' : 'seat'} h`,

@@ -2,6 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import type { Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { plural } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { Agent, stopWaitMs } from '../../jobs/agent/agent.ts';
 import { listenForJobs } from '../../jobs/agent/listen.ts';
@@ -78,7 +79,7 @@ async function serve(options: AgentOptions): Promise<number> {
   printInBackground();
   if (options.json === true) print(JSON.stringify({ ready: true, pid: process.pid, socket: path }));
   else {
-    print('Holding seats for programs on this machine. They find this agent with');
+    print('Holding seats for programs on this machine. To connect them to this agent, set');
     print(`  ${style('bold', `${process.platform === 'win32' ? 'set' : 'export'} LIC_AGENT=${path}`)}`);
   }
   notifyReady((message) => printError(withPriority(message, 'warn')));
@@ -86,8 +87,8 @@ async function serve(options: AgentOptions): Promise<number> {
   server.close();
   const { holding } = seatAgent.report().jobs;
   if (holding > 0 && options.json !== true) {
-    const jobs = `${holding} ${holding === 1 ? 'job has its seat' : 'jobs have their seats'}`;
-    print(`Stopping: ${jobs}, for at most ${stopWaitMs / 1_000} s more. Ctrl-C again stops it now.`);
+    const jobs = plural(holding, 'job still holds seats', 'jobs still hold seats');
+    print(`Stopping: ${jobs}; waiting up to ${stopWaitMs / 1_000} s. Press Ctrl-C again to stop now.`);
   }
   await seatAgent.stop(stop.second);
   return 0;
@@ -102,7 +103,9 @@ export async function agentStatus(options: AgentStatusOptions): Promise<number> 
     return 0;
   }
   const { holding, waiting, served, refused } = report.jobs;
-  print(`Jobs now: ${holding} with seats, ${waiting} waiting. Since the start: ${served} served, ${refused} refused.`);
+  print(
+    `Current jobs: ${holding} with seats, ${waiting} waiting. Since startup: ${served} served, ${refused} refused.`,
+  );
   if (report.seats.length > 0)
     printTable(
       ['FEATURE', 'VERSION', 'SEATS', 'KEPT'],

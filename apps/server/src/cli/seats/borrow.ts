@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { type Borrowed, openBorrow } from '@lic/client';
 import { fileBorrowStore } from '@lic/client/node';
 import type { VendorKeys } from '@lic/core';
-import { errorCode, isLicError } from '@lic/interfaces';
+import { errorCode, isLicError, plural, pluralForm } from '@lic/interfaces';
 import { protocolLimits } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
 import { durationDoubt, parseDurationMs } from '../../config/duration.ts';
@@ -61,7 +61,7 @@ export function giveBack(what: string, options: BorrowFileOptions & ServerListOp
   }
   return attempt(options, async () => {
     const store = fileBorrowStore(borrowPath(what, options));
-    if ((await store.load()) === undefined) throw usageError(`Nothing is borrowed in ${borrowPath(what, options)}.`);
+    if ((await store.load()) === undefined) throw usageError(`No borrow found in ${borrowPath(what, options)}.`);
     await using client = await seatClient(options);
     await client.returnBorrow(store);
     say(options, { returned: true }, `Returned: the seats of ${plain(what)} are no longer borrowed.`);
@@ -84,17 +84,17 @@ async function take(feature: string, options: BorrowCliOptions): Promise<void> {
   say(
     options,
     { borrowed: true, ...factsOf(borrowed), earlyReturn, clockAheadMs, leftMs, file },
-    `${style('green', 'Borrowed')} ${count} seat${count === 1 ? '' : 's'} of ${plain(feature)} ${version} until ${instant(untilMs)}, on this machine.`,
+    `${style('green', 'Borrowed')} ${plural(count, 'seat')} of ${plain(feature)} ${version} until ${instant(untilMs)}, on this machine.`,
   );
   if (options.json !== true) {
     if (clockAheadMs !== undefined && leftMs !== undefined) print(style('yellow', clockWarning(clockAheadMs, leftMs)));
-    print(`Kept in ${file}.`);
+    print(`Saved to ${file}.`);
     const fileOption = options.file === undefined ? '' : ` --file ${file}`;
-    const giving = `lic return ${plain(feature)}${fileOption} gives ${count === 1 ? 'it' : 'them'} back`;
+    const giving = `lic return ${plain(feature)}${fileOption} gives ${pluralForm(count, 'it', 'them')} back`;
     if (earlyReturn === undefined) print(`${giving}.`);
     else if (earlyReturn === 'never')
-      print(style('yellow', 'The license does not allow returning this borrow before it expires.'));
-    else print(`${giving}, unless the license's limit on early returns is reached: see lic status.`);
+      print(style('yellow', 'The license does not allow this borrow to be returned before it expires.'));
+    else print(`${giving}, unless the license's limit on early returns has been reached; see lic status.`);
   }
 }
 
@@ -106,17 +106,19 @@ function clockWarning(aheadMs: number, leftMs: number): string {
 async function present(feature: string, options: BorrowCliOptions): Promise<void> {
   await using client = await seatClient(options);
   await client.presentBorrow(fileBorrowStore(borrowPath(feature, options)));
-  say(options, { presented: true }, `The servers have the borrowed seats of ${plain(feature)}.`);
+  say(options, { presented: true }, `The servers have recorded the borrowed seats of ${plain(feature)}.`);
 }
 
 function expiryOf(options: BorrowCliOptions): { readonly for: number } | { readonly until: Date } {
   const { for: duration, until } = options;
   if (duration === undefined && until !== undefined) return { until };
   if (duration === undefined || until !== undefined)
-    throw usageError('For how long? Use either --for 5d, or --until 2026-12-24T18:00Z.');
+    throw usageError('Specify a duration or an end time: use either --for 5d or --until 2026-12-24T18:00Z.');
   const ms = parseDurationMs(duration);
   if (ms !== undefined && ms >= 1 && ms <= protocolLimits.borrowMsMax) return { for: ms };
-  throw usageError(`--for ${duration} is not a duration such as 8h or 5d, at most 366d${durationDoubt(duration)}.`);
+  throw usageError(
+    `--for ${duration} is invalid: expected a duration such as 8h or 5d, at most 366d${durationDoubt(duration)}.`,
+  );
 }
 
 /** Lists the local borrows, and verifies each as a product would. Exits with 1 if any of them can't be used. */
@@ -137,7 +139,7 @@ async function list(options: BorrowCliOptions): Promise<number> {
         })),
       }),
     );
-  else if (rows.length === 0) print(`Nothing is borrowed in ${borrowDirectory()}.`);
+  else if (rows.length === 0) print(`No borrows found in ${borrowDirectory()}.`);
   else
     printTable(
       ['FEATURE', 'VERSION', 'SEATS', 'UNTIL', 'LEFT'],

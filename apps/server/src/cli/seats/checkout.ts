@@ -1,4 +1,4 @@
-import { LicError } from '@lic/interfaces';
+import { LicError, plural } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import {
   type GrantFacts,
@@ -57,7 +57,7 @@ function showGranted(grants: readonly GrantFacts[], options: CheckoutCliOptions)
   for (const { id, feature, version, count, leaseMs } of grants) {
     const fewer = count < options.count ? ` (${options.count} were requested)` : '';
     print(
-      `${style('green', 'Granted')} ${count} seat${count === 1 ? '' : 's'} of ${feature} ${version}${fewer}: grant ${id}, lease ${leaseMs / 1_000} s.`,
+      `${style('green', 'Granted')} ${plural(count, 'seat')} of ${feature} ${version}${fewer}: grant ${id}, lease ${leaseMs / 1_000} s.`,
     );
   }
   print(`Ctrl-C gives ${grants.length === 1 && grants[0]?.count === 1 ? 'it' : 'them'} back.`);
@@ -94,7 +94,7 @@ function eventText(event: SeatEvent): string {
     case 'moving':
       return `moving to another server: ${plain(event.reason)}`;
     case 'lost':
-      return 'LOST: the lease expired without an answer; still trying';
+      return 'LOST: the lease expired with no response from a server; still retrying';
     case 'ended':
       if (event.code === 'checkedIn') return 'given back';
       return `ENDED: ${event.code}${event.note === undefined ? '' : ` (${plain(event.note)})`}`;

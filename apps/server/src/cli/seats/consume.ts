@@ -1,3 +1,4 @@
+import { plural } from '@lic/interfaces';
 import { type SeatOptions, seatsAskedFor } from '../../jobs/seats/seat-options.ts';
 import { plain, style } from '../../output/print.ts';
 import { momentText } from '../../output/readable.ts';
@@ -23,11 +24,11 @@ export function consume(feature: string, options: ConsumeCliOptions): Promise<nu
     const used = await client.consume(feature, { ...units, signal: interrupted.signal });
     const { count, left, resetsAt } = used;
     const until = resetsAt === undefined ? '' : ` until ${momentText(resetsAt.toISOString())}`;
-    const beyond = used.overdraft ? ', more than licensed' : '';
+    const beyond = used.overdraft ? ', exceeding the licensed amount' : '';
     say(
       options,
       { ...used, resetsAt: resetsAt?.toISOString() },
-      `${style('green', 'Used')} ${count} unit${count === 1 ? '' : 's'} of ${plain(feature)}${beyond}: ${left} left${until}.`,
+      `${style('green', 'Used')} ${plural(count, 'unit')} of ${plain(feature)}${beyond}: ${left} left${until}.`,
     );
   });
 }

@@ -85,7 +85,7 @@ async function supervise(
       warn: (text) => say(plain(text)),
       note: (text) => verbose === true && say(plain(text)),
       lost(text) {
-        say(`${plain(text)}; ${onLost === 'warn' ? 'the program continues without a seat' : 'ending the program'}`);
+        say(`${plain(text)}; ${onLost === 'warn' ? 'the program continues without a seat' : 'stopping the program'}`);
         if (onLost !== 'warn') stop();
       },
     },
@@ -112,7 +112,7 @@ export function queueReporter({ features }: SeatRequest): (place: QueuePlace) =>
   return ({ position, opensInMs }) => {
     const where =
       opensInMs === undefined
-        ? `at position ${position} of the queue`
+        ? `at position ${position} in the queue`
         : `until checkouts open in about ${Math.ceil(opensInMs / 1_000)} s`;
     if (!isReported) say(`waiting for a seat of ${features.join(', ')}, ${where}`);
     isReported = true;

@@ -69,5 +69,8 @@ async function untilBooked(files: JobFiles, run: string, forMs: number): Promise
     if (answer?.refusal !== undefined) throw new LicError('NOT_BOOKED', answer.refusal);
     if (answer !== undefined) return;
   }
-  throw new LicError('NOT_BOOKED', 'No seats were booked in time. Check that lic slurm loop runs, and read its log.');
+  throw new LicError(
+    'NOT_BOOKED',
+    'No seats were booked in time. Check that lic slurm loop is running, and check its log.',
+  );
 }

@@ -50,14 +50,16 @@ export async function pullLicenses({ dir, config, saved, json, ...options }: Pul
     }
   }
   if (exitCodes.length > 0) return Math.max(...exitCodes);
-  throw usageError(`No server in ${dirname(first)} knows its vendor's service. Run lic setup URL KEY, or pass --dir.`);
+  throw usageError(
+    `No server in ${dirname(first)} has a vendor service configured. Run lic setup URL KEY, or pass --dir.`,
+  );
 }
 
 async function loadSaved({ path }: LocalServer): Promise<Loaded> {
   using _account = await actAsOwnerOf(dirname(path));
   const server = await OwnServer.of(path);
   const file = pulledPath(server.config.data);
-  if (!existsSync(file)) return { changed: false, message: 'No pulled file waits.' };
+  if (!existsSync(file)) return { changed: false, message: 'No pulled license file is pending.' };
   return await loadUnattended(server, await readFile(file, 'utf8'), { isSaved: true });
 }
 

@@ -7,11 +7,12 @@ import { plain, print } from '../../output/print.ts';
 /** `lic serve --reread`: has the effect of SIGHUP on the server of a configuration, and shows the result. */
 export async function reread(options: { readonly config: string; readonly json?: boolean }): Promise<number> {
   const outcome = await requestReread((await readServerConfig(options.config)).data, runtime);
-  if (!outcome.ok) throw new LicError(outcome.code, `The server has changed nothing. ${outcome.message}`);
+  if (!outcome.ok) throw new LicError(outcome.code, `The configuration was not reloaded. ${outcome.message}`);
   if (options.json === true) print(JSON.stringify(outcome));
   else {
-    print('The server has reread its configuration.');
-    if (outcome.needRestart.length > 0) print(`These changes need a restart: ${plain(outcome.needRestart.join(', '))}`);
+    print('The server reloaded its configuration.');
+    if (outcome.needRestart.length > 0)
+      print(`These changes require a restart: ${plain(outcome.needRestart.join(', '))}`);
   }
   return 0;
 }

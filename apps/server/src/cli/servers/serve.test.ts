@@ -71,7 +71,7 @@ it('reloads token, certificate and log level on SIGHUP, and keeps running', { ta
   await rm(directory.at('data', 'tls.pem'));
   await configure('warn', { lease: '90s' });
   server.signal('SIGHUP');
-  expect(await server.line('need a restart')).toContain('"keys":["lease"]');
+  expect(await server.line('require a restart')).toContain('"keys":["lease"]');
   const [renewed, ofWebSockets] = await certificates();
   expect(renewed).not.toBe(before);
   expect(ofWebSockets).toBe(renewed);
@@ -80,12 +80,12 @@ it('reloads token, certificate and log level on SIGHUP, and keeps running', { ta
 
   await configure('warn', { tls: { cert: 'missing.pem', key: 'missing.key' } });
   const refused = await lic('serve', '--reread', '-c', directory.at('lic.json'));
-  expect(refused).toMatchObject({ code: 2, stderr: expect.stringMatching(/changed nothing.*missing\.pem/s) });
+  expect(refused).toMatchObject({ code: 2, stderr: expect.stringMatching(/was not reloaded.*missing\.pem/s) });
   server.lines.length = 0;
 
   await writeFile(directory.at('lic.json'), 'license: [');
   server.signal('SIGHUP');
-  await server.line('nothing has changed');
+  await server.line('the previous one stays active');
   expect(await server.stop('SIGTERM')).toBe(0);
   // This line has the level info, which is no longer logged.
   expect(server.lines.some((line) => line.includes('"stopped"'))).toBe(false);
@@ -97,9 +97,7 @@ it('prints the reason for a failed start first and last, and exits with 2', { ta
   await rm(directory.at('a.lic'));
   const missing = new LicProcess('serve', '-c', directory.at('lic.json'));
   expect(await missing.ended()).toBe(2);
-  expect(missing.lines.join('\n')).toMatch(
-    /^lic: .*\n {2}license: .*a\.lic.*there is no such file\. \(CONFIG_INVALID\)$/,
-  );
+  expect(missing.lines.join('\n')).toMatch(/^lic: .*\n {2}license: .*a\.lic.*no such file\. \(CONFIG_INVALID\)$/);
   // A recursive mkdir never returns there.
   await configure('info', {
     data: process.platform === 'linux' ? '/proc/nowhere/data' : directory.at('a.txt', 'data'),

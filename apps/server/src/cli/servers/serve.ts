@@ -61,7 +61,7 @@ export async function becomeServer(options: ServeOptions, onListening?: () => vo
   using interrupted = untilInterrupted({ signals: ['SIGTERM', 'SIGINT', 'SIGBREAK'] });
   const stopped = stopSignal(interrupted.first, options.exitWithParent === true, () => void rereads?.next());
   process.on('uncaughtException', (error) => {
-    logger.error('an unhandled error stops this server', { err: error });
+    logger.error('stopping because of an unhandled error', { err: error });
     exitNow(1);
   });
   if (config.allowShortLeases) logger.warn('leases under 10 s are honoured (allowShortLeases): for tests only');
@@ -127,7 +127,8 @@ export async function becomeServer(options: ServeOptions, onListening?: () => vo
 
 async function logDeniedFiles(config: ServerConfig, logger: LevelledLogger): Promise<void> {
   const denied = await deniedFiles(config);
-  if (denied !== undefined) logger.error('this server may not use files of its data directory', { ...denied });
+  if (denied !== undefined)
+    logger.error('this server has no permission to access files in its data directory', { ...denied });
 }
 
 /**
@@ -172,12 +173,14 @@ async function reload(path: string, { config, live, logger }: Running): Promise<
       (key) => !rereadKeys.has(key) && !isDeepStrictEqual(config[key], next[key]),
     );
     logger.info(
-      'the admin token, the certificate, the origins, the alerts, the directory and the log level were reread',
+      'the admin token, the certificate, the origins, the alerts, the directory and the log level were reloaded',
     );
-    if (others.length > 0) logger.warn('other changes of the configuration need a restart', { keys: others });
+    if (others.length > 0) logger.warn('other configuration changes require a restart', { keys: others });
     return { ok: true, needRestart: others };
   } catch (error) {
-    logger.error('the configuration could not be reread, and nothing has changed', { reason: errorMessage(error) });
+    logger.error('the configuration could not be reloaded; the previous one stays active', {
+      reason: errorMessage(error),
+    });
     return { ok: false, code: errorCode(error), message: errorMessage(error) };
   }
 }

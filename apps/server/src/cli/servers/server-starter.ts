@@ -44,12 +44,12 @@ export class ServerStarter {
     const finished = setUp().then(
       (exitCode) => {
         if (!this.#isServing) return exitCode;
-        print('This command is the server: Ctrl-C stops it, and the same command starts it again.');
+        print('The server is running in the foreground. Ctrl-C stops it, and rerunning this command starts it again.');
         return this.#ended;
       },
       (error: unknown) => {
         if (!this.#isServing) throw error;
-        printError(plain(`The set-up is not complete: ${describeFailure(error)}`));
+        printError(plain(`Setup is incomplete: ${describeFailure(error)}`));
         return this.#ended;
       },
     );
@@ -63,5 +63,5 @@ async function startAsService(path: string, isNew: boolean): Promise<void> {
   await (isNew ? asOwner(path, () => declareFirstStart(data, runtime.now())) : withdraw());
   if (startService(path) === true) return;
   await withdraw();
-  throw new LicError('NO_SERVER', `The service ${unitOf(path)} did not start. Correct that, and repeat the command.`);
+  throw new LicError('NO_SERVER', `The service ${unitOf(path)} did not start. Fix the problem, and rerun the command.`);
 }

@@ -92,7 +92,7 @@ async function setUpServer(run: Run): Promise<number> {
 
   const { server, record } = outcome;
   if (run.backup !== undefined && !isReplacing(record))
-    print('The backup is not used, because this server is configured already. lic restore returns to a backup.');
+    print('The backup was ignored because this server is already configured. To restore a backup, use lic restore.');
   const isRepeated = task.site.some(({ path }) => path === server.path);
   // The line of a server that replaces another may still list that one.
   const isJoinLine = isReplacing(record) || (record.joinedBy ?? null) === task.servers;
@@ -111,7 +111,9 @@ async function configure(run: Run): Promise<Configured | ServerBody<'register'>>
   // It might be this vendor's server, which must not get a second one beside it.
   const broken = task.site.find(({ servers }) => servers.length === 0)?.path;
   if (broken !== undefined)
-    throw usageError(`${broken} or its license can't be used, and lic serve --check says why. Repair or remove it.`);
+    throw usageError(
+      `${broken} or its license can't be used. Run lic serve --check for details, then repair or remove it.`,
+    );
 
   const online = { ...task, ...laterProxy(task), onProxy: recorder.onProxy };
   const isOffline = answer !== undefined || task.offline === true;
@@ -126,7 +128,9 @@ async function configure(run: Run): Promise<Configured | ServerBody<'register'>>
   }
   if (sale?.isIssued === true) return replaceServer({ ...run, task: online }, sale);
   if (backup !== undefined)
-    throw usageError("--backup needs the vendor's service, and a key that has servers. Otherwise use lic restore.");
+    throw usageError(
+      "--backup requires the vendor's service and a key with registered servers. Otherwise use lic restore.",
+    );
   if (answer !== undefined) return configureAsUsual(run, answer);
   if (sale === undefined) return withoutVendor(run, known);
   return configureAsUsual(run, await asOwner(task.first, () => obtainLicense(online, sale)));
@@ -144,7 +148,7 @@ async function withoutVendor({ task, recorder }: Run, known: LocalServer | undef
     async () => !(await needsVendor({ ...known, record: undefined }, undefined)),
   );
   if (isReplacing(known.record) && isReady) return recorder.repeat(known);
-  throw usageError("A change of servers needs the vendor's service, or else the files of lic request --identity.");
+  throw usageError("Changing servers requires the vendor's service, or request files from lic request --identity.");
 }
 
 /** Plans and acts in rounds, until this machine's server has a vote or turns out to replace none. */
@@ -185,14 +189,16 @@ async function readAnswer(path: string): Promise<Issued> {
   const issued = answerIn('register', await readText(path, fileKinds.license))?.issued;
   // A file can be used again at any time, so it never proves that no client holds a seat.
   if (issued !== undefined) return { ...issued, isFirst: false };
-  throw usageError(`${path} is not the answer that the vendor's page gives once all servers have registered.`);
+  throw usageError(`${path} is not the answer file that the vendor's page returns once all servers have registered.`);
 }
 
 async function writeRequest(request: ServerBody<'register'>, url: string): Promise<number> {
   const path = resolve(`lic-request-${request.rank}.json`);
   await asOwner(path, () => replaceFile(path, `${JSON.stringify(request, null, 2)}\n`, 0o600));
-  print(plain(`This machine is number ${request.rank} of: ${request.servers.join(', ')}`));
-  print(plain(`Wrote ${path}, which contains your key. Enter the request of each server at ${url}`));
-  print('The last one returns lic-answer.json. Then repeat this command on each server with --answer lic-answer.json');
+  print(plain(`This machine is server ${request.rank} of: ${request.servers.join(', ')}`));
+  print(plain(`Wrote ${path}, which contains your key. Submit each server's request at ${url}`));
+  print(
+    'The last request returns lic-answer.json. Then rerun this command on each server with --answer lic-answer.json',
+  );
   return 1;
 }

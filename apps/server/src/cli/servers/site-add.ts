@@ -62,8 +62,8 @@ function stepsAfter(draft: Awaited<ReturnType<typeof draftVendor>>, vendor: stri
   const ports = [...new Set(all.map(portIn))].join(', ');
   const consoles = all.filter((address) => address.startsWith('wss:')).map((one) => `https${one.slice(3)}/`);
   const elsewhere = isAgreed
-    ? 'Run the same command on each machine that has not run it yet.'
-    : `Not all machines could be asked for their ports, so run the command on the others with --servers ${list}`;
+    ? 'Run the same command on each machine where you have not run it yet.'
+    : `Could not query all machines for free ports, so run the command on the others with --servers ${list}`;
   return [
     '',
     `Wrote ${path}${takenOver.length === 0 ? '' : `, with the site's settings ${takenOver.join(', ')}`}.`,
@@ -74,7 +74,7 @@ function stepsAfter(draft: Awaited<ReturnType<typeof draftVendor>>, vendor: stri
     `- Open these TCP ports in the firewalls: ${ports}`,
     `- Give the users of ${vendor} these servers: ${list}`,
     ...(takenOver.includes('signIn') && consoles.length > 0
-      ? [`- Register these redirect URIs at the sign-in provider: ${consoles.join(' ')}`]
+      ? [`- Register these redirect URIs with the sign-in provider: ${consoles.join(' ')}`]
       : []),
   ];
 }

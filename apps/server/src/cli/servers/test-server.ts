@@ -19,7 +19,7 @@ export interface TestServerCommandOptions {
 /** `lic test-server`: runs a server for a product's tests, which control it through standard input. */
 export async function testServer(words: readonly string[], { terms }: TestServerCommandOptions): Promise<number> {
   const features = [...(terms === undefined ? [] : await featuresIn(terms)), ...parseFeatures(words)];
-  if (features.length === 0) throw usageError('Name the features, as in: lic test-server compare=2 merge');
+  if (features.length === 0) throw usageError('Specify the features, for example: lic test-server compare=2 merge');
   using interrupted = untilInterrupted();
   await using server = await startTestServer({ features });
   const { vendorKey, tlsServers, wssServers, servers, webServers, adminToken } = server;
@@ -33,7 +33,7 @@ export async function testServer(words: readonly string[], { terms }: TestServer
 async function featuresIn(path: string): Promise<readonly TestFeature[]> {
   const source = await readTermsFile(path);
   const terms = z.object({ features: z.unknown() }).safeParse(typeof source === 'string' ? parseYaml(source) : source);
-  if (terms.data?.features === undefined) throw usageError(`The terms ${path} have no "features".`);
+  if (terms.data?.features === undefined) throw usageError(`The terms file ${path} contains no "features".`);
   return checkFeatures(terms.data.features);
 }
 

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { featureNames, type LicenseFeature } from '@lic/core';
+import { plural } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { sleep } from '@lic/runtime/internal/async';
 import type { ServerConfigFile } from '../../config/server-config.ts';
@@ -53,7 +54,7 @@ export async function triad(options: TriadOptions): Promise<number> {
     ...parseOverrides(options.set ?? []),
   };
   const say = options.json === true ? printError : print;
-  if (options.demo !== undefined) say('Generating the history of a made-up site …');
+  if (options.demo !== undefined) say('Generating the history of a sample site …');
   const prepared = await prepare(options, overrides);
   // Plain addresses are shown for browsers, which reject self-signed certificates, and for scripts that expect `tcp`
   // and `ws` without `--tls`.
@@ -94,10 +95,10 @@ export async function triad(options: TriadOptions): Promise<number> {
   const why = await Promise.race([aborted(stopping.signal), allEnded]);
   await clients?.close();
   if (why === 'ended') {
-    say('All servers have exited. The same command starts them again.');
+    say('All servers have exited. Rerun the command to restart them.');
     return 1;
   }
-  say('Stopping: stand-bys first, then the server in control …');
+  say('Stopping the standbys, then the leader …');
   await stopAll(processes, prepared);
   const next = options.demo === undefined ? 'continues with' : 'replaces';
   say(`Stopped. The data stays in ${typed(prepared.directory)}; the same command ${next} it.`);
@@ -112,7 +113,7 @@ async function prepare(options: TriadOptions, overrides: Partial<ServerConfigFil
   if (demo !== undefined) return prepareDemoDirectory(choice, demoSizes[demo]);
   // Otherwise real use could end up in a directory that the next demo replaces.
   if (await exists(triadPaths(directory).demoMark))
-    throw usageError(`${typed(directory)} holds a demo with made-up data. Add --demo, or name another directory.`);
+    throw usageError(`${typed(directory)} contains demo data. Add --demo, or choose another directory.`);
   return prepareTriadDirectory({ ...choice, checksPorts: true });
 }
 
@@ -152,7 +153,7 @@ async function untilLeader(
   return undefined;
 }
 
-/** Stops the stand-bys first, so that leadership is not transferred to a server that is about to stop. */
+/** Stops the standbys first, so that leadership is not transferred to a server that is about to stop. */
 async function stopAll(processes: readonly TriadProcess[], prepared: TriadDirectory): Promise<void> {
   const running = processes.filter(({ isRunning }) => isRunning);
   const report =
@@ -196,7 +197,7 @@ function showReady(
   print('');
   const width = Math.max(...processes.map(({ server }) => server.name.length));
   for (const { server, pid } of processes) {
-    const role = server.rank === inControl ? style('green', 'in control') : 'stand-by  ';
+    const role = server.rank === inControl ? style('green', 'in control') : 'standby   ';
     print(
       `  ${server.rank}  ${server.name.padEnd(width)}  ${role}  pid ${String(pid).padEnd(7)}  ${server.addresses.join('  ')}`,
     );
@@ -209,22 +210,22 @@ function showReady(
   const signIn = 'token' in prepared ? `/#token=${prepared.token}` : '';
   const url = plain && `${plain.replace('ws', 'http')}${signIn}`;
   print(`Console: ${style('cyan', url ?? `${typedCommand()} console --dir ${dir}`)}`);
-  if (url !== undefined && signIn !== '') print(style('dim', 'This address signs you in as the administrator olga.'));
+  if (url !== undefined && signIn !== '') print(style('dim', 'This URL signs you in as the administrator olga.'));
   const pid = processes.find(({ server }) => server.rank === inControl)?.pid ?? 0;
   const commands = [
-    [`${typedCommand()} status --dir ${dir}`, 'who is in control, which seats are taken'],
+    [`${typedCommand()} status --dir ${dir}`, 'show the leader and the seats in use'],
     [
       `${typedCommand()} checkout ${[...featureNames(license.features)][0] ?? ''} --dir ${dir}`,
-      'take a seat and hold it',
+      'check out a seat and hold it',
     ],
     'token' in prepared
       ? [`${typedCommand()} report --dir ${dir}`, 'what to cancel, what to buy']
       : [`${typedCommand()} console --dir ${dir}`, 'open the console as an administrator'],
     [
       `${process.platform === 'win32' ? 'taskkill /f /pid' : 'kill -9'} ${pid}`,
-      'kill the server in control: another takes over, the seat stays',
+      'kill the leader: another takes over, and the seat is kept',
     ],
-    [`${typedCommand()} transfer --dir ${dir}`, 'or hand control over'],
+    [`${typedCommand()} transfer --dir ${dir}`, 'or transfer leadership'],
   ] as const;
   const commandWidth = Math.max(...commands.map(([text]) => text.length));
   print('');
@@ -237,19 +238,19 @@ function showReady(
 function headline(prepared: Prepared): string {
   const { id, features } = prepared.license;
   if ('running' in prepared)
-    return `${style('bold', 'The demo runs.')} Its users, licenses and history are made up; ${prepared.running.length} clients are at work.`;
+    return `${style('bold', 'The demo is running.')} Its users, licenses and history are fictitious; ${prepared.running.length} clients are active.`;
   const seats = features.map((feature) => `${feature.name} ${seatsText(feature)}`);
-  return `${style('bold', 'The triad runs.')} License ${id}: ${seats.join(', ')}`;
+  return `${style('bold', 'The triad is running.')} License ${id}: ${seats.join(', ')}`;
 }
 
 function seatsText(feature: LicenseFeature): string {
   const { count, metered } = feature;
-  return count === 'uncounted' || metered !== undefined ? countText(feature) : `${count} seat${count === 1 ? '' : 's'}`;
+  return count === 'uncounted' || metered !== undefined ? countText(feature) : plural(count, 'seat');
 }
 
 async function showFailure({ directory }: TriadDirectory, processes: readonly TriadProcess[]): Promise<void> {
   const isEnded = processes.every(({ isRunning }) => !isRunning);
-  const when = isEnded ? 'All servers have exited' : `No server is in control after ${readyMsMax / 1_000} s`;
+  const when = isEnded ? 'All servers have exited' : `No leader was elected within ${readyMsMax / 1_000} s`;
   printError(`${style('red', `${when}.`, process.stderr)} The last lines of their logs:`);
   for (const { server } of processes) {
     printError(`\n${server.name}, ${typed(server.logPath)}:`);

@@ -30,7 +30,7 @@ export async function readLicensePath(text: string, source: string): Promise<rea
   const results = await Promise.allSettled(entries.filter(Boolean).map((entry) => readEntry(entry, source)));
   const servers = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
   const errors = results.flatMap((result): unknown[] => (result.status === 'rejected' ? [result.reason] : []));
-  if (results.length === 0) throw usageError(`${source} names no server: expected PORT@HOST.`);
+  if (results.length === 0) throw usageError(`${source} does not specify a server: expected PORT@HOST.`);
   if (servers.length === 0) throw errors[0];
   for (const error of errors) printError(errorMessage(error));
   return servers;
@@ -48,6 +48,7 @@ async function readEntry(entry: string, source: string): Promise<readonly PathSe
   const servers = text.trimStart().startsWith('{')
     ? parseLicense(splitLicenses(text)[0]).servers.map(({ address }) => ({ address, isSchemeAssumed: false }))
     : parseServers(serversOfLicense(text).join(), entry).map((address) => ({ address, isSchemeAssumed: true }));
-  if (servers.length === 0) throw usageError(`${entry} names no server: expected a line "SERVER host hostid port".`);
+  if (servers.length === 0)
+    throw usageError(`${entry} does not specify a server: expected a line "SERVER host hostid port".`);
   return servers;
 }

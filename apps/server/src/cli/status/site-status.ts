@@ -40,15 +40,18 @@ async function askedTriads(options: ServerListOptions): Promise<readonly SiteTri
   }
   const remembered = await rememberedSite(servers);
   if (remembered.length === 0) throw noList(answers.flatMap((one) => ('error' in one ? [unwrapped(one.error)] : [])));
-  printError('no server has listed the site: these are the triads of its last answer');
+  printError("no server returned the site's list of triads; using the last known list");
   return surveyTriads(remembered, access.transports);
 }
 
 function noList(errors: readonly unknown[]): LicError {
-  const advice = "Ask another vendor's servers, or run lic status --all -c FILE on a server.";
+  const advice = "Query another vendor's servers, or run lic status --all -c FILE on a server.";
   return errors.some(isUnknownCommand)
     ? new LicError('PROTOCOL_UNSUPPORTED', `These servers are too old to list their site. ${advice}`)
-    : new LicError('NO_SERVER', `No server has listed the site: ${describeFailure(errors[0])}. ${advice}`);
+    : new LicError(
+        'NO_SERVER',
+        `No server returned the site's list of triads: ${describeFailure(errors[0])}. ${advice}`,
+      );
 }
 
 function showTriads(triads: readonly SiteTriad[]): void {

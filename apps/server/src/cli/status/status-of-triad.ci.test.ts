@@ -70,14 +70,14 @@ describe('on three servers', { timeout }, () => {
     await using client = triad.client('ann');
     await Promise.all([client.checkout('compare'), client.checkout('compare')]);
     const smaller = await triad.lic('reload', await triad.sign([{ ...compare, count: 1 }]));
-    expect(smaller).toMatchObject({ code: 0, stdout: expect.stringContaining('1 too many in use') });
+    expect(smaller).toMatchObject({ code: 0, stdout: expect.stringContaining('1 over the limit') });
 
     const without = await triad.lic('reload', await triad.sign([{ ...compare, name: 'merge' }]), '--json');
     expect(JSON.parse(without.stdout)).toMatchObject({ ok: false, code: 'NOT_CONFIRMED', grantsEnding: 2 });
     const expired = await triad.sign([{ ...compare, expiresAt: '2020-12-31' }]);
     const asked = await triad.lic('reload', expired);
     expect(asked).toMatchObject({ code: 2, stderr: expect.stringContaining('--yes') });
-    expect(asked.stdout).toMatch(/would end 2 grants.*its grants end\n {2}ann@desk holds 1 of compare/s);
+    expect(asked.stdout).toMatch(/would revoke 2 grants.*its grants are revoked\n {2}ann@desk holds 1 of compare/s);
     expect((await triad.status()).grants).toMatchObject([{ state: 'active' }, { state: 'active' }]);
 
     expect((await triad.lic('reload', expired, '--yes')).stdout).toMatch(/is in force.*ann@desk holds/s);
@@ -88,7 +88,7 @@ describe('on three servers', { timeout }, () => {
     [{ expiresAt: '2020-12-31' }, /^All features have expired.*is denied: compare 12\.0 \(2020-12-31 UTC\)/s],
     [
       { startsAt: '2999-01-01' },
-      /^The licensed period has not begun.*FEATURE_GAP.* no seats until 2998-12-31, then 40/s,
+      /^The licensed period has not started.*FEATURE_GAP.* no seats until 2998-12-31, then 40/s,
     ],
   ])('status fails and has no free seats with %o', async (period, text) => {
     await load({ ...compare, ...period });

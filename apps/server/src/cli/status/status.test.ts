@@ -62,12 +62,12 @@ it('says who is connected without TLS while servers are switched to it, and from
     { plain: { clients: 0, servers: [] } },
     {},
   ]);
-  expect(text).toContain('server-1: connected without TLS: 12 clients, and the server server-3\n');
+  expect(text).toContain('server-1: connected without TLS: 12 clients and server server-3\n');
   expect(text).toContain('server-1: web pages: https://app.example.com (2)\n');
-  expect(text).toContain('server-2: connected without TLS: nobody\n');
+  expect(text).not.toContain('server-2: ');
   expect(text).not.toContain('server-3: ');
   const nobody = { plain: { clients: 0, servers: [] } };
-  expect(shownFor([nobody, nobody, nobody]).match(/.*without TLS.*/g)).toEqual(['Nobody is connected without TLS.']);
+  expect(shownFor([nobody, nobody, nobody]).match(/.*TLS.*/g)).toEqual(['All connections use TLS.']);
 });
 
 it('says that features have expired instead of "In sync" with free seats', () => {
@@ -75,7 +75,7 @@ it('says that features have expired instead of "In sync" with free seats', () =>
   const ended = { ...pool, expiresAt: '2027-01-01T00:00:00.000Z' };
   const licenseTime = '2027-01-01T00:00:00.000Z';
   const text = shownFor([{}], { licenseTime, pools: [ended] });
-  expect(text).toMatch(/^All features have expired: nothing new is granted/);
+  expect(text).toMatch(/^All features have expired: new checkouts are not granted/);
   expect(text).toMatch(/compare +12\.0 +40 +0 +0 +0 +2026-12-31 UTC \(expired\)/);
   expect(shownFor([{}], { licenseTime, pools: [ended, pool] })).toMatch(/^In sync/);
 });

@@ -1,4 +1,5 @@
 import { endText } from '@lic/core';
+import { plural, pluralForm } from '@lic/interfaces';
 import { controlReasonText, type Notice, noticesOf, noticeText, type StatusReport } from '@lic/protocol';
 import { describeForming, describePool, describeReservations } from '@lic/protocol/api';
 import { runtime } from '@lic/runtime';
@@ -11,7 +12,7 @@ import { hostedSeatsOf, resolveAccess, resolveServers, type ServerListOptions } 
 import type { SiteStatusOptions } from './site-status.ts';
 import { userSetting } from './user-setting.ts';
 
-/** A healthy stand-by may lag behind by this many log entries. */
+/** A healthy standby may lag behind by this many log entries. */
 const caughtUpEntriesMax = 1_000;
 
 /**
@@ -34,7 +35,7 @@ async function askServers(options: ServerListOptions): Promise<readonly StatusAn
   const answers = await askStatus(await resolveServers(options), await resolveAccess(options));
   const reports = answers.filter((answer) => 'report' in answer);
   if (reports.some(({ server }) => server.token !== undefined) && !reports.some(({ isFull }) => isFull))
-    printError('secret not accepted: this is the report that everybody gets');
+    printError('secret not accepted; showing public information only');
   return answers;
 }
 
@@ -123,7 +124,7 @@ export function showStatus(report: StatusReport, setting?: string): void {
       grantStateText(grant),
     ]),
   );
-  if (report.grantsCut) print(style('dim', `… and more: only the first ${report.grants.length} are shown`));
+  if (report.grantsCut) print(style('dim', `… only the first ${report.grants.length} are shown`));
 }
 
 function grantStateText(grant: StatusReport['grants'][number]): string {
@@ -221,23 +222,23 @@ function untilText(pool: StatusReport['pools'][number], report: StatusReport): s
  * from.
  */
 function connectionTexts(servers: StatusReport['servers']): readonly string[] {
-  const isNobodyLeft = servers.every(({ plain: open }) => open?.clients === 0 && open.servers.length === 0);
+  const isAllTls = servers.every(({ plain: open }) => open !== undefined && plaintextPeers(open).length === 0);
   const texts = servers.flatMap(({ name, plain: open, origins = [] }) => {
+    const peers = open === undefined ? [] : plaintextPeers(open);
     const pages = origins.map(({ origin, connections }) => `${plain(origin)} (${connections})`);
     return [
-      ...(open === undefined || isNobodyLeft ? [] : [`${plain(name)}: connected without TLS: ${openText(open)}`]),
+      ...(peers.length === 0 ? [] : [`${plain(name)}: connected without TLS: ${peers.join(' and ')}`]),
       ...(pages.length === 0 ? [] : [`${plain(name)}: web pages: ${pages.join(', ')}`]),
     ];
   });
-  return isNobodyLeft ? ['Nobody is connected without TLS.', ...texts] : texts;
+  return isAllTls ? ['All connections use TLS.', ...texts] : texts;
 }
 
-function openText({ clients, servers }: NonNullable<StatusReport['servers'][number]['plain']>): string {
-  if (clients === 0 && servers.length === 0) return 'nobody';
-  const count = `${clients} client${clients === 1 ? '' : 's'}`;
-  return servers.length === 0
-    ? count
-    : `${count}, and the server${servers.length === 1 ? '' : 's'} ${plain(servers.join(', '))}`;
+function plaintextPeers({ clients, servers }: NonNullable<StatusReport['servers'][number]['plain']>): string[] {
+  return [
+    ...(clients === 0 ? [] : [plural(clients, 'client')]),
+    ...(servers.length === 0 ? [] : [`${pluralForm(servers.length, 'server')} ${plain(servers.join(', '))}`]),
+  ];
 }
 
 function reservedTexts(pool: StatusReport['pools'][number]): readonly string[] {
@@ -248,15 +249,15 @@ function reservedTexts(pool: StatusReport['pools'][number]): readonly string[] {
 /** The seats that have named users, and how many of these may change. */
 function namedTexts({ feature, version, named }: StatusReport['pools'][number]): readonly string[] {
   if (named === undefined) return [];
-  const changes = `${named.changesLeft} can change their user before ${momentText(named.until)}`;
-  return [`${feature} ${version}: ${named.seats} ${named.seats === 1 ? 'seat has' : 'seats have'} a user, ${changes}`];
+  const changes = `${named.changesLeft} can be reassigned before ${momentText(named.until)}`;
+  return [`${feature} ${version}: ${plural(named.seats, 'seat')} assigned, ${changes}`];
 }
 
 /** How many borrowed seats may be returned early, where the license limits that. */
 function returnTexts({ feature, version, earlyReturns }: StatusReport['pools'][number]): readonly string[] {
   if (earlyReturns === undefined) return [];
   const { left, until } = earlyReturns;
-  const seats = `${left} borrowed ${left === 1 ? 'seat' : 'seats'}`;
+  const seats = plural(left, 'borrowed seat');
   const text =
     until === undefined
       ? "borrowed seats can't be returned early"
@@ -284,12 +285,12 @@ function headline(report: StatusReport): string {
   const forming = describeForming(report);
   if (forming !== undefined) return `${style('cyan', 'Forming')}: ${plain(forming.text)}`;
   if (!quorum) {
-    const known = asOf === undefined ? '' : ` The following is from ${momentText(asOf)}.`;
-    return `${style('red', 'No quorum')}: nothing new is granted, and held seats are kept.${known}`;
+    const known = asOf === undefined ? '' : ` Showing data from ${momentText(asOf)}.`;
+    return `${style('red', 'No quorum')}: new checkouts are not granted, but seats in use are kept.${known}`;
   }
   const lapse = lapseText(report);
   if (lapse !== undefined)
-    return `${style('red', lapse)}: nothing new is granted. ${who?.name ?? 'A server'} is in control, term ${term}.`;
+    return `${style('red', lapse)}: new checkouts are not granted. ${who?.name ?? 'A server'} is in control, term ${term}.`;
   const danger = doubleGrantText(report);
   if (danger !== undefined) {
     const which = danger === 'More than one instance' ? ' of this one' : '';
@@ -317,11 +318,11 @@ function hasExpired({ expiresAt, inGrace }: StatusReport['pools'][number], { lic
 function lapseText(report: StatusReport): string | undefined {
   const left = report.pools.filter((pool) => pool.count !== 0 && !hasExpired(pool, report));
   if (report.pools.length === 0 || left.some(({ startsAt }) => startsAt === undefined)) return undefined;
-  return left.length === 0 ? 'All features have expired' : 'The licensed period has not begun';
+  return left.length === 0 ? 'All features have expired' : 'The licensed period has not started';
 }
 
 /**
- * Whether a stand-by lags too far behind to take over at once, because it is replaying its log or fetching missed
+ * Whether a standby lags too far behind to take over at once, because it is replaying its log or fetching missed
  * entries.
  */
 function isCatchingUp({ state, lastApplied }: StatusReport['servers'][number], { servers }: StatusReport): boolean {

@@ -19,7 +19,7 @@ export function openServerLog(data: string, clock: Pick<Runtime, 'now'>): Server
   const output = backgroundOutput(2, {
     gapLine(droppedTotal) {
       const time = new Date(clock.now()).toISOString();
-      const msg = 'log lines were dropped, because standard error did not take them';
+      const msg = 'log lines were dropped because they could not be written to standard error';
       return withPriority(`${JSON.stringify({ level: 'warn', time, pid: process.pid, droppedTotal, msg })}\n`);
     },
     onUnwritten: () => writeOnce(join(data, 'last-lines.log'), last.join('')),

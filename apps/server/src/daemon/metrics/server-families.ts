@@ -49,7 +49,7 @@ export const serverFamilies: readonly Family<ServerReadings>[] = [
   ),
   perPool(
     'lic_seats_reserved',
-    'Seats that are not in use, but that the policy keeps for certain clients.',
+    'Unused seats that the policy reserves for certain clients.',
     ofSeats(({ reserved = 0 }) => reserved),
   ),
   perPool(
@@ -71,8 +71,8 @@ export const serverFamilies: readonly Family<ServerReadings>[] = [
       return expiryMs === null ? undefined : Math.floor((expiryMs - readings.nowMs) / 1000);
     },
   ),
-  single('lic_sessions', 'Sessions of clients in the triad.', ({ summary }) => summary.sessions),
-  single('lic_connections', 'Connections of clients to this server.', ({ connections }) => connections),
+  single('lic_sessions', 'Client sessions in the triad.', ({ summary }) => summary.sessions),
+  single('lic_connections', 'Client connections to this server.', ({ connections }) => connections),
   {
     name: 'lic_server_info',
     help: 'Always 1.',
@@ -87,16 +87,20 @@ export const serverFamilies: readonly Family<ServerReadings>[] = [
   },
   single(
     'lic_quorum',
-    '1 if this server is in control, or follows one that is.',
+    '1 if this server is the leader or follows one.',
     ({ state }) => state === 'in-control' || state === 'standby',
   ),
   single(
     'lic_degraded',
-    'On the server in control: 0 if the triad would survive the loss of any one server, else 1.',
+    'On the leader: 0 if the triad would survive the loss of any one server, else 1.',
     ({ isDegraded }) => isDegraded,
   ),
-  single('lic_ready', '1 if /ready answers 200.', ({ isReady }) => isReady),
-  single('lic_checkouts_open', '0 while checkouts wait after forming or a recovery.', ({ summary }) => summary.isOpen),
+  single('lic_ready', '1 if /ready returns 200.', ({ isReady }) => isReady),
+  single(
+    'lic_checkouts_open',
+    '0 while checkouts are closed after forming or recovery.',
+    ({ summary }) => summary.isOpen,
+  ),
   single('lic_drained', '1 if this server is drained.', ({ isDrained }) => isDrained),
   single('lic_term', 'The current Raft term.', ({ consensus }) => consensus?.term),
   single(
@@ -111,7 +115,7 @@ export const serverFamilies: readonly Family<ServerReadings>[] = [
   ),
   {
     name: 'lic_peer_up',
-    help: '1 if there is a link to this other server.',
+    help: '1 if connected to this peer.',
     labels: ['peer'],
     samples: ({ peers }) => peers.map(({ name, isUp }) => [isUp, name]),
   },
@@ -124,7 +128,7 @@ export const serverFamilies: readonly Family<ServerReadings>[] = [
   },
   {
     name: 'lic_notices',
-    help: 'Notices of lic status that are not acknowledged. Only on the server in control.',
+    help: 'Unacknowledged notices in lic status. Only on the leader.',
     labels: ['code', 'severity', 'server'],
     samples: countNotices,
   },

@@ -19,11 +19,11 @@ export const timingFamilies: readonly Family<Timings>[] = [
     labels: [],
     samples: ({ commits }) => [[commits]],
   },
-  single('lic_failovers_total', 'Unplanned changes of control to this server.', ({ failovers }) => failovers.count),
+  single('lic_failovers_total', 'Failovers to this server.', ({ failovers }) => failovers.count),
   {
     name: 'lic_takeover_duration_seconds',
     type: 'histogram',
-    help: 'Time from the last message of the previous server in control until this one served: failover, or planned handover.',
+    help: "Time from the previous leader's last message until this server began serving, in a failover or planned handover.",
     labels: ['kind'],
     samples: ({ failovers, handovers }) => [
       [failovers, 'failover'],

@@ -54,7 +54,12 @@ export class Agent {
     });
     this.#jobs.add(job);
     if (this.#jobs.size > jobsMax)
-      job.refuse(new LicError('AGENT_BUSY', `The agent already has ${jobsMax} jobs. Ask the servers without it.`));
+      job.refuse(
+        new LicError(
+          'AGENT_BUSY',
+          `The agent has reached its limit of ${jobsMax} jobs. Connect to the servers directly.`,
+        ),
+      );
     return job;
   }
 
@@ -161,4 +166,4 @@ export class Agent {
 }
 
 const stoppingError = (): LicError =>
-  new LicError('AGENT_STOPPING', 'The agent is stopping. Ask the servers without it.');
+  new LicError('AGENT_STOPPING', 'The agent is stopping. Connect to the servers directly.');

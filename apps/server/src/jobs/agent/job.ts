@@ -91,7 +91,10 @@ export class Job {
 
   async #checkout(wanted: SeatRequest, purpose: Purpose): Promise<void> {
     if (this.#wanted !== undefined)
-      throw new LicError('INVALID_REQUEST', 'A connection may ask for seats once. Open another one for more.');
+      throw new LicError(
+        'INVALID_REQUEST',
+        'Only one seat request is allowed per connection. Open a new connection for another request.',
+      );
     this.#wanted = wanted;
     const onQueued = (place: QueuePlace): void => {
       this.#isQueued = true;

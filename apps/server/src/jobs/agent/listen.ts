@@ -24,7 +24,7 @@ export async function listenForJobs(agent: Agent, path: string): Promise<Server>
   const isFile = process.platform !== 'win32';
   if (isFile) await makeSafeDirectory(dirname(path));
   if (await answers(path))
-    throw new LicError('ALREADY_RUNNING', `An agent already listens at ${path}: lic agent status shows it.`);
+    throw new LicError('ALREADY_RUNNING', `An agent is already listening on ${path}. See lic agent status.`);
   if (isFile) await removeStale(path);
   // A half-closed connection ends, too: a killed job looks the same.
   const server = createServer((socket) => serve(agent, socket));
@@ -35,7 +35,7 @@ export async function listenForJobs(agent: Agent, path: string): Promise<Server>
   } catch (error) {
     throw new LicError(
       'AGENT_SOCKET',
-      `The agent can't listen at ${path} (${errorCode(error)}). Choose another path with --socket or LIC_AGENT.`,
+      `The agent can't listen on ${path} (${errorCode(error)}). Choose another path with --socket or LIC_AGENT.`,
       { cause: error },
     );
   } finally {
@@ -68,7 +68,7 @@ async function makeSafeDirectory(directory: string): Promise<void> {
   if (isOurs && !isOpen) return;
   throw new LicError(
     'AGENT_SOCKET',
-    `The directory ${directory} ${isOurs ? 'is writable for everybody' : 'belongs to another user'}, so the agent would not be safe in it. Choose another path with --socket or LIC_AGENT.`,
+    `The directory ${directory} ${isOurs ? 'is writable for everybody' : 'belongs to another user'}, so it is not safe for the agent's socket. Choose another path with --socket or LIC_AGENT.`,
   );
 }
 

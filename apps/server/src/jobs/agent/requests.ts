@@ -55,4 +55,4 @@ function parsed(line: string): unknown {
 }
 
 const invalidRequest = (what: string): LicError =>
-  new LicError('INVALID_REQUEST', `The agent can't use the request: ${what}.`);
+  new LicError('INVALID_REQUEST', `The agent received an invalid request: ${what}.`);

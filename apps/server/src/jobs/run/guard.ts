@@ -5,10 +5,8 @@ import { spawn } from 'node:child_process';
  * its input closes instead, it stops the program. Its arguments are the program's pid and the seconds until SIGKILL
  * (empty for never). The message is written in the background, since its reader may have stalled.
  */
-const script = `read -r _ && exit
-kill -TERM "$1" 2>/dev/null || exit
-echo "lic: lic run was killed, and the seat is gone with it: ending the program" >&2 &
-[ -n "$2" ] && sleep "$2" && kill -KILL "$1" 2>/dev/null`;
+const script =
+  'read -r _ && exit\nkill -TERM "$1" 2>/dev/null || exit\necho "lic: lic run was killed and its seat was lost; stopping the program" >&2 &\n[ -n "$2" ] && sleep "$2" && kill -KILL "$1" 2>/dev/null';
 
 /**
  * Stops the program if this process is killed (`kill -9`, out of memory), since the program would then have no seat.

@@ -37,7 +37,7 @@ it.each(['revoked', 'removed', 'idle'] as const)('treats %s as final', async (co
   const { world, pool, told } = await keep(2);
   pool.grants[0]?.tell('ended', { code, note: 'maintenance' });
   await world.settle();
-  expect(told).toEqual([`LOST the seat of compare has ended (${code}: maintenance)`]);
+  expect(told).toEqual([`LOST the seat of compare was lost (${code}: maintenance)`]);
   expect(pool.inUse).toBe(0);
 });
 
@@ -72,10 +72,10 @@ it('keeps the program running for the allowed time while no server answers', asy
     pool.grants[0]?.tell('lost', {});
     await world.run({ forMs: 4_999 });
   }
-  expect(strict.told).toEqual([expect.stringMatching(/^warn no license server has answered for 10 s/)]);
+  expect(strict.told).toEqual([expect.stringMatching(/^warn no license server has responded for 10 s/)]);
   back.pool.grants[0]?.tell('resumed', {});
   for (const { world } of [patient, strict, back]) await world.run({ forMs: 3_600_000 });
-  expect(strict.told.slice(1)).toEqual(['LOST no license server has answered for 15 s']);
+  expect(strict.told.slice(1)).toEqual(['LOST no license server has responded for 15 s']);
   expect(patient.told).toHaveLength(1);
-  expect(back.told.slice(1)).toEqual(['warn the servers answer again, and the seat is still held']);
+  expect(back.told.slice(1)).toEqual(['warn the servers are responding again; the seat is still held']);
 });

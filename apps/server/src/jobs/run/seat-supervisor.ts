@@ -71,8 +71,8 @@ export class SeatSupervisor {
         this.#unanswered(grant);
         break;
       case 'resumed':
-        if (this.#isUnanswered) this.#parts.warn('the servers answer again, and the seat is still held');
-        else this.#parts.note('resumed under the same seat');
+        if (this.#isUnanswered) this.#parts.warn('the servers are responding again; the seat is still held');
+        else this.#parts.note('resumed with the same seat');
         this.#answered();
         break;
       case 'ended':
@@ -89,11 +89,11 @@ export class SeatSupervisor {
   #unanswered({ leaseMs }: GrantFacts): void {
     if (this.#isUnanswered) return;
     this.#isUnanswered = true;
-    this.#parts.warn(`no license server has answered for ${leaseMs / 1_000} s; the program continues meanwhile`);
+    this.#parts.warn(`no license server has responded for ${leaseMs / 1_000} s; the program keeps running`);
     const { offlineMs, runtime } = this.#parts;
     if (offlineMs !== undefined)
       this.#offline = runtime.setTimer(offlineMs, () =>
-        this.#lose(`no license server has answered for ${(leaseMs + offlineMs) / 1_000} s`),
+        this.#lose(`no license server has responded for ${(leaseMs + offlineMs) / 1_000} s`),
       );
   }
 
@@ -103,7 +103,7 @@ export class SeatSupervisor {
   }
 
   async #ended({ feature, count, leaseMs }: GrantFacts, why: string, code: string): Promise<void> {
-    const what = `the seat of ${feature} has ended (${why})`;
+    const what = `the seat of ${feature} was lost (${why})`;
     if (finalEndReasons.has(code)) {
       this.#lose(what);
       return;
@@ -120,14 +120,14 @@ export class SeatSupervisor {
     };
     try {
       const outcome = await source.take(again, { signal: this.#over.signal, onQueued: () => {} });
-      if (!isHeld(outcome)) this.#lose(`${what}, and no other is available: ${outcome.message}`);
+      if (!isHeld(outcome)) this.#lose(`${what}, and no other seat is available: ${outcome.message}`);
       else if (this.#over.signal.aborted) await outcome.giveBack();
       else {
         this.#keep(outcome);
         this.#parts.warn(`the program has a seat of ${feature} again`);
       }
     } catch (error) {
-      if (!this.#over.signal.aborted) this.#lose(`${what}, and no other is available: ${String(error)}`);
+      if (!this.#over.signal.aborted) this.#lose(`${what}, and no other seat is available: ${String(error)}`);
     }
   }
 

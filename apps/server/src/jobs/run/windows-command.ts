@@ -32,13 +32,13 @@ export function windowsLaunch(
   if (!batchExtension.test(file)) return { file, args };
   if (!isFile(file)) throw new LicError('PROGRAM_NOT_FOUND', `${command}: the program does not exist`);
   const refuse = (why: string) => new LicError('PROGRAM_NOT_EXECUTABLE', `${command}: it is a batch file, and ${why}`);
-  if (args.some((arg) => /[\r\n]/.test(arg))) throw refuse("those can't take an argument with a line break");
+  if (args.some((arg) => /[\r\n]/.test(arg))) throw refuse("batch files can't accept an argument with a line break");
   const line = [`"${file}"`, ...args.map(batchArgument)].join(' ').replaceAll('%', literalPercent);
   const shell = systemProgram('cmd.exe');
   // No AutoRun commands, no expansion of `!NAME!`, and only the outer quotes are removed.
   const shellArgs = ['/d', '/e:on', '/v:off', '/s', '/c', `"${line}"`];
   if ([shell, ...shellArgs].join(' ').length > batchLineCharsMax)
-    throw refuse(`its command line may have only ${batchLineCharsMax} characters`);
+    throw refuse(`its command line is limited to ${batchLineCharsMax} characters`);
   return { file: shell, args: shellArgs, windowsVerbatimArguments: true };
 }
 

@@ -55,7 +55,7 @@ export async function takeFromAgent(
         held = new AgentSeats(socket, line.grants ?? [line.grant]);
         resolve(held);
       } else if (agentRefusals.has(line.code)) reject(noAgent(path, line.message));
-      else if (isTooOld(line)) reject(noAgent(path, 'it is too old for a count for each feature'));
+      else if (isTooOld(line)) reject(noAgent(path, 'it is too old to support per-feature counts'));
       else resolve(line);
     };
     readObjects<AgentLine>(socket, take);
@@ -159,4 +159,4 @@ function connectOnce(path: string): Promise<Socket> {
 }
 
 const noAgent = (path: string, why: string): LicError =>
-  new LicError('NO_AGENT', `No agent answers at ${path} (${why}).`);
+  new LicError('NO_AGENT', `No agent is responding at ${path} (${why}).`);

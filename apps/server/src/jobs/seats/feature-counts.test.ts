@@ -33,11 +33,11 @@ it.each([
 it.each([
   ['--count 1 --feature a --count 16 --feature b', '--count 1 comes before the first --feature'],
   ['--count-min 1 --feature a --count 2 --feature b --count 3', '--count-min 1 comes before the first --feature'],
-  ['--feature a --feature b --count 1 --count 16', '--feature a is followed by no --count'],
-  ['--feature a --count 1 --feature b --count 2 --feature c', '--feature c is followed by no --count'],
+  ['--feature a --feature b --count 1 --count 16', '--feature a is not followed by --count'],
+  ['--feature a --count 1 --feature b --count 2 --feature c', '--feature c is not followed by --count'],
   ['--feature a --count 1 --count 2 --feature b --count 3', '--feature a is followed by more than one --count'],
-  ['--feature a --count 1 --count-min 2 --feature b --count 3', '--count-min 2 is above --count 1'],
-  ['a b --count 1 --count 16', 'one --count and one --count-min for all features'],
+  ['--feature a --count 1 --count-min 2 --feature b --count 3', '--count-min 2 must not be greater than --count 1'],
+  ['a b --count 1 --count 16', 'one --count and one --count-min, which apply to all features'],
 ])('refuses %s', (line, message) => {
   expect(() => countsOf(line)).toThrow(
     expect.objectContaining({ code: 'USAGE', message: expect.stringContaining(message) }),

@@ -42,8 +42,7 @@ export function featureCounts(features: readonly string[], options: CountOptions
 /** The count without other options. Throws a usage error if its minimum is above it. */
 export function checkedCount({ count, countMin }: SeatCount): SeatCount {
   if (countMin === undefined) return { count };
-  if (countMin > count)
-    throw usageError(`--count-min ${countMin} is above --count ${count}: it is the smallest acceptable number.`);
+  if (countMin > count) throw usageError(`--count-min ${countMin} must not be greater than --count ${count}.`);
   return { count, countMin };
 }
 
@@ -65,7 +64,7 @@ function groupedByFeature(given: Group): readonly Group[] {
 /** Why repeated counts can't be assigned to features, if they can't. */
 function ambiguityOf(beforeFeatures: Group, groups: readonly Group[]): string | undefined {
   if (groups.length === 0)
-    return 'This command takes one --count and one --count-min for all features. lic run takes a count for each.';
+    return 'This command accepts only one --count and one --count-min, which apply to all features. Use lic run for per-feature counts.';
   const hasOwnCounts = valuesOf('count', [beforeFeatures, ...groups].flat()).length > 1;
   const stray = beforeFeatures.find(({ option }) => hasOwnCounts || option === 'count-min');
   const fault =
@@ -78,7 +77,7 @@ function ambiguityOf(beforeFeatures: Group, groups: readonly Group[]): string | 
 
 function faultOf(group: Group, needsCount: boolean): string | undefined {
   const feature = `--feature ${group[0]?.value}`;
-  if (needsCount && valuesOf('count', group).length === 0) return `${feature} is followed by no --count`;
+  if (needsCount && valuesOf('count', group).length === 0) return `${feature} is not followed by --count`;
   const twice = (['count', 'count-min'] as const).find((option) => valuesOf(option, group).length > 1);
   return twice === undefined ? undefined : `${feature} is followed by more than one --${twice}`;
 }

@@ -44,9 +44,7 @@ export interface QueueOptions extends SeatOptions, CountOptions {
 export function seatRequestOf(features: readonly string[], options: QueueOptions): SeatRequest {
   const { wait } = options;
   if (features.length > 1 && wait !== undefined)
-    throw usageError(
-      "Several features can't wait in the queue together: leave --wait out, or check them out one by one.",
-    );
+    throw usageError('--wait cannot be used with multiple features. Omit --wait, or check them out one at a time.');
   const counts = featureCounts(features, options);
   const { count = options.count, countMin } = counts[0] ?? {};
   const areEqual = counts.every((other) => other.count === count && other.countMin === countMin);

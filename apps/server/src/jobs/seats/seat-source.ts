@@ -38,7 +38,7 @@ export function seatSource(options: SeatSourceOptions, warn: (line: string) => v
         if (path !== undefined) return await takeFromAgent(path, { ...wanted, project, product }, how);
       } catch (error) {
         if (!isLicError(error, 'NO_AGENT')) throw error;
-        warn(`${errorMessage(error)} Asking the servers.`);
+        warn(`${errorMessage(error)} Connecting to the servers directly.`);
       }
       // Loaded only if needed: it costs more than the rest of a short job.
       const { takeSeats } = await import('./client-seats.ts');

@@ -48,7 +48,7 @@ export class JobBooking {
     };
     const unknown = Object.keys(this.#request.seats).find((name) => !licenseOf(name, this.#parts.vendors));
     if (unknown === undefined) return bookFrom(this.#vendors);
-    throw new LicError('SLURM_LICENSES', `The loop does not know the vendor of ${unknown}: restart it.`);
+    throw new LicError('SLURM_LICENSES', `lic slurm loop has no vendor configured for ${unknown}. Restart the loop.`);
   }
 
   /** Takes over what an earlier loop has booked for this run, and holds it until the run is over. */
@@ -73,9 +73,9 @@ export class JobBooking {
     const options = { ...access.get(vendor)!, identity, controlWaitMs };
     await using source = bookingSource(options, { key, takeOver: true, terms });
     const what = licenses.map(({ name, seats }) => `${name}:${seats}`).join(',');
-    const held = await source.take(wanted, { signal, onQueued: () => log(`waits for ${what}`) });
+    const held = await source.take(wanted, { signal, onQueued: () => log(`waiting for ${what}`) });
     if (!isHeld(held)) {
-      log(`no booking of ${what}: ${held.message} (${held.code})`);
+      log(`could not book ${what}: ${held.message} (${held.code})`);
       return held;
     }
     log(`booked ${what} as ${held.grants.map(({ id }) => id).join(', ')}`);

@@ -6,6 +6,6 @@ export type JobVariables = Readonly<Record<string, string | undefined>>;
 /** A variable that Slurm sets for its hooks. Throws a usage error if it is missing. */
 export function jobVariable(name: string, variables: JobVariables = process.env): string {
   const value = variables[name];
-  if (value === undefined || value === '') throw usageError(`${name} is not set: only Slurm runs this command.`);
+  if (value === undefined || value === '') throw usageError(`${name} is not set. This command must be run by Slurm.`);
   return value;
 }

@@ -29,7 +29,7 @@ export function runCommand(
     const child = execFile(command, args, options, (cause, stdout, stderr) => {
       if (cause === null || accepted.includes(Number(cause.code))) return resolve(stdout);
       const why =
-        cause.code === 'ENOENT' ? 'it is not in PATH' : stderr.trim() || `it ended with ${cause.code ?? cause.signal}`;
+        cause.code === 'ENOENT' ? 'it is not in PATH' : stderr.trim() || `it exited with ${cause.code ?? cause.signal}`;
       reject(new LicError('SLURM_COMMAND', `${command} failed: ${why}`));
     });
     // A command that fails may not read its input.

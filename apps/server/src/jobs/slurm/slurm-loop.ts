@@ -116,7 +116,7 @@ export class SlurmLoop {
       );
       if (refusal !== undefined) await answer({ refusal });
     } catch (error) {
-      log(signal.aborted ? 'ended while it waited' : errorMessage(error));
+      log(signal.aborted ? 'ended while waiting' : errorMessage(error));
       if (!signal.aborted) await answer({ refusal: errorMessage(error) }).catch((cause) => log(errorMessage(cause)));
     }
   }

@@ -42,7 +42,7 @@ it("follows the rules for a user with a viewer's secret, and those for the host 
   expect(await seatsOfAnn(seats)).toEqual({ free: 5, allowed: 3, max: 3 });
 
   await triad.lic('admin', 'remove', 'slurm');
-  await expect(seats.checkRole()).rejects.toThrow(/the secret is refused.*UNAUTHORIZED/);
+  await expect(seats.checkRole()).rejects.toThrow(/the secret was rejected.*UNAUTHORIZED/);
   expect(await seatsOfAnn(seats)).toEqual(byHost);
 });
 

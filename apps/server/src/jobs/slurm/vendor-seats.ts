@@ -50,7 +50,7 @@ export class VendorSeats {
     } catch (error) {
       if (token === undefined || !isTokenRefused(error)) throw error;
       [this.#token, this.#seesNames] = [undefined, false];
-      throw new Error(`the secret is refused, ${unappliedText}: ${describeFailure(unwrapped(error))}`, {
+      throw new Error(`the secret was rejected, ${unappliedText}: ${describeFailure(unwrapped(error))}`, {
         cause: error,
       });
     }

@@ -38,7 +38,7 @@ export async function writeBackup<Verified>(
   const found = await stat(path).catch(() => undefined);
   const isFree = found === undefined || (found.isFile() && found.size === 0);
   if (!isFree && (await backupHeadIn(path)) === undefined)
-    throw usageError(`${path} exists and is not a backup, so it is left alone. Name another file.`);
+    throw usageError(`${path} exists and is not a backup, so it was not overwritten. Specify another file.`);
   const draft = join(dirname(path), `.${basename(path)}.${process.pid}.new`);
   async function* texts() {
     for await (const lines of pages) if (lines.length > 0) yield `${lines.join('\n')}\n`;
@@ -62,7 +62,7 @@ export async function readBackupHead(path: string): Promise<BackupHead> {
       const value: unknown = JSON.parse(line);
       const { licBackup } = formatSchema.parse(value);
       if (licBackup === format) return backupHeadSchema.parse(value);
-      throw invalidBackup(path, `it has format ${licBackup}. Use the version of lic that wrote it.`);
+      throw invalidBackup(path, `it uses format ${licBackup}. Use the version of lic that wrote it.`);
     }
   } catch (error) {
     if (isLicError(error)) throw error;
@@ -114,13 +114,13 @@ async function* linesIn(path: string): AsyncGenerator<readonly string[]> {
       const lines = String(text).split('\n');
       lines[0] = `${rest}${lines[0]}`;
       rest = lines.pop() ?? '';
-      if (rest.length > backupLineCharsMax) throw invalidBackup(path, 'it has a line that is too long.');
+      if (rest.length > backupLineCharsMax) throw invalidBackup(path, 'it contains a line that is too long.');
       if (lines.length > 0) yield lines;
     }
   } catch (error) {
     if (isLicError(error)) throw error;
     const why = errorMessage(error);
-    throw invalidBackup(path, errorCode(error).startsWith('Z_') ? `it is damaged, or no backup (${why}).` : why);
+    throw invalidBackup(path, errorCode(error).startsWith('Z_') ? `it is damaged or not a backup (${why}).` : why);
   }
 }
 

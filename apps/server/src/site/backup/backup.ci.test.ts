@@ -156,7 +156,7 @@ describe('lic restore', () => {
     await site.sign([{ ...compare, count: 7 }]);
     expect((await restore('--yes')).stderr).toContain('NOT_IN_LICENSE');
     await initAll();
-    expect((await restore('--yes')).stdout).toMatch(/replaces that of the backup.*\n {2}aside-/s);
+    expect((await restore('--yes')).stdout).toMatch(/replaces the one in the backup.*\n {2}aside-/s);
     const server = await startAll();
     const { ledger } = server.inspect();
     expect(ledger.pools()).toMatchObject([{ count: 7, inUse: 1 }]);

@@ -19,21 +19,21 @@ export function consequencesOf(
     ? 'count as free until their users run lic borrow FEATURE --present'
     : "count as free, and can't be presented to servers with new keys";
   const { earlier, othersInMs } = ledger.openingTimesAfterRecovery();
-  const hold = hash === licenseHash ? `${Math.ceil(othersInMs / 1000)} s` : 'one longest hold';
+  const hold = hash === licenseHash ? `${Math.ceil(othersInMs / 1000)} s` : 'one maximum reclaim timeout';
   const sooner = earlier.length > 0 ? ', or sooner for features with shorter leases' : '';
   return [
-    `Seats granted since then may be in use, so checkouts open ${hold} after the start${sooner}. Their clients are told that the grants have ended.`,
+    `Seats granted since then may be in use, so checkouts open ${hold} after startup${sooner}. Clients that hold those seats are told that their grants have ended.`,
     has('borrow') && `Seats borrowed since then stay usable, but ${laterBorrows}.`,
     has('borrow') &&
-      'Borrows returned since then take their seats again, until they expire or an operator returns them.',
-    has('metered') && 'Metered units used since then count as unused. Tell the vendor.',
-    has('named') && 'Named seats revert to the users that they had in the backup.',
-    'Policy, drains and administrators are those of the backup. Repeat later changes, above all lic admin remove.',
-    'The usage record lacks the time since then. A record of the kind "recovered" marks the gap.',
+      'Borrows returned since then occupy their seats again until they expire or an operator returns them.',
+    has('metered') && 'Metered units used since then count as unused. Notify the vendor.',
+    has('named') && 'Named seats revert to their owners in the backup.',
+    'The policy, drained servers and administrators revert to the backup. Reapply later changes, especially lic admin remove.',
+    'The usage record has a gap since then, marked by a "recovered" entry.',
     hash === licenseHash
-      ? "The backup's license is in force. Add later ones with lic license add."
-      : `The license file's license ${license.id} replaces that of the backup.`,
+      ? "The backup's license is active. Add later ones with lic license add."
+      : `License ${license.id} from the license file replaces the one in the backup.`,
     nowMs - licenseTimeMs > clockRules.leapMs &&
-      "License time continues from the backup. It jumps to the servers' clocks after 10 minutes, or at once with lic time accept.",
+      "License time continues from the backup. It jumps to the servers' clocks after 10 minutes, or immediately with lic time accept.",
   ].filter((text) => text !== false);
 }

@@ -28,7 +28,7 @@ export async function* fetchBackup(
       return (await connection.admin(request, token)).result;
     } catch (error) {
       if (!isLicError(unwrapped(error), 'BAD_MESSAGE')) throw unwrapped(error);
-      throw new LicError('PROTOCOL_UNSUPPORTED', 'The server runs a version without backups. Upgrade it first.');
+      throw new LicError('PROTOCOL_UNSUPPORTED', "The server's version does not support backups. Upgrade it first.");
     }
   };
   const first = await ask({ verb: 'backup', ledgerVersionMax }).catch((error: unknown) => {

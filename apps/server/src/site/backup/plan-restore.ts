@@ -71,7 +71,7 @@ async function checkOwner(data: string): Promise<void> {
   const { uid } = await stat(directory);
   if (process.geteuid?.() === 0 && uid !== 0)
     throw notPossible(
-      `${directory} belongs to the user with id ${uid}. Run this as that user, such as by sudo -u lic.`,
+      `${directory} belongs to the user with id ${uid}. Run this as that user, for example with sudo -u lic.`,
     );
 }
 
@@ -97,7 +97,7 @@ async function checkAllGone(
   if (running.length > 0)
     throw notPossible(
       `These servers are running and have data: ${running.join(', ')}. Two servers resync an empty one automatically, and a single server can continue with lic recover. ` +
-        'To return to the backup anyway, stop them and move their data directories aside.',
+        'To restore the backup anyway, stop them and move their data directories aside.',
     );
   return answers.flatMap(({ name, welcome }) => (welcome === undefined ? [name] : []));
 }

@@ -51,7 +51,7 @@ export async function readBackup(path: string): Promise<Backup> {
   await ledger.restore(chunks()).catch((error: unknown) => {
     throw isLicError(error, 'BACKUP_INVALID') ? error : invalidBackup(path, errorMessage(error));
   });
-  if (ledger.hash() !== head.stateHash) throw invalidBackup(path, 'its ledger has another state hash than its head.');
+  if (ledger.hash() !== head.stateHash) throw invalidBackup(path, "its ledger's state hash does not match its header.");
   const { records, hash } = ledger.usage();
   if (records > 0 && last !== goneRecordsLine && markOf(last)?.hash !== hash)
     throw invalidBackup(path, `its usage record does not end with record ${records} of its ledger.`);
@@ -90,13 +90,14 @@ export function warnOfDamage({ usageDamage: damage }: BackupFacts): void {
   if (damage === null) return;
   printError(
     `The usage record in the backup is damaged, first at record ${damage.record}: ${plain(damage.message)} ` +
-      'The backup can be restored, with all records that are readable. (USAGE_RECORD_DAMAGED)',
+      'The backup can be restored with all readable records. (USAGE_RECORD_DAMAGED)',
   );
 }
 
 function usageText({ usageRecords, usageRecordsGone: gone, usageUnsignedFrom, usageDamage }: BackupFacts): string {
   if (usageDamage !== null) return `${usageRecords} readable; damaged at record ${usageDamage.record}`;
-  const signed = usageUnsignedFrom === null ? 'signed up to the last' : `unsigned from record ${usageUnsignedFrom} on`;
+  const signed =
+    usageUnsignedFrom === null ? 'signed through the last record' : `unsigned from record ${usageUnsignedFrom} on`;
   return `${usageRecords}, ${signed}${gone > 0 ? `; the servers had deleted or lost the first ${gone}` : ''}`;
 }
 

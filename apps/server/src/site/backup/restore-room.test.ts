@@ -14,7 +14,7 @@ it('a restore needs room for a segment, the ledger and the usage record', async 
     checkRestoreRoom(data, backup, { freeBytes: () => Promise.resolve(freeBytes) });
   await expect(check(20 * mebibyte)).rejects.toMatchObject({
     code: 'STORE_FULL',
-    message: `No space left for the backup on the disk of ${data}: it needs 21 MiB, and 20 MiB are free. Nothing has changed.`,
+    message: `Not enough disk space for the backup in ${data}: 21 MiB needed, 20 MiB free. Nothing has changed.`,
   });
   await expect(check(21 * mebibyte)).resolves.toBeUndefined();
   await expect(check(undefined)).resolves.toBeUndefined();

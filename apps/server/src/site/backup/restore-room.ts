@@ -24,7 +24,7 @@ export async function checkRestoreRoom(
     if (freeBytes >= bytes) continue;
     throw new LicError(
       'STORE_FULL',
-      `No space left for the backup on the disk of ${directory}: it needs ${Math.ceil(bytes / mebibyte)} MiB, and ${Math.floor(freeBytes / mebibyte)} MiB are free. Nothing has changed.`,
+      `Not enough disk space for the backup in ${directory}: ${Math.ceil(bytes / mebibyte)} MiB needed, ${Math.floor(freeBytes / mebibyte)} MiB free. Nothing has changed.`,
       { retryable: true, details: { directory } },
     );
   }

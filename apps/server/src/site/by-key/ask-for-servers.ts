@@ -26,13 +26,15 @@ export async function askForServers(
   const byDefault = as ?? ((await leadsNowhere(hostname())) ? undefined : hostname());
   if (byDefault === undefined && keyboard.isTTY !== true)
     throw usageError(
-      `Nothing was registered: the host name ${hostname()} is a name for loopback here, so users may not reach it. Pass --servers with this machine's name or address in your network.`,
+      `Nothing was registered: the host name ${hostname()} resolves to a loopback address here, so users may be unable to reach it. Pass --servers with this machine's name or address in your network.`,
     );
   using questions = new Questions(keyboard);
   if (keyboard.isTTY === true)
-    printError('Name one server, or the three of a triad by rank. Later, only the vendor can change the machines.');
+    printError(
+      "Enter one server, or a triad's three servers in rank order. Only the vendor can change the machines later.",
+    );
   return await questions.ask({
-    text: 'Hosts as your users reach them, separated by commas',
+    text: 'Host names that your users connect to, separated by commas',
     option: '--servers LIST',
     given: undefined,
     byDefault,

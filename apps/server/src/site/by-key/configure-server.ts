@@ -23,8 +23,8 @@ export async function configureServer(
   let path = task.site.find((server) => isTriadOf(license, server))?.path;
   if (path === undefined) {
     const files = await draft(task, { license, licenseText, vendorKey });
-    if ((await checkAndWrite(files, { advice: 'Correct the errors, and repeat the command.' })) === undefined)
-      throw usageError('The license is issued, but this server is not configured yet.');
+    if ((await checkAndWrite(files, { advice: 'Fix the errors, and rerun the command.' })) === undefined)
+      throw usageError('The license was issued, but this server is not configured yet.');
     path = files.config;
   }
   if (!existsSync(vendorKeyPath(path))) await replaceFile(vendorKeyPath(path), `${vendorKey}\n`);
@@ -51,5 +51,5 @@ function checkOrder(list: string, licensed: readonly License['servers'][number][
   const hosts = licensed.map(({ address }) => hostIn(address));
   const typed = addressed(list).map(({ address }) => hostIn(address));
   if (typed.some((host, at) => host !== hosts[at] && hosts.includes(host)))
-    throw usageError(`The license has its servers in another order: ${hosts.join()}. Leave --servers out.`);
+    throw usageError(`The license lists its servers in a different order: ${hosts.join()}. Omit --servers.`);
 }

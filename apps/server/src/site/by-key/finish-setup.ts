@@ -31,7 +31,7 @@ const pollMs = 250;
 const secretBytes = 32;
 const starting = 'Waiting for this server to start.';
 const delayAfterMove =
-  'Checkouts open at least six minutes after the first server has started, when no hosted seat is left.';
+  'Checkouts open at least six minutes after the first server starts, once no hosted seats are in use.';
 /** The refusals of a triad whose leader is just changing. */
 const transientCodes: ReadonlySet<string> = new Set(['NOT_READY', 'NOT_IN_CONTROL', 'NO_QUORUM', 'BUSY']);
 
@@ -65,15 +65,17 @@ export async function finishSetup(server: OwnServer, record: SetupRecord, hasMov
   const hasSecret = existsSync(secret);
   const delayNote = hasMoved ? delayAfterMove : openingDelayNote;
   const whereSecretIs = hasMoved
-    ? 'Those of the hosted seats stay valid'
-    : 'The first one is written on the first server';
+    ? 'The secrets from the hosted seats remain valid'
+    : 'The first secret is created on the first server';
   const lines = [
     '',
     record.pulls === true
-      ? 'This server pulls renewals from the vendor by itself. To turn that off, repeat the command with --no-pull.'
-      : 'This server does not pull renewals by itself. Fetch them with lic license pull, or repeat the command with --pull.',
-    ...(record.pulls === true && isOutdated ? ['It still runs an earlier version. Restart it first.'] : []),
-    `The license of ${license.licensee} is served on the TCP ports ${[...ports].join(', ')}.`,
+      ? 'This server pulls renewals from the vendor automatically. To turn that off, rerun the command with --no-pull.'
+      : 'This server does not pull renewals automatically. Fetch them with lic license pull, or rerun the command with --pull.',
+    ...(record.pulls === true && isOutdated
+      ? ['The server is still running an earlier version. Restart it first.']
+      : []),
+    `The license for ${license.licensee} is served on TCP ports ${[...ports].join(', ')}.`,
     ...(report.open ? [] : [delayNote]),
     'Give your users:',
     `  ${serversVariable(license.vendor)}=${list}`,
@@ -111,22 +113,22 @@ function formedTriad(server: OwnServer, joining: string | undefined): Promise<St
     const report = await server.status();
     if (report === undefined) {
       if (runtime.monotonic() - answeredAtMs < startMsMax) return starting;
-      throw new LicError('NO_SERVER', 'This server does not answer. Its log says why: journalctl -t lic');
+      throw new LicError('NO_SERVER', 'This server is not responding. Check its log: journalctl -t lic');
     }
     answeredAtMs = runtime.monotonic();
     if (report.servers.some(({ name, member = 'voter' }) => name === joining && member !== 'voter'))
-      return 'Waiting to join the triad. If this lasts after the confirmation, check the firewalls.';
+      return 'Waiting to join the triad. If this persists after confirmation, check the firewalls.';
     if (report.quorum && report.licenseTime !== null) return report;
     if (report.servers.length === 1) return starting;
     const missing = report.servers.filter(({ state }) => state === 'unreachable');
-    if (missing.length === 0) return 'Waiting for the servers to agree. If this lasts, lic status says why.';
+    if (missing.length === 0) return 'Waiting for the servers to agree. If this persists, run lic status for details.';
     const admission = await awaitedAdmission(
       server,
       missing.flatMap(({ addresses }) => addresses.slice(0, 1)),
     );
     if (admission !== undefined) return admission;
     const names = missing.map(({ addresses }) => endpointOf(addresses[0] ?? '')).join(', ');
-    return `Waiting for ${names} to answer. If this lasts, check the firewalls.`;
+    return `Waiting for ${names} to respond. If this persists, check the firewalls.`;
   });
 }
 

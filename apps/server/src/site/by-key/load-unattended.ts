@@ -40,7 +40,7 @@ export async function loadUnattended(server: OwnServer, license: string, { isSav
   if (!isSaved) await replaceFile(file, license);
   const { reason, dueMs, isOverdue } = outcome;
   const sentences = ["The vendor's file was saved, but not loaded.", reason];
-  if (dueMs !== Infinity && !isOverdue) sentences.push(`The server loads it by itself on ${startText(dueMs)}.`);
+  if (dueMs !== Infinity && !isOverdue) sentences.push(`The server will load it automatically on ${startText(dueMs)}.`);
   sentences.push(`Preview it with: ${server.commandLine('license', 'add', file)} --dry-run`);
   const details = dueMs === Infinity ? { file } : { file, dueAt: new Date(dueMs).toISOString() };
   throw new LicError('NOT_CONFIRMED', sentences.join(' '), { details });
@@ -54,7 +54,7 @@ export async function tryToLoad(
   const nowMs = await agreedTimeMs(server);
   const { files } = (await server.ask({ verb: 'licenseFiles' })).result;
   const change = changeBy(license, joinLicenses(files.map(({ text }) => text)), nowMs);
-  if (change === undefined) return { changed: false, message: 'The licenses in force are up to date.' };
+  if (change === undefined) return { changed: false, message: 'The active licenses are up to date.' };
   const reason = whyNotUnattended(change.before, change.after, nowMs);
   if (reason !== undefined) return { reason, dueMs: Infinity, isOverdue: false };
   await verifyLicenses(license, server.vendorKeys);

@@ -81,7 +81,7 @@ export async function readRecord(config: string): Promise<SetupRecord | undefine
   try {
     return parseBySchema(recordSchema, JSON.parse(text));
   } catch (error) {
-    throw usageError(`${path} is damaged. Delete it, and repeat lic setup: ${errorMessage(error)}`, 'CONFIG_INVALID');
+    throw usageError(`${path} is damaged. Delete it, and rerun lic setup: ${errorMessage(error)}`, 'CONFIG_INVALID');
   }
 }
 

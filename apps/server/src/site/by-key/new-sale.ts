@@ -60,7 +60,7 @@ export async function assertLoadable(local: LocalServer, license: string): Promi
   const backup = server.commandLine('backup', 'FILE');
   throw new LicError(
     'LICENSE_REFUSED',
-    `The license is issued, but it changes more than one machine, so the servers must begin anew. Repeat this command, with --backup FILE to keep the policy, the administrators and the usage record. To write that file, start this server, run lic recover if it has no quorum, and then: ${backup}`,
+    `The license was issued, but it changes more than one machine, so the servers must start from scratch. Rerun this command with --backup FILE to keep the policy, the administrators and the usage record. To write that file, start this server, run lic recover if it has no quorum, and then: ${backup}`,
   );
 }
 
@@ -92,9 +92,9 @@ export async function loadNewSale(server: OwnServer): Promise<NewSaleOutcome> {
   const knownKeys = new Set(change?.before.flatMap(({ servers }) => keysOf(servers)));
   const stranger = change?.after.flatMap(({ servers }) => servers).find(({ key }) => !knownKeys.has(key));
   if (stranger !== undefined) {
-    print(plain(`The new license comes into force when ${endpointOf(stranger.address)} is admitted. Confirm it once:`));
+    print(plain(`The new license takes effect when ${endpointOf(stranger.address)} is admitted. Confirm it once:`));
     print(plain(`  ${admitCommandOn(server, stranger.key)}`));
-    print(plain(`Without a way to the vendor, run this instead: ${server.commandLine('license', 'add', path)}`));
+    print(plain(`If the vendor is unreachable, run this instead: ${server.commandLine('license', 'add', path)}`));
     return { kind: 'notAdmitted' };
   }
   const refusal = change && (await addLicense(server, license));
@@ -106,7 +106,7 @@ export async function loadNewSale(server: OwnServer): Promise<NewSaleOutcome> {
   // The pulls of the old sale have failed since it ended.
   await rm(pullFailuresPath(server.config.data), { force: true });
   await rm(path, { force: true });
-  print('The new license is in force.');
+  print('The new license is active.');
   return { kind: 'loaded', license };
 }
 

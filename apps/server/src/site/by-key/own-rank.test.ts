@@ -24,7 +24,7 @@ it.each<[string, Partial<OwnRankOptions>]>([
   ['Two servers would listen', { servers: `${here},${here}` }],
   ['is not the address of a server', { servers: `${here},` }],
   ['belongs to globex', { others: [other] }],
-  ["30 s from the vendor's", { clockOffsetMs: clockOffsetMsMax + 1 }],
+  ["30 s off from the vendor's", { clockOffsetMs: clockOffsetMsMax + 1 }],
 ])('refuses with "%s"', async (text, options) => {
   const { value, stdout } = await printedBy(() =>
     checkedRank({ servers: here, others: [], ...options }).then(() => '', String),

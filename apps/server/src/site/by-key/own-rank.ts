@@ -40,7 +40,7 @@ export async function checkedRank(options: OwnRankOptions): Promise<OwnRank> {
   const list = options.servers ?? (await askForServers(options.as, addressed));
   const servers = addressed(list, defaultPort(others));
   const addresses = servers.map(({ address }) => address);
-  const clock = `This machine's clock is ${Math.round(clockOffsetMs / 1000)} s from the vendor's. Synchronize it with NTP.`;
+  const clock = `This machine's clock is ${Math.round(clockOffsetMs / 1000)} s off from the vendor's. Synchronize it with NTP.`;
   assertPassed([
     ...(await checkServers({ listen: [] }, { servers }, { key: undefined })),
     ...(clockOffsetMs > clockOffsetMsMax ? [failed('clock', new LicError('CLOCKS_DISAGREE', clock))] : []),
@@ -51,7 +51,7 @@ export async function checkedRank(options: OwnRankOptions): Promise<OwnRank> {
   assertPassed(await checkListening(await listenAddresses(own), options.runningKey));
   const local = addresses.map(hostIn).filter(isLocalName);
   printFindings(
-    [...new Set(local)].map((host) => warning('servers', `No other machine can reach a server at ${host}.`)),
+    [...new Set(local)].map((host) => warning('servers', `Other machines cannot reach a server at ${host}.`)),
   );
   return { servers: addresses, rank: at + 1 };
 }
@@ -89,9 +89,7 @@ function defaultPort(others: readonly SiteMember[]): number {
 function assertPassed(findings: readonly Finding[]): void {
   if (!hasErrors(findings)) return;
   printFindings(findings);
-  throw usageError(
-    'Nothing was registered. Correct the errors, and repeat the command. --servers takes host:port too.',
-  );
+  throw usageError('Nothing was registered. Fix the errors, and rerun the command. --servers also accepts host:port.');
 }
 
 async function ownIndex(addresses: readonly string[], as: string | undefined): Promise<number> {
@@ -102,7 +100,7 @@ async function ownIndex(addresses: readonly string[], as: string | undefined): P
   if (count === 1) return matches.indexOf(true);
   const list = addresses.map(endpointOf).join(', ');
   throw usageError(
-    `${as === undefined ? 'This machine' : `--as ${as}`} matches ${count === 0 ? 'none' : 'several'} of ${list}. Name its entry with --as ADDRESS.`,
+    `${as === undefined ? 'This machine' : `--as ${as}`} matches ${count === 0 ? 'none' : 'several'} of ${list}. Specify its entry with --as ADDRESS.`,
   );
 }
 

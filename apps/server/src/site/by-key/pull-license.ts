@@ -64,7 +64,7 @@ async function keysInForce(server: OwnServer): Promise<string[]> {
     () => readLicenses(server.config.license),
   );
   if (text.trim() === '')
-    throw new LicError('NOT_READY', 'This server has not joined a triad yet, so it can load no file.');
+    throw new LicError('NOT_READY', 'This server has not joined a triad yet, so it cannot load a license file.');
   return parseLicense(splitLicenses(text)[0]).servers.map(({ key }) => key);
 }
 

@@ -45,7 +45,9 @@ export async function replacedRank(
       const [index, ...more] = entriesNamed(licensed, answer);
       if (index === undefined || more.length > 0) throw usageError(`${answer} is not one of the servers ${names}.`);
       if (has(licensed.toSpliced(index, 1), own))
-        throw usageError(`${endpointOf(own)} is the address of another server. Name this machine's with --as.`);
+        throw usageError(
+          `${endpointOf(own)} is the address of another server. Specify this machine's address with --as.`,
+        );
       return index;
     },
   });
@@ -74,7 +76,7 @@ async function ownAddress(list: readonly string[], as: string | undefined): Prom
   const found = list.filter((_, at) => (as === undefined ? areOwn[at] : entriesNamed(list, as).includes(at)));
   const [own = '', ...more] = found.length > 0 ? found : typedList(as ?? hostname(), list);
   if (more.length === 0 && (as !== undefined || found.length > 0 || !(await leadsNowhere(hostIn(own))))) return own;
-  throw usageError("This machine's address is unclear. Name it with --as HOST:PORT.");
+  throw usageError("Could not determine this machine's address. Specify it with --as HOST:PORT.");
 }
 
 /** The indexes of the entries that a host, or a host with its port, names. */

@@ -25,6 +25,6 @@ export function changedList(list: string | undefined, configured: readonly strin
   const byRank = before.map((one) => (wanted.includes(one) ? one : (added.shift() ?? one)));
   if (byRank.join() === wanted.join()) return typed;
   throw usageError(
-    `Nothing was registered, because the servers that stay must keep their places in the list. Run the command on all machines with --servers ${byRank.join()}`,
+    `Nothing was registered, because the servers that stay must keep their positions in the list. Run the command on all machines with --servers ${byRank.join()}`,
   );
 }

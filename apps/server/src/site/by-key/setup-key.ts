@@ -30,5 +30,5 @@ export function keyHashOf(key: string): string {
 export function doubtAbout(key: string): string | undefined {
   const own = ownKeyOrMistake(key);
   if (!isLicError(own)) return undefined;
-  return `Warning: Unless this key is from the vendor's former license system, the vendor will refuse it. ${own.message}`;
+  return `Warning: Unless this key is from the vendor's former license system, the vendor will reject it. ${own.message}`;
 }

@@ -60,8 +60,8 @@ export class SetupRecorder {
         if (isReturn && changesMachines(before, license)) joinedBy = this.#task.servers;
         const next = isReturn
           ? "Its server gets this key's license."
-          : "lic license pull loads the vendor's latest file.";
-        print(plain(`${path} exists, and stays as it is. ${next}`));
+          : "Run lic license pull to load the vendor's latest file.";
+        print(plain(`${path} already exists and was not changed. ${next}`));
       }
       const isEmpty = !existsSync(usageDirectory(server.config.data));
       const record = await this.#write(path, before?.record, {
@@ -99,7 +99,7 @@ export class SetupRecorder {
     const proxy = this.#usedProxy;
     const way = proxy === undefined ? laterProxy(task, before) : { proxy, isSiteProxy: true };
     if (proxy !== undefined && proxy !== before?.proxy)
-      print('The proxy of HTTPS_PROXY is saved in setup.json for renewals, with any password.');
+      print('The proxy from HTTPS_PROXY, including any password, was saved in setup.json for renewals.');
     const pulls = task.pull ?? before?.pulls ?? (task.offline !== true && task.answer === undefined);
     const record = { url: task.url, ...way, keyHash: this.keyHash, ...state, pulls };
     await writeRecord(path, record);
@@ -108,6 +108,6 @@ export class SetupRecorder {
 }
 
 function existing(record: SetupRecord | undefined, config: string): SetupRecord {
-  if (record === undefined) throw usageError(`setup.json beside ${config} was deleted. Repeat the command.`);
+  if (record === undefined) throw usageError(`setup.json beside ${config} was deleted. Rerun the command.`);
   return record;
 }

@@ -19,9 +19,9 @@ export async function checkListApplied(
   const inForce = configured.map(endpointOf).join();
   if (typed.map(endpointOf).join() === inForce) return true;
   const lines = [
-    `Warning: ${servers === undefined ? '--as' : '--servers'} ${list} differs from the configuration, and was not applied. It has ${inForce}.`,
-    `For other addresses of the same machines, edit servers and listen in ${path} on each, and restart them.`,
-    'For another machine, run this command there. It asks the vendor.',
+    `Warning: ${servers === undefined ? '--as' : '--servers'} ${list} differs from the configuration and was not applied. The configuration has ${inForce}.`,
+    `To change the addresses of the same machines, edit servers and listen in ${path} on each, and restart them.`,
+    'To use a different machine, run this command there. It sends a request to the vendor.',
   ];
   for (const line of lines) printError(plain(line));
   return false;
@@ -46,6 +46,6 @@ export async function checkReachable(
   );
   const lines = [...notices, ...(await Promise.all(probes)).flat()];
   for (const line of lines) printError(plain(`Warning: ${line}`));
-  if (lines.length > 0) printError('Users may not reach every server. Correct that, and check it with lic status.');
+  if (lines.length > 0) printError('Users may be unable to reach some servers. Fix that, and verify with lic status.');
   return lines.length === 0;
 }

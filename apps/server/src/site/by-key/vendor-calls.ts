@@ -70,7 +70,7 @@ async function post<Answer>(
   const way = isSiteProxy === true ? { siteProxy: proxy } : { proxy: httpProxy(proxy) };
   const answer = read(await postToVendor({ url, ...request, ...way, onProxy }));
   if (answer !== undefined) return answer;
-  throw new LicError('ACTIVATION_UNAVAILABLE', `${url} does not answer as a vendor's service does.`);
+  throw new LicError('ACTIVATION_UNAVAILABLE', `${url} does not appear to be a vendor's service.`);
 }
 
 /** Makes an attempt of `waitFor`, for which an outage of the service is a reason to wait. */

@@ -23,7 +23,7 @@ export async function checkData(config: ServerConfig): Promise<readonly Finding[
     const parent = await nearestDirectory(data);
     await checkAccess(parent, W_OK | X_OK);
     await checkSpace(parent, config);
-    return [passed('data', `${data} is created at the first start`)];
+    return [passed('data', `${data} will be created at first start`)];
   }
   await checkDirectory(data, found);
   const secrets = [adminTokenPath(data), ...(usesOwnCertificate(config) ? [certificatePath(data)] : [])];
@@ -31,8 +31,8 @@ export async function checkData(config: ServerConfig): Promise<readonly Finding[
   const errors = results.flatMap((result) => (result.status === 'rejected' ? [failed('data', result.reason)] : []));
   const isOpen = process.platform !== 'win32' && (found.mode & S_IWOTH) !== 0;
   return [
-    ...(errors.length > 0 ? errors : [passed('data', `${data} can be written`), ...(await checkOtherFiles(data))]),
-    ...(isOpen ? [warning('data', `Every user can write ${data}. Run chmod o-rwx ${data}`)] : []),
+    ...(errors.length > 0 ? errors : [passed('data', `${data} is writable`), ...(await checkOtherFiles(data))]),
+    ...(isOpen ? [warning('data', `${data} is world-writable. Run chmod o-rwx ${data}`)] : []),
   ];
 }
 
@@ -42,10 +42,10 @@ async function statIfPresent(path: string): Promise<Stats | undefined> {
     return await stat(path);
   } catch (error) {
     const code = errorCode(error);
-    if (code === 'ENOTDIR') throw new LicError(code, `A part of the path ${path} is not a directory.`);
+    if (code === 'ENOTDIR') throw new LicError(code, `A component of the path ${path} is not a directory.`);
     if (code !== 'ENOENT') throw await refusal(error, 'reach', path);
     if ((await lstat(path).catch(() => undefined)) === undefined) return undefined;
-    throw new LicError(code, `${path} is a link to something that does not exist.`);
+    throw new LicError(code, `${path} is a broken symbolic link.`);
   }
 }
 
@@ -55,18 +55,18 @@ async function nearestDirectory(path: string): Promise<string> {
 
 async function refusal(error: unknown, verb: string, path: string): Promise<LicError> {
   const code = errorCode(error);
-  const advice = code === 'EROFS' ? 'It is in a read-only mount.' : await ownerAdvice(path);
+  const advice = code === 'EROFS' ? 'It is on a read-only file system.' : await ownerAdvice(path);
   return new LicError(code, `This user can't ${verb} ${path}. ${advice}`);
 }
 
 /** A server that was once started as root leaves files that its own user can't use. */
 async function ownerAdvice(path: string): Promise<string> {
-  const general = 'Check its owner, and who runs the server.';
+  const general = 'Check its owner, and which user runs the server.';
   const own = process.geteuid?.();
   const found = await stat(path).catch(() => undefined);
   if (own === undefined || found === undefined || found.uid === own) return general;
   const owner = found.uid === 0 ? 'root' : `the user with id ${found.uid}`;
-  return `${general} It belongs to ${owner}, and this user has the id ${own}.`;
+  return `${general} It belongs to ${owner}, but this user's id is ${own}.`;
 }
 
 async function checkAccess(path: string, mode: number): Promise<void> {
@@ -95,7 +95,10 @@ async function checkSecret(path: string): Promise<void> {
   if (found.isDirectory()) throw new LicError('EISDIR', `${path} is a directory, but must be a file.`);
   await checkAccess(path, R_OK);
   if (needsRestricting(path, found) && (await isInReadOnlyMount(path)))
-    throw new LicError('EROFS', `Other users can use ${path}, which is in a read-only mount. Give it the mode 0600.`);
+    throw new LicError(
+      'EROFS',
+      `Other users can access ${path}, which is on a read-only file system. Set its mode to 0600.`,
+    );
 }
 
 async function checkLog(config: ServerConfig): Promise<void> {
@@ -133,5 +136,8 @@ async function checkSpace(directory: string, config: ServerConfig): Promise<void
   if (hasSharedLog(config) || disk === undefined || disk.blocks === 0) return;
   const freeMiB = Math.floor((disk.bavail * disk.bsize) / 2 ** 20);
   if (freeMiB < firstStartMiB)
-    throw new LicError('ENOSPC', `The disk of ${directory} has ${freeMiB} MiB left. A log needs ${firstStartMiB} MiB.`);
+    throw new LicError(
+      'ENOSPC',
+      `The disk of ${directory} has ${freeMiB} MiB free, but the log needs ${firstStartMiB} MiB.`,
+    );
 }

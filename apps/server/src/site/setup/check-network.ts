@@ -15,12 +15,12 @@ import { missedFamilies } from './address-families.ts';
 import { type Finding, failed, passed, warning } from './finding.ts';
 import { listenAddress, localAddress } from './server-addresses.ts';
 
-const resolverFailed = "the DNS resolver has failed. Check this machine's name servers.";
+const resolverFailed = "the DNS resolver failed. Check this machine's name servers.";
 
 const bindFailures: Readonly<Record<string, string>> = {
-  EADDRINUSE: 'the port is in use. Stop the program that has it, or choose another port.',
+  EADDRINUSE: 'the port is in use. Stop the program that is using it, or choose another port.',
   EADDRNOTAVAIL: 'this machine has no such address. Use 0.0.0.0 for all of its addresses.',
-  EACCES: 'this user may not bind the port. Choose port 1024 or higher.',
+  EACCES: 'this user has no permission to bind the port. Choose port 1024 or higher.',
   ENOTFOUND: 'the name does not resolve.',
   EAI_AGAIN: resolverFailed,
 };
@@ -42,7 +42,7 @@ export async function checkListening(addresses: readonly string[], key?: string)
       const code = errorCode(error);
       findings.push(
         code === 'EADDRINUSE' && key !== undefined && (await answersAt(address, key))
-          ? passed('listen', `${address} is in use by this server, which runs`)
+          ? passed('listen', `${address} is in use by this server, which is running`)
           : failed('listen', error, `${address}: ${bindFailures[code] ?? "it can't be bound."}`),
       );
     }
@@ -63,7 +63,7 @@ async function checkPlugInListening(address: string, key: string | undefined): P
     return passed('listen', `${address} is free`);
   } catch (error) {
     const isOwn = key !== undefined && (await answersAt(address, key));
-    return isOwn ? passed('listen', `${address} is in use by this server, which runs`) : failed('listen', error);
+    return isOwn ? passed('listen', `${address} is in use by this server, which is running`) : failed('listen', error);
   }
 }
 
@@ -141,12 +141,11 @@ export async function checkServers(
   const unbound = own.filter((advertised) => !config.listen.some((bound) => accepts(bound, advertised)));
   return [
     ...(await Promise.all(resolving)),
-    ...unknown.map(({ name }) => warning('servers', `The license names no server ${name}, so this entry is ignored.`)),
+    ...unknown.map(({ name }) =>
+      warning('servers', `The license does not list a server ${name}, so this entry is ignored.`),
+    ),
     ...unserved.map((address) =>
-      warning(
-        'servers',
-        `This command has no transport for ${address}. Use the vendor's build of it, or set \`servers\`.`,
-      ),
+      warning('servers', `This build has no transport for ${address}. Use the vendor's build, or set \`servers\`.`),
     ),
     ...unbound.map((address) =>
       warning(
@@ -161,7 +160,7 @@ export async function checkServers(
 async function checkFamilies(advertised: string, listen: readonly string[]): Promise<readonly Finding[]> {
   const bound = listen.filter((address) => accepts(address, advertised));
   const missed = bound.length === 0 ? [] : await missedFamilies(hostIn(advertised), bound.map(hostIn));
-  const advice = `For both families, listen on "${listenAddress(bound[0] ?? '', '::')}".`;
+  const advice = `For both IPv4 and IPv6, listen on "${listenAddress(bound[0] ?? '', '::')}".`;
   return missed.map((family) =>
     warning(
       'listen',

@@ -72,9 +72,7 @@ function checkLicense(license: License, config: ServerConfig): readonly Finding[
   const findings = [passed('license', `${license.id} for ${license.licensee}, signed by ${license.vendor}`)];
   const expired = license.features.filter((feature) => featureGraceEndMs(feature) <= runtime.now()).length;
   if (expired > 0)
-    findings.push(
-      warning('license', `Features that have expired: ${expired} of ${license.features.length}. See lic inspect.`),
-    );
+    findings.push(warning('license', `Expired features: ${expired} of ${license.features.length}. See lic inspect.`));
   const limit = hasSharedLog(config) ? null : needsSharedLog(license);
   if (limit !== null) findings.push(failed('consensus', new LicError('SERVERS_NEED_SHARED_LOG', limit)));
   return findings;
@@ -85,7 +83,7 @@ async function checkIdentity(identity: IdentityFile, license: License | undefine
   const isPublic = process.platform !== 'win32' && ((await stat(identity.path)).mode & constants.S_IROTH) !== 0;
   return [
     passed('identity', own === undefined ? identity.publicKey : `this server is ${own.name}, rank ${own.rank}`),
-    ...(isPublic ? [warning('identity', `Every user can read the key. Run chmod 600 ${identity.path}`)] : []),
+    ...(isPublic ? [warning('identity', `The key is world-readable. Run chmod 600 ${identity.path}`)] : []),
   ];
 }
 
@@ -96,7 +94,7 @@ async function checkDirectory({ directory }: ServerConfig): Promise<readonly Fin
   return ldapDirectory({ ...(await readLdapSettings(directory)), runtime })
     .read([], new AbortController().signal)
     .then(
-      () => [passed('directory', `${directory.base} can be read`)],
+      () => [passed('directory', `${directory.base} is readable`)],
       (error: unknown) => [warning('directory', errorMessage(error))],
     );
 }

@@ -26,6 +26,6 @@ export async function deniedFiles(config: ServerConfig): Promise<DeniedFiles | u
   if (denied.length === 0) return undefined;
   return {
     reason: denied.map(({ text, code }) => `${text} (${code})`).join(' '),
-    advice: `If this is the server's user, let it read and write all of ${config.data}. To make it the owner: sudo chown -RH ${uid} ${quoted(config.data)}`,
+    advice: `If this is the server's user, give it read and write access to all of ${config.data}. To make it the owner: sudo chown -RH ${uid} ${quoted(config.data)}`,
   };
 }

@@ -86,10 +86,13 @@ async function readExisting({ config, force }: DraftOptions): Promise<z.infer<ty
     existing = parseBySchema(existingSchema, parseYaml(text) ?? {});
   } catch (error) {
     const why = errorMessage(error);
-    throw usageError(`${config} exists and is not a configuration, so it is left alone: ${why}`, 'CONFIG_INVALID');
+    throw usageError(
+      `${config} exists and is not a configuration, so it was not overwritten: ${why}`,
+      'CONFIG_INVALID',
+    );
   }
   if ('license' in existing && force !== true)
-    throw usageError(`${config} is the configuration of a server already. Edit it, or replace it with --force.`);
+    throw usageError(`${config} already configures a server. Edit it, or replace it with --force.`);
   return existing;
 }
 
@@ -97,7 +100,7 @@ function identityAt(path: string) {
   if (existsSync(path)) return readIdentity(path);
   const shownPath = redactedPath(path);
   throw usageError(
-    `There is no identity key at ${shownPath}. Name the key that the license was made for with --identity FILE. ` +
+    `There is no identity key at ${shownPath}. Specify the key that the license was issued for with --identity FILE. ` +
       `If you have no license yet, run lic request --identity ${quoted(dirname(shownPath))} and send its file to the vendor.`,
     'IDENTITY_MISSING',
   );

@@ -37,7 +37,7 @@ export class Questions implements Disposable {
     const known = given ?? (isAsking ? undefined : byDefault);
     if (known !== undefined) return read(known);
     if (this.#keyboard.isTTY !== true)
-      throw usageError(`${option} is missing, and there is no terminal to ask for it.`);
+      throw usageError(`${option} is missing, and there is no terminal to prompt for it.`);
     for (;;) {
       const answer =
         (await this.#line(byDefault === undefined ? `${text}: ` : `${text} [${byDefault}]: `)) || byDefault;
@@ -74,7 +74,7 @@ export class Questions implements Disposable {
     if (this.#hasEnded) process.stderr.write(plain(prompt));
     else lines.prompt();
     const next = await typed.next();
-    if (next.done === true) throw new LicError('INTERRUPTED', 'No answer was typed, and nothing was written.');
+    if (next.done === true) throw new LicError('INTERRUPTED', 'No answer was entered, so nothing was written.');
     return asShellReads(next.value.trim());
   }
 }

@@ -39,8 +39,8 @@ export function addressServers(
   const endpoints = addressed.flatMap(({ addresses }) => addresses.map(withoutScheme));
   const twice = endpoints.find((endpoint, at) => endpoints.indexOf(endpoint) !== at);
   if (twice === undefined) return addressed;
-  const hint = hasWeb ? ' Each takes its port and the next one, unless --no-web is given.' : '';
-  throw usageError(`Two servers would listen at ${twice}.${hint}`);
+  const hint = hasWeb ? ' Each uses its port and the next one, unless --no-web is given.' : '';
+  throw usageError(`Two servers would listen on ${twice}.${hint}`);
 }
 
 /** Throws `USAGE` for the address of a plug-in, since a set-up can't know which ports and interfaces that needs. */

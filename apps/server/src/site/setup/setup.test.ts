@@ -74,7 +74,7 @@ describe('lic init', () => {
       'is not a configuration',
     );
     await writeFile(site.at(2, 'license.lic'), 'another');
-    expect((await site.init(2)).stderr).toContain('contains another license');
+    expect((await site.init(2)).stderr).toContain('contains a different license');
     expect(await readFile(site.at(2, 'license.lic'), 'utf8')).toBe('another');
   });
 
@@ -114,7 +114,7 @@ describe('lic init', () => {
     onTestFinished(() => void vi.unstubAllEnvs());
     await writeFile(site.folder.at('terms.json'), '{}');
     const { stderr } = await typing(['~/terms.json', '~/acme.lic', `'${site.folder.at('vendor/vendor.pub')}'`, '']);
-    expect(stderr).toContain("can't be accepted:\n    lic: missing");
+    expect(stderr).toContain('is invalid:\n    lic: missing');
   });
 
   it('says that a license without servers needs none', async () => {
@@ -142,7 +142,7 @@ describe('lic init', () => {
     ]);
     expect(listenAddress('tls://a:1000', '192.0.2.1')).toBe('tls://192.0.2.1:1000');
     for (const text of ['', 'a b', 'a:0', 'a:65535', 'http://a']) expect(() => read(text)).toThrow('not the address');
-    expect(() => addressServers('a:1, a:2', [...one, ...one], true)).toThrow('Two servers would listen at a:2');
+    expect(() => addressServers('a:1, a:2', [...one, ...one], true)).toThrow('Two servers would listen on a:2');
   });
 
   it("names the package's services", () => {

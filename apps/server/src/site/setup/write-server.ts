@@ -31,7 +31,7 @@ interface WriteOptions {
   readonly advice?: string;
 }
 
-const forceAdvice = 'Correct the errors, or write the configuration despite them with --force.';
+const forceAdvice = 'Fix the errors, or use --force to write the configuration anyway.';
 
 /** Checks a new server's files and shows the findings. Writes the files, or else resolves to undefined. */
 export async function checkAndWrite(
@@ -40,7 +40,7 @@ export async function checkAndWrite(
 ): Promise<{ readonly license: string; readonly findings: readonly Finding[] } | undefined> {
   const license = join(dirname(config), licenseName);
   if (!force && existsSync(license) && (await readLicenses([license])).trim() !== licenseText.trim())
-    throw usageError(`${license} contains another license. Move it away, or replace it with --force.`);
+    throw usageError(`${license} contains a different license. Move it away, or replace it with --force.`);
 
   const parsed = parseServerConfig(yaml, config);
   const findings = await checkServer({ ...parsed, identity: identityFrom ?? parsed.identity }, licenseText);

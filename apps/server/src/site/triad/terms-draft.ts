@@ -6,7 +6,7 @@ import * as z from 'zod';
 const draftSchema = z.looseObject({
   servers: z
     .array(z.looseObject(licenseServerSchema.pick({ rank: true, name: true }).shape))
-    .min(1, 'there are none to run. A product opens a license without servers by itself, with openLicense')
+    .min(1, 'there are none to run. A product opens a license without servers directly, with openLicense')
     .max(licenseLimits.serversMax),
 });
 
@@ -26,10 +26,12 @@ export function termsDraft(source: unknown, path: string): TermsDraft {
   try {
     if (typeof source === 'string') value = parseJsonText(source);
   } catch (error) {
-    throw new LicError('LICENSE_INVALID', `The terms ${path} are not JSON: ${errorMessage(error)}`, { cause: error });
+    throw new LicError('LICENSE_INVALID', `The terms file ${path} is not valid JSON: ${errorMessage(error)}`, {
+      cause: error,
+    });
   }
   const result = draftSchema.safeParse(value, inWords);
   if (result.success) return result.data as unknown as TermsDraft;
   const lines = schemaProblems(result.error).map((line) => `\n  ${line}`);
-  throw new LicError('LICENSE_INVALID', `The terms ${path} can't be accepted:${lines.join('')}`);
+  throw new LicError('LICENSE_INVALID', `The terms file ${path} is invalid:${lines.join('')}`);
 }

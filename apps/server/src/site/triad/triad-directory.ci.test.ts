@@ -61,7 +61,9 @@ it('reports a port in use before anything starts, so the next start is still the
   {
     await using other = createServer().listen(28_122, '127.0.0.1');
     await once(other, 'listening');
-    await expect(signedDirectory(directory, 2, true)).rejects.toThrow(/listens at ws:\/\/127.0.0.1:28122.*--base-port/);
+    await expect(signedDirectory(directory, 2, true)).rejects.toThrow(
+      /is listening on ws:\/\/127.0.0.1:28122.*--base-port/,
+    );
   }
   expect((await signedDirectory(directory)).isNew).toBe(true);
   expect((await signedDirectory(directory)).isNew).toBe(false);
@@ -119,7 +121,10 @@ it('accepts an external license once all its identities exist, and writes nothin
   const start = (...more: readonly string[]) =>
     lic('triad', '--license', directory.at('a.lic'), '--dir', directory.at('t'), ...more);
 
-  expect(await start()).toMatchObject({ code: 2, stderr: expect.stringContaining('Who signed') as string });
+  expect(await start()).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('No vendor key is available to verify ') as string,
+  });
   vi.stubEnv('LIC_VENDOR_KEY', directory.at('v', 'vendor.pub'));
   expect(await start()).toMatchObject({ code: 2, stderr: expect.stringContaining(publicKey) as string });
   await expect(readFile(directory.at('t', 'license.json'))).rejects.toMatchObject({ code: 'ENOENT' });
@@ -156,7 +161,7 @@ it.each([
 it.each([
   ['{"servers":[]}', 'servers'],
   ['{"servers":[{"rank":1,"name":"../up"}]}', 'servers[0].name'],
-  ['{', 'not JSON'],
+  ['{', 'not valid JSON'],
   ['{"servers":[{"rank":1,"name":"a"}]}', 'vendor: missing'],
 ])('explains what is wrong with the terms %j', async (text, where) => {
   await using directory = await TemporaryDirectory.make();

@@ -110,7 +110,7 @@ export async function checkNotRunning(directory: string, servers: TermsDraft['se
   const running = answers.flatMap((answer) => ('report' in answer ? [answer.server] : []));
   if (running.length === 0) return;
   const who = running.map(({ name, address }) => `${name} at ${address}`).join(', ');
-  throw new LicError('ALREADY_RUNNING', `Servers of this directory run already: ${who}. Stop them first.`);
+  throw new LicError('ALREADY_RUNNING', `Servers from this directory are already running: ${who}. Stop them first.`);
 }
 
 /**
@@ -126,7 +126,7 @@ async function checkPorts(servers: readonly TriadServer[], needsAll: boolean): P
   if (taken.length < (needsAll ? 1 : servers.length)) return;
   throw new LicError(
     'LISTEN_FAILED',
-    `Another program listens at ${taken.join(', ')}, perhaps another lic triad. Stop it, or choose other ports with --base-port.`,
+    `Another program is listening on ${taken.join(', ')}, perhaps another lic triad. Stop it, or choose other ports with --base-port.`,
   );
 }
 

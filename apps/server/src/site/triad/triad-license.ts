@@ -119,7 +119,7 @@ async function checkIdentities(directory: string, license: License): Promise<voi
     });
     if (found?.publicKey === key) continue;
     throw usageError(
-      `The license names the key ${key} for ${name}, but ${typed(path)} is ${found?.publicKey ?? 'missing'}. Put the identity key with that public key there.`,
+      `The license specifies the key ${key} for ${name}, but ${typed(path)} is ${found?.publicKey ?? 'missing'}. Put the identity key with that public key there.`,
       'IDENTITY_MISSING',
     );
   }
@@ -134,7 +134,7 @@ async function adoptLicense(files: readonly string[], { directory, vendorKey }: 
   const given = vendorKey ?? ((await exists(paths.vendorPub)) ? paths.vendorPub : process.env['LIC_VENDOR_KEY']);
   if (given === undefined) {
     throw usageError(
-      `Who signed ${files.join(', ')}? Use --vendor-key KEY, LIC_VENDOR_KEY, or put the vendor's public key at ${typed(paths.vendorPub)}.`,
+      `No vendor key is available to verify ${files.join(', ')}. Use --vendor-key KEY or LIC_VENDOR_KEY, or put the vendor's public key at ${typed(paths.vendorPub)}.`,
     );
   }
   const key = await readVendorKey(given);
@@ -164,7 +164,7 @@ async function compare(
     `${typedCommand()} reload ${paths.map(typed).join(' ')} --dir ${typed(directory)}`;
   if (license !== undefined) {
     if (areSame(await readLicenses(license), text)) return undefined;
-    return `${license.join(', ')} is not the license in ${typed(directory)}, which stays in force. To load it:  ${load(...license)}`;
+    return `${license.join(', ')} is not the license in ${typed(directory)}, which stays active. To load it:  ${load(...license)}`;
   }
   if (terms === undefined) return undefined;
   const draft = termsDraft(await readTermsFile(terms), terms);
@@ -172,10 +172,10 @@ async function compare(
   if (canonicalize(termsOf(current)) === canonicalize(wanted)) return undefined;
   const next = triadPaths(directory).nextLicense;
   if (!(await exists(triadPaths(directory).vendorKey))) {
-    return `${terms} differs from the license in ${typed(directory)}, which stays in force. The vendor has to sign the new terms.`;
+    return `${terms} differs from the license in ${typed(directory)}, which stays active. The vendor has to sign the new terms.`;
   }
   await replaceFile(next, await signedBy(await readSigningKey(triadPaths(directory).vendorKey), wanted));
-  return `${terms} differs from the license in ${typed(directory)}, which stays in force. A license with the new terms is at ${typed(next)}. To load it:  ${load(next)}`;
+  return `${terms} differs from the license in ${typed(directory)}, which stays active. A license with the new terms is at ${typed(next)}. To load it:  ${load(next)}`;
 }
 
 /** The license without the fields that signing adds. */

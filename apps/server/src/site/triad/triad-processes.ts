@@ -33,7 +33,7 @@ export function startServer(server: TriadServer, isNew: boolean): TriadProcess {
   const ended = new Promise<string>((resolve) => {
     child.once('error', (error) => resolve(`could not be started: ${error.message}`));
     child.once('exit', (code, signal) =>
-      resolve(signal === null ? `exited with code ${code}` : `was ended by ${signal}`),
+      resolve(signal === null ? `exited with code ${code}` : `was terminated by ${signal}`),
     );
   });
   return {

@@ -83,8 +83,8 @@ describe("lic site add, while the first vendor's servers are stopped", () => {
     const refusals = [
       [['--vendor-key', site.vendorKey], 'LICENSE_SIGNATURE'],
       [['--servers', site.addresses.join()], 'belongs to acme'],
-      [['--name', '../globex'], "can't name a directory"],
-      [['--name', 'log'], "can't name a directory"],
+      [['--name', '../globex'], 'is not a valid directory and service name'],
+      [['--name', 'log'], 'is not a valid directory and service name'],
     ] as const;
     for (const [options, text] of refusals) expect((await add(...options)).stderr).toContain(text);
     expect(await siteMembers(first, first)).toHaveLength(1);
@@ -118,7 +118,7 @@ describe("lic site add, while the first vendor's servers are stopped", () => {
     expect([firstConfigPath(path, config), await modeOf(path)]).toEqual([first, 0o640]);
     expect(await modeOf(config.identity)).toBe(0o600);
     expect(await readFile(first, 'utf8')).toBe(before);
-    expect((await add()).stderr).toContain('exists already');
+    expect((await add()).stderr).toContain('already exists');
     expect((await add('--name', 'twice')).stderr).toContain('serves globex already');
   });
 

@@ -58,5 +58,5 @@ export async function chooseAddresses(
     const taken = await Promise.all(wanted.map(([address, key]) => isTaken(address, key)));
     if (!taken.includes(true)) return { servers, isAdopted: false };
   }
-  throw usageError('No free ports were found. Name them with --servers, the same on all machines.');
+  throw usageError('No free ports were found. Specify ports with --servers, using the same list on all machines.');
 }

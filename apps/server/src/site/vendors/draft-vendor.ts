@@ -40,9 +40,9 @@ export async function draftVendor(first: string, { license, vendorKey }: GivenLi
   const path = join(directory, vendorConfigName);
   const local = await siteMembers(first, first);
   if (existsSync(path) && options.force !== true)
-    throw usageError(`${path} exists already. Replace it with --force, or choose another --name.`);
+    throw usageError(`${path} already exists. Replace it with --force, or choose another --name.`);
   if (!existsSync(path) && local.some((member) => isTriadOf(license, member)))
-    throw usageError(`This machine serves ${license.vendor} already. Load the license there with lic license add.`);
+    throw usageError(`This machine already serves ${license.vendor}. Load the license there with lic license add.`);
 
   // The machine's key is copied, so that it can later be replaced for one vendor at a time.
   const identityFrom = existsSync(join(directory, 'identity.key')) ? undefined : site.identity;
@@ -82,7 +82,7 @@ const reservedNames: ReadonlySet<string> = new Set(['data', 'log', 'usage']);
 export function directoryOf(first: string, vendor: string, name = vendor.replaceAll(/[^\w-]+/g, '-')): string {
   if (/^\w[\w-]{0,63}$/.test(name) && !reservedNames.has(name)) return join(dirname(first), name);
   throw usageError(
-    `${JSON.stringify(name)} can't name a directory and a service. Choose another with --name, of letters and digits.`,
+    `${JSON.stringify(name)} is not a valid directory and service name. Use --name to choose one made of letters and digits.`,
   );
 }
 
@@ -101,8 +101,7 @@ export function checkUnused(addresses: readonly string[], others: readonly SiteM
   for (const { vendor, servers } of others) {
     const used = new Set(servers.flatMap((server) => server.addresses.map(endpoint)));
     const twice = addresses.find((address) => used.has(endpoint(address)));
-    if (twice !== undefined)
-      throw usageError(`${twice} belongs to ${vendor}. Choose other ports, or leave --servers out.`);
+    if (twice !== undefined) throw usageError(`${twice} belongs to ${vendor}. Choose other ports, or omit --servers.`);
   }
 }
 

@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { issueKeys, type KeyTerms, keysCsv, type NewKey, prepareKeys } from '@lic/http-api/users';
-import { LicError } from '@lic/interfaces';
+import { LicError, pluralForm } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { replaceFile } from '../../../files/replace-file.ts';
 import { writeNew } from '../../../keys/key-files.ts';
@@ -32,7 +32,7 @@ export async function addUsers(user: string | undefined, options: AddUsersOption
     const keys = await prepareKeys({ ask: askingUsers(ask), random: (bytes) => runtime.random(bytes) }, names, terms);
     const { issued, until } = await saveAndIssue(ask, keys, { terms, options });
     const summary = user === undefined ? summaryOfList(issued, names) : summaryOfUser(user, issued);
-    const expiry = until === undefined ? '' : ` The expiry is ${momentText(until)}.`;
+    const expiry = until === undefined ? '' : ` It expires on ${momentText(until)}.`;
     const result = { added: issued.map(({ name }) => name), until };
     printAnswer({ message: `${summary}${expiry}`, result }, options, () => showKeys(issued, options));
     return 0;
@@ -42,13 +42,13 @@ export async function addUsers(user: string | undefined, options: AddUsersOption
 async function namesOf(user: string | undefined, options: AddUsersOptions): Promise<readonly string[]> {
   const { from, out, json } = options;
   if (from !== undefined) {
-    if (user !== undefined) throw usageError('Give either a name or --from, not both.');
-    if (out === undefined) throw usageError('--from needs a file for the keys: -o FILE.');
+    if (user !== undefined) throw usageError('Specify either a name or --from, not both.');
+    if (out === undefined) throw usageError('--from requires -o FILE for the keys.');
     return readStaffFile(from, options, 'skip');
   }
-  if (user === undefined) throw usageError('Who gets a key? Give a name, or a list of staff with --from FILE.');
+  if (user === undefined) throw usageError('Specify a user name, or a staff list with --from FILE.');
   assertNoStaffOptions(options, '--from');
-  if (json === true && out === undefined) throw usageError('--json needs a file for the key: -o FILE.');
+  if (json === true && out === undefined) throw usageError('--json requires -o FILE for the key.');
   return [user];
 }
 
@@ -81,13 +81,13 @@ function adviceAfterFailure(
 ): string[] {
   if (from === undefined) {
     return out === undefined
-      ? ['The key above may be valid. For one that certainly is, repeat the command with --replace.']
+      ? ['The key above may or may not be valid. To be sure of a valid key, rerun the command with --replace.']
       : [
-          `The key in ${out} may be valid. For one that certainly is, repeat the command with --replace and another file.`,
+          `The key in ${out} may or may not be valid. To be sure of a valid key, rerun the command with --replace and a different file.`,
         ];
   }
-  const keep = `Keep ${out}, which has ${keysText(issued + uncertain)}, and repeat the command with another file.`;
-  return uncertain === 0 ? [keep] : [keep, 'If a name is then in both files, only its newer key is valid.'];
+  const keep = `Keep ${out}, which contains ${keysText(issued + uncertain)}, and rerun the command with a different file.`;
+  return uncertain === 0 ? [keep] : [keep, 'If a name appears in both files, only its newer key is valid.'];
 }
 
 function fileText(keys: readonly NewKey[], { from }: AddUsersOptions): string {
@@ -96,24 +96,24 @@ function fileText(keys: readonly NewKey[], { from }: AddUsersOptions): string {
 
 function summaryOfList(issued: readonly NewKey[], names: readonly string[]): string {
   if (names.length === 0) return 'Every row was skipped, so no file was written.';
-  if (issued.length === 0) return 'Every name has a key already, so no file was written.';
+  if (issued.length === 0) return 'Every user already has a key, so no file was written.';
   const others = names.length - issued.length;
-  return `Issued ${keysText(issued.length)}.${others === 0 ? '' : ` ${others} of the names had a key already.`}`;
+  return `Issued ${keysText(issued.length)}.${others === 0 ? '' : ` ${others} of the users already had a key.`}`;
 }
 
 /** Throws if the user has got no key. */
 function summaryOfUser(user: string, [key]: readonly NewKey[]): string {
   if (key === undefined)
-    throw new LicError('ADMIN_FAILED', `${user} has a personal key already. To issue a new one, add --replace.`, {
+    throw new LicError('ADMIN_FAILED', `${user} already has a personal key. To issue a new one, add --replace.`, {
       details: { reason: 'USER_HAS_KEY' },
     });
   return key.isReplaced
-    ? `${user} has a new personal key. The previous key gets nothing new, but its running seats go on.`
-    : `${user} has a personal key.`;
+    ? `${user} has a new personal key. The previous key can no longer check out seats, but seats already in use are not affected.`
+    : `${user} now has a personal key.`;
 }
 
 function showKeys(keys: readonly NewKey[], { out }: AddUsersOptions): void {
   if (out === undefined) {
-    for (const { name, text } of keys) print(`The key of ${plain(name)}, which is shown only now:\n${text}`);
-  } else if (keys.length > 0) print(`${keys.length === 1 ? 'The key is' : 'The keys are'} in ${out}`);
+    for (const { name, text } of keys) print(`Key for ${plain(name)} (it will not be shown again):\n${text}`);
+  } else if (keys.length > 0) print(`${pluralForm(keys.length, 'The key is', 'The keys are')} in ${out}`);
 }

@@ -21,13 +21,14 @@ type Removal = VerbResult<'userRemove'>;
 export async function removeKeys(names: readonly string[], options: RemoveKeysOptions): Promise<number> {
   const { except, dryRun } = options;
   if (except !== undefined) {
-    if (names.length > 0) throw usageError('Give either names or --except, not both.');
+    if (names.length > 0) throw usageError('Specify either names or --except, not both.');
     const staff = await readStaffFile(except, options, 'keep');
     return administering(options, (ask) => removeLeavers(askingUsers(ask), staff, options));
   }
-  if (names.length === 0) throw usageError('Whose keys? Give names, or the staff who stay with --except FILE.');
+  if (names.length === 0)
+    throw usageError('Specify the users to remove, or list the staff to keep with --except FILE.');
   assertNoStaffOptions(options, '--except');
-  if (dryRun === true) throw usageError('--dry-run needs --except.');
+  if (dryRun === true) throw usageError('--dry-run requires --except.');
   return administering(options, (ask) => removeNamed(askingUsers(ask), names, options));
 }
 
@@ -48,7 +49,9 @@ async function removeNamed(ask: AskUsers, names: readonly string[], options: Adm
 async function removeLeavers(ask: AskUsers, staff: readonly string[], options: RemoveKeysOptions): Promise<number> {
   const { names, people, isMoreThanHalf, respelled, isRequired } = await findLeavers(ask, staff);
   for (const { name, listed } of respelled)
-    warn(`"${name}" keeps the key, because the list has "${listed}". If these are two people, remove the key by name.`);
+    warn(
+      `The key of "${name}" was kept because the list contains "${listed}". If these are different people, remove the key by name.`,
+    );
   if (options.dryRun === true) {
     const message = `This would remove ${keysText(names.length)}. Nothing has changed.`;
     printAnswer({ message, result: { dryRun: true, removed: names, isRequired } }, options, () => printNames(names));
@@ -57,7 +60,7 @@ async function removeLeavers(ask: AskUsers, staff: readonly string[], options: R
   }
   if (isMoreThanHalf && options.yes !== true)
     throw usageError(
-      `Nobody was removed, because the list lacks ${names.length} of the ${people} people who have a key. See them with --dry-run, or remove them with --yes.`,
+      `No keys were removed, because ${names.length} of the ${people} people with a key are missing from the list. List them with --dry-run, or remove them with --yes.`,
     );
   printRemoval({ ...(await removeAll(ask, names)), isRequired }, options);
   return 0;
@@ -70,7 +73,7 @@ async function removeAll(ask: AskUsers, names: readonly string[]): Promise<Remov
   } catch (error) {
     if (batches.length === 0) throw error;
     const done = joined(batches);
-    throw withProgress(error, [`The command had removed ${keysText(done.removed.length)} before that.`], done);
+    throw withProgress(error, [`The command had already removed ${keysText(done.removed.length)}.`], done);
   }
   return joined(batches);
 }
@@ -90,17 +93,17 @@ function printRemoval(removal: Removal, options: AdminOptions): void {
   const { removed, grants = [], borrows, namedSeats } = removal;
   const message =
     removed.length === 0
-      ? 'Nobody was removed: the list has all people who have a key.'
-      : `Removed ${keysText(removed.length)}, whose grants now end.`;
+      ? 'No keys were removed: everyone who has a key is on the list.'
+      : `Removed ${keysText(removed.length)}. The associated grants are being revoked.`;
   printAnswer({ message, result: removal }, options, () => {
     printNames(removed);
     printRemainder(
-      'These seats go on, because they were taken with the license key. To end one, run: lic revoke GRANT',
+      'These seats stay in use because they were checked out with the license key. To revoke one, run: lic revoke GRANT',
       ['USER', 'HOST', 'FEATURE', 'SEATS', 'GRANT'],
       grants.map(({ user, host, feature, count, id }) => [user, host, feature, String(count), id]),
     );
     printRemainder(
-      'These borrows stay valid until they run out:',
+      'These borrows stay valid until they expire:',
       ['USER', 'HOST', 'FEATURE', 'SEATS', 'UNTIL'],
       borrows.map(({ user, host, feature, count, until }) => [user, host, feature, String(count), momentText(until)]),
     );

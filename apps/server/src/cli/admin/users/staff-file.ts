@@ -1,5 +1,6 @@
 import type { RowChoice } from '@lic/http-api/internal';
 import { readStaffList } from '@lic/http-api/users';
+import { plural } from '@lic/interfaces';
 import { fileKinds } from '../../../files/file-kinds.ts';
 import { readBytes, subjectOf } from '../../../files/read-file.ts';
 import { plain, printError } from '../../../output/print.ts';
@@ -31,14 +32,16 @@ export async function readStaffFile(
   const list = readStaffList(bytes, { subject: subjectOf(path, fileKinds.staff), column, only, ignore });
   const { names, heading, warnings, markedRows } = list;
   const place = heading === undefined ? `, beginning with "${names[0]}"` : ` in the column "${heading}"`;
-  printError(plain(`${path} has ${names.length} name${names.length === 1 ? '' : 's'}${place}.`));
+  printError(plain(`${path} has ${plural(names.length, 'name')}${place}.`));
   for (const exclusion of list.exclusions) printError(plain(exclusion));
   for (const warning of warnings.slice(0, warningsShownMax)) warn(warning);
   if (warnings.length > warningsShownMax) warn(`Only ${warningsShownMax} of ${warnings.length} warnings are shown.`);
   for (const one of list.markedColumns) warn(markedColumnText(one));
   if (markedRows.length > 0)
     printError(
-      marked === 'skip' ? 'These marked rows are skipped:' : 'These marked rows still count as staff, and lose no key:',
+      marked === 'skip'
+        ? 'These marked rows are skipped:'
+        : 'These marked rows still count as staff, and keep their keys:',
     );
   for (const row of markedRows) printError(`  ${plain(row)}`);
   return marked === 'skip' ? list.unmarkedNames : names;

@@ -1,5 +1,5 @@
 import type { AskUsers } from '@lic/http-api/users';
-import { isLicError, LicError } from '@lic/interfaces';
+import { isLicError, LicError, plural } from '@lic/interfaces';
 import type { VerbResult } from '@lic/protocol/api';
 import { plain, printError } from '../../../output/print.ts';
 import type { Ask } from '../admin.ts';
@@ -17,7 +17,7 @@ export function withProgress(error: unknown, sentences: readonly string[], facts
 }
 
 export function keysText(count: number): string {
-  return `${count} personal key${count === 1 ? '' : 's'}`;
+  return plural(count, 'personal key');
 }
 
 export function warn(sentence: string): void {
@@ -26,5 +26,6 @@ export function warn(sentence: string): void {
 
 /** Without this warning, an administrator would believe that a removal has locked somebody out. */
 export function warnOfLicenseKey({ isRequired }: { readonly isRequired: boolean }): void {
-  if (!isRequired) warn('The license key still takes seats under any name. To stop that, run: lic user require on');
+  if (!isRequired)
+    warn('The license key can still check out seats under any name. To prevent that, run: lic user require on');
 }

@@ -70,7 +70,7 @@ it('issues a key, and lets the helpdesk remove it and see what remains', async (
 
   await admin('admin', 'add', 'hal', '--role', 'helpdesk', '-o', at('hal'));
   const helpdesk = (...args: readonly string[]) => user(...args, '--token-file', at('hal'));
-  const stderr = containing('The license key still takes seats under any name');
+  const stderr = containing('The license key can still check out seats under any name');
   expect(await helpdesk('add', 'bo')).toMatchObject({ code: 1, stderr: containing('needs admin') });
   expect(await helpdesk('require', 'on')).toMatchObject({ code: 1, stderr: containing('needs admin') });
   expect(await helpdesk('list')).toEqual({ code: 0, stdout: expect.stringMatching(/ann +person +never +1/), stderr });
@@ -79,7 +79,10 @@ it('issues a key, and lets the helpdesk remove it and see what remains', async (
   expect(await helpdesk('remove', 'ann')).toMatchObject({ code: 1, stderr: containing('no personal key for ann') });
 
   expect(await user('require', 'on')).toMatchObject({ code: 0, stdout: containing('nobody gets a new seat') });
-  expect(await user('list')).toMatchObject({ code: 0, stderr: expect.not.stringContaining('still takes seats') });
+  expect(await user('list')).toMatchObject({
+    code: 0,
+    stderr: expect.not.stringContaining('can still check out seats'),
+  });
 });
 
 it("lists a leaver's seats under the license key, which lic revoke ends", async () => {
@@ -88,7 +91,7 @@ it("lists a leaver's seats under the license key, which lic revoke ends", async 
   await using program = new LicProcess('checkout', 'cad', '--activation', vendor.officeUrl);
   await expect.poll(async () => (await user('list')).stdout, { timeout: 60_000 }).toMatch(/never +1/);
   const { stdout } = await user('remove', name);
-  const row = /These seats go on.*lic revoke GRANT.* cad +1 +(\S+)/s;
+  const row = /These seats stay in use.*lic revoke GRANT.* cad +1 +(\S+)/s;
   expect(stdout).toMatch(row);
   expect(await admin('revoke', row.exec(stdout)![1]!)).toMatchObject({ code: 0 });
   await program.line('revoked');
@@ -124,7 +127,7 @@ it('keeps the issued keys of a long list after a refusal, and after a lost answe
     if (batches === 3) throw new LicError('UNKNOWN', 'The answer was lost.', { details: { outcome: 'unknown' } });
     return answer;
   });
-  const failed = { code: 1, stderr: containing('repeat the command with another file') };
+  const failed = { code: 1, stderr: containing('rerun the command with a different file') };
   expect(await user('add', '--from', list, '-o', at('first'))).toMatchObject(failed);
   expect(await keysIn('first')).toHaveLength(500);
   expect((await stat(at('first'))).mode & 0o777).toBe(0o600);

@@ -16,10 +16,10 @@ const consequences = [
   'This key is for hosted seats. The command moves them to your own servers, with their policy, named users, borrows,',
   'used units, administrators and usage record.',
   '  - Once the vendor has accepted, checkouts pause for at least six minutes.',
-  '  - Running seats may end.',
+  '  - Seats in use may be lost.',
   '  - Your own servers ignore personal keys and lic user require. Every key, even a removed one, then leads to them,',
-  '    and whoever reaches them takes seats under the name that the program claims.',
-  '  - Until the license is signed, the same command with --call-off ends the move. Afterwards there is no way back.',
+  '    and anyone who can reach them can check out seats under whatever name the program reports.',
+  '  - Until the license is signed, you can cancel by rerunning this command with --call-off. After that, the move cannot be undone.',
 ];
 
 /** Says what a move does. Throws `USAGE` unless the user agrees. */
@@ -28,7 +28,7 @@ export async function confirmMove({ yes }: MoveOptions): Promise<void> {
   if (yes === true) return;
   using questions = new Questions(process.stdin);
   if (process.stdin.isTTY && (await questions.confirm('Move the seats?'))) return;
-  throw usageError('Nothing was registered. To move the seats without being asked, pass --yes.');
+  throw usageError('Nothing was registered. To move the seats without a prompt, pass --yes.');
 }
 
 /** An admin's secret. It is never an argument, which other users of the machine could read. */
@@ -40,6 +40,6 @@ export async function administratorsSecret({ tokenFile }: MoveOptions): Promise<
   if (secret) return secret;
   throw new LicError(
     'UNAUTHORIZED',
-    'A move of hosted seats needs the secret of an administrator with the role admin. Use --token-file FILE or LIC_ADMIN_TOKEN.',
+    'Moving hosted seats requires the secret of an administrator with the admin role. Use --token-file FILE or LIC_ADMIN_TOKEN.',
   );
 }

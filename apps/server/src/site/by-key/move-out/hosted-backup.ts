@@ -50,7 +50,7 @@ export class HostedBackup {
       await nodeFileSystem(runtime).syncFolder(dirname(this.#directory));
       backup = await server.backUpTo(this.#file);
     }
-    if (!isOwn(backup)) throw invalidBackup(this.#file, "it is of another customer's server.");
+    if (!isOwn(backup)) throw invalidBackup(this.#file, "it belongs to another customer's server.");
     print('The hosted server is closed, and its backup is verified:');
     const facts = backupFacts(backup);
     printBackup(facts);
@@ -65,8 +65,8 @@ export class HostedBackup {
     await fillDataDirectory(config.data, { file: this.#file, backup, plan });
     const kept = join(dirname(path), 'hosted-seats.backup.gz');
     await rename(this.#file, kept);
-    print(plain(`${plan.name} begins from that backup, which stays in ${kept} until you delete it.`));
-    print('Features open at these times after its start:');
+    print(plain(`${plan.name} starts from that backup, which stays in ${kept} until you delete it.`));
+    print('Checkouts open this long after its start:');
     for (const line of describeOpeningTimes(backup.ledger.openingTimesAfterRecovery())) print(plain(`  ${line}`));
   }
 

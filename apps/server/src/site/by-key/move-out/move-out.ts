@@ -21,10 +21,12 @@ type MoveTask = SetupTask & MoveOptions & { readonly backup?: string };
 
 /** Leads a machine from a key for hosted seats to a server that is ready to start. Each step may be repeated. */
 export async function moveOut(task: MoveTask, sale: TimedSale): Promise<Arrived> {
-  if (task.backup !== undefined) throw usageError('A move of hosted seats takes its own backup. Leave out --backup.');
+  if (task.backup !== undefined) throw usageError('Moving hosted seats creates its own backup. Omit --backup.');
   const taken = task.site.find(({ vendor }) => vendor === sale.vendor);
   if (taken !== undefined)
-    throw usageError(`Hosted seats move only to new servers, but ${taken.path} configures one for ${sale.vendor}.`);
+    throw usageError(
+      `Hosted seats can only be moved to new servers, but ${taken.path} already configures a server for ${sale.vendor}.`,
+    );
   await confirmMove(task);
   const secret = await administratorsSecret(task);
   return asOwner(task.first, () => register(task, sale, secret));
@@ -47,7 +49,7 @@ async function register(task: MoveTask, sale: TimedSale, secret: string): Promis
     const answer = await callForMove(task, 'move', body).catch((error: unknown) => {
       if (!awaitsReport(errorCode(error), progress, runtime.monotonic())) throw error;
     });
-    if (answer === undefined) return "Waiting until the vendor's service has heard of this administrator.";
+    if (answer === undefined) return "Waiting for the vendor's service to recognize this administrator.";
     progress.confirmedAtMs = undefined;
     const step = planStep(answer, progress);
     switch (step.kind) {
@@ -77,8 +79,8 @@ function waitIfTransient(error: unknown): string {
   const verdict = isLicError(error) ? planAfterFailedBackup(error.code) : 'giveUp';
   if (verdict === 'awaitClosing') return 'Waiting for the hosted server to close.';
   if (verdict === 'tryAgain') return `Still trying to take the backup: ${errorMessage(error)}`;
-  const advice = 'The hosted seats may be closed. Correct that and repeat the command, or add --call-off.';
-  throw new LicError(errorCode(error), `The backup has failed: ${errorMessage(error)} ${advice}`, { cause: error });
+  const advice = 'The hosted seats may be closed. Fix the problem and rerun the command, or add --call-off.';
+  throw new LicError(errorCode(error), `The backup failed: ${errorMessage(error)} ${advice}`, { cause: error });
 }
 
 /** `lic setup URL KEY --call-off`: ends a move whose license is not signed yet. It needs only the service. */

@@ -8,7 +8,7 @@ import { HostedServer } from './hosted-server.ts';
 import { type Progress, planAfterTrial } from './plan-move.ts';
 
 const pollMs = 1_000;
-const unasked = 'This run has registered nothing.';
+const unasked = 'Nothing was registered in this run.';
 
 /**
  * Tries the path and the secret that the backup will need, while the hosted server still serves.
@@ -26,21 +26,24 @@ export function tryHostedServer(task: SetupTask, secret: string): Promise<Progre
     const verdict = planAfterTrial(outcome, runtime.monotonic() - startedAtMs);
     switch (verdict.kind) {
       case 'register':
-        print('This machine reaches the hosted server, which accepts the secret.');
+        print('The hosted server is reachable and accepted the secret.');
         return { rank: 1, confirmedAtMs: runtime.monotonic() };
       case 'tryAgain':
         return `Still trying to reach the hosted server: ${verdict.reason}`;
       case 'unknownSecret':
         throw new LicError(
           'FORBIDDEN',
-          `This is not the present secret of an administrator of the hosted seats. ${unasked} If no secret is left, the vendor can replace the first administrator's.`,
+          `This is not a current administrator secret for the hosted seats. ${unasked} If all secrets are lost, the vendor can reset the first administrator's secret.`,
         );
       case 'lesserRole':
-        throw new LicError('FORBIDDEN', `A move needs the role admin, which this administrator lacks. ${unasked}`);
+        throw new LicError(
+          'FORBIDDEN',
+          `A move requires the admin role, which this administrator does not have. ${unasked}`,
+        );
       case 'unreachable':
         throw new LicError(
           'NO_SERVER',
-          `This machine has to fetch the backup from the hosted server, but can't reach it: ${verdict.reason} ${unasked} Check the firewall and --proxy, or ask the vendor whether its hosting runs.`,
+          `This machine needs to fetch the backup from the hosted server, but can't reach it: ${verdict.reason} ${unasked} Check the firewall and --proxy, or ask the vendor whether its hosting service is running.`,
         );
     }
   }

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { endpointOf, type LicenseServer } from '@lic/core';
+import { pluralForm } from '@lic/interfaces';
 import { isLoopback } from '@lic/runtime/internal/addresses';
 import { hostIn, portIn } from '../../../config/address.ts';
 import { adminTokenPath } from '../../../config/admin-token.ts';
@@ -29,28 +30,28 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
     case 'vendorSays':
       return [advice.text];
     case 'identity':
-      return [`This machine has the identity key ${advice.key}`];
+      return [`This machine's identity key is ${advice.key}`];
     case 'newLedger':
       return newLedgerText(advice);
     case 'backupUnused':
-      return ['The backup is not used, because a server with newer data still runs.'];
+      return ['The backup was ignored because a server with newer data is still running.'];
     case 'recover':
       return [
-        `Only ${endpointOf(advice.on)} still has the triad's data, and it has no quorum. If another server is merely stopped, start it.`,
-        `Otherwise run this first, on ${endpointOf(advice.on)}. Checkouts open one longest hold later:`,
+        `Only ${endpointOf(advice.on)} still has the triad's data, and it has no quorum. If another server is only stopped, start it.`,
+        `Otherwise run this first, on ${endpointOf(advice.on)}. Checkouts open after the longest reclaim timeout:`,
         `  ${recoverCommand(advice.on, layout)}`,
         'After that, and once the vendor has accepted, confirm each new machine there with lic license admit.',
       ];
     case 'exchangeStalled':
       return [
         `${endpointOf(advice.leaving)} can't leave the triad while ${endpointOf(advice.down)} is down. Start that server.`,
-        `If it is lost for good, and this lasts, stop ${endpointOf(advice.leaving)}. This command then prints the lic recover that follows.`,
+        `If that server is permanently lost and this persists, stop ${endpointOf(advice.leaving)}. This command then prints the lic recover command to run next.`,
       ];
     case 'emptyDataDirectory':
       return [
-        'The triad was recovered while this server was stopped, so its data no longer fits. If this lasts, run',
-        'the lic repair --join that lic status prints on this machine, which keeps a copy. If it prints none, stop this server,',
-        'move the directories log and usage out of its data directory, and repeat this command.',
+        'The triad was recovered while this server was stopped, so its data is out of date. If this persists, run',
+        'the lic repair --join command that lic status prints on this machine (it keeps a copy). If none is printed, stop this server,',
+        'move the log and usage directories out of its data directory, and rerun this command.',
       ];
     case 'admit':
       return [
@@ -63,11 +64,11 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
       return addressChange(advice);
     case 'waitingToJoin':
       return [
-        `Waiting to join the triad. If this lasts${advice.isAdmitted ? '' : ' after the confirmation'}, check the firewalls.`,
+        `Waiting to join the triad. If this persists${advice.isAdmitted ? '' : ' after the confirmation'}, check the firewalls.`,
       ];
     case 'stopOldServers':
       return [
-        `The vendor has accepted. Waiting until you stop the old server${advice.addresses.length > 1 ? 's' : ''} at ${listed(advice.addresses)}.`,
+        `The vendor has accepted. Waiting for you to stop the old ${pluralForm(advice.addresses.length, 'server')} at ${listed(advice.addresses)}.`,
       ];
     case 'stopOwnServer':
       return [stopOwnText(advice)];
@@ -76,15 +77,15 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
         `${listed(advice.addresses)} must not serve again, even after a reboot. Run there: sudo systemctl disable --now ${unitOf(layout.config) ?? 'lic'}`,
       ];
     case 'repeatSetup':
-      return [`Waiting for ${listed(advice.on)} to get the vendor's last file. Repeat this command there.`];
+      return [`Waiting for ${listed(advice.on)} to receive the vendor's latest file. Rerun this command there.`];
     case 'setUpOthers':
       return [
-        `Waiting for ${listed(advice.addresses)}. Run this command there, or on a machine that takes the place of a lost one.`,
+        `Waiting for ${listed(advice.addresses)}. Run this command there, or on a machine that replaces a lost one.`,
       ];
     case 'noSurvivor':
       return [
-        `No server with the triad's data answers at ${listed(advice.addresses, 'or')}. If one is merely stopped, start it.`,
-        'If one runs, check the firewalls, and confirm this machine there:',
+        `No server with the triad's data responds at ${listed(advice.addresses, 'or')}. If one is only stopped, start it.`,
+        'If one is running, check the firewalls, and confirm this machine there:',
         `  ${admitCommand(advice.key, layout.dir)}`,
       ];
   }
@@ -93,21 +94,21 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
 function newLedgerText({ after, hasBackup }: Extract<Advice, { kind: 'newLedger' }>): string[] {
   const cause =
     after === 'singleServer'
-      ? 'The single server must stop once the vendor has accepted, and all running seats end.'
-      : 'If none of the old servers remains, a new triad forms, and all running seats end.';
-  if (hasBackup) return [`${cause} The backup is restored, and what has happened since it was taken is lost.`];
+      ? 'The single server must stop once the vendor has accepted, and all seats in use are lost.'
+      : 'If none of the old servers remains, a new triad forms, and all seats in use are lost.';
+  if (hasBackup) return [`${cause} The backup is restored, and all later changes are lost.`];
   return [
     `${cause} Without a backup, borrows, administrators, the policy, named users, meter readings and the usage record are lost.`,
-    'To keep them, interrupt this command, and repeat it with --backup FILE. One of the machines is enough.',
+    'To keep them, interrupt this command, and rerun it with --backup FILE. You only need to do this on one machine.',
   ];
 }
 
 function stopOwnText({ path, address, isOld }: Extract<Advice, { kind: 'stopOwnServer' }>): string {
   if (!isOld)
-    return `The server at ${endpointOf(address)} must start anew, with the vendor's last file or the backup. Stop it, with Ctrl-C if this command is the server, and repeat this command.`;
+    return `The server at ${endpointOf(address)} must be restarted with the vendor's latest file or the backup. Stop it (with Ctrl-C if it runs in this terminal), and rerun this command.`;
   const unit = unitOf(path);
   const how = unit === undefined ? '' : `: sudo systemctl stop ${unit}`;
-  return `The vendor has accepted. Waiting until you stop the old server at ${endpointOf(address)}${how}`;
+  return `The vendor has accepted. Waiting for you to stop the old server at ${endpointOf(address)}${how}`;
 }
 
 const withSudo = (command: string, dir: string | undefined): string =>
@@ -145,14 +146,14 @@ export function adviceByMail(
   const words = ['--identity', directory, '--address', servers[rank - 1] ?? '', '-o', join(directory, 'request.json')];
   const account = dir === undefined && unitOf(config) !== undefined ? 'sudo -u lic ' : '';
   const isGrowth = servers.length > licensed.length;
-  const wish = isGrowth ? `is number ${rank} of a new triad` : `replaces ${endpointOf(licensed[rank - 1] ?? '')}`;
+  const wish = isGrowth ? `is server ${rank} of a new triad` : `replaces ${endpointOf(licensed[rank - 1] ?? '')}`;
   return [
-    "The vendor's service is too old to take this request. Write it into a file:",
+    "The vendor's service is too old to accept this request. Write it to a file:",
     `  ${account}${typedCommand()} request ${words.map(quoted).join(' ')}`,
     `Send that file, and tell the vendor that this machine ${wish}. Once the vendor has issued the license,`,
     ...(licensed.length === 1
       ? ['stop the single server. If that is on this machine, move all its files but identity.key away,']
       : ['confirm it on one of the other servers:', `  ${admitCommand(identity.publicKey, dir)}`]),
-    `and repeat this command with --servers ${servers.map(endpointOf).join()} as its list.`,
+    `and rerun this command with --servers ${servers.map(endpointOf).join()} as its list.`,
   ].join('\n');
 }

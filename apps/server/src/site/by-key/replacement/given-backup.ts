@@ -51,9 +51,9 @@ export class GivenBackup implements AsyncDisposable {
     const consequences = consequencesOf(backup, plan.license, runtime.now());
     await fillDataDirectory(config.data, { file, backup, plan });
     await rm(file);
-    print(plain(`${plan.name} begins the new triad from ${this.#file}:`));
+    print(plain(`${plan.name} starts the new triad from ${this.#file}:`));
     printBackup(facts);
-    print('What has happened since then is not known:');
+    print('Changes made after the backup are lost:');
     for (const consequence of consequences) print(`  - ${plain(consequence)}`);
     warnOfDamage(facts);
   }

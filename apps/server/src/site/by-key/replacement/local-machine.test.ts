@@ -19,7 +19,7 @@ it('gives up on a silent server that it has started, unless it has stopped it si
   });
 
   await machine.start(path);
-  await expect(machine.inspect()).rejects.toThrow('This server does not answer');
+  await expect(machine.inspect()).rejects.toThrow('This server is not responding');
 
   await machine.stopService(path);
   expect(stopService).toHaveBeenCalledWith(path);

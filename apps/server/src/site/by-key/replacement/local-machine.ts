@@ -97,7 +97,7 @@ export class LocalMachine implements Machine {
       }
     });
     if (servers.some(({ path, isRunning }) => path === this.#started && !isRunning))
-      throw new LicError('NO_SERVER', 'This server does not answer. Its log says why: journalctl -t lic');
+      throw new LicError('NO_SERVER', 'This server is not responding. Check its log: journalctl -t lic');
     return { identity: await this.identity(), servers, isService, hasBackup: backup !== undefined };
   }
 
@@ -121,7 +121,7 @@ export class LocalMachine implements Machine {
   async stopService(path: string): Promise<void> {
     this.#started = undefined;
     if (!stopService(path))
-      throw new LicError('NO_SERVER', `The service ${unitOf(path)} did not stop. Stop it, and repeat the command.`);
+      throw new LicError('NO_SERVER', `The service ${unitOf(path)} did not stop. Stop it, and rerun the command.`);
   }
 
   moveDataAside(path: string): Promise<void> {

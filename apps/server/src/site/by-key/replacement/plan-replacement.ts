@@ -119,6 +119,6 @@ function addressOf(key: string, acceptance: Acceptance): string {
   const member = listsOf(acceptance)
     .flat()
     .findLast((one) => one.key === key);
-  if (member === undefined) throw new Error(`No file of the customer names ${key}.`);
+  if (member === undefined) throw new Error(`None of the customer's license files lists ${key}.`);
   return member.address;
 }

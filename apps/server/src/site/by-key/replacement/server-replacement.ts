@@ -87,7 +87,7 @@ export class ServerReplacement {
     const facts = await this.#machine.inspect();
     const acceptance = await this.#acceptanceOf(sale, facts);
     if (acceptance === undefined && this.#acceptance !== undefined)
-      throw new LicError('NEEDS_CLERK', 'The vendor has put another machine in the place of this one.');
+      throw new LicError('NEEDS_CLERK', 'The vendor has replaced this machine with another one.');
 
     const renewal = planNewIdentity(facts, sale.vendor, acceptance?.license);
     if (renewal.length > 0) return this.#run(renewal);
