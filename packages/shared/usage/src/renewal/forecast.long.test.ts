@@ -8,7 +8,7 @@ const page = readFileSync(new URL('README.md', import.meta.url), 'utf8');
 
 function rowOf(target: number, demand: string, trials: readonly Trial[]): string {
   const { met, extra } = scoreOf(trials, target);
-  return `| ${target} % | ${demand} | ${Math.round(met * trials.length)} of ${trials.length} | ${(100 * extra).toFixed(1)} % |`;
+  return `| ${target}% | ${demand} | ${Math.round(met * trials.length)} of ${trials.length} | ${(100 * extra).toFixed(1)}% |`;
 }
 
 // Don't tune on these seeds.
