@@ -16,7 +16,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: No server of {{ $labels.job }} is in control, so no seat is granted.
-          description: Start the missing servers, or repair the network between them.
+          description: Start the missing servers, or restore connectivity between them.
 
       - alert: LicServerTakesNoPart
         expr: lic_quorum == 0 and on (job) lic_quorum == 1

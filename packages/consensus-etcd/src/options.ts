@@ -67,15 +67,17 @@ export interface EtcdSettings extends Required<Pick<EtcdOptions, 'namespace'>>, 
 export function settingsOf(options: EtcdOptions): EtcdSettings {
   // A program in JavaScript may pass anything.
   const endpoints: unknown = (options as EtcdOptions | undefined)?.endpoints;
-  if (!Array.isArray(endpoints)) throw invalid('endpoints has to be a list such as ["http://etcd1:2379"]');
+  if (!Array.isArray(endpoints)) throw invalid('endpoints must be a list such as ["http://etcd1:2379"]');
   const { namespace = 'lic', user, tls } = options;
-  if (options.endpoints.length === 0) throw invalid('endpoints is empty; name all members of the cluster');
+  if (options.endpoints.length === 0) throw invalid('endpoints is empty; list all members of the cluster');
   if (!/^[\w.-]+(\/[\w.-]+)*$/.test(namespace))
-    throw invalid(`namespace is "${namespace}"; it has letters, digits, ".", "_", "-", and "/" between them`);
+    throw invalid(
+      `namespace is "${namespace}"; it may contain only letters, digits, ".", "_" and "-", with "/" as a separator`,
+    );
   const limits = { ...etcdDefaults, ...options.limits };
   for (const [name, value] of Object.entries(limits))
     if (!Number.isSafeInteger(value) || value < (name === 'keepEntries' ? 0 : 1))
-      throw invalid(`${name} is ${value}; it has to be a positive whole number`);
+      throw invalid(`${name} is ${value}; it must be a positive whole number`);
   return {
     endpoints: options.endpoints.map(endpointOf),
     namespace,

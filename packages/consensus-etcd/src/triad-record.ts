@@ -17,7 +17,7 @@ const askMs = 2_000;
 export async function joinTriad(settings: EtcdSettings, join: SharedJoin): Promise<Uint8Array> {
   const { runtime, logger, proposal, signal } = join;
   if (proposal.length > recordBytesMax)
-    throw refused(`The triad's record has ${proposal.length} bytes, at most ${recordBytesMax} are allowed.`);
+    throw refused(`The triad's record is ${proposal.length} bytes long; the limit is ${recordBytesMax}.`);
   const gateway = new Gateway(settings, runtime, logger);
   const key = keysOf(settings.namespace).triad;
   const transaction = {
@@ -34,12 +34,12 @@ export async function joinTriad(settings: EtcdSettings, join: SharedJoin): Promi
         signal.throwIfAborted();
         if (error instanceof EtcdRefusal && error.remedy !== 'space')
           throw refused(
-            `etcd refuses this server: ${error.message}. Its user has to be able to read and write ` +
+            `etcd denied access to this server: ${error.message}. Its user must be able to read and write ` +
               `"${settings.namespace}/".`,
             error,
           );
         if (error instanceof LicError && error.code === 'CONSENSUS_REFUSED') throw error;
-        join.onWaiting(`The server waits for etcd: ${errorMessage(error)}`);
+        join.onWaiting(`The server is waiting for etcd: ${errorMessage(error)}`);
         await sleep(runtime, askMs / 4, { signal });
         signal.throwIfAborted();
       }
@@ -52,7 +52,7 @@ export async function joinTriad(settings: EtcdSettings, join: SharedJoin): Promi
 function recordIn(value: Buffer | undefined, namespace: string): Uint8Array {
   if (value?.[0] === formatVersion) return new Uint8Array(value.subarray(1));
   throw refused(
-    `The data under "${namespace}/" in etcd has format ${value?.[0] ?? 'unknown'}; this version knows format ${formatVersion}. Use a later version, ` +
+    `The data under "${namespace}/" in etcd has format ${value?.[0] ?? 'unknown'}; this version supports format ${formatVersion}. Use a later version, ` +
       'or another namespace.',
   );
 }

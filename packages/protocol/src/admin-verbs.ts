@@ -11,13 +11,13 @@ import { userVerbs } from './user-verbs.ts';
 import { denialSchema, id128Schema, nameSchema } from './values.ts';
 import * as facts from './verb-facts.ts';
 
-const drainedName = nameSchema.describe('a name or rank; needed if there are several servers');
+const drainedName = nameSchema.describe('a name or rank; required with several servers');
 const policyText = z.string().max(protocolLimits.policyCharsMax).describe('the policy file');
 const reason = z.string().min(1).max(256).describe('sent to the clients');
 const licenseTexts = z.string().max(protocolLimits.reloadBytesMax);
 const licenseChange = {
-  dryRun: z.boolean().optional().describe('all servers verify the licenses, and nothing changes'),
-  changeId: nameSchema.optional().describe('from a dry run: confirms that change, and refuses any other'),
+  dryRun: z.boolean().optional().describe('all servers verify the licenses without loading them'),
+  changeId: nameSchema.optional().describe('from a dry run; confirms only that change'),
 };
 const yes = z.boolean().optional().describe('confirms any loss of seats or grants');
 
@@ -25,19 +25,19 @@ const yes = z.boolean().optional().describe('confirms any loss of seats or grant
 export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
   z.discriminatedUnion('verb', [
     verb('drain', {
-      help: 'Takes a server out of control until it is undrained',
+      help: 'Prevents a server from leading until it is undrained',
       role: 'operator',
       fields: { server: drainedName.optional() },
       result: facts.drained,
     }),
     verb('undrain', {
-      help: 'Lets a drained server take control again',
+      help: 'Lets a drained server become the leader again',
       role: 'operator',
       fields: { server: drainedName.optional() },
       result: facts.drained,
     }),
     verb('transfer', {
-      help: 'Hands control over',
+      help: 'Transfers leadership',
       role: 'operator',
       fields: {
         to: nameSchema.optional().describe('a name or rank, by default the best other server'),
@@ -45,30 +45,28 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
       result: () => z.object({ inControl: z.int().describe('the rank'), name: z.string() }),
     }),
     verb('reload', {
-      help: 'Loads licenses in place of all that are in force',
+      help: 'Replaces all active licenses',
       role: 'admin',
       fields: {
         license: licenseTexts
           .optional()
-          .describe(
-            'the text of all licenses, one after the other; by default the configured files of the asked server',
-          ),
+          .describe("the concatenated text of all licenses; by default the queried server's configured files"),
         ...licenseChange,
       },
       result: facts.licenseChange,
     }),
     verb('licenseAdd', {
-      help: 'Adds licenses to those in force, and drops superseded and expired ones',
+      help: 'Adds licenses, and drops superseded and expired ones',
       role: 'admin',
       fields: {
-        license: licenseTexts.describe('the text of the licenses, one after the other'),
+        license: licenseTexts.describe('the concatenated text of the licenses'),
         ...licenseChange,
         yes,
       },
       result: facts.licenseChange,
     }),
     verb('licenseRemove', {
-      help: 'Removes licenses from those in force',
+      help: 'Removes active licenses',
       role: 'admin',
       fields: { ids: z.array(z.string().min(1).max(256)).min(1).max(licenseFilesMax), ...licenseChange, yes },
       result: facts.licenseChange,
@@ -89,18 +87,18 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
       result: facts.policyPreview,
     }),
     verb('policyApply', {
-      help: 'Checks a policy and puts it into force',
+      help: 'Validates and applies a policy',
       role: 'admin',
       fields: {
         text: policyText,
         ifRevision: nameSchema
           .optional()
-          .describe('the `revision` that was edited: the request is refused if another policy is in force'),
+          .describe('the `revision` that was edited; the request fails if another policy is active'),
       },
       result: () => facts.policyPreview().extend({ rules: z.int().describe('the number of rules') }),
     }),
     verb('policyShow', {
-      help: 'The policy in force',
+      help: 'The active policy',
       role: 'viewer',
       fields: {},
       result: () =>
@@ -112,7 +110,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
         }),
     }),
     verb('policyExplain', {
-      help: 'Which rule of the policy decides for a user',
+      help: 'Explains which policy rule applies to a user',
       role: 'viewer',
       fields: {
         user: nameSchema,
@@ -133,7 +131,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
           checkoutCode: z
             .string()
             .optional()
-            .describe('the denial by the policy or the license that a checkout of one seat would get now'),
+            .describe('the policy or license denial that a one-seat checkout would get now'),
           ...facts.matchingRules().shape,
           priority: z.number(),
           priorityRule: facts.rule().optional(),
@@ -156,7 +154,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
       result: facts.directoryReport,
     }),
     verb('directoryConfirm', {
-      help: 'Syncs, and accepts that some groups have vanished or lost most of their members',
+      help: 'Syncs, accepting that some groups were deleted or lost most of their members',
       role: 'admin',
       fields: {
         groups: z.array(nameSchema).min(1).max(policyLimits.directoryGroupsMax).describe('groups of the policy'),
@@ -179,7 +177,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
       result: facts.ended,
     }),
     verb('explain', {
-      help: 'The result that a checkout by a client without seats would have now',
+      help: "The result that a new client's checkout would get now",
       role: 'viewer',
       fields: {
         ...checkoutItem,
@@ -223,7 +221,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
         }),
     }),
     verb('names', {
-      help: 'Lists the owners of seats with named users; from protocol version 3 on',
+      help: 'Lists the owners of named-user seats; requires protocol version 3',
       role: 'viewer',
       fields: { feature: nameSchema.optional() },
       result: () =>
@@ -235,7 +233,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
         }),
     }),
     verb('name', {
-      help: 'Frees a seat with a named user, gives one to a user, or both; from protocol version 3 on',
+      help: 'Frees a named-user seat, assigns one, or both; requires protocol version 3',
       role: 'operator',
       fields: {
         feature: nameSchema,
@@ -290,7 +288,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
       result: () => z.object({ name: z.string(), role: z.enum(adminRoles), until: facts.instant().optional() }),
     }),
     verb('adminRemove', {
-      help: 'Revokes the role of an administrator, and ends the sign-ins with that name',
+      help: "Revokes an administrator's role, and ends all sign-ins under that name",
       role: 'admin',
       fields: { name: nameSchema },
       result: () => z.object({ name: z.string() }),
@@ -302,7 +300,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
       result: () => z.object({ name: z.string() }),
     }),
     verb('signOut', {
-      help: 'Ends the sign-in that sends it',
+      help: "Ends the caller's sign-in",
       role: 'viewer',
       fields: {},
       result: () => z.object({}),
@@ -312,18 +310,14 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
       help: 'Acknowledges a notice for everybody, until it changes',
       role: 'operator',
       fields: {
-        notice: z
-          .string()
-          .min(1)
-          .max(ledgerLimits.noticeIdCharsMax)
-          .describe('its id, or its code if no other has that'),
+        notice: z.string().min(1).max(ledgerLimits.noticeIdCharsMax).describe('its id, or its code if that is unique'),
         undo: z.boolean().optional().describe('withdraws the acknowledgement'),
-        note: z.string().max(ledgerLimits.noteCharsMax).optional().describe('why nothing is done about it'),
+        note: z.string().max(ledgerLimits.noteCharsMax).optional().describe('why no action is being taken'),
       },
       result: () => z.object({ id: z.string(), acknowledged: z.boolean() }),
     }),
     verb('alertsTest', {
-      help: 'Every server sends a test alert to its receivers',
+      help: 'Sends a test alert from every server',
       role: 'operator',
       fields: {},
       result: () =>
@@ -333,17 +327,17 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
         }),
     }),
     verb('backup', {
-      help: 'A part of a snapshot of the ledger; at most two are read at a time',
+      help: 'One chunk of a ledger snapshot; at most two backups can run concurrently',
       role: 'operator',
       fields: {
         next: id128Schema
           .optional()
-          .describe('the `next` of the previous answer, valid for 30 s; without it a new backup begins'),
+          .describe('`next` from the previous response, valid for 30 s; omit it to start a new backup'),
         ledgerVersionMax: z
           .int()
           .min(1)
           .optional()
-          .describe('the newest ledger version that the reader knows; default 8'),
+          .describe('the newest ledger version that the reader supports; default 8'),
       },
       result: () =>
         z.object({
@@ -353,7 +347,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
         }),
     }),
     verb('usageSign', {
-      help: 'Signs the usage record up to its end, for an export',
+      help: 'Signs all usage records so far, for an export',
       role: 'viewer',
       fields: {},
       result: () => z.object({ records: z.int().describe('the number of the last record, which is the signature') }),
@@ -365,7 +359,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
       result: () => z.object({ holdMs: z.number().describe('the time until checkouts open') }),
     }),
     verb('time', {
-      help: 'License time and the clocks of the servers',
+      help: "License time and the servers' clocks",
       role: 'viewer',
       fields: {},
       result: () =>
@@ -378,7 +372,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
         }),
     }),
     verb('timeAccept', {
-      help: 'Lets license time jump forward to the agreed clock',
+      help: 'Advances license time to the agreed clock',
       role: 'operator',
       fields: {},
       result: () => z.object({ licenseTime: facts.instant(), leapMs: z.number().nullable() }),
@@ -389,7 +383,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
 /** The verb `usage`, which every server answers itself instead of forwarding it. */
 const usageSchema = /* @__PURE__ */ ifUsed(() =>
   verb('usage', {
-    help: 'Lines of the usage record, as many as fit a page of about 256 KiB',
+    help: 'Lines of the usage record, in pages of about 256 KiB',
     role: 'viewer',
     fields: {
       from: z.int().min(1).optional().describe("the first record's number, by default 1"),

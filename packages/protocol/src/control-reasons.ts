@@ -2,13 +2,13 @@ import type { StatusReport } from './values.ts';
 
 /** The reasons why a server became leader, each with its text for users. `from` is the previous leader. */
 const controlReasons = {
-  election: () => 'it was elected while no server was in control',
+  election: () => 'it was elected while there was no leader',
   failover: (from) => `${from} was lost`,
-  failback: (from) => `${from} gave control back to the preferred server`,
-  transfer: (from) => `an administrator moved control from ${from}`,
+  failback: (from) => `${from} handed control back to the preferred server`,
+  transfer: (from) => `an administrator transferred control from ${from}`,
   drain: (from) => `${from} was drained`,
-  alarm: (from) => `${from} had trouble with its clock or disk`,
-  certificate: (from) => `a proxy refused the certificate of ${from}`,
+  alarm: (from) => `${from} had a clock or disk problem`,
+  certificate: (from) => `a proxy rejected the certificate of ${from}`,
   stop: (from) => `${from} was stopped`,
   handover: (from) => `${from} handed control over`,
 } satisfies Record<string, (from: string) => string>;

@@ -22,269 +22,271 @@ export const noticeCodes = {
   NO_QUORUM: {
     severity: 'critical',
     isPublic: true,
-    meaning: 'The asked server knows of no server in control. It grants nothing new.',
-    advice: 'Start the missing servers, or repair the network between them.',
+    meaning: "This server can't find a leader, so it can't grant new checkouts.",
+    advice: 'Start the missing servers, or restore connectivity between them.',
   },
   CHECKOUTS_CLOSED: {
     severity: 'info',
     isPublic: true,
     meaning:
-      'After forming or a recovery, a feature is closed until all grants that the servers may not know have expired. The text says when each feature opens.',
-    advice: 'No action is needed. Sessions that the servers know keep their seats.',
+      'After triad formation or recovery, a feature stays closed until any unknown grants have expired. The notice shows when each feature opens.',
+    advice: 'No action is needed. Known sessions keep their seats.',
   },
   SERVER_LOST: {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'A server does not answer the others. Text and advice follow the reason: a refused connection, a timeout, a refused certificate, a name that does not resolve or leads to the wrong server, or a slow answer.',
-    advice: 'Start it, or repair the network to it. It catches up by itself.',
+      'A server is not responding. The notice gives the cause: connection refused, a timeout, a rejected certificate, a hostname that does not resolve or points to the wrong server, or a slow response.',
+    advice: 'Start the server, or restore connectivity to it. It catches up automatically.',
   },
   SERVER_TROUBLE: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'A server is running but is out of service. The text says why.',
-    advice: 'Read the log of that server, and see "Troubleshooting and recovery" in the manual.',
+    meaning: 'A server is running but is out of service. The notice gives the reason.',
+    advice: 'Check that server\'s log, and see "Troubleshooting and recovery" in the manual.',
   },
   SERVER_JOINING: {
     severity: 'info',
     isPublic: true,
-    meaning: 'A new, emptied or just started server has no vote yet.',
-    advice: 'Wait until it has caught up, and stop no other server meanwhile.',
+    meaning: "A new, wiped or just started server can't vote yet.",
+    advice: "Don't stop any other server until this one has caught up.",
   },
   SERVER_BEHIND: {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'A stand-by is more than 1 000 log entries behind the server in control, or has acknowledged no entry of its term.',
-    advice: 'Stop no other server until it has caught up. If it does not, check its CPU, its disk and its network.',
+      'A standby is more than 1 000 log entries behind the leader, or has not acknowledged any entry in the current term.',
+    advice:
+      "Don't stop any other server until this one has caught up. If it stays behind, check its CPU, disk and network.",
   },
   LINK_DOWN: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'Two servers run, but have no link. They could not elect one of them if the third one failed.',
-    advice: 'Repair the network between the two, and let the firewall pass their connections in both directions.',
+    meaning: "Two running servers are not connected. If the third server fails, these two can't elect a leader.",
+    advice:
+      'Check the network between the two servers, and allow their connections through the firewall in both directions.',
   },
   LINK_SLOW: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'Round trips between two servers take so long that a failover could outlast the 10 s of a checkout.',
-    advice: 'Relieve the network between the two, or move one of them closer.',
+    meaning: 'Latency between two servers is so high that a failover could exceed the 10 s checkout timeout.',
+    advice: 'Reduce the latency between these two servers.',
   },
   LARGE_MESSAGES_LOST: {
     severity: 'warning',
     isPublic: true,
     meaning: "Small messages between two servers arrive, but large ones don't. Each large message stalls their link.",
     advice:
-      'Lower the MTU of both machines to that of the network between them, or let the firewalls pass ICMP "fragmentation needed" and "packet too big".',
+      'Lower the MTU on both machines to the path MTU, or allow ICMP "fragmentation needed" and "packet too big" through the firewalls.',
   },
   SERVER_PAUSING: {
     severity: 'warning',
     isPublic: true,
-    meaning: "A server's process stands still again and again, which causes elections and delays a failover.",
-    advice: 'Give it more CPU time and memory: check its CPU quota, swapping, and the load of its host.',
+    meaning: "A server's process stalls repeatedly, which triggers elections and delays failover.",
+    advice: 'Give the server more CPU time and memory. Check its CPU quota, swapping and host load.',
   },
   FREQUENT_ELECTIONS: {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'Five or more unplanned elections have followed each other for at least a minute, less than 5 minutes apart. Each restarts the reclaim timeout, so vanished clients may keep their seats. The notice ends 5 minutes after the last one.',
+      'Five or more unplanned elections occurred, less than 5 minutes apart and spanning at least a minute. Each restarts the reclaim timeout, so dead clients may keep their seats. The notice clears 5 minutes after the last election.',
     advice:
-      'Fix the cause that the notice names. Until then, run `lic remove --host HOST` for a client that has vanished: its seats are free after one reclaim timeout, even if the elections continue.',
+      'Fix the reported cause. Until then, run `lic remove --host HOST` for each dead client. Its seats are freed after one reclaim timeout, even if the elections continue.',
   },
   CERTIFICATE_REFUSED: {
     severity: 'warning',
     isPublic: true,
     meaning:
-      "A server's links are older than a fault of its certificate. The other servers refuse new connections to it.",
+      "The other servers now reject this server's certificate. Existing connections still work, but new ones fail.",
     advice:
-      'Correct its `tls.cert`, or `tls.ca` of the other servers. Run `lic serve --reread -c CONFIG` on each server whose file you have changed.',
+      'Correct its `tls.cert`, or `tls.ca` on the other servers. Then run `lic serve --reread -c CONFIG` on each server that you changed.',
   },
   ADDRESS_UNREACHABLE: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'A server runs, but takes no connections at an address that clients are given for it.',
+    meaning: 'A server is running, but is not accepting connections on its advertised address.',
     advice:
       'Correct `listen` in its configuration, or its addresses in `servers` on all servers, and restart them. If both are right, check the firewalls.',
   },
   ADDRESS_OUTDATED: {
     severity: 'warning',
     isPublic: true,
-    meaning: "A server's configuration still has the address of a machine that was replaced, and gives it to clients.",
-    advice: 'Put the new address into `servers` as the notice says, and restart the servers one at a time.',
+    meaning: "A server's configuration still advertises the address of a machine that was replaced.",
+    advice: 'Update the address in `servers` as shown in the notice, and restart the servers one at a time.',
   },
   LINK_REFUSED: {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'Two servers reach each other, and one refuses the other. The severity is `info` if a server with all of its links refuses an unknown key.',
-    advice: 'Check that both have the same license, and data directories of the same triad.',
+      "One server rejects another's connection. The severity is `info` if a fully connected server rejects an unknown key.",
+    advice: 'Check that both servers have the same license, and that their data directories belong to the same triad.',
   },
   CLIENTS_RELAYED: {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'For 3 minutes or more, clients have reached the server in control only through a stand-by. Clients behind a trusted proxy do not count.',
-    advice:
-      'If they use a proxy, list it in `trustedProxies`. Otherwise let them reach the port of the server in control.',
+      'For at least 3 minutes, clients have reached the leader only through a standby. Clients behind a trusted proxy are not counted.',
+    advice: "If the clients use a proxy, add it to `trustedProxies`. Otherwise allow them to reach the leader's port.",
   },
   ROLLED_BACK: {
     severity: 'critical',
     isPublic: true,
-    meaning: 'All servers run on an older copy of their data. Later grants, borrows and changes are not known.',
+    meaning: 'All servers are running on an older copy of their data. Later grants, borrows and changes are missing.',
     advice:
-      'Start any server that is down. If none is, stop all and put the newer data directories back. If those are lost, run `lic recover --rolled-back`.',
+      'Start any server that is down. If all are up, stop them and restore the newer data directories. If those are lost, run `lic recover --rolled-back`.',
   },
   TWO_HISTORIES: {
     severity: 'critical',
     isPublic: true,
     meaning:
-      'Servers have committed different entries, because two of them were restored from older copies and ran without the third. Each keeps its data.',
-    advice: 'Choose one history with the commands that the notice names. The other one is kept as a copy.',
+      "The servers' logs have diverged, because two servers were restored from older copies and ran without the third. Each keeps its data.",
+    advice: 'Choose one history using the commands in the notice. A copy of the other is kept.',
   },
   NOT_FOLLOWING: {
     severity: 'critical',
     isPublic: true,
     meaning:
-      'A server drops the log entries of the server in control, which lacks entries that it has committed. The other two servers were probably restored from older copies.',
-    advice: 'Choose one history with the commands that the notice names. The other one is kept as a copy.',
+      "A server rejects the leader's log entries, because the leader lacks entries that this server has committed. The other two servers were probably restored from older copies.",
+    advice: 'Choose one history using the commands in the notice. A copy of the other is kept.',
   },
   STATE_DIFFERS: {
     severity: 'critical',
     isPublic: true,
     meaning: 'Servers have different states at the same log index.',
-    advice: 'Make sure that all servers run. The server that differs then resyncs automatically.',
+    advice: 'Make sure that all servers are running. The diverging server then resyncs automatically.',
   },
   STATE_REFILLED: {
     severity: 'warning',
     isPublic: true,
     meaning: 'Within the last hour a server disagreed with the others, discarded its state and resynced.',
-    advice:
-      'Check the memory and the disk of its machine. If it happens again, report it with the logs of all servers.',
+    advice: "Check that machine's memory and disk. If this happens again, report it with the logs of all servers.",
   },
   IDENTITY_IN_USE: {
     severity: 'critical',
     isPublic: true,
-    meaning: 'Two processes use the identity key of one server.',
+    meaning: 'Two processes are using the same server identity key.',
     advice:
       'Run `lic recover SERVER --keep`, which keeps the process whose address is in `--servers`. Then stop the other process.',
   },
   OTHER_INSTANCE: {
     severity: 'critical',
     isPublic: true,
-    meaning: 'Servers of one license run as separate instances, as after a restore or `lic recover` on more than one.',
-    advice: 'Choose a server whose data to keep. On each other one, run `lic repair SERVER --join KEPT`.',
+    meaning:
+      'Servers with the same license are running as separate instances, for example after restoring or recovering more than one.',
+    advice: 'Choose the server whose data you want to keep. On each other server, run `lic repair SERVER --join KEPT`.',
   },
   SERVER_REPLACED: {
     severity: 'critical',
     isPublic: true,
     meaning:
-      'A pull has shown that the vendor has replaced a running server. It keeps granting seats, but gets no renewals. The usage record has it as an incident.',
+      'The vendor has replaced a server that is still running. It keeps granting seats, but receives no renewals. This is recorded as an incident.',
     advice:
-      'If that is planned, stop the server once its successor serves. Otherwise ask the vendor to undo it, and then run `lic license pull` there.',
+      'If this was planned, stop the server once its replacement is serving. Otherwise ask the vendor to undo the replacement, then run `lic license pull` there.',
   },
   SERVER_NOT_ADMITTED: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'A pull has shown that the vendor has accepted a new server, which the triad has not admitted yet.',
+    meaning: 'The vendor has accepted a new server that the triad has not admitted yet.',
     advice:
-      'If you expect that machine, run `lic license admit KEY` on one of the remaining servers. Otherwise tell the vendor.',
+      'If the new machine is expected, run `lic license admit KEY` on one of the remaining servers. Otherwise contact the vendor.',
   },
   DISK_LOW: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'The disk of a data directory has less free space than `alerts.diskFreeMiB`.',
-    advice: 'Make space, or limit the usage record with `usage.keepDays`.',
+    meaning: "A data directory's disk has less free space than `alerts.diskFreeMiB`.",
+    advice: 'Free up disk space, or limit the usage record with `usage.keepDays`.',
   },
   DISK_SLOW: {
     severity: 'warning',
     isPublic: true,
     meaning:
-      "A write to a server's disk takes longer than 1 s (4 s with `profile: wan`), or its last ten writes were too slow for a failover. The notice ends once writes are fast again.",
-    advice: 'Relieve or replace the disk of its data directory, and stop no other server meanwhile.',
+      'A disk write took longer than 1 s (4 s with `profile: wan`), or the last ten were too slow for a failover. The notice clears once writes are fast again.',
+    advice: "Reduce the load on the disk, or replace it. Don't stop any other server until then.",
   },
   CONTROL_GIVEN_UP: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'Within the last hour a server gave up control, because a write to its disk was too slow.',
-    advice: 'Find out what kept the disk busy, such as a backup or a snapshot of the machine, or use a faster disk.',
+    meaning: 'Within the last hour, a leader stepped down because a disk write was too slow.',
+    advice: 'Find out what kept the disk busy, such as a backup or a VM snapshot, or use a faster disk.',
   },
   DISK_FULL: {
     severity: 'critical',
     isPublic: true,
-    meaning: 'A server has no space for its log, so it neither votes nor acknowledges.',
-    advice: 'Make space, but delete nothing in the directory `log`. The server continues automatically.',
+    meaning: "A server has no disk space for its log, so it can't vote or acknowledge entries.",
+    advice: "Free up disk space, but don't delete anything in the `log` directory. The server resumes automatically.",
   },
   COMMITS_STALLED: {
     severity: 'critical',
     isPublic: true,
     meaning:
-      'The leader has pending writes, but its consensus engine has committed none for 10 s, so nothing new is granted. The notice ends with the next commit, or when that server stops leading.',
+      "The leader has pending writes, but nothing has been committed for 10 s, so it can't grant new checkouts. The notice clears with the next commit or leader change.",
     advice:
-      "Check that the disks or the service that hold the log accept writes. If they do, restart that server, and report the fault to the consensus engine's author.",
+      "Check that the log's disks or storage service accept writes. If they do, restart that server and report the problem to the consensus engine's author.",
   },
   LOG_FILES_LOST: {
     severity: 'critical',
     isPublic: true,
     meaning:
-      "Files of a running server's log were removed, moved or replaced. It keeps serving, but a restart may lose its data.",
+      "A running server's log files were removed, moved or replaced. It keeps serving, but may lose its data on restart.",
     advice:
-      'Stop no server before you have run `lic backup FILE`. If the files were moved, move them back. If the notice stays and two other servers are healthy, restart this one without its directory `log`. Otherwise stop all servers, move each `log` away, run `lic restore FILE -c CONFIG` on one, and start all.',
+      'Run `lic backup FILE` before stopping any server. If the files were moved, move them back. If the notice persists and two other servers are healthy, restart this one without its `log` directory. Otherwise stop all servers, move each `log` away, run `lic restore FILE -c CONFIG` on one, and start them all.',
   },
   LOG_LINES_DROPPED: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'A server has recently dropped log lines, because its standard error did not take them. It keeps serving.',
-    advice: 'Repair the program that reads its standard error, or make space for its log file.',
+    meaning: 'A server recently dropped log lines because it could not write to standard error. It keeps serving.',
+    advice: "Fix the program that reads the server's standard error, or free up space for the log file.",
   },
   USAGE_NOT_WRITTEN: {
     severity: 'warning',
     isPublic: true,
     meaning: "A server can't write its usage record. Seats are still granted.",
-    advice: 'Check the free space, and the owner and permissions of the directory `usage` and its files.',
+    advice: 'Check the free disk space, and the owner and permissions of the `usage` directory and its files.',
   },
   USAGE_INCOMPLETE: {
     severity: 'info',
     isPublic: true,
-    meaning: 'A server fetches a part of the usage record from the others.',
-    advice: 'Keep the other servers running until it is complete.',
+    meaning: 'A server is fetching part of the usage record from the others.',
+    advice: 'Keep the other servers running until the transfer is complete.',
   },
   USAGE_SET_ASIDE: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'A server has kept usage records that were damaged, or did not match the log, in files named `aside-…`.',
-    advice: 'Run `lic report verify`, check the disk, and then move those files out of the directory `usage`.',
+    meaning: 'A server moved usage records that were damaged or did not match the log to `aside-…` files.',
+    advice: 'Run `lic report verify`, check the disk, and then move those files out of the `usage` directory.',
   },
   USAGE_LOST: {
     severity: 'warning',
     isPublic: true,
     meaning: 'Usage records are missing or damaged on all servers.',
     advice:
-      'Look for them in backups and in files named `aside-…`. Then remove the files `lost-…` from the directory `usage`.',
+      'Look for the records in backups and `aside-…` files. Then remove the `lost-…` files from the `usage` directory.',
   },
   USAGE_LIMIT: {
     severity: 'warning',
     meaning:
-      'Hosted seats have written more usage records today than their daily limit, so frequent checkouts are slowed until midnight UTC.',
+      'Hosted seats have exceeded their daily limit of usage records, so frequent checkouts are throttled until midnight UTC.',
     advice:
-      'Stop the program that asks in a loop: the usage report shows who has the most checkouts. If the use is real, ask the vendor for a higher limit.',
+      'Stop any program that checks out in a loop; the usage report shows who has the most checkouts. If the usage is legitimate, ask the vendor for a higher limit.',
   },
   CLOCK_OFF: {
     severity: 'warning',
     isPublic: true,
-    meaning: "A server's clock is more than 60 s off the agreed time. It takes control only if no other server can.",
-    advice: 'Set its clock, and check its time service (NTP). `lic time` shows all clocks.',
+    meaning:
+      "A server's clock differs from the agreed time by more than 60 s. It becomes the leader only if no other server can.",
+    advice: "Correct the server's clock, and check its time service (NTP). `lic time` shows all clocks.",
   },
   TIME_LEAP: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'The clocks have jumped more than an hour ahead, and license time has not followed.',
-    advice: 'Check them with `lic time`. If they are right, run `lic time accept`.',
+    meaning: 'The clocks jumped forward by more than an hour, and license time did not follow.',
+    advice: 'Check the clocks with `lic time`. If they are correct, run `lic time accept`.',
   },
   FEATURE_ENDING: {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'Features expire, or lose some of their seats, within 30 days, 7 days or one day; in a monthly license, within 3 days. It is critical on the last day. A loaded renewal with as many seats ends the notice.',
+      'Features expire or lose seats within 30 days, 7 days or one day (3 days for a monthly license). The notice is critical on the last day, and clears when a renewal with as many seats is loaded.',
     advice: renew,
   },
   FEATURE_IN_GRACE: {
@@ -298,168 +300,170 @@ export const noticeCodes = {
     severity: 'critical',
     isPublic: true,
     meaning:
-      'Features have expired. The severity is `info` if a newer version or a suite serves their checkouts, or after 30 days in which other features stay valid.',
+      'Features have expired. The severity is `info` if a newer version or a suite serves their checkouts, or after 30 days if other features are still valid.',
     advice: renew,
   },
   SEATS_LAPSED: {
     severity: 'critical',
     isPublic: true,
-    meaning: 'The sale of hosted seats has ended. Products get no seat, and administrators can still read reports.',
+    meaning:
+      'The subscription for hosted seats has ended. Checkouts are denied, but administrators can still read reports.',
     advice: 'Ask the vendor to renew the license.',
   },
   FEATURE_GAP: {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'Features will have no seats before their next period. It is critical for features that have not begun, unless they are new and begin with the renewal of others.',
-    advice: 'Ask the vendor for a license for the days without seats, and load it with `lic license add FILE`.',
+      'Features will have no seats until their next licensed period. This is critical for features that have not started, unless they are new and start when others renew.',
+    advice: 'Ask the vendor for a license that covers the gap, and load it with `lic license add FILE`.',
   },
   LICENSE_SUPERSEDED: {
     severity: 'critical',
     isPublic: true,
-    meaning: 'A license is in force that another one has superseded. The usage record has it as an incident.',
+    meaning: 'An active license has been superseded by another one. This is recorded as an incident.',
     advice: 'Load its successor with `lic license add FILE`, or ask the vendor for a license with a new id.',
   },
   LICENSE_NOT_LOADED: {
     severity: 'warning',
     isPublic: true,
-    meaning: "A server's license file has another license than the one in force, or a pulled file is held back.",
+    meaning: "A server's license file differs from the active license, or a pulled file is being held back.",
     advice:
-      'If it is newer, load it with `lic license add FILE`. Otherwise remove it, or replace it with the one in force.',
+      'If the file is newer, load it with `lic license add FILE`. Otherwise remove it, or replace it with the active license.',
   },
   LICENSE_PULL_FAILING: {
     severity: 'warning',
     isPublic: true,
-    meaning: "A server's pulls of renewals have failed for about six hours, or for 25 minutes near an expiry.",
-    advice: 'On that server, `lic license pull` says why. The next successful pull ends the notice.',
+    meaning: 'A server has failed to pull renewals for about six hours, or for 25 minutes near an expiry.',
+    advice: 'Run `lic license pull` on that server to see why. The next successful pull clears the notice.',
   },
   LICENSE_FILE_INVALID: {
     severity: 'warning',
     isPublic: true,
-    meaning: "A server's license file can't be read or verified. The license in the log stays in force.",
-    advice: 'Replace the file with that of another server, and check its permissions and `vendorKey`.',
+    meaning: "A server's license file can't be read or verified. The license in the log remains active.",
+    advice: 'Replace the file with a copy from another server, and check its permissions and `vendorKey`.',
   },
   LICENSE_EXCEEDED: {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'More hosted seats are in use than the count and the overdraft allow, as after an add-on has ended. After a day, the newest surplus grants are revoked.',
-    advice: 'Close the programs that you can spare, or buy more seats. Borrowed seats last until their borrows end.',
+      'More hosted seats are in use than the count and overdraft allow, for example after an add-on expired. After a day, the newest excess grants are revoked.',
+    advice: "Close programs that you don't need, or buy more seats. Borrowed seats remain valid until they expire.",
   },
   OVER_RESERVED: {
     severity: 'warning',
     isPublic: true,
     meaning: 'The policy reserves more seats of a feature than are licensed now, overdraft included.',
-    advice: 'Lower the reservations in the policy, or add seats.',
+    advice: 'Reduce the reservations in the policy, or add seats.',
   },
   POLICY_STALE: {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'Rules of the policy have no effect, because their feature is no longer licensed, has expired, or has no seats that they apply to. Users whom they restricted may now get seats.',
+      'Some policy rules have no effect, because their feature is no longer licensed, has expired, or has no matching seats. Previously restricted users may now get seats.',
     advice:
       'Unless a renewal restores these features, rewrite or remove the rules. `lic policy check FILE` lists them all, and `lic policy apply FILE` applies the corrected policy.',
   },
   POOL_FULL: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'All seats of a feature have been in use for `alerts.poolFullFor`. Only on servers that send alerts.',
-    advice: '`lic status` shows who holds it, and `lic report --feature FEATURE` whether more is needed.',
+    meaning:
+      'All seats of a feature have been in use for `alerts.poolFullFor`. Reported only if alerts are configured.',
+    advice: '`lic status` shows who holds the seats, and `lic report --feature FEATURE` shows whether more are needed.',
   },
   MANY_DENIALS: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'More requests were denied than `alerts.denials` allows. Only on servers that send alerts.',
-    advice: '`lic explain CODE` says what helps, and `lic report` what was denied.',
+    meaning: 'More requests were denied than `alerts.denials` allows. Reported only if alerts are configured.',
+    advice: 'Run `lic report` to see what was denied, and `lic explain CODE` for advice.',
   },
   NO_TLS: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'A server listens without TLS on an address that other machines reach.',
-    advice: 'Write `tls` and `wss` into `listen`, add `plain: accept`, and restart it.',
+    meaning: 'A server listens without TLS on an address that other machines can reach.',
+    advice: 'Use `tls` and `wss` addresses in `listen`, add `plain: accept`, and restart the server.',
   },
   CERTIFICATE_ENDING: {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'A certificate expires within 30 days: one in `tls.cert` with its chain, in `consensus.tls.cert`, or in a `ca` file of the configuration. It is critical once one that is certainly needed has expired, or is not valid yet.',
+      'A certificate in `tls.cert` (including its chain), `consensus.tls.cert` or a configured `ca` file expires within 30 days. The notice is critical if a required certificate has expired or is not yet valid.',
     advice: 'Replace the file, and run `lic serve --reread` on that server.',
   },
   PROXY_REFUSES_CERTIFICATE: {
     severity: 'warning',
     meaning:
-      "A proxy in `trustedProxies` keeps refusing a server's certificate, as after a replaced disk or a restore.",
+      "A proxy in `trustedProxies` keeps rejecting a server's certificate, for example after a disk replacement or restore.",
     advice:
-      'On that server, `openssl x509 -in DATA/tls.pem` prints the certificate. Add it to those that the proxy trusts, and reload the proxy.',
+      "On that server, `openssl x509 -in DATA/tls.pem` prints the certificate. Add it to the proxy's trusted certificates, and reload the proxy.",
   },
   WRONG_SECRETS: {
     severity: 'warning',
-    meaning: 'Many administrative requests from one address had a wrong key or token.',
-    advice: 'Correct the secret that is used there, or block the address.',
+    meaning: 'Many administrative requests from one address used an invalid key or token.',
+    advice: 'Correct the secret on that machine, or block the address.',
   },
   SECRET_SENT: {
     severity: 'info',
-    meaning: "An older `lic` has sent an administrator's secret instead of a signature.",
-    advice: 'Update lic there, so that it signs its requests instead.',
+    meaning: "An older `lic` sent an administrator's secret instead of a signature.",
+    advice: 'Update lic on that machine, so that it signs its requests.',
   },
   ALERTS_FAILING: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'A webhook or the mail server does not accept alerts. Sending is retried.',
-    advice: '`lic alerts test` says why. Correct `alerts` in its configuration, and run `lic serve --reread`.',
+    meaning: 'A webhook or the mail server is not accepting alerts. Delivery will be retried.',
+    advice: 'Run `lic alerts test` to see why. Correct the `alerts` setting, and run `lic serve --reread`.',
   },
   DIRECTORY_FAILING: {
     severity: 'warning',
     meaning:
-      "The directory or one of its groups can't be read, or a server has no `directory`. The last good lists of members stay in force.",
-    advice: 'Repair the directory, or correct `directory` in the configuration and run `lic serve --reread`.',
+      "The directory or one of its groups can't be read, or a server has no `directory` setting. The last known member lists remain active.",
+    advice: 'Fix the directory service, or correct the `directory` setting and run `lic serve --reread`.',
   },
   DIRECTORY_UNCONFIRMED: {
     severity: 'warning',
     meaning:
-      'A directory group has vanished, or lost more than half of its members at once. Its previous members stay in force, and new ones get only its exclusions.',
-    advice: 'Repair the group in the directory. If the change is intended, run `lic directory sync --confirm GROUP`.',
+      'A directory group disappeared, or suddenly lost more than half of its members. Previous members are kept, and only its exclusions apply to new ones.',
+    advice: 'Fix the group in the directory. If the change is intended, run `lic directory sync --confirm GROUP`.',
   },
   DIRECTORY_INCOMPLETE: {
     severity: 'warning',
     meaning:
-      'A directory group lists entries that are hidden, deleted, renamed or on another server. Members who can no longer be found keep only its exclusions.',
-    advice: '`lic directory show` names the entries. Let the account read them, or take them out of the group.',
+      'A directory group lists entries that are hidden, deleted, renamed or on another server. Only its exclusions still apply to the missing members.',
+    advice: '`lic directory show` lists the entries. Give the account read access, or remove them from the group.',
   },
   DIRECTORY_GROUP_MISSING: {
     severity: 'info',
-    meaning: 'The policy names a directory group that no longer exists, and has no members.',
-    advice: 'Remove the group from the policy, or name another directory group.',
+    meaning: 'The policy refers to a directory group that no longer exists, so it has no members.',
+    advice: 'Remove the group from the policy, or specify another directory group.',
   },
   DIRECTORY_UNREAD: {
     severity: 'critical',
     meaning:
-      'The members of a directory group are unknown, as after restoring a backup that an older `lic` took. Its exclusions apply to everybody.',
-    advice: 'Let the server in control read the directory, or remove the group from the policy.',
+      "A directory group's members are unknown, for example after restoring a backup made by an older `lic`. Its exclusions apply to everyone.",
+    advice: 'Give the leader access to the directory, or remove the group from the policy.',
   },
   KEYS_EXPIRING: {
     severity: 'warning',
-    meaning: 'Personal keys of hosted seats expire within two weeks.',
-    advice: 'Replace the keys that are still needed, and have the new ones entered.',
+    meaning: 'Personal keys for hosted seats expire within two weeks.',
+    advice: 'Replace the keys that are still needed, and have their users enter the new ones.',
   },
   KEYS_RESTORED: {
     severity: 'warning',
-    meaning: 'The vendor has restored hosted seats within two weeks, which may have undone changes of personal keys.',
+    meaning:
+      'The vendor restored hosted seats within the last two weeks, which may have undone changes to personal keys.',
     advice:
-      'Check the list of users, and whether personal keys are required. Repeat recent removals and replacements, and issue missing keys again.',
+      'Check the user list, and whether personal keys are required. Redo recent removals and replacements, and reissue missing keys.',
   },
   TOO_MANY_CLIENTS: {
     severity: 'warning',
     isPublic: true,
-    meaning:
-      'Hosted seats have nine tenths of the clients that they serve at a time, or have refused one within a day.',
+    meaning: 'Hosted seats have reached 90% of their client limit, or rejected a client within the last day.',
     advice:
-      'Close programs that need no seat, or look for one that opens many clients. If all are needed, tell your vendor.',
+      "Close programs that don't need a seat, and look for one that opens many clients. If all are needed, contact your vendor.",
   },
   OTHER: {
     severity: 'warning',
-    meaning: 'A notice from an older server, whose notices have no codes.',
-    advice: 'The log of the server has details.',
+    meaning: 'A notice from an older server that does not report codes.',
+    advice: "See the server's log for details.",
   },
 } as const satisfies Record<string, NoticeCodeEntry>;
 

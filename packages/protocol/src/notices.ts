@@ -42,11 +42,18 @@ export function publicNotice({ acknowledged, ...one }: Notice): Notice {
   const state = acknowledged && { acknowledged: { at: acknowledged.at } };
   const {
     isPublic,
-    meaning = 'A newer server has a notice.',
+    meaning = 'A newer server reported a notice that this version does not recognize.',
     advice = 'Ask an administrator.',
   } = entries.get(code) ?? {};
   if (isPublic) return { ...one, ...state };
-  const general = { id: code, code, severity, text: `${meaning} Administrators see the details.`, advice, ...state };
+  const general = {
+    id: code,
+    code,
+    severity,
+    text: `${meaning} Only administrators can see the details.`,
+    advice,
+    ...state,
+  };
   return server === undefined ? general : noticeAt(server, general);
 }
 
@@ -99,7 +106,7 @@ type Server = StatusReport['servers'][number];
 
 function quorumNotice(servers: readonly Server[]): Notice {
   const states = servers.map(({ name, state }) => `${name} is ${state}`).join(', ');
-  return notice('NO_QUORUM', `No server is known to be in control: ${states}.`, lostQuorumAdvice(servers));
+  return notice('NO_QUORUM', `There is no known leader: ${states}.`, lostQuorumAdvice(servers));
 }
 
 function stateNotices(server: Server, hasQuorum: boolean, servers: readonly Server[]): readonly Notice[] {
@@ -117,5 +124,5 @@ function stateNotices(server: Server, hasQuorum: boolean, servers: readonly Serv
 }
 
 function clockNotices({ clockAlarm }: Server): readonly Notice[] {
-  return clockAlarm === true ? [notice('CLOCK_OFF', 'Its clock is more than 60 s off the agreed time.')] : [];
+  return clockAlarm === true ? [notice('CLOCK_OFF', 'Its clock differs from the agreed time by more than 60 s.')] : [];
 }

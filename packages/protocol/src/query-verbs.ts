@@ -26,7 +26,7 @@ export const activityLimits = {
 } as const;
 
 const page = {
-  q: z.string().max(256).optional().describe('words that all occur in a row, in any case'),
+  q: z.string().max(256).optional().describe('words that must all occur in a row; case-insensitive'),
   offset: z.int().min(0).optional().describe('rows to skip'),
   limit: z
     .int()
@@ -41,21 +41,21 @@ const requests = {
   ...page,
   feature,
   user,
-  group: nameSchema.optional().describe('the members of this group of the policy only'),
+  group: nameSchema.optional().describe('only members of this policy group'),
 };
 const requestOrders = ['user', 'host', 'group', 'feature', 'count'] as const;
 const sortBy = <const Order extends string>(...orders: readonly Order[]) =>
   z
     .enum(orders.flatMap((order) => [order, `-${order}` as const]))
     .optional()
-    .describe('the order of the rows; descending after a minus sign');
+    .describe('the sort order; a leading minus sign means descending');
 const dayOrMoment = z.union(
   [z.iso.date(), z.iso.datetime({ offset: true }), z.iso.datetime({ offset: true, precision: -1 })],
-  'expected a day such as 2026-12-17, or a moment such as 2026-12-17T08:00Z',
+  'expected a date such as 2026-12-17, or a timestamp such as 2026-12-17T08:00Z',
 );
 const range = {
-  from: dayOrMoment.optional().describe('the first day, or an instant'),
-  to: dayOrMoment.optional().describe('the last day, or an instant'),
+  from: dayOrMoment.optional().describe('the first day, or a timestamp'),
+  to: dayOrMoment.optional().describe('the last day, or a timestamp'),
   zone: nameSchema.optional().describe('the time zone of days and hours, such as `Europe/Berlin`, by default UTC'),
 };
 const target = z
@@ -63,7 +63,7 @@ const target = z
   .min(50)
   .max(100)
   .optional()
-  .describe('for the advice: the percentage of requests that should get a seat at once, by default 99');
+  .describe('for the advice: the percentage of requests that should get a seat immediately, by default 99');
 const selection = {
   ...range,
   feature: nameSchema
@@ -72,8 +72,8 @@ const selection = {
   features: z.array(nameSchema).max(queryLimits.historiesMax).optional().describe('these features only'),
   user: nameSchema
     .optional()
-    .describe("this user's shares, waits and denials only; peaks, levels and periods stay everybody's"),
-  group: nameSchema.optional().describe('the same for a group of the policy, as it was at the time'),
+    .describe("only this user's shares, waits and denials; peaks, levels and periods still cover everyone"),
+  group: nameSchema.optional().describe('the same for a policy group, with its members at the time'),
   per: z.enum(['day', 'month', 'year']).optional().describe('`day`, the default, `month` or `year`'),
   target,
 };
@@ -107,23 +107,23 @@ export type SummaryTable = (typeof summaryTables)[number];
 export const querySchema = z.discriminatedUnion('verb', [
   z
     .strictObject({ verb: z.literal('me') })
-    .describe('Identifies the caller, and the server that answers')
+    .describe('Identifies the caller and the responding server')
     .meta({ role: 'viewer', isPublic: true }),
   z
     .strictObject({ verb: z.literal('site') })
-    .describe('The triads of all vendors of the site, each with its health, full features and next end')
+    .describe("Each vendor's triad at this site, with its health, full features and next expiry")
     .meta({ role: 'viewer', isPublic: true }),
   z
     .strictObject({ verb: z.literal('licenses') })
-    .describe('The licenses in force')
+    .describe('The active licenses')
     .meta({ role: 'viewer', isPublic: true }),
   z
     .strictObject({ verb: z.literal('licenseFiles') })
-    .describe('The signed files of the licenses in force')
+    .describe('The signed files of the active licenses')
     .meta({ role: 'viewer' }),
   z
     .strictObject({ verb: z.literal('recoveryPreview') })
-    .describe('When each feature would open after a recovery of the asked server')
+    .describe('When each feature would open after a recovery of the queried server')
     .meta({ role: 'viewer' }),
   z
     .strictObject({
@@ -132,19 +132,19 @@ export const querySchema = z.discriminatedUnion('verb', [
       only: z
         .enum(['borrowed', 'idle', 'silent'])
         .optional()
-        .describe('only borrows, idle grants, or grants of silent clients'),
+        .describe('only borrows, idle grants, or grants of unresponsive clients'),
       sort: sortBy(...requestOrders, 'since', 'until', 'state'),
       after: z
         .string()
         .regex(/^\d-\d{1,15}$/, 'expected the `next` of an earlier page')
         .optional()
-        .describe('the `next` of the page before, so that no grant is missed while others end; not with `sort`'),
+        .describe('`next` from the previous page, so that no grant is skipped when others end; not with `sort`'),
     })
     .describe('Searches grants and borrows, oldest first')
     .meta({ role: 'viewer', isPublic: true }),
   z
     .strictObject({ verb: z.literal('queue'), ...requests, sort: sortBy(...requestOrders, 'position', 'until') })
-    .describe('Searches waiting checkouts, each queue from its head')
+    .describe('Searches waiting checkouts, in queue order')
     .meta({ role: 'viewer', isPublic: true }),
   z
     .strictObject({ verb: z.literal('denials'), ...requests, sort: sortBy(...requestOrders, 'at', 'times', 'code') })
@@ -152,7 +152,7 @@ export const querySchema = z.discriminatedUnion('verb', [
     .meta({ role: 'viewer', isPublic: true }),
   z
     .strictObject({ verb: z.literal('users'), ...page, user, sort: sortBy('user', 'group', 'seats') })
-    .describe('Searches users by name, host and group, also those who hold nothing now')
+    .describe('Searches users by name, host and group, including those without seats')
     .meta({ role: 'viewer', isPublic: true }),
   z
     .strictObject({
@@ -189,7 +189,7 @@ export const querySchema = z.discriminatedUnion('verb', [
       check: z.literal('chain').optional().describe('`chain` checks the hashes of the whole record, but no signatures'),
       fewer: z.int().min(1).optional().describe('estimates who would have waited with this many fewer seats'),
     })
-    .describe('Sums up the usage record')
+    .describe('Summarizes the usage record')
     .meta({ role: 'viewer' }),
   z
     .strictObject({
@@ -200,9 +200,9 @@ export const querySchema = z.discriminatedUnion('verb', [
         .string()
         .regex(/^\d{1,15}-[0-9a-f]{16}-\d{1,10}$/, 'expected the `next` of an earlier page')
         .optional()
-        .describe('the `next` of the page before, from any server'),
+        .describe('`next` from the previous page, from any server'),
     })
-    .describe('A page of one table of the summary as CSV. The pages together have all rows')
+    .describe('One page of a summary table, as CSV')
     .meta({ role: 'viewer' }),
   z
     .strictObject({
@@ -213,7 +213,7 @@ export const querySchema = z.discriminatedUnion('verb', [
       more: seatCount.describe('with this many more seats'),
       fewer: seatCount.describe('with this many fewer seats; without either, with several counts'),
     })
-    .describe('Estimates waits and denials with other counts. Repeat it until it is done, or stop to cancel it')
+    .describe('Estimates waits and denials for other seat counts. Poll until done; stop polling to cancel')
     .meta({ role: 'viewer' }),
   z
     .strictObject({
@@ -225,7 +225,7 @@ export const querySchema = z.discriminatedUnion('verb', [
         .min(1)
         .max(queryLimits.stepsMax)
         .optional()
-        .describe(`the most steps, by default ${queryLimits.stepsDefault}; a step is a minute or longer`),
+        .describe(`the maximum number of steps, by default ${queryLimits.stepsDefault}; a step is a minute or longer`),
     })
     .describe('Seats in use, licensed and waited for over time, from the usage record')
     .meta({ role: 'viewer' }),

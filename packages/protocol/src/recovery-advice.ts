@@ -24,7 +24,7 @@ export function lostQuorumAdvice(servers: readonly Server[]): Partial<Pick<Notic
   const name = servers.length > 1 ? soleSurvivor(servers)?.name : undefined;
   if (name === undefined) return {};
   return {
-    advice: `Only ${name} has data. Put the data directories of the others back. If those are lost, run ${command('recover', name)}.`,
+    advice: `Only ${name} has data. Restore the data directories of the other servers. If those are lost, run ${command('recover', name)}.`,
   };
 }
 
@@ -32,7 +32,7 @@ export function lostQuorumAdvice(servers: readonly Server[]): Partial<Pick<Notic
 export function repairAdvice(server: Server, servers: readonly Server[]): Partial<Pick<Notice, 'text' | 'advice'>> {
   const { name, trouble = '' } = server;
   if (failedDisk.test(trouble))
-    return { advice: `Once the disk works, ${command('repair', name)} reopens the log without a restart.` };
+    return { advice: `Once the disk works again, run ${command('repair', name)} to reopen the log without a restart.` };
   if (!resyncEnding.test(trouble)) return {};
   const others = servers.filter((other) => other !== server);
   return { text: trouble.replace(resyncEnding, '.'), ...resyncAdvice(server, others) };
@@ -50,7 +50,7 @@ function resyncAdvice({ name, trouble = '' }: Server, others: readonly Server[])
   // The recovery resyncs an older copy, but not a damaged log.
   const next = trouble.includes('is damaged') ? `, and then ${rejoinCommand(name, intact)} on ${name}` : '';
   return {
-    advice: `Only ${intact} has the whole log, so no quorum can form. Run ${command('recover', intact)}${next}.`,
+    advice: `Only ${intact} has the complete log, so no quorum can form. Run ${command('recover', intact)}${next}.`,
   };
 }
 

@@ -4,14 +4,14 @@ import { ifUsed } from './if-used.ts';
 import { id128Schema, nameSchema } from './values.ts';
 import * as facts from './verb-facts.ts';
 
-const serverName = nameSchema.describe('a name or rank, by default the asked server');
+const serverName = nameSchema.describe('a name or rank, by default the queried server');
 
 /** The first entries of a list, as text, and the length of the whole list. */
 const excerpt = () => z.object({ count: z.int(), first: facts.texts() });
 
 const givenUp = () =>
   z.object({
-    sharedRecords: z.int().nullable().describe('the last usage record that both sides have; null if it is unknown'),
+    sharedRecords: z.int().nullable().describe('the last usage record common to both sides; null if unknown'),
     seats: excerpt(),
     borrows: excerpt(),
     consumed: excerpt(),
@@ -32,12 +32,12 @@ export const recoveryRequestSchema = /* @__PURE__ */ ifUsed(() =>
       result: () => z.object({ server: z.string(), repair: z.enum(['refill', 'reopen']), why: z.string() }),
     }),
     verb('rejoin', {
-      help: "Sets the asked server's log and usage files aside, and joins another server's instance; it is never forwarded",
+      help: "Sets the queried server's log and usage files aside, and joins another server's instance; never forwarded",
       role: 'admin',
       fields: {
-        server: nameSchema.optional().describe('a name or rank; any other server than this one refuses the request'),
+        server: nameSchema.optional().describe('a name or rank; all other servers reject the request'),
         join: nameSchema.describe('the name or rank of a server of the instance to keep'),
-        dryRun: z.boolean().optional().describe('nothing changes, and the answer lists what only this side has'),
+        dryRun: z.boolean().optional().describe('changes nothing; the response lists what only this side has'),
       },
       result: () =>
         z.object({
@@ -45,18 +45,18 @@ export const recoveryRequestSchema = /* @__PURE__ */ ifUsed(() =>
           join: z.string(),
           instance: z.string().describe('the instance that is joined'),
           copies: facts.texts().optional().describe('the directories of the copies; absent in a dry run'),
-          givenUp: givenUp().optional().describe("in a dry run: what only the asked server's side has"),
+          givenUp: givenUp().optional().describe("in a dry run: what only the queried server's side has"),
           lines: facts.lines().optional(),
         }),
     }),
     verb('form', {
-      help: 'Forms a triad from the asked server and one other',
+      help: 'Forms a triad from the queried server and one other',
       role: 'admin',
       fields: {},
       result: () => z.object({ absent: facts.texts().describe('names of servers') }),
     }),
     verb('recover', {
-      help: 'Lets a server continue alone while the others are lost or stopped; with `keep` nothing is recovered',
+      help: 'Lets a server continue alone while the others are lost or stopped; with `keep`, nothing is recovered',
       role: 'admin',
       fields: {
         server: serverName.optional(),
@@ -64,7 +64,7 @@ export const recoveryRequestSchema = /* @__PURE__ */ ifUsed(() =>
           .union([z.literal(true), id128Schema])
           .optional()
           .describe(
-            'if two processes have one identity: the boot id of the process to keep, or `true` for the asked process',
+            'if two processes share an identity: the boot id of the process to keep, or `true` for the queried process',
           ),
       },
       result: () =>

@@ -30,7 +30,7 @@ export const signInRequestSchema = /* @__PURE__ */ ifUsed(() => {
         }),
     }),
     verb('signInFinish', {
-      help: 'Gives the key of `signInStart` the role of the person who has signed in',
+      help: "Grants the signed-in person's role to the key from `signInStart`",
       role: 'viewer',
       fields: {
         key,
@@ -40,11 +40,11 @@ export const signInRequestSchema = /* @__PURE__ */ ifUsed(() => {
             z.strictObject({ ticket: fromProvider }),
           ])
           .describe(
-            "the redirect's `uri` and `query`, and the `verifier`; or the `ticket`, at the server that gave it",
+            "the redirect's `uri` and `query`, and the `verifier`; or the `ticket`, at the server that issued it",
           ),
       },
       result: () =>
-        z.union([signedIn(), z.object({ wait: z.enum(['pending', 'slowDown']).describe('repeat it after a pause') })]),
+        z.union([signedIn(), z.object({ wait: z.enum(['pending', 'slowDown']).describe('retry after a pause') })]),
     }),
   ]);
 });

@@ -5,7 +5,7 @@ import { nameSchema } from './values.ts';
 import * as facts from './verb-facts.ts';
 
 const batchOf = <Item extends z.ZodType>(item: Item) => z.array(item).min(1).max(protocolLimits.usersPerRequestMax);
-const isRequired = () => z.boolean().describe('the license key takes no seats');
+const isRequired = () => z.boolean().describe('the license key cannot check out seats');
 
 /** The verbs for personal keys. Only the servers of hosted seats carry them out. */
 export const userVerbs = () =>
@@ -14,7 +14,7 @@ export const userVerbs = () =>
       help: 'The users and jobs that have a personal key',
       role: 'viewer',
       fields: {
-        names: batchOf(nameSchema).optional().describe('only these, compared as a policy compares names'),
+        names: batchOf(nameSchema).optional().describe('only these names, matched as in a policy'),
       },
       result: () =>
         z.object({
@@ -31,27 +31,27 @@ export const userVerbs = () =>
         }),
     }),
     verb('userAdd', {
-      help: 'Issues personal keys to the names that have none. It can be repeated with the same keys',
+      help: 'Issues personal keys to names that have none. Safe to retry with the same keys',
       role: 'admin',
       fields: {
         users: batchOf(z.strictObject({ name: nameSchema, key: publicKey() })).describe(
           'each has a `name`, and as `key` the public key of a new secret',
         ),
-        isJob: z.boolean().optional().describe('the keys are for jobs; by default a name stays what it was'),
+        isJob: z.boolean().optional().describe('the keys are for jobs; by default a name keeps its type'),
         forMs: z
           .int()
           .min(1)
           .max(protocolLimits.rightMsMax)
           .optional()
           .describe('how long the keys are valid; by default they never expire'),
-        replace: z.boolean().optional().describe('names that have a key get the new one instead'),
-        dryRun: z.boolean().optional().describe('gives the same answer, and changes nothing'),
+        replace: z.boolean().optional().describe('replaces existing keys'),
+        dryRun: z.boolean().optional().describe('returns the same response without changing anything'),
       },
       result: () =>
         z.object({
           label: z.string().describe("the customer's label, which is a part of each personal key"),
           added: z.array(z.object({ name: z.string(), key: z.string(), check: z.string(), isReplaced: z.boolean() })),
-          skipped: facts.texts().describe('names that have another key already'),
+          skipped: facts.texts().describe('names that already have another key'),
           until: facts.instant().optional(),
           isRequired: isRequired(),
         }),
@@ -67,16 +67,16 @@ export const userVerbs = () =>
           grants: z
             .array(z.object({ id: z.string(), ...facts.holder(), feature: z.string(), count: z.number() }))
             .optional()
-            .describe('they go on, because they were taken with the license key'),
+            .describe('they continue, because they were checked out with the license key'),
           borrows: z
             .array(z.object({ ...facts.holder(), feature: z.string(), count: z.number(), until: facts.instant() }))
-            .describe('they stay valid until they run out'),
+            .describe('they remain valid until they expire'),
           namedSeats: z.array(z.object({ user: z.string(), ...facts.pool() })).describe('they keep their owners'),
           isRequired: isRequired(),
         }),
     }),
     verb('userRequire', {
-      help: 'Sets whether seats need a personal key',
+      help: 'Sets whether checkouts require a personal key',
       role: 'admin',
       fields: { isRequired: isRequired() },
       result: () => z.object({ isRequired: isRequired() }),

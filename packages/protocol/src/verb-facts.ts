@@ -7,7 +7,7 @@ export const instant = () => z.string().describe('in ISO 8601, UTC');
 export const pool = () => ({ feature: z.string(), version: z.string() });
 export const holder = () => ({ user: z.string(), host: z.string() });
 export const rule = () => z.object({ line: z.int(), text: z.string() });
-export const lines = () => texts().describe('details of the message, for people');
+export const lines = () => texts().describe('human-readable details of the message');
 const seats = () => z.union([z.number(), z.literal('uncounted')]);
 const taken = () => z.object({ ...pool(), count: z.int() });
 export const foreseen = () =>
@@ -34,7 +34,7 @@ export const servingPool = () =>
   matchingRules().extend({
     feature: z.string(),
     kind: z.enum(['suite', 'tokens']),
-    price: z.number().describe('the suite seats or tokens that one seat takes'),
+    price: z.number().describe('the suite seats or tokens that one seat costs'),
   });
 
 /** How an explanation dealt with a host or address that the request left out. */
@@ -54,7 +54,7 @@ export const location = () => ({
 export const reloadPreview = () =>
   z.object({
     added: texts().describe('ids of licenses'),
-    replaced: texts().describe('ids of licenses that others supersede, or that have another text'),
+    replaced: texts().describe('ids of licenses that others supersede, or whose text differs'),
     removed: texts(),
     pools: z
       .array(
@@ -87,7 +87,7 @@ export const reloadPreview = () =>
     lostRules: z
       .array(z.object({ line: z.int(), message: z.string() }))
       .optional()
-      .describe('rules of the policy that lose their effect, or are stale already; at most 100'),
+      .describe('policy rules that become ineffective, or are already stale; at most 100'),
     lostRuleCount: z.int().optional(),
   });
 
@@ -122,7 +122,7 @@ export const licenseChange = () =>
   });
 
 export const revision = () =>
-  z.string().optional().describe('identifies the policy that is in force after the request, or is `none`');
+  z.string().optional().describe('identifies the active policy after the request, or is `none`');
 
 export const policyPreview = () =>
   z.object({
@@ -145,7 +145,7 @@ export const policyPreview = () =>
     directoryGroups: z
       .object({ added: texts(), removed: texts() })
       .optional()
-      .describe('groups that begin or cease to name a directory group'),
+      .describe('groups that start or stop referring to a directory group'),
     matching: z
       .object({ added: z.array(z.string()), removed: z.array(z.string()) })
       .optional()
@@ -156,11 +156,11 @@ export const policyPreview = () =>
       .array(z.object({ ...holder(), feature: z.string(), code: z.string(), rule: rule(), has: z.number().optional() }))
       .describe('current holders and waiting users who would be denied'),
     deniedCount: z.int(),
-    remarks: z.array(z.object({ line: z.int(), message: z.string() })).describe('rules without an effect'),
+    remarks: z.array(z.object({ line: z.int(), message: z.string() })).describe('rules that have no effect'),
     warnings: z
       .array(z.object({ line: z.int(), message: z.string() }))
       .optional()
-      .describe('lines that may not do what is meant'),
+      .describe('lines that may not do what was intended'),
     lines: lines(),
   });
 
@@ -181,14 +181,14 @@ export const userGroup = () =>
 /** The directory groups of the policy, and the last sync of the server in control. */
 export const directoryReport = () =>
   z.object({
-    isRunning: z.boolean().describe('a sync has not ended yet; `directoryShow` waits for it again'),
+    isRunning: z.boolean().describe('a sync is still running; `directoryShow` waits for it again'),
     at: instant().optional(),
     failure: z.string().optional().describe('why no group could be synced'),
     groups: z.array(
       z.object({
         name: z.string(),
         directory: z.string(),
-        members: z.int().describe('in force, without disabled accounts'),
+        members: z.int().describe('active members, excluding disabled accounts'),
         state: z
           .enum(['current', 'stored', 'unread', 'missing', 'unconfirmed', 'failed'])
           .describe('`stored`: the members are from before the last sync'),
@@ -207,8 +207,8 @@ export const directoryReport = () =>
 export const backupHead = () =>
   z.object({
     takenAt: z.iso.datetime(),
-    server: z.string().describe('the name of the server in control'),
+    server: z.string().describe("the leader's name"),
     stateHash: z.string(),
     records: z.int().min(0).describe('the last usage record that belongs to the backup'),
-    license: z.string().describe('the licenses in force, one after the other'),
+    license: z.string().describe('the active licenses, concatenated'),
   });

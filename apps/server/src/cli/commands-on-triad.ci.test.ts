@@ -86,7 +86,7 @@ it('serves the licenses of all configured files, and reloads them from there', {
   const shown = await lic('reload', '--dry-run', ...here());
   expect(shown).toMatchObject({
     code: 0,
-    stdout: expect.stringMatching(/^A dry run: nothing has changed.*\nLicenses replaced: b\n/) as string,
+    stdout: expect.stringMatching(/^Dry run: nothing has changed.*\nLicenses replaced: b\n/) as string,
   });
   expect(shown.stdout).toMatch(/merge +3\.1 +1 +3 +0/);
   expect(shown.stdout).toContain('Expiry moves from permanent to 2099-12-31 UTC: merge 3.1');
@@ -265,7 +265,7 @@ it('checks a policy before it is applied, and names the lines that are wrong', {
   expect(await json('policy', 'show')).toMatchObject({ code: 0, answer: { ok: true } });
   const applied = await lic('policy', 'apply', good, ...here());
   expect(applied).toMatchObject({ code: 0 });
-  expect(applied.stdout).toMatch(/^The policy is in force on all servers, with 1 rule\./);
+  expect(applied.stdout).toMatch(/^The policy is now active on all servers, with 1 rule\./);
   expect(applied.stdout).toMatch(/ {2}\S+@\S+ compare: MAX_REACHED, line 4 \(compare: max user \* 2\), 3 held/);
   expect(await json('policy', 'show')).toMatchObject({
     code: 0,
@@ -339,7 +339,7 @@ it('names who joins and leaves a group, and refuses to overwrite a changed polic
   );
   expect(await apply('ann', '--if-revision', edited)).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining(`revision ${await revision()} is in force, not ${edited}`),
+    stderr: expect.stringContaining(`the active revision is ${await revision()}, not ${edited}`),
   });
   await lic('policy', 'apply', await written(), ...here());
 });

@@ -330,5 +330,7 @@ it('rate-limits an address that guesses tokens, but serves its valid tokens', as
   const body = { name: 'ann', role: 'viewer', key: (await adminKeyOf('ann')).publicKey };
   expect(await guessed.ask('admin/adminAdd', { token: guessed.token, body })).toMatchObject({ status: 200 });
   expect(await guessed.ask('me', { token: 'ann' })).toMatchObject({ status: 200, body: { role: 'viewer' } });
-  expect((await guessed.ask('status', { token: 'ann' })).body.notices.join()).toContain('from 127.0.0.1 had a wrong');
+  expect((await guessed.ask('status', { token: 'ann' })).body.notices.join()).toContain(
+    'from 127.0.0.1 used an invalid',
+  );
 });

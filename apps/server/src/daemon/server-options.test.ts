@@ -41,7 +41,7 @@ it.each<[string, object]>([
   ['transports: expected a list', { transports: tcp() }],
   ['consensus: expected the result of a call such as raft()', { consensus: raft }],
   ['unless consensus is the result of a call such as etcd(', { consensus: etcd, store: undefined }],
-  ['store: expected none', { consensus: etcd({ endpoints: ['http://127.0.0.1:1'] }) }],
+  ['store: must be omitted', { consensus: etcd({ endpoints: ['http://127.0.0.1:1'] }) }],
   ['store: expected the result of a call', { store: fileLogStore }],
   ['listen: expected a list', { listen: 'tcp://127.0.0.1:0' }],
   ['origins: expected a list', { origins: 'https://app.example.com' }],
@@ -63,15 +63,15 @@ it.each<[string, (options: never) => unknown, unknown]>([
   ['fileLogStore: expected an object such as { directory', fileLogStore, 'data'],
   ['directory: expected a path', fileLogStore, { dir: 'data' }],
   ['segmentBytes: expected', fileLogStore, { directory: 'data', segmentBytes: '16M' }],
-  ['endpoints has to be a list', etcd, undefined],
-  ['endpoints has to be a list', etcd, { endpoints: 'http://127.0.0.1:1' }],
+  ['endpoints must be a list', etcd, undefined],
+  ['endpoints must be a list', etcd, { endpoints: 'http://127.0.0.1:1' }],
 ])('says %s', (text, factory, options) => {
   expect(() => factory(options as never)).toThrow(invalid(text));
 });
 
 it('names readLicense if it gives bytes', async () => {
   const server = create({ readLicense: () => Promise.resolve(Buffer.from('{}')) });
-  await expect(server.start()).rejects.toEqual(invalid('readLicense: expected text'));
+  await expect(server.start()).rejects.toEqual(invalid('readLicense: expected it to return a string'));
 });
 
 it('accepts a wrapped consensus engine', () => {

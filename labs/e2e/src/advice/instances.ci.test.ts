@@ -71,7 +71,7 @@ it('the recovered server gives way to the second instance', async () => {
   await follow(first, 'OTHER_INSTANCE', {
     'lic repair primary --join secondary-2': notChosen,
     'lic repair secondary-1 --join secondary-2': notChosen,
-    'lic repair secondary-2 --join primary': { on: third, asksFirst: true, shows: 'That instance yields' },
+    'lic repair secondary-2 --join primary': { on: third, asksFirst: true, shows: 'That instance is yielding' },
   });
   await first.untilStatus(/^In sync/);
 });

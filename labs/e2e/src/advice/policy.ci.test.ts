@@ -36,7 +36,7 @@ it('lists the rules that a renewal disables, and keeps a notice that blocks no e
     expect(await printedNotices(terminal, 'POLICY_STALE')).toEqual([]);
     const { code, stdout } = await terminal.lic('reload', renewal, flag);
     expect(code).toBe(0);
-    expect(stdout).toContain('Warning: 2 rules of the policy for "old", "net" lose their effect.');
+    expect(stdout).toContain('Warning: 2 rules of the policy for "old", "net" will no longer have any effect.');
     expect(stdout).toContain('  line 4: old: exclude group students: the license has no feature "old"');
     expect(stdout).toContain('  line 5: net: reserve group lab 2: "net" has no seats of its own');
   }

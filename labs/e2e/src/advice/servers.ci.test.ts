@@ -204,7 +204,7 @@ it('two servers form without the third', async () => {
   const cluster = await Cluster.make();
   for (const rank of [2, 3]) await cluster.during(cluster.server(rank).start());
   await using terminal = await ClusterTerminal.withToken(cluster, cluster.server(3));
-  await terminal.untilStatus(/^Forming: Waiting for primary\. .*`lic form` begins without it\.\n\n/);
+  await terminal.untilStatus(/^Forming: Waiting for primary\. .*To form the triad without it, run `lic form`\.\n\n/);
   await follow(terminal, 'SERVER_TROUBLE', { 'lic form': { shows: 'The triad has formed' } });
   await terminal.untilStatus(/^Degraded/);
 });
@@ -294,7 +294,7 @@ describe('two processes with one identity', () => {
     const logged = cluster.server(1).logger.lines.find(({ message }) => message.includes('Neither votes'));
     const bootId = how === 'with' ? `=${logged?.fields?.['here']}` : '';
     const kept = await terminal.lic('recover', `--keep${bootId}`);
-    expect(kept).toMatchObject({ code: 0, stdout: expect.stringContaining('process of secondary-2 continues') });
+    expect(kept).toMatchObject({ code: 0, stdout: expect.stringContaining('process of secondary-2 keeps running') });
     removeCopy(cluster, copy);
     await terminal.untilStatus(/^In sync/);
   });

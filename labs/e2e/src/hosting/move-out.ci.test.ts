@@ -201,7 +201,7 @@ it('moves a customer out to a triad, with each step interrupted, and never excee
   first = customer.setUp(1);
   for (const server of [first, second, third]) await server.line(ready);
   await until("a seat of the triad's", () => users.holding('own') === 1, { seen: () => first.lines });
-  expect(first.lines.join('\n')).toContain('checkouts open once no older grant can be in use');
+  expect(first.lines.join('\n')).toContain('checkouts will open once all earlier grants have expired');
 
   // The product was never told of the move, and its user is still the only one who may view.
   // The move has lasted longer than its lease, so only the triad can have confirmed its seat.

@@ -121,7 +121,7 @@ describe.skipIf(!hasProxies)('behind HAProxy (needs haproxy)', { timeout: 180_00
       const [command = ''] = await untilAdvised(triad, 1);
       // For a second after a declined failback, the leader does not ask that server again.
       await until('the refusal of a transfer', async () =>
-        (await triad.lic('transfer', 'lic1')).stderr.includes('a proxy refuses its certificate'),
+        (await triad.lic('transfer', 'lic1')).stderr.includes('a proxy rejects its certificate'),
       );
       await checkOutBehind(proxy, triad);
 

@@ -127,7 +127,7 @@ describe.skipIf(!hasProxies)('proxies (needs nginx, libnginx-mod-stream, haproxy
       for (let count = 0; count < servers * (limits.failedAttempts.freeMax + 1); count++)
         expect(await ask('me', { token: 'wrong', localAddress: guesser })).toMatchObject({ status: 401 });
       await until('the notice', async () =>
-        JSON.stringify(await triad.status()).includes(`from ${guesser} had a wrong`),
+        JSON.stringify(await triad.status()).includes(`from ${guesser} used an invalid`),
       );
     });
   });

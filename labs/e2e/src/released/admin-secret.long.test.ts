@@ -27,7 +27,7 @@ describeFirstRelease((released) => {
     expect((await triad.status()).notices).toEqual([]);
     expect(await drain(released(), triad, '--vendor-key', triad.vendorKey)).toMatchObject({ code: 0 });
     expect((await triad.status()).notices).toEqual([
-      expect.stringContaining('The secret itself was sent with requests of admin.token from 127.0.0.1'),
+      expect.stringContaining('Requests from admin.token from 127.0.0.1'),
     ]);
   });
 

@@ -44,9 +44,9 @@ async function grantsOf(triad: TriadUnderTest): Promise<readonly object[]> {
 /** The ledger version upgrades that the servers have logged. */
 async function raisesIn({ servers }: TriadUnderTest): Promise<readonly number[]> {
   const logs = await Promise.all(servers.map(({ config }) => readFile(join(dirname(config), 'server.log'), 'utf8')));
-  const lines = logs
-    .flatMap((log) => log.split('\n'))
-    .filter((line) => line.includes('ledger version in force was raised'));
+  // The logs also have the lines of the released servers, which use the older wording.
+  const raise = /upgraded the ledger version|ledger version in force was raised/;
+  const lines = logs.flatMap((log) => log.split('\n')).filter((line) => raise.test(line));
   return lines.map((line) => (JSON.parse(line) as { readonly ledgerVersion: number }).ledgerVersion);
 }
 

@@ -58,7 +58,9 @@ it('forms a triad of IPv6 names, and tells of a firewall, of another list, and o
   expect(first.lines.join()).toMatch(/Warning: .*tls:\/\/lic3:7431.* Open th\w+ port in the firewalls/);
   const status = () => run(...licCommand, 'status', '--dir', site.at('lic1'));
   const shown = async () => (await status()).text;
-  await expect.poll(shown, { timeout: 60_000 }).toContain('listens, but connections to tls://lic3:7431 are rejected');
+  await expect
+    .poll(shown, { timeout: 60_000 })
+    .toContain('is listening, but connections to tls://lic3:7431 are rejected');
   expect(await run(...member(1))).toMatchObject({ code: 1 });
   await firewall('-F');
   await expect.poll(shown, { timeout: 60_000 }).toContain('In sync');

@@ -134,7 +134,7 @@ describe.skipIf(needsChromium !== '')(`sign-in${needsChromium}`, () => {
     await using tab = await open(site.urlOf(1));
     await tab.button('Sign in').click();
     await provider.signIn(tab.page, 'nils');
-    await tab.shows('nils has no role here. No value of the claim "groups"');
+    await tab.shows('nils has no role on these servers. No value of the claim "groups"');
     const [redirect] = tab.requests.filter(({ searchParams }) => searchParams.has('code'));
     await tab.page.goto(String(redirect));
     await tab.shows('This sign-in was not started in this tab.');

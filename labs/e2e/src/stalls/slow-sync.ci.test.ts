@@ -34,7 +34,7 @@ it('a stand-by with slow syncs is not in sync and not ready, until its disk is f
     await until('it is not ready', async () => (await ready(slow)) === 503);
     const { stdout } = await run('status');
     expect(stdout).toMatch(/^Degraded: .*A write to its disk .*\(DISK_SLOW\)/s);
-    expect(stdout).not.toContain('Start it');
+    expect(stdout).not.toContain('Start the server');
     expect(await ready((slow % 3) + 1)).toBe(200);
   } finally {
     tracer.kill();

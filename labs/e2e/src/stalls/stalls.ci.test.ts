@@ -99,7 +99,7 @@ it('serves, reports and stops while all disks but that of the Raft log hang', { 
     await lab.checkOut();
   }
   await lab.untilStatus('The disk that stores the usage record is not responding');
-  await lab.untilStatus('The disk of the license file does not answer');
+  await lab.untilStatus('The disk that holds the license file is not responding');
   await lab.checkOut();
   const hung = lab.read('hung').trimEnd().split('\n');
   expect(hung).toEqual([...new Set(hung)]);

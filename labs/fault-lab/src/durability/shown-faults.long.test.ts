@@ -82,7 +82,7 @@ describe.skipIf(missing !== '')(`a server on a failing machine${missing === '' ?
       await work();
       disks.of('primary').empty();
       await allInSync();
-      expect(triad.logOf('primary').join('\n')).toContain('the disk takes no more writes');
+      expect(triad.logOf('primary').join('\n')).toContain('the disk no longer accepts writes');
     },
     3 * boundMs,
   );
@@ -107,7 +107,7 @@ describe.skipIf(missing !== '')(`a server on a failing machine${missing === '' ?
     async () => {
       await allInSync();
       const heal = limitProcess(triad.pidOf('secondary-1'), 'nofile', 3);
-      expect(await fillLog('secondary-1')).toMatch(/can't be written now .*EMFILE.* let the process open more files/);
+      expect(await fillLog('secondary-1')).toMatch(/can't be written now .*EMFILE.* raise the limit on open files/);
       heal();
       await allInSync();
     },

@@ -93,7 +93,7 @@ export class ElectionDriver {
     const began = runtime.monotonic();
     let backoffMs = 0;
     try {
-      if (step.kind !== 'confirm') logger.debug('control is decided on etcd', { step: step.kind });
+      if (step.kind !== 'confirm') logger.debug('leader election uses etcd', { step: step.kind });
       const outcome = await transact(gateway, this.#transactionOf(step), { signal, forMs: stepMsMax });
       onView(viewOf(this.#parts.keys, outcome));
       const tookMs = runtime.monotonic() - began;

@@ -89,7 +89,7 @@ export class Heartbeats {
       const heartbeat = heartbeatIn(frame);
       if (heartbeat === undefined) {
         this.#logger.warn(
-          'a peer sent a message of another consensus engine; do all servers have the same `consensus`?',
+          'a peer sent a message from a different consensus engine; check that all servers have the same `consensus` setting',
           { peer },
         );
         return;

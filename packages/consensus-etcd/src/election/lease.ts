@@ -76,7 +76,7 @@ export class Lease {
         if (id === this.#id && !signal.aborted) this.#extend(answer.ID, sentAt + validMs);
         this.#parts.onAnswer(Number(answer.header.revision));
       } catch (error) {
-        if (!signal.aborted) logger.debug('the lease on etcd was not extended', { err: error });
+        if (!signal.aborted) logger.debug('could not renew the etcd lease', { err: error });
       }
       if (this.#id !== null || id === null) await sleep(runtime, everyMs, { signal });
     }

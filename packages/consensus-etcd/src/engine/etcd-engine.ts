@@ -193,7 +193,7 @@ export class EtcdEngine<Result> implements Engine {
   }
 
   get isolatedBecause(): string {
-    return this.trouble ?? 'etcd does not answer';
+    return this.trouble ?? 'etcd is not responding';
   }
 
   progress(): ReturnType<Engine['progress']> {
@@ -223,8 +223,8 @@ export class EtcdEngine<Result> implements Engine {
   }
 
   changeMembers(members: readonly ConfiguredMember[]): string | null {
-    if (this.isChangingMembers) return 'the change before is not committed yet';
-    if (new Set(members.map(({ id }) => id)).size < members.length) return 'a member is named twice';
+    if (this.isChangingMembers) return 'the previous change is not committed yet';
+    if (new Set(members.map(({ id }) => id)).size < members.length) return 'a member is listed twice';
     if (!members.some(({ id, voter }) => voter && id === this.#context.self.id))
       return 'this server would lose its vote; hand control over first';
     this.isChangingMembers = true;
@@ -285,7 +285,7 @@ export class EtcdEngine<Result> implements Engine {
     this.#applier.stop();
     this.#feed.stop();
     this.#election.stop();
-    this.#endTerm('this server stops');
+    this.#endTerm('this server is stopping');
     await this.#lease.stop(revokeMsMax);
     this.#gateway.close();
   }
@@ -374,7 +374,7 @@ export class EtcdEngine<Result> implements Engine {
 
   #whyTermEnds(cause: ElectionInput): string {
     if (cause.kind === 'rewound') return 'etcd was restored from a backup';
-    return this.#lease.id === null ? 'its lease on etcd has run out' : 'another server took it';
+    return this.#lease.id === null ? 'its etcd lease expired' : 'another server took it';
   }
 
   #endTerm(why: string): void {
@@ -458,7 +458,7 @@ export class EtcdEngine<Result> implements Engine {
 
   /** etcd refuses requests: it has no space left, or this server has no write permission. */
   #onRefused(why: string): void {
-    if (this.#refusal === null) this.#context.logger.error('etcd refuses the requests of this server', { why });
+    if (this.#refusal === null) this.#context.logger.error('etcd rejects requests from this server', { why });
     this.#refusal = why;
     this.#events.onChange();
   }

@@ -155,7 +155,7 @@ describeEtcd('an etcd that fails', () => {
 
   it.each([
     ['snapshot', /snapshot at entry \d+ in etcd can't be restored: its SHA-256 is/],
-    ['batch', /batch of entry \d+ in etcd can't be read: its checksum is wrong/],
+    ['batch', /batch of entry \d+ in etcd can't be read: checksum mismatch/],
   ])('by damaging a %s: a server that must read it is fenced and says so; the others continue', async (what, why) => {
     const namespace = `damaged-${what}`;
     const limits = { snapshotEntries: 5, keepEntries: 0 };
@@ -188,7 +188,7 @@ describeEtcd('an etcd that fails', () => {
     const states = () => triad.all.map(({ consensus }) => consensus.status().state);
     await until('all are isolated', () => states().every((state) => state === 'isolated'), { seen: states });
     await expect(leader.consensus.propose(Buffer.from('x'))).rejects.toEqual(code('NO_QUORUM'));
-    expect(leader.consensus.status().trouble).toMatch(/etcd does not answer at http/);
+    expect(leader.consensus.status().trouble).toMatch(/etcd is not responding at http/);
     for (const member of [first!, second!]) member.start();
     await triad.propose('after');
     await triad.agreeOn('after');

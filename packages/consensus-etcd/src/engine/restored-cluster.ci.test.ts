@@ -136,6 +136,6 @@ describeEtcd('an etcd that is restored from a backup with the whole log', () => 
 
     // Keep-alives of the restored lease counted as contact, although all other requests failed.
     await until('the server has stepped down', () => consensus.status().state === 'isolated');
-    await until('it says why', () => consensus.status().trouble?.includes('belongs to another cluster') === true);
+    await until('it says why', () => consensus.status().trouble?.includes('belongs to a different cluster') === true);
   });
 });

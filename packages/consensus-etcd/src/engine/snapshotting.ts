@@ -60,7 +60,7 @@ export class Snapshotting<Result> {
         },
         (error: unknown) => {
           if (!signal.aborted)
-            logger.warn('no snapshot could be written to etcd, so the log there keeps growing', {
+            logger.warn('could not write a snapshot to etcd, so the log there keeps growing', {
               index,
               why: errorMessage(error),
             });

@@ -80,7 +80,7 @@ describeEtcd('etcd with TLS and passwords', () => {
   });
 
   it('whose certificate is not trusted is waited for, and the reason is reported', async () => {
-    await expect(joining({ tls: {} })).rejects.toThrow(/etcd does not answer at https:.*self.signed certificate/);
+    await expect(joining({ tls: {} })).rejects.toThrow(/etcd is not responding at https:.*self.signed certificate/);
   });
 });
 

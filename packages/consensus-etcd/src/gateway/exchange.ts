@@ -49,9 +49,7 @@ export class Exchange {
       });
       const give = (error: Error) => request.destroy(error);
       const timer = this.#runtime.setTimer(withinMs, () =>
-        give(
-          new Error(isLookingUp ? 'the DNS resolver has not answered for its name' : `no answer within ${withinMs} ms`),
-        ),
+        give(new Error(isLookingUp ? 'the DNS resolver did not respond' : `no response within ${withinMs} ms`)),
       );
       const onAbort = () => give(new Error('the request was aborted'));
       signal?.addEventListener('abort', onAbort, { once: true });
@@ -71,7 +69,7 @@ export class Exchange {
       request.on('error', (error) => reject(isNoHttp(error) ? new Error(noGateway(error.message)) : error));
       request.on('close', () => {
         settle();
-        reject(new Error('the connection was closed before the answer was complete'));
+        reject(new Error('the connection was closed before the response was complete'));
       });
     });
   }

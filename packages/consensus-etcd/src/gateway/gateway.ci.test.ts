@@ -22,6 +22,6 @@ it('reports the failure before an attempt that the end of the call cut short', a
 
   const called = gateway.call('/v3/kv/txn', {}, { forMs: 1_900, attemptMs: 2_000 });
 
-  await expect(called).rejects.toThrow(/etcd does not answer at .*: socket hang up/);
+  await expect(called).rejects.toThrow(/etcd is not responding at .*: socket hang up/);
   expect(connections).toBe(2);
 });

@@ -96,7 +96,7 @@ export class Gateway {
       if (attempt > 0 && attempt % endpoints.length === 0)
         await sleep(this.#runtime, backoff(round, { min: 5, max: pauseMsMax }), { signal });
       const sentAt = this.#runtime.monotonic();
-      if (signal?.aborted || enough?.aborted || sentAt >= end) throw silent(this.#trouble ?? 'the call was given up');
+      if (signal?.aborted || enough?.aborted || sentAt >= end) throw silent(this.#trouble ?? 'the call was aborted');
       const timeoutMs = Math.max(attemptMs, this.#timeouts.for(text.length)) * 2 ** Math.min(round, 10);
       const withinMs = Math.round(Math.min(timeoutMs, attemptMsMax, end - sentAt));
       const { endpoint } = this;
@@ -132,7 +132,7 @@ export class Gateway {
         // The call's deadline may leave its last attempt only a few milliseconds. The failure before that attempt is
         // more informative.
         const isCutShort = isTimedOut && attempt > 0 && end - sentAt < Math.min(timeoutMs, attemptMsMax);
-        if (!isCutShort) this.#trouble = `etcd does not answer at ${endpoint.origin}: ${errorMessage(error)}`;
+        if (!isCutShort) this.#trouble = `etcd is not responding at ${endpoint.origin}: ${errorMessage(error)}`;
         this.#giveUp(endpoint, errorMessage(error));
       }
     }
@@ -158,7 +158,7 @@ export class Gateway {
   /** Changes to the next member, unless that has happened already. */
   #giveUp(endpoint: URL, why: string): void {
     if (endpoint !== this.endpoint || this.#settings.endpoints.length === 1) return;
-    this.#logger.debug('changed to another member of etcd', { endpoint: endpoint.origin, why });
+    this.#logger.debug('switched to another etcd member', { endpoint: endpoint.origin, why });
     this.#at = (this.#at + 1) % this.#settings.endpoints.length;
     for (const listener of this.#onMoved) listener();
   }
@@ -180,7 +180,7 @@ export class Gateway {
     if (id === undefined) return;
     this.#clusterId ??= id;
     if (this.#clusterId !== id)
-      throw new Error(`it belongs to another cluster (${id}) than the members before (${this.#clusterId})`);
+      throw new Error(`it belongs to a different cluster (${id}) than the previous members (${this.#clusterId})`);
   }
 
   #tokenOf(path: string): Promise<string | undefined> | undefined {
@@ -209,5 +209,5 @@ export class Gateway {
 const authenticatePath = '/v3/auth/authenticate';
 
 function silent(why: string): LicError {
-  return new LicError('ETCD_SILENT', `No member of etcd has answered in time: ${why}.`, { retryable: true });
+  return new LicError('ETCD_SILENT', `No etcd member responded in time: ${why}.`, { retryable: true });
 }

@@ -49,9 +49,9 @@ export async function watch(gateway: Gateway, options: WatchOptions): Promise<st
       request.destroy();
       resolve(why);
     };
-    const onAbort = () => end('the watch was ended');
-    const stopFollowing = gateway.onMoved(() => end('its member was given up'));
-    const timer = runtime.setTimer(createMsMax, () => end(`no answer within ${createMsMax} ms`));
+    const onAbort = () => end('the watch was stopped');
+    const stopFollowing = gateway.onMoved(() => end('the client switched to another etcd member'));
+    const timer = runtime.setTimer(createMsMax, () => end(`no response within ${createMsMax} ms`));
     signal.addEventListener('abort', onAbort, { once: true });
     if (signal.aborted) onAbort();
     const onLine = (line: Buffer) => {

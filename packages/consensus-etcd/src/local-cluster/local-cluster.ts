@@ -128,7 +128,9 @@ async function leaderOf(members: readonly LocalMember[]): Promise<LocalMember> {
     const status = await member.status().catch(() => undefined);
     if (status?.leader !== undefined && status.leader === status.id) return member;
   }
-  throw new LicError('ETCD_SILENT', 'No member of the local etcd cluster says that it leads.', { retryable: true });
+  throw new LicError('ETCD_SILENT', 'No member of the local etcd cluster reports being the leader.', {
+    retryable: true,
+  });
 }
 
 /** Ports that were free a moment ago. */

@@ -37,15 +37,16 @@ export function encodeBatch(term: number, entries: readonly NewEntry[]): Buffer 
 export function decodeBatch(first: number, bytes: Buffer): readonly LogEntry[] {
   const end = bytes.length - crcBytes;
   if (end < headBytes || crc32(bytes.subarray(0, end)) !== bytes.readUInt32BE(end))
-    throw damaged(first, 'its checksum is wrong');
-  if (bytes[0] !== format) throw damaged(first, `it is of format ${bytes[0]}, this version knows format ${format}`);
+    throw damaged(first, 'checksum mismatch');
+  if (bytes[0] !== format)
+    throw damaged(first, `it uses format ${bytes[0]}, but this version supports format ${format}`);
   const term = Number(bytes.readBigUInt64BE(1));
   const entries: LogEntry[] = [];
   for (let at = headBytes; at < end; ) {
     const kind = kinds[bytes[at]!];
     const from = at + entryHeadBytes;
     at = from + bytes.readUInt32BE(at + 1);
-    if (kind === undefined || at > end) throw damaged(first, 'it has an entry that this version does not know');
+    if (kind === undefined || at > end) throw damaged(first, 'it contains an entry that this version does not support');
     entries.push({ index: first + entries.length, term, kind, data: bytes.subarray(from, at) });
   }
   if (entries.length === 0) throw damaged(first, 'it has no entries');

@@ -152,12 +152,12 @@ export class LogFeed {
           signal: this.#watching.signal,
           onEvents: (events) => this.#take(events),
         });
-        if (!signal.aborted) logger.debug('the watch on etcd has ended and is started again', { why });
+        if (!signal.aborted) logger.debug('the etcd watch ended; restarting it', { why });
       } catch (error) {
         if (signal.aborted) return;
         if (isLicError(error, 'LOG_DAMAGED')) this.#refuse(errorMessage(error));
         onCurrent(false);
-        logger.debug('the log in etcd can not be read now', { why: errorMessage(error) });
+        logger.debug('could not read the log from etcd', { why: errorMessage(error) });
         await sleep(runtime, retryMs, { signal });
       }
     }
@@ -225,7 +225,10 @@ export class LogFeed {
   /** Forgets the revisions that a restore has undone. The cluster will use their numbers again. */
   #rewind(view: ElectionView): void {
     const { logger, onRewound } = this.#parts;
-    logger.warn('the revision of etcd has gone back, as after a restore', { from: this.#highest, to: view.revision });
+    logger.warn('the etcd revision went backwards, possibly after a restore', {
+      from: this.#highest,
+      to: view.revision,
+    });
     this.#view = view;
     this.#revision = 0;
     this.#expected = 0;

@@ -90,7 +90,7 @@ describe('a server stops if it finds', () => {
   it.each([9, Number.NaN])('a time of %s ms behind one of 10', (now) => {
     const { core } = new CoreHarness({ now: 10 });
     core.step({ kind: 'tick' }, 10);
-    expect(() => core.step({ kind: 'tick' }, now)).toThrow(violated(/time ran back from 10/));
+    expect(() => core.step({ kind: 'tick' }, now)).toThrow(violated(/time went backwards from 10/));
   });
 
   it('a committed entry that is missing from its log', () => {

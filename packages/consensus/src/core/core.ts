@@ -83,7 +83,7 @@ export function createRaftCore(config: RaftConfig, state: RaftState): RaftCore {
 
 function passTime(state: RaftState, now: number): void {
   // This form also catches `NaN`.
-  if (!(now >= state.now)) violated(`time ran back from ${state.now} to ${now}`);
+  if (!(now >= state.now)) violated(`time went backwards from ${state.now} to ${now}`);
   state.now = now;
 }
 

@@ -58,7 +58,8 @@ function assertStored({ vote, entries }: RaftStart, log: RaftLog): void {
       violated(`on disk entry ${entry.index} of term ${entry.term} follows one of ${before.term}`);
   }
   const newest = log.entries.at(-1)?.term ?? 0;
-  if (newest > vote.term) violated(`on disk are entries of term ${newest}, and the term there is ${vote.term}`);
+  if (newest > vote.term)
+    violated(`the log on disk contains entries of term ${newest}, but the stored term is ${vote.term}`);
 }
 
 /**

@@ -17,7 +17,7 @@ export function termAt(log: RaftLog, index: number): number {
 }
 
 export function entriesBetween(log: RaftLog, from: number, to: number): LogEntry[] {
-  if (from <= log.baseIndex) violated(`entry ${from} was asked for, but the log begins after ${log.baseIndex}`);
+  if (from <= log.baseIndex) violated(`entry ${from} was requested, but the log begins after ${log.baseIndex}`);
   const entries = log.entries.slice(from - log.baseIndex - 1, to - log.baseIndex);
   if (entries.length > 0 && entries[0]!.index !== from) violated(`entry ${from} is not where it belongs`);
   return entries;

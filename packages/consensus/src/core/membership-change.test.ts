@@ -70,10 +70,10 @@ describe('a change of members', () => {
     ['two identities are swapped at once', [voter('a'), voter('b', 2), voter('c', 2)], 'more than one voter'],
     ['the leader would be no voter', [learner('a'), voter('b'), voter('c')], 'hand control over first'],
     ['the leader would have another incarnation', [voter('a', 2), voter('b'), voter('c')], 'hand control over first'],
-    ['a member is named twice', [...formed, learner('c')], 'named twice'],
+    ['a member is listed twice', [...formed, learner('c')], 'listed twice'],
     ['there are too many', [...formed, ...[...'defghij'].map((id) => learner(id))], '10 members'],
     ['a voter comes that is no learner', [...formed, voter('d')], 'learner first'],
-    ['a voter comes back that was not heard', readmitted, 'does not answer under the incarnation c-2'],
+    ['a voter comes back that was not heard', readmitted, 'is not responding with incarnation c-2'],
     [
       'nobody can have the incarnation',
       [voter('a'), voter('b'), { ...voter('c'), incarnation: absentIncarnation }],
@@ -95,7 +95,7 @@ describe('a change of members', () => {
   it('is refused while the previous change is uncommitted, or during a leadership transfer', () => {
     const a = activeLeader();
     change(a, [voter('a'), voter('b'), learner('c')]);
-    expect(change(a, formed)).toMatch('entry 3, is not committed yet');
+    expect(change(a, formed)).toMatch('entry 3) is not committed yet');
     has(a, 'b', 3);
     has(a, 'c', 3);
     expect(change(a, formed)).toBe('in force by 4');
@@ -136,7 +136,7 @@ describe('a change of members', () => {
       answers(a, 'b');
       has(a, 'b', 3);
     }
-    expect(change(a, [...formed, voter('d')])).toMatch('does not answer');
+    expect(change(a, [...formed, voter('d')])).toMatch('is not responding');
   });
 
   it('that removes a voter needs only a quorum of both configurations', () => {
@@ -162,14 +162,14 @@ describe('a server that lost its disk (I8)', () => {
     a.advance(100);
     const before = a.state.round;
     has(a, 'c', 2, 'c-2');
-    expect(change(a, readmitted)).toMatch('b must reply once more since c is back');
+    expect(change(a, readmitted)).toMatch('b must respond again, because c rejoined');
     answers(a, 'b', before);
-    expect(change(a, readmitted)).toMatch('b must reply once more');
+    expect(change(a, readmitted)).toMatch('b must respond again');
     a.advance(100);
     answers(a, 'c', a.state.round, 'c-2');
-    expect(change(a, readmitted)).toMatch('b must reply once more');
+    expect(change(a, readmitted)).toMatch('b must respond again');
     answers(a, 'b', a.state.round, 'b-2');
-    expect(change(a, readmitted)).toMatch('b must reply once more');
+    expect(change(a, readmitted)).toMatch('b must respond again');
     answers(a, 'b');
     has(a, 'b', 2);
     a.advance(100);
@@ -184,7 +184,7 @@ describe('a server that lost its disk (I8)', () => {
     has(a, 'c', 2, 'c-1');
     has(a, 'c', 2, 'c-2');
     answers(a, 'b');
-    expect(change(a, readmitted)).toMatch('b must reply once more');
+    expect(change(a, readmitted)).toMatch('b must respond again');
     a.advance(100);
     answers(a, 'b');
     expect(change(a, readmitted)).toBe('in force by 3');
@@ -224,7 +224,7 @@ describe('a server that lost its disk (I8)', () => {
     a.advance(100);
     for (const id of ['b', 'd']) answers(a, id);
     const members = five.map((id) => voter(id, id === 'c' ? 2 : 1));
-    expect(change(a, members)).toMatch('e must reply once more');
+    expect(change(a, members)).toMatch('e must respond again');
     answers(a, 'e');
     has(a, 'e', 2);
     a.advance(100);

@@ -40,10 +40,10 @@ function isSame(a: readonly ConfiguredMember[], b: readonly ConfiguredMember[]):
 
 function whyRefused(raft: Raft, members: readonly ConfiguredMember[]): string | null {
   const { state, config } = raft;
-  if (isChanging(state)) return `the change before, entry ${configuration(state).index}, is not committed yet`;
+  if (isChanging(state)) return `the previous change (entry ${configuration(state).index}) is not committed yet`;
   if (state.transfer !== null) return `control is being handed to ${state.transfer.to}`;
-  if (members.length > membersMax) return `there would be ${members.length} members, at most ${membersMax} are allowed`;
-  if (new Set(members.map(({ id }) => id)).size < members.length) return 'a member is named twice';
+  if (members.length > membersMax) return `there would be ${members.length} members; the limit is ${membersMax}`;
+  if (new Set(members.map(({ id }) => id)).size < members.length) return 'a member is listed twice';
   const before = voters(configuration(state).members);
   const after = voters(members);
   const isIn = (list: readonly ConfiguredMember[], { id, incarnation }: ConfiguredMember) =>
@@ -71,7 +71,7 @@ function whyNotPromotable(raft: Raft, { id, incarnation }: ConfiguredMember): st
   const progress = state.peers.get(id);
   if (progress === undefined) return `${id} is not a member yet; add it as a learner first`;
   if (progress.incarnation !== incarnation || state.now - progress.answeredAt > config.timing.electionTimeoutMaxMs)
-    return `${id} does not answer under the incarnation ${incarnation}`;
+    return `${id} is not responding with incarnation ${incarnation}`;
   // The server must have at least the term's first entry: a server that has acknowledged nothing in this term may not
   // have passed its rollback check.
   const needed = Math.max(state.roundCommit, state.termStart);
@@ -91,5 +91,5 @@ function whyNotReadmitted(raft: Raft, newcomer: ConfiguredMember, others: readon
   const missing: PeerId[] = [];
   for (const { id, incarnation } of others) if (!hasAnswered(raft.state.peers.get(id), incarnation)) missing.push(id);
   if (missing.length === 0) return null;
-  return `${missing.join(' and ')} must reply once more since ${newcomer.id} is back under the incarnation ${newcomer.incarnation}`;
+  return `${missing.join(' and ')} must respond again, because ${newcomer.id} rejoined with incarnation ${newcomer.incarnation}`;
 }

@@ -93,7 +93,10 @@ export function onLeaderMessage(raft: Raft, from: PeerId, term: number): boolean
     send(raft, from, { type: 'newerTerm', term: state.term });
     return false;
   }
-  invariant(term > state.term || state.role !== 'leader', `${from} claims to lead term ${term} as this server does`);
+  invariant(
+    term > state.term || state.role !== 'leader',
+    `${from} claims to be the leader of term ${term}, but this server is`,
+  );
   if (term > state.term || state.role !== 'follower') becomeFollower(raft, term, from);
   setLeader(state, from);
   state.heardAt = state.now;

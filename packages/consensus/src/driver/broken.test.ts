@@ -23,7 +23,7 @@ describe('a server whose invariant breaks', () => {
     await expect(a.consensus.readBarrier()).rejects.toEqual(code('NOT_IN_CONTROL'));
     await expect(a.consensus.changeMembers([])).rejects.toEqual(code('NOT_IN_CONTROL'));
     await expect(a.consensus.transferControl('b')).rejects.toEqual(code('NOT_IN_CONTROL'));
-    expect(a.consensus.status().trouble).toMatch(/c claims to lead term 1/);
+    expect(a.consensus.status().trouble).toMatch(/c claims to be the leader of term 1/);
     const broken = errors.find(({ text }) => text.includes('violated an invariant'))!;
     expect(broken.fields.report).toMatchObject({ role: 'leader', term: 1, peers: [{ id: 'b' }, { id: 'c' }] });
     const { inputs } = broken.fields.report as { inputs: string[] };
@@ -47,7 +47,7 @@ describe('a server whose invariant breaks', () => {
     expect(c.consensus.status()).toMatchObject({
       state: 'fenced',
       trouble: expect.stringMatching(
-        /on disk are entries of term 7, and the term there is 1\. Keep the data directory/,
+        /the log on disk contains entries of term 7, but the stored term is 1\. Keep the data directory/,
       ),
     });
     const before = JSON.stringify(c.disk);

@@ -135,7 +135,7 @@ describe('a violated invariant', () => {
     await triad.run(10);
     expect(a.consensus.status()).toMatchObject({
       state: 'fenced',
-      trouble: expect.stringContaining('claims to lead term 1'),
+      trouble: expect.stringContaining('claims to be the leader of term 1'),
     });
     expect(a.events).toEqual(['gained 1', 'lost 1']);
     const next = await triad.decided(3_000).catch(() => triad.leader!);

@@ -137,7 +137,7 @@ export class MachineDriver<Result> {
       return;
     }
     if (this.#parts.troubles.set('restoring', why))
-      this.#parts.logger.warn('the newest snapshot can not be read now', { why });
+      this.#parts.logger.warn('could not read the latest snapshot', { why });
     if (this.#parts.state.role === 'leader' && !this.#parts.troubles.has('disk')) {
       this.#parts.step({ kind: 'disk', state: 'full' });
       this.#parts.step({ kind: 'disk', state: 'well' });

@@ -68,7 +68,10 @@ export class PeerLinks {
         if (this.#current.get(link.peer) === link) this.#events.onCongestion(link.peer, false);
       },
       (error: unknown) =>
-        this.#logger.error('the link to a peer can not tell when it is drained', { peer: link.peer, err: error }),
+        this.#logger.error('the link to a peer cannot report when its send buffer is empty', {
+          peer: link.peer,
+          err: error,
+        }),
     );
   }
 

@@ -70,14 +70,15 @@ export class RaftEngine<Result> implements Engine {
       send: (to, report) => this.#links.report(to, report),
       step: (input) => this.#step(input),
       onConflict: (peer, sharedIndex) => {
-        logger.error('a peer has committed other entries than this server, and both keep theirs', {
+        logger.error('a peer has committed different entries than this server; both keep their own', {
           peer,
           sharedIndex,
         });
         this.#syncHistoryTrouble();
       },
       onRefusedLeader: (leader) => {
-        if (leader !== undefined) logger.error('the leader lacks committed entries, and is not followed', { leader });
+        if (leader !== undefined)
+          logger.error('not following the leader, because it lacks committed entries', { leader });
         this.#syncHistoryTrouble();
         this.#loop.schedule();
       },
@@ -93,7 +94,7 @@ export class RaftEngine<Result> implements Engine {
         if (this.#core.state.role !== 'leader') this.#loop.flushNow();
       },
       onTrouble: (state, text) => {
-        if (this.#troubles.set('disk', text)) logger.error('the disk takes no more writes', { state, why: text });
+        if (this.#troubles.set('disk', text)) logger.error('the disk no longer accepts writes', { state, why: text });
         this.#step({ kind: 'disk', state });
       },
     });
@@ -323,7 +324,7 @@ export class RaftEngine<Result> implements Engine {
     if (message.type === 'witnessAnswer' && state.mutes.has('rolledBack') && !this.#troubles.has('stored')) {
       const why = rolledBack(from);
       this.#troubles.set('stored', why);
-      this.#context.logger.error('this server lost what it had acknowledged', { why });
+      this.#context.logger.error('this server lost entries that it had acknowledged', { why });
     }
     if (message.type === 'round' && from === state.leader) this.#leaderCommitIndex = message.commit;
     if (message.type === 'snapshot') this.#transfers.onChunk(from, message);
@@ -338,7 +339,7 @@ export class RaftEngine<Result> implements Engine {
 
   #syncHistoryTrouble(): void {
     if (this.#guard.isOutvoted || this.#guard.refusedLeader !== undefined)
-      this.#troubles.set('history', 'Its data has another history than that of the others.');
+      this.#troubles.set('history', 'Its log has diverged from the logs of the other servers.');
     else this.#troubles.clear('history');
   }
 }

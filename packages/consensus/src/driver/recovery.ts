@@ -19,6 +19,6 @@ export async function recover({
   const { reset, vote, entry } = recovery;
   if (reset !== null) await store.resetTo(reset);
   await store.write({ vote, entries: [entry] });
-  logger.warn('this server is the only member from now on', { index: entry.index, term: entry.term });
+  logger.warn('this server is now the only member', { index: entry.index, term: entry.term });
   return { ...contents, vote, entries: reset === null ? [...contents.entries, entry] : [entry] };
 }

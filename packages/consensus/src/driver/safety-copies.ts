@@ -38,12 +38,12 @@ export class SafetyCopies {
     return store.keepCopy?.(asideName(runtime.now()), { isAutomatic: true }).then(
       (path) => {
         this.#copiedAt = position;
-        logger.warn('the log was copied, because a snapshot that can not be checked replaces it', { from, path });
+        logger.warn('copied the log before replacing it with a snapshot that cannot be verified', { from, path });
         if (troubles.clear('copy')) onChange();
       },
       (error: unknown) => {
         this.#failedAt = position;
-        const why = `${errorMessage(error)} The server catches up by itself once it can keep that copy.`;
+        const why = `${errorMessage(error)} The server will catch up automatically once it can save that copy.`;
         if (troubles.set('copy', why)) onChange();
         throw error;
       },

@@ -59,13 +59,13 @@ export class SnapshotReceiver {
   onChunk(from: PeerId, chunk: SnapshotChunk, isAhead: boolean): void {
     const { meta, sequence } = chunk;
     if (sequence === 0 && !isAhead) {
-      this.abort('it brings nothing new any more');
+      this.abort('it is no longer needed');
       this.#parts.onReceived(meta);
       this.refuse(from, chunk);
       return;
     }
     if (!isSame(this.#incoming, from, meta)) {
-      if (sequence === 0) this.abort('another one is sent');
+      if (sequence === 0) this.abort('another snapshot is being sent');
       if (sequence !== 0 || this.#isSaving) {
         this.refuse(from, chunk);
         return;
@@ -78,7 +78,7 @@ export class SnapshotReceiver {
   /** Drops what was received so far. */
   abort(why: string): void {
     this.#idleTimer?.cancel();
-    this.#incoming?.chunkQueue.fail(new LicError('SNAPSHOT_INVALID', `A snapshot was not received: ${why}.`));
+    this.#incoming?.chunkQueue.fail(new LicError('SNAPSHOT_INVALID', `Could not receive a snapshot: ${why}.`));
     this.#incoming = undefined;
   }
 
@@ -88,7 +88,7 @@ export class SnapshotReceiver {
    */
   onLeader(leader: PeerId | null): void {
     if (this.#incoming === undefined || leader === null || leader === this.#incoming.from) return;
-    this.abort('its sender is not the leader any more');
+    this.abort('its sender is no longer the leader');
   }
 
   /** Refuses a chunk. The leader starts again after an election timeout. */
@@ -114,7 +114,7 @@ export class SnapshotReceiver {
       incoming.isComplete = true;
       this.#idleTimer?.cancel();
       incoming.chunkQueue.end();
-    } else this.abort('its checksum is wrong');
+    } else this.abort('checksum mismatch');
   }
 
   #acknowledge({ from, meta }: Incoming, term: number, sequence: number, ok = true): void {
@@ -125,7 +125,7 @@ export class SnapshotReceiver {
   #restartIdleTimer(): void {
     this.#idleTimer?.cancel();
     this.#idleTimer = this.#parts.runtime.setTimer(snapshotIdleMsMax, () =>
-      this.abort('its sender has stopped responding'),
+      this.abort('its sender stopped responding'),
     );
   }
 
@@ -155,7 +155,7 @@ export class SnapshotReceiver {
       },
       (error: unknown) => {
         end();
-        logger.warn('a snapshot was not received', { from, index: meta.index, why: errorMessage(error) });
+        logger.warn('could not receive a snapshot', { from, index: meta.index, why: errorMessage(error) });
         this.#acknowledge(incoming, term, incoming.expected, false);
       },
     );

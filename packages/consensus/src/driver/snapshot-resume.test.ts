@@ -132,7 +132,7 @@ describe('a snapshot transfer', () => {
     lose((sequence) => sequence > 5);
     begin();
     await world.run({ forMs: 15_000 });
-    expect(ends).toEqual(['the peer has stopped responding']);
+    expect(ends).toEqual(['the peer stopped responding']);
     lose(() => false);
     begin();
     await world.run({ forMs: 200 });

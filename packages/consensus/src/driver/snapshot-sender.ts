@@ -56,7 +56,7 @@ export class SnapshotSender {
   onReply(reply: SnapshotReply): void {
     if (this.#isOver || reply.index !== this.index) return;
     if (!reply.ok) {
-      this.fail('the peer refused it');
+      this.fail('the peer rejected it');
       return;
     }
     if (reply.sequence > this.#acknowledged) {
@@ -87,7 +87,7 @@ export class SnapshotSender {
     this.#timer?.cancel();
     this.#timer = runtime.setTimer(snapshotResendMs, () => {
       if (runtime.monotonic() - this.#lastReplyAt >= snapshotIdleMsMax) {
-        this.fail('the peer has stopped responding');
+        this.fail('the peer stopped responding');
         return;
       }
       for (const { frame } of this.#inFlight) link.send(frame);

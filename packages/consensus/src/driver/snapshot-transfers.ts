@@ -48,7 +48,7 @@ export class SnapshotTransfers {
       step({ kind: 'snapshotFailed', to: peer });
       return;
     }
-    this.#senders.get(peer)?.fail('a newer one is sent');
+    this.#senders.get(peer)?.fail('a newer snapshot is being sent');
     const over = () => {
       if (this.#senders.get(peer) === sender) this.#senders.delete(peer);
     };
@@ -93,7 +93,7 @@ export class SnapshotTransfers {
     const { role, leader, peers } = this.#parts.state;
     this.#receiver.onLeader(leader);
     for (const sender of this.#senders.values()) {
-      if (role !== 'leader') sender.fail('this server is not the leader any more');
+      if (role !== 'leader') sender.fail('this server is no longer the leader');
       else if (!peers.has(sender.peer)) sender.fail('the peer was removed');
     }
   }
@@ -103,7 +103,7 @@ export class SnapshotTransfers {
   }
 
   stop(): void {
-    this.#receiver.abort('this server stops');
-    for (const sender of this.#senders.values()) sender.fail('this server stops');
+    this.#receiver.abort('this server is stopping');
+    for (const sender of this.#senders.values()) sender.fail('this server is stopping');
   }
 }

@@ -88,7 +88,7 @@ export class Snapshotting<Result> {
       this.#isBusy = false;
       // A newer snapshot from the leader serves the same purpose.
       if (isLicError(error, 'SNAPSHOT_OLD') || isLicError(error, 'STORE_CLOSED')) return;
-      this.#parts.logger.warn('a snapshot was not saved, so the log keeps growing', {
+      this.#parts.logger.warn('could not save a snapshot, so the log keeps growing', {
         index,
         why: errorMessage(error),
       });

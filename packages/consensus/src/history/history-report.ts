@@ -91,8 +91,8 @@ function readHistory(reader: Reader): History {
   for (let before: TermStart | undefined; history.length < count; before = history.at(-1)) {
     const start = { index: reader.count(), term: reader.count(), leaderRun: reader.flag() ? reader.text() : null };
     if (start.index <= (before?.index ?? 0) || start.term <= (before?.term ?? -1))
-      reader.fail('a history whose indexes or terms do not rise');
-    if (!isLeaderRun(start.leaderRun ?? '')) reader.fail('an invalid id of a run');
+      reader.fail('a history whose indexes or terms do not increase');
+    if (!isLeaderRun(start.leaderRun ?? '')) reader.fail('an invalid run id');
     history.push(start);
   }
   return history;

@@ -105,7 +105,7 @@ describe('damage', () => {
       const bytes = machine.disk.read(segment);
       for (let length = 0; length < bytes.byteLength; length += length < 4_000 || length > 4_900 ? 61 : 3) {
         const { damage } = await openWith(machine, segment, bytes.slice(0, length));
-        expect(damage?.what, `length ${length}`).toContain('cut off');
+        expect(damage?.what, `length ${length}`).toContain('truncated');
         expect(damage?.offset).toBe(length);
       }
     },

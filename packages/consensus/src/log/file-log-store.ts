@@ -113,7 +113,7 @@ class FileLogStore implements LogStore {
   }
 
   async #open(): Promise<StoreContents> {
-    if (this.#state !== 'closed') throw storeMisuse(`The log in ${this.#directory} is open already.`);
+    if (this.#state !== 'closed') throw storeMisuse(`The log in ${this.#directory} is already open.`);
     this.#state = 'opening';
     const directory = this.#directory;
     try {
@@ -233,7 +233,7 @@ class FileLogStore implements LogStore {
       despiteDamage: true,
       run: async () => {
         if (kept.byteLength > recordFileBytesMax)
-          throw storeMisuse(`The owner's record has ${kept.byteLength} bytes; at most ${recordFileBytesMax} are kept.`);
+          throw storeMisuse(`The owner's record is ${kept.byteLength} bytes long; the limit is ${recordFileBytesMax}.`);
         await this.#checkAttached();
         await this.#openDirectory.saveOwner(kept);
       },
@@ -473,5 +473,5 @@ class FileLogStore implements LogStore {
 const nothing = (): Promise<void> => Promise.resolve();
 
 function misplaced(call: string, newestIndex: number): Error {
-  return storeMisuse(`${call} does not fit the newest snapshot, which is at entry ${newestIndex}.`);
+  return storeMisuse(`${call} does not match the newest snapshot, which is at entry ${newestIndex}.`);
 }

@@ -282,10 +282,10 @@ class Recovery {
     const short = behind.find(isCutOff);
     if (short !== undefined) {
       const expected = short.header === undefined ? `at least ${segmentHeaderBytes}` : `${short.header.sizeBytes}`;
-      const what = `The file was cut off: it has ${short.sizeBytes} bytes instead of ${expected}.`;
+      const what = `The file is truncated: it has ${short.sizeBytes} bytes instead of ${expected}.`;
       return { file: short.name, offset: short.sizeBytes, what };
     }
-    const what = 'The record there was synced, and is invalid now.';
+    const what = 'The record at this offset was synced to disk, but is now invalid.';
     const next = behind[0];
     const isInLast = this.rest !== undefined && end !== undefined && !this.rest.isSealed && this.rest.isUsed;
     if (last !== undefined && end !== undefined && (isInLast || next?.header !== undefined || next === undefined))

@@ -153,11 +153,11 @@ export class LogWriter {
     for (const { index, data } of entries) {
       if (!(index >= from && index <= next)) throw storeGap(index, from, next);
       if (data.byteLength > payloadBytesMax)
-        throw storeMisuse(`Entry ${index} has ${data.byteLength} bytes; at most ${payloadBytesMax} are kept.`);
+        throw storeMisuse(`Entry ${index} is ${data.byteLength} bytes long; the limit is ${payloadBytesMax}.`);
       from = next = index + 1;
     }
     if ((vote?.votedFor?.length ?? 0) > votedForCharactersMax)
-      throw storeMisuse(`A member's name has at most ${votedForCharactersMax} characters.`);
+      throw storeMisuse(`A member's name must not exceed ${votedForCharactersMax} characters.`);
     const last = entries.at(-1);
     return {
       vote: vote ?? state.vote,

@@ -148,7 +148,7 @@ export async function* readParts(file: OpenFile, offset: number, lengthBytes: nu
 
 async function readPart(file: OpenFile, into: Uint8Array, offset: number): Promise<void> {
   const count = await readFully(file, into, into.byteLength, offset);
-  if (count < into.byteLength) throw new DiskError('EIO', 'A snapshot became shorter while it was read.');
+  if (count < into.byteLength) throw new DiskError('EIO', 'A snapshot was truncated while it was being read.');
 }
 
 function encodeHeader({ index, term, config }: SnapshotMeta): Uint8Array {

@@ -316,10 +316,11 @@ function snapshotDamage(
   const lastIndex = base.index + entries.length;
   const wanted = damaged[0];
   if (base.index <= (newest?.index ?? 0) && (wanted === undefined || lastIndex >= wanted.index)) return undefined;
-  const lacking = newest === undefined ? 'no valid snapshot' : `no valid snapshot but that at entry ${newest.index}`;
+  const lacking =
+    newest === undefined ? 'no valid snapshot' : `no valid snapshot except the one at entry ${newest.index}`;
   return {
     file: wanted?.name ?? 'snapshot',
     offset: 0,
-    what: `There is ${lacking}, and the log holds the entries ${base.index + 1} to ${lastIndex} alone.`,
+    what: `There is ${lacking}, and the log contains only entries ${base.index + 1} to ${lastIndex}.`,
   };
 }

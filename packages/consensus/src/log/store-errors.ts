@@ -22,7 +22,7 @@ export class FinalFailure extends DiskError {
 function storeFull(directory: string, cause: unknown): LicError {
   return new LicError(
     'STORE_FULL',
-    `No space left for the log in ${directory} (${errorMessage(cause)}). This write was discarded. Free space; the next write tries again.`,
+    `No space left for the log in ${directory} (${errorMessage(cause)}). This write was discarded. Free up disk space; the next write will try again.`,
     { retryable: true, cause, details: { directory } },
   );
 }
@@ -52,7 +52,7 @@ export function copyFailed(directory: string, cause: unknown): LicError {
 function storeBlocked(directory: string, cause: unknown): LicError {
   return new LicError(
     'STORE_BLOCKED',
-    `The log in ${directory} can't be written now (${errorMessage(cause)}). This write was discarded. Make the disk writable, or let the process open more files; the next write tries again.`,
+    `The log in ${directory} can't be written now (${errorMessage(cause)}). This write was discarded. Make the disk writable, or raise the limit on open files; the next write will try again.`,
     { retryable: true, cause, details: { directory } },
   );
 }
@@ -61,7 +61,7 @@ function storeBlocked(directory: string, cause: unknown): LicError {
 export function storeDetached(directory: string): LicError {
   return new LicError(
     'STORE_BLOCKED',
-    `The files of the log in ${directory} are gone or replaced, so no file is created or removed there.`,
+    `The files of the log in ${directory} were removed or replaced, so the server will not create or delete files there.`,
     { retryable: true, details: { directory } },
   );
 }
@@ -70,7 +70,7 @@ export function storeDetached(directory: string): LicError {
 function storeInDoubt(directory: string, cause: unknown): LicError {
   return new LicError(
     'STORE_FAILED',
-    `The disk under the log in ${directory} rejected a write (${errorMessage(cause)}). This write was discarded. The next one uses another file.`,
+    `The disk that holds the log in ${directory} rejected a write (${errorMessage(cause)}). This write was discarded. The next write will use a different file.`,
     { retryable: true, cause, details: { directory } },
   );
 }
@@ -79,7 +79,7 @@ function storeInDoubt(directory: string, cause: unknown): LicError {
 function storeFailed(directory: string, cause: unknown): LicError {
   return new LicError(
     'STORE_FAILED',
-    `The disk under the log in ${directory} failed (${errorMessage(cause)}). Unacknowledged writes may be lost. Repair the disk, then restart the server.`,
+    `The disk that holds the log in ${directory} failed (${errorMessage(cause)}). Unacknowledged writes may be lost. Repair the disk, then restart the server.`,
     { cause, details: { directory } },
   );
 }
@@ -108,7 +108,7 @@ export function storeVersion(file: string, found: number, known: number): LicErr
 export function storeGap(index: number, firstIndex: number, nextIndex: number): LicError {
   return new LicError(
     'STORE_GAP',
-    `Entry ${index} can't be appended: the index has to be between ${firstIndex} and ${nextIndex}. This write was discarded.`,
+    `Entry ${index} can't be appended: the index must be between ${firstIndex} and ${nextIndex}. This write was discarded.`,
     { details: { index, firstIndex, nextIndex } },
   );
 }
@@ -116,7 +116,7 @@ export function storeGap(index: number, firstIndex: number, nextIndex: number): 
 export function snapshotOld(index: number, newestIndex: number): LicError {
   return new LicError(
     'SNAPSHOT_OLD',
-    `A snapshot at entry ${index} is not newer than the one at ${newestIndex}: it was not saved.`,
+    `The snapshot at entry ${index} was not saved, because it is not newer than the one at entry ${newestIndex}.`,
     { details: { index, newestIndex } },
   );
 }

@@ -9,7 +9,7 @@ const invalid = (problem: string): LicError => new LicError('OPTION_INVALID', `o
 export function checkStoreOptions(options: unknown): void {
   if (!isObject(options)) throw invalid('expected an object such as { directory: "data/log" }');
   const { directory, runtime, segmentBytes, fileSystem, process } = options;
-  if (typeof directory !== 'string' || directory === '') throw invalid('directory: expected a path as text');
+  if (typeof directory !== 'string' || directory === '') throw invalid('directory: expected a path as a string');
   if (segmentBytes !== undefined && !Number.isSafeInteger(segmentBytes))
     throw invalid('segmentBytes: expected a whole number');
   if (runtime !== undefined && !hasMethod(runtime, 'setTimer')) throw invalid('runtime: expected a Runtime');

@@ -125,7 +125,7 @@ describe('a message', () => {
 
   it('with a text that is too long, or a number above 2^53, is refused', () => {
     const long = encodeMessage({ type: 'appendReply', term: 1, match: 1, incarnation: 'x'.repeat(1_100) });
-    expect(refusedWith(long)).toMatch('a text of 1100 bytes');
+    expect(refusedWith(long)).toMatch('a string of 1100 bytes');
     expect(refusedWith(Uint8Array.from([1, 10, 255, 255, 255, 255, 255, 255, 255, 127]))).toMatch('2^53');
     expect(refusedWith(Uint8Array.from([1, 10, 255, 255, 255, 255, 255, 255, 255, 255, 1]))).toMatch('8 bytes');
   });

@@ -19,7 +19,7 @@ export class Reader {
 
   byte(): number {
     const value = this.#frame[this.#at];
-    if (value === undefined) this.fail('the frame ends early');
+    if (value === undefined) this.fail('the frame is truncated');
     this.#at += 1;
     return value;
   }
@@ -54,7 +54,7 @@ export class Reader {
 
   /** A 32-bit unsigned integer. */
   word(): number {
-    if (this.#at + 4 > this.#frame.length) this.fail('the frame ends early');
+    if (this.#at + 4 > this.#frame.length) this.fail('the frame is truncated');
     const value = this.#frame.readUInt32LE(this.#at);
     this.#at += 4;
     return value;
@@ -63,8 +63,8 @@ export class Reader {
   /** Text of at most {@link textBytesMax} bytes. */
   text(): string {
     const bytes = this.count();
-    if (bytes > textBytesMax) this.fail(`a text of ${bytes} bytes, expected at most ${textBytesMax}`);
-    if (this.#at + bytes > this.#frame.length) this.fail('the frame ends early');
+    if (bytes > textBytesMax) this.fail(`a string of ${bytes} bytes, expected at most ${textBytesMax}`);
+    if (this.#at + bytes > this.#frame.length) this.fail('the frame is truncated');
     const value = this.#frame.toString('utf8', this.#at, this.#at + bytes);
     this.#at += bytes;
     return value;
@@ -73,7 +73,7 @@ export class Reader {
   /** Reads a byte string, and returns it as a view of the frame, not a copy. */
   bytes(): Uint8Array {
     const count = this.count();
-    if (this.#at + count > this.#frame.length) this.fail('the frame ends early');
+    if (this.#at + count > this.#frame.length) this.fail('the frame is truncated');
     const value = this.#frame.subarray(this.#at, this.#at + count);
     this.#at += count;
     return value;

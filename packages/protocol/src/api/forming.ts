@@ -35,10 +35,10 @@ const isPartOfWait = ({ code, text }: Notice): boolean =>
   code === 'NO_QUORUM' || code === 'SERVER_TROUBLE' || (code === 'SERVER_LOST' && notStarted.test(text));
 
 function waitText(missing: readonly string[]): string {
-  if (missing.length === 0) return 'All servers are up, and are about to form the triad.';
+  if (missing.length === 0) return 'All servers are up and about to form the triad.';
   const advice =
     missing.length === 1
-      ? 'Start it, or check the firewall. `lic form` begins without it.'
+      ? 'Start it, or check the firewall. To form the triad without it, run `lic form`.'
       : 'Start them, or check the firewall.';
   return `Waiting for ${missing.join(' and ')}. ${advice}`;
 }

@@ -3,14 +3,14 @@ import * as z from 'zod';
 const cents = z.int().describe('hundredths of the currency');
 
 const outcomeSchema = z.object({
-  seats: z.int().describe('the seats that there would have been throughout the period, besides the overdraft'),
+  seats: z.int().describe('the number of seats assumed for the whole period, excluding overdraft'),
   short: z
     .int()
-    .describe('requests that would have got no seat at once; asking again on the same host is no new request'),
+    .describe('requests that would not have been granted immediately; retries from the same host count once'),
   servedPercent: z.number().describe('the other requests, as a percentage of all'),
   people: z.int().describe('people who would have waited or been denied'),
   waits: z.int().describe('checkouts that would have waited'),
-  waitedMs: z.number().describe('all waits together'),
+  waitedMs: z.number().describe('the total waiting time'),
   denied: z.int().describe('checkouts that would have been denied for lack of seats'),
 });
 
@@ -18,13 +18,13 @@ const rangeSchema = z.object({ low: z.int(), high: z.int() });
 
 /** The count of a floating pool that meets a target, however short the period is. */
 export const sizingSchema = z.object({
-  target: z.number().describe('the percentage of requests that should get a seat at once'),
+  target: z.number().describe('the percentage of requests that should get a seat immediately'),
   requests: z.int(),
   needed: z.int().describe('the count that met the target in the period, including any overdraft'),
   growth: z.int().describe('seats to add because demand grows'),
   margin: z.int().describe('seats to add because demand varies from week to week'),
   present: outcomeSchema.describe('the period with the licensed count'),
-  proposed: outcomeSchema.describe('the period with the count that is advised if the evidence suffices'),
+  proposed: outcomeSchema.describe('the period with the recommended count, if there is enough data'),
   range: rangeSchema
     .extend({
       estimated: z.int().describe('the part of `needed` that is above the peak'),
@@ -38,7 +38,7 @@ export const sizingSchema = z.object({
 export const adviceSchema = z.object({
   action: z
     .enum(['cancel', 'buy', 'reduce', 'keep', 'none'])
-    .describe('`none`: the record allows no advice, or there is nothing to count'),
+    .describe('`none`: there is too little data for a recommendation, or nothing to count'),
   recommended: z.int().nullable().describe('seats, tokens or units; null if there is no count to recommend'),
   range: rangeSchema
     .optional()
@@ -46,37 +46,42 @@ export const adviceSchema = z.object({
   change: z.int().describe('the recommended count minus the licensed count; 0 without a recommended count'),
   reason: z.string().describe('a stable code, such as `UNUSED` or `SHORT`'),
   text: z.string().describe('the reason, in a sentence or two'),
-  rank: z.int().describe('the position in a list that begins with the earliest `due`, from 0'),
+  rank: z.int().describe('the zero-based position in a list sorted by `due`, earliest first'),
   centsPerYear: cents.optional().describe('with a price: what the change costs in a year; negative if it saves money'),
   decision: z
     .string()
     .optional()
-    .describe('`renew` if the feature is wanted, and has expired or will within 90 days; otherwise the `action`'),
+    .describe('`renew` if the feature is in demand, and has expired or will within 90 days; otherwise the `action`'),
   due: z.string().optional().describe('the UTC day of the expiry; for a purchase, at the latest the end of the period'),
-  evidenceDays: z.int().optional().describe('the days of the period that have records, and on which it was licensed'),
+  evidenceDays: z
+    .int()
+    .optional()
+    .describe('the days in the period that have records and on which the feature was licensed'),
   gain: z
     .object({
-      people: z.int().describe('people who would no longer have been short'),
+      people: z.int().describe('people who would no longer have lacked a seat'),
       waitedMs: z.number().describe('waiting that would have been avoided'),
       centsPerPerson: cents.optional().describe('`centsPerYear` for each of these people'),
       centsPerHour: cents.optional().describe('what the change costs in the period, for each of these hours'),
     })
     .optional()
-    .describe('what a change of a floating count would have done in the period; negative for a reduction'),
+    .describe('the effect that changing a floating count would have had in the period; negative for a reduction'),
 });
 
 const pool = { feature: z.string(), version: z.string() };
 const payer = {
   name: z.string().describe('empty for use without a group, or without a project'),
   cents,
-  features: z.array(z.object({ feature: z.string(), cents })).describe('suites and token pools, not what they serve'),
+  features: z
+    .array(z.object({ feature: z.string(), cents }))
+    .describe('suites and token pools, rather than the features they cover'),
 };
 
 /** The costs of a period. The groups and `unusedCents` add up to `cents`, and so do the projects and `unusedCents`. */
 export const costsSchema = z.object({
-  currency: z.string().describe('a code of ISO 4217, such as `EUR`'),
+  currency: z.string().describe('an ISO 4217 code, such as `EUR`'),
   cents: cents.describe('the cost of all features that have a price, in hundredths of the currency'),
-  unusedCents: cents.describe('the part for seats that were never needed, which no group or project pays'),
+  unusedCents: cents.describe('the cost of seats that were never needed, which is not charged to any group or project'),
   features: z.array(z.object({ ...pool, cents, unusedCents: cents })),
   groups: z.array(z.object(payer)),
   projects: z.array(z.object(payer)),
@@ -85,7 +90,7 @@ export const costsSchema = z.object({
 
 // An estimated outcome. Its counts of requests are optional, because servers up to 0.3.0 don't send them.
 const estimatedSchema = outcomeSchema.partial({ short: true, servedPercent: true }).extend({
-  change: z.int().describe('seats more than at the end of the period, or fewer if negative'),
+  change: z.int().describe('the change from the count at the end of the period; negative for fewer seats'),
   longestMs: z.number(),
 });
 
@@ -97,8 +102,8 @@ export const estimateSchema = z.object({
       z.object({
         ...pool,
         seats: z.int().describe('the licensed count at the end of the period'),
-        recommended: z.int().optional().describe('the count of the advice, if there is one'),
-        outcomes: z.array(estimatedSchema).describe('from the fewest seats to the most'),
+        recommended: z.int().optional().describe('the recommended count, if there is one'),
+        outcomes: z.array(estimatedSchema).describe('sorted by seat count, ascending'),
         assumptions: z.array(z.string()).describe('sentences to show with the outcomes'),
       }),
     )

@@ -12,17 +12,17 @@ export const callerSchema = z.object({
   name: z.string().nullable().describe("the administrator's name; null for a caller without a role"),
   role: z.enum(adminRoles).nullable(),
   seesNames: z.boolean().describe('otherwise users and hosts are `***`'),
-  server: z.string().describe('the name of the server that answers'),
+  server: z.string().describe('the name of the responding server'),
   laterRole: z
     .enum(adminRoles)
     .optional()
-    .describe('the verb `me` has `helpdesk` here and null in `role`, since older commands refuse unknown roles'),
+    .describe('the verb `me` returns `helpdesk` here and null in `role`, because older commands reject unknown roles'),
   signIn: z
     .object({ provider: z.string(), loginRedirect: z.string() })
     .optional()
     .describe('if people can sign in: the name of the `provider`, and the `loginRedirect` of `lic login`'),
   hosted: z
-    .object({ renewUrl: z.string().optional().describe('where the customer renews, and buys more') })
+    .object({ renewUrl: z.string().optional().describe('where the customer can renew or buy more seats') })
     .optional()
     .describe('present if the vendor hosts these seats'),
 });
@@ -34,10 +34,10 @@ export const licensesSchema = z.object({
       vendor: z.string(),
       licensee: z.string(),
       issuedAt: z.string(),
-      features: z.int().optional().describe('how many it has'),
+      features: z.int().optional().describe('the number of features'),
       startsAt: z.string().optional().describe('when its first feature starts; absent if one has no start'),
       endsAt: z.string().optional().describe('when its last feature expires; absent if one is permanent'),
-      supersededBy: z.string().optional().describe('the license in the list because of which it does not count'),
+      supersededBy: z.string().optional().describe('the license in the list that supersedes this one'),
     }),
   ),
 });
@@ -64,20 +64,26 @@ export const policySeatsSchema = z.object({
       allowed: z
         .int()
         .optional()
-        .describe('further seats that it may take; 0 if it is excluded, absent without a limit'),
+        .describe('additional seats that the client may check out; 0 if it is excluded, absent if there is no limit'),
       max: z.int().optional().describe('its lowest `max` rule'),
       reserved: z.int().describe('unused seats that are reserved for it'),
     }),
   ),
 });
 
-const groups = z.array(z.string()).optional().describe("the user's groups; absent without any, and without a role");
+const groups = z
+  .array(z.string())
+  .optional()
+  .describe("the user's groups; absent if there are none, or if the caller has no role");
 
 export const grantPageSchema = pageOf(
   statusReportSchema.shape.grants.element.extend({
     groups,
-    silentMs: z.number().optional().describe('how long its client has sent nothing; absent unless that is overdue'),
-    idleMs: z.number().optional().describe('how long its user has been inactive; absent unless that is five minutes'),
+    silentMs: z
+      .number()
+      .optional()
+      .describe('how long its client has been silent; absent unless a heartbeat is overdue'),
+    idleMs: z.number().optional().describe('how long its user has been inactive; absent below five minutes'),
   }),
 ).extend({
   counts: z
@@ -87,7 +93,7 @@ export const grantPageSchema = pageOf(
   isActivityUnknown: z
     .literal(true)
     .optional()
-    .describe('no server in control has said which clients are silent or idle'),
+    .describe('no leader has reported which clients are unresponsive or idle'),
   next: z.string().optional().describe('the `after` of the next page; absent on the last one'),
 });
 
@@ -117,7 +123,9 @@ export const denialPageSchema = pageOf(
     code: z.string(),
     advice: z.string().describe('what would have helped'),
     message: z.string().optional().describe('the message that the user received; absent if names are masked'),
-    rule: denialSchema.shape.rule.describe('what decided; the text of a policy rule is masked like names'),
+    rule: denialSchema.shape.rule.describe(
+      'the rule that caused the denial; the text of a policy rule is masked like names',
+    ),
   }),
 );
 
@@ -125,7 +133,7 @@ export const userPageSchema = pageOf(
   z.object({
     user: z.string(),
     groups: z.array(z.string()),
-    directoryGroups: z.array(userGroup()).optional().describe('how the directory puts the user into groups'),
+    directoryGroups: z.array(userGroup()).optional().describe('how the directory assigns the user to groups'),
     hosts: z.array(z.string()).describe('up to ten hosts of its grants, queued checkouts and latest denials'),
     seats: z.int().describe('held or borrowed now, of all features'),
     named: z.array(z.object({ feature: z.string(), version: z.string(), since: z.string() })),
@@ -142,10 +150,10 @@ export const actPageSchema = pageOf(
     fields: z
       .record(z.string(), z.union([z.string(), z.number(), z.boolean(), z.readonly(z.array(z.string()))]))
       .optional()
-      .describe('the request as data, from ledger version 12 on'),
+      .describe('the request as structured data; requires ledger version 12'),
     done: z.string().optional().describe('when it was done, if it was recorded later'),
     text: z.string().optional().describe("a sentence, such as `revoked ann's seat of cad`"),
-    refused: z.string().optional().describe('the code with which it was refused'),
+    refused: z.string().optional().describe('the error code, if the request was rejected'),
   }),
 );
 
@@ -153,7 +161,7 @@ export const groupPageSchema = pageOf(
   z.object({
     kind: z.enum(['group', 'hostGroup']),
     name: z.string(),
-    directory: z.string().optional().describe('the directory group that it names'),
+    directory: z.string().optional().describe('the directory group that it refers to'),
     members: z.array(
       z.object({
         name: z.string(),
@@ -161,8 +169,8 @@ export const groupPageSchema = pageOf(
         through: z.string().optional().describe('the nested group that lists the user'),
       }),
     ),
-    membersLeftOut: z.int().optional().describe('further members from the directory, who hold nothing'),
-    rules: z.array(z.object({ line: z.int(), text: z.string() })).describe('the rules that name it'),
+    membersLeftOut: z.int().optional().describe('additional members from the directory who hold no seats'),
+    rules: z.array(z.object({ line: z.int(), text: z.string() })).describe('the rules that refer to it'),
   }),
 );
 

@@ -33,7 +33,7 @@ const more = z
   .max(protocolLimits.moreFeaturesMax);
 
 const heldSchema = z.object({
-  leaseMs: z.number().describe('how long the seats may be used, counted from the sending of this request'),
+  leaseMs: z.number().describe('how long the seats may be used, measured from when this request was sent'),
   grants: z.array(grantSchema.omit({ leaseMs: true, reclaim: true, state: true, ending: true, checkoutSeq: true })),
 });
 
@@ -44,22 +44,22 @@ const heldSchema = z.object({
 export const seatVerbs = {
   checkout: {
     description:
-      'Takes seats of one feature, or of several together. With `waitMs` it waits in the queue: repeat the request while the answer is QUEUED',
+      'Checks out seats of one or more features. With `waitMs`, the request is queued: resend it while the response is QUEUED',
     input: checkoutSchema.omit({ ...ofSession, book: true }).extend({ key, ...who, count, more: more.optional() }),
     output: heldSchema,
   },
   renew: {
-    description: 'Extends the lease of the seats of a checkout. After ENDED, stop using them and check in',
+    description: "Renews the lease on a checkout's seats. After ENDED, stop using them and check in",
     input: z.strictObject({ key }),
     output: heldSchema,
   },
   checkin: {
     description: 'Checks in the seats of a checkout, or removes it from the queue',
     input: z.strictObject({ key }),
-    output: z.object({ grants: z.array(z.string()).describe('the ids of the grants that this request has ended') }),
+    output: z.object({ grants: z.array(z.string()).describe('the ids of the grants that this request ended') }),
   },
   borrow: {
-    description: 'Takes seats until a time, for use without a server. The answer is the file that products open',
+    description: 'Borrows seats for offline use until a given time. The response is the file that products open',
     input: borrowSchema.omit({ ...ofSession, borrow: true }).extend({ key, ...who, count }),
     output: z.object({
       borrow: borrowedSchema,
@@ -68,17 +68,18 @@ export const seatVerbs = {
     }),
   },
   return: {
-    description: 'Returns a borrow, or refunds a consumption whose answer the caller has stopped waiting for',
+    description: 'Returns a borrow, or refunds a consumption whose response the caller stopped waiting for',
     input: z.strictObject({ key }),
     output: z.object({}),
   },
   present: {
-    description: 'Presents a borrow to servers that may have lost it in a recovery. The body may be its whole file',
+    description:
+      'Presents a borrow to servers that may have lost it in a recovery. The body may be the entire borrow file',
     input: z.object({ token: presentSchema.shape.token }),
     output: z.object({}),
   },
   consume: {
-    description: 'Uses up units of a metered feature',
+    description: 'Consumes units of a metered feature',
     input: consumeSchema.omit({ ...ofSession, consumption: true }).extend({ key, ...who, count }),
     output: consumptionSchema,
   },

@@ -15,7 +15,7 @@ const siteMemberSchema = z.object({
   servers: z
     .array(z.object({ key: z.string().optional(), addresses: z.array(z.string()) }))
     .describe('by rank; empty if the configuration of the triad is unreadable'),
-  isOwn: z.boolean().describe('the server that answers belongs to this triad'),
+  isOwn: z.boolean().describe('the responding server belongs to this triad'),
 });
 
 const triadSummarySchema = z.object({
@@ -30,7 +30,7 @@ const triadSummarySchema = z.object({
     .object({ at: z.string(), feature: z.string(), count: z.int() })
     .optional()
     .describe('the next time that licensed seats expire: the first feature, and how many features lose seats then'),
-  consoles: z.array(z.string()).describe('the addresses of the console at a server that answers'),
+  consoles: z.array(z.string()).describe('the console URLs of a reachable server'),
 });
 
 /** The result of the query `site`. */

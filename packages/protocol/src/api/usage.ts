@@ -29,14 +29,14 @@ const poolSchema = z.object({
   heat,
   fewer: z
     .object({
-      seats: z.int().describe('the seats that there would have been'),
+      seats: z.int().describe('the assumed number of seats'),
       people: z.int(),
       checkouts: z.int(),
-      waitedMs: z.number().describe('all waits together'),
+      waitedMs: z.number().describe('the total waiting time'),
       longestMs: z.number(),
     })
     .optional()
-    .describe('with `fewer`: who would have waited, if all work had ended when it did'),
+    .describe('with `fewer`: who would have waited, assuming unchanged end times'),
 });
 
 /**
@@ -58,8 +58,8 @@ const featureUseSchema = z.object({
   counts: z
     .array(z.object({ from: z.string(), licensed }))
     .describe('the licensed count at the start of the period, and each change'),
-  inGrace: z.literal(true).optional().describe('at the end of the period, all of the count is in its grace period'),
-  overdraft: z.int().optional().describe('what may be taken above the count, at the end of the period'),
+  inGrace: z.literal(true).optional().describe('at the end of the period, all seats are in their grace period'),
+  overdraft: z.int().optional().describe('the overdraft allowed above the count at the end of the period'),
   peak: z
     .int()
     .describe('the most seats or tokens in use at one time; `metered`: the most units in one license period'),
@@ -67,11 +67,15 @@ const featureUseSchema = z.object({
   level95: z.int().describe('the count that sufficed for 95 % of `busyMs`; 0 if `metered`'),
   level99: z.int(),
   busyMs: z.number().describe('how long any seat was in use'),
-  fullMs: z.number().describe('how long nothing of the licensed count was free; `covered`: of its pool'),
-  seatMs: seatMs.describe("seats or tokens times their time in use; `covered`: its share of the pool's `seatMs`"),
+  fullMs: z.number().describe('how long the licensed count was fully in use; `covered`: that of its pool'),
+  seatMs: seatMs.describe(
+    "seats or tokens multiplied by their time in use; `covered`: its share of the pool's `seatMs`",
+  ),
   users: z.int().describe('people who used it'),
   grants: z.int().describe('checkouts and borrows'),
-  waited: affected.extend({ ms: z.number() }).describe('waits in the queue that ended in the period or still last'),
+  waited: affected
+    .extend({ ms: z.number() })
+    .describe('waits in the queue that ended in the period or are still pending'),
   denied: z
     .object({
       capacity: affected.describe('a higher count would have prevented them'),
@@ -84,14 +88,14 @@ const featureUseSchema = z.object({
     .int()
     .optional()
     .describe(
-      'with `peopleShort`: the count that would have met the demand on 95 % of the UTC days with use; a queued or denied request counts for a usual hold',
+      'with `peopleShort`: the count that would have met the demand on 95 % of the UTC days with use; a queued or denied request counts as a checkout of typical duration',
     ),
   pool: z
     .object({
       feature: z.string(),
       version: z.string(),
       kind: z.enum(['suite', 'tokens']),
-      price: z.int().describe('the tokens that one seat takes; 1 in a suite'),
+      price: z.int().describe('the tokens that one seat costs; 1 in a suite'),
       licensed,
       peak: z.int(),
       fullMs: z.number(),
@@ -115,8 +119,11 @@ const featureUseSchema = z.object({
     .describe('`metered`'),
   periods: periodsOf(z.object({ period, ...seatUse, licensed: highestLicensed, units: z.int() })),
   heat,
-  lastUsedAt: z.string().optional().describe('also if that was before the period; absent if the record has no use'),
-  expires: z.string().optional().describe('the last UTC day before the count next falls, or before its grace period'),
+  lastUsedAt: z.string().optional().describe('even if it was before the period; absent if no use was recorded'),
+  expires: z
+    .string()
+    .optional()
+    .describe('the last UTC day before the count next decreases, or before its grace period'),
   sizing: sizingSchema.optional().describe('of floating seats, suites and tokens; absent with `user` or `group`'),
   advice: adviceSchema.optional().describe('absent with `user` or `group`'),
 });
@@ -127,7 +134,7 @@ const share = {
   pool: z.string().optional().describe('the suite or the tokens that the seats were taken from'),
   grants: z.int(),
   seatMs: seatMs.describe(
-    "its share of the pool's `seatMs`: sharers split a seat, and lingering counts for who returned the seat",
+    "its share of the pool's `seatMs`: a shared seat is split among its users, and linger time is attributed to the user who checked it in",
   ),
   units: z.int().optional().describe('of a metered feature'),
 };
@@ -141,8 +148,8 @@ const longHoldsSchema = z.object({
   kind: z.enum(['grant', 'borrow']),
   blocked: z.int().describe('at least this many requests of others waited or were denied meanwhile'),
   holds: z.int(),
-  overnight: z.int().describe('the holds that had included 3:00 in the zone by then'),
-  longestMs: z.number().describe('the longest that a seat had been held at such a request'),
+  overnight: z.int().describe('the checkouts that by then had been held past 3:00 in the time zone'),
+  longestMs: z.number().describe('the longest time that a seat had been held when such a request arrived'),
   lastAt: z.string().describe('the last such request'),
   rule: z.string().describe("an entry for the policy's `features`; `idle` frees only seats without activity"),
 });
@@ -153,14 +160,17 @@ export const usageSchema = z.object({
   to: z.string().nullable(),
   zone: z.string(),
   target: z.number().optional().describe('the target of the advice, in percent'),
-  features: z.array(featureUseSchema).optional().describe('all that was licensed in the period, used or not'),
+  features: z
+    .array(featureUseSchema)
+    .optional()
+    .describe('everything that was licensed in the period, whether used or not'),
   pools: z.array(poolSchema),
   users: z.array(
     z.object({
       ...share,
       user: z.string().describe('empty if the record does not say who held the seats'),
       hosts: z.int(),
-      heldMs: z.number().optional().describe('the seats that were asked for, times how long they were held'),
+      heldMs: z.number().optional().describe('the requested seats multiplied by the time they were held'),
       longestMs: z.number(),
     }),
   ),
@@ -208,7 +218,7 @@ export const usageSchema = z.object({
   longHolds: z
     .array(longHoldsSchema)
     .optional()
-    .describe('who had held seats for 10 hours or more while others were short'),
+    .describe('users who held seats for 10 hours or more while others could not get one'),
   incidents: z
     .array(
       z.object({
@@ -223,10 +233,10 @@ export const usageSchema = z.object({
     .optional()
     .describe('with `detail`: by code, also those before the period'),
   costs: costsSchema.optional().describe('if the policy has prices; absent with `user` or `group`'),
-  cut: z.boolean().describe('a list has more rows than are shown: ask for one feature, or use `lic report`'),
+  cut: z.boolean().describe('a list is truncated: query a single feature, or use `lic report`'),
   skipped: z.int().describe('lines that are not records: `lic report verify` finds them'),
   isChainBroken: z.boolean().optional().describe('with `check`: `lic report verify` says where'),
-  missing: z.int().optional().describe('records of files that are missing between others; their time counts as unused'),
+  missing: z.int().optional().describe('records in missing files; their time counts as unused'),
 });
 
 const steps = z.array(z.int());
@@ -270,7 +280,7 @@ const userEventSchema = z.object({
   rule: z
     .object({ line: z.int(), text: z.string() })
     .optional()
-    .describe('the rule of the policy that was in force, if user and host are enough to find it'),
+    .describe('the policy rule that applied at the time, if user and host are enough to identify it'),
 });
 
 /** The result of `userHistory`. */

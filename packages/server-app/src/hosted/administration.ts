@@ -26,5 +26,7 @@ export function hostedAdminHooks(host: ServerHost): AdminHooks {
 /** Readers take a stale report for a lost quorum, and advise to start the other servers. A hosted server has none. */
 export function refuseStaleReport({ stale }: StatusReport): void {
   if (stale)
-    throw new LicError('NOT_READY', 'The server of your hosted seats is interrupted. Try again.', { retryable: true });
+    throw new LicError('NOT_READY', 'The server for your hosted seats is temporarily unavailable. Try again.', {
+      retryable: true,
+    });
 }

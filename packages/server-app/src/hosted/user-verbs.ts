@@ -1,5 +1,5 @@
 import { type Ledger, type PersonalKeyViews, personalKeysVersion, type UserHoldings } from '@lic/core';
-import { LicError } from '@lic/interfaces';
+import { LicError, plural } from '@lic/interfaces';
 import type { ControlRequest } from '@lic/protocol';
 import { noPersonalKeys } from '../admin/verbs/refused-user-verbs.ts';
 import type { OutcomeOf, UserVerbs, VerbContext } from '../admin/verbs/verbs.ts';
@@ -35,7 +35,7 @@ async function userKeys(context: VerbContext, { names }: RequestOf<'userKeys'>):
     seats: holdings.get(name)!.seats,
   }));
   const isRequired = keys.requiresPersonalKeys();
-  const message = `${keysText(users.length)}.${isRequired ? ' The license key takes no seats.' : ''}`;
+  const message = `${keysText(users.length)}.${isRequired ? ' The license key cannot check out seats.' : ''}`;
   return { message, result: { users, isRequired } };
 }
 
@@ -107,11 +107,12 @@ async function userRequire(
   const keys = personalKeysIn(context);
   await context.commit({ kind: 'userRequire', on: isRequired });
   await keepAtHost(issuer);
-  if (!isRequired) return { message: 'The license key takes seats under any name.', result: { isRequired } };
+  if (!isRequired)
+    return { message: 'The license key can check out seats under any user name.', result: { isRequired } };
   const hasValidKey = keys.personalKeys().some(({ standing }) => standing === 'valid');
-  const caution = hasValidKey ? '' : ' Nobody has a valid personal key, so nobody gets a new seat.';
+  const caution = hasValidKey ? '' : ' No user has a valid personal key, so all new checkouts will be denied.';
   return {
-    message: `The license key takes no more seats. Its running seats and the administration go on.${caution}`,
+    message: `The license key can no longer check out seats. Existing checkouts and administration are not affected.${caution}`,
     result: { isRequired },
   };
 }
@@ -123,7 +124,7 @@ function personalKeysIn({ ledger }: VerbContext): PersonalKeyViews {
   if (ledgerVersion < personalKeysVersion)
     throw new LicError(
       'LEDGER_VERSION',
-      `Personal keys need ledger version ${personalKeysVersion}: ${ledgerVersion} is in force. Try again once your vendor has upgraded all hosting processes.`,
+      `Personal keys require ledger version ${personalKeysVersion}, but version ${ledgerVersion} is active. Try again once your vendor has upgraded all hosting processes.`,
     );
   return ledger;
 }
@@ -137,13 +138,13 @@ async function keepAtHost(issuer: Issuer): Promise<void> {
   try {
     await issuer.keep();
   } catch (cause) {
-    throw new LicError('UNKNOWN', 'The change of personal keys could not be stored completely.', { cause });
+    throw new LicError('UNKNOWN', 'The change to the personal keys could not be fully saved.', { cause });
   }
 }
 
 function checkName(name: string): void {
   if (!invisible.test(name)) return;
-  const message = `The name ${JSON.stringify(name)} has a control character, or begins or ends with a space.`;
+  const message = `The name ${JSON.stringify(name)} contains a control character, or begins or ends with a space.`;
   throw new LicError('ADMIN_FAILED', message, { details: { reason: 'NAME_INVALID' } });
 }
 
@@ -192,5 +193,5 @@ function expiryOf(untilMs: number | undefined): { until?: string } {
 }
 
 function keysText(count: number): string {
-  return `${count} personal key${count === 1 ? '' : 's'}`;
+  return plural(count, 'personal key');
 }

@@ -74,7 +74,7 @@ export class ServerSupervisor implements Server {
       } catch (error) {
         const isWaitedFor = isTransient(error) && this.#options.retriesStart !== false;
         if (isWaitedFor) {
-          this.#logger.error('this server can not start yet and tries again', { err: error, pauseMs });
+          this.#logger.error('this server cannot start yet; retrying', { err: error, pauseMs });
           await this.#pause(pauseMs);
         }
         if (!isWaitedFor || this.#isOver) {
@@ -177,7 +177,7 @@ export class ServerSupervisor implements Server {
   /** Never rejects. */
   async #replace(last: ServerRun, request: RestartRequest): Promise<void> {
     const logger = this.#logger;
-    logger.warn('this server is restarted in its process', { why: request.why });
+    logger.warn('restarting this server without restarting the process', { why: request.why });
     await last.end({ handover: true, request });
     let isPrepared = false;
     for (let pauseMs: number = retryMs.min; !this.#isOver; pauseMs = backoffAfter(pauseMs, retryMs)) {
@@ -188,9 +188,9 @@ export class ServerSupervisor implements Server {
         last.closeClients();
         return;
       } catch (error) {
-        logger.error('this server could not be restarted and tries again', { err: error, pauseMs });
+        logger.error('could not restart this server; retrying', { err: error, pauseMs });
         this.#server = last;
-        last.noteTrouble(`${request.why} The restart has failed and will be retried: ${errorMessage(error)}`);
+        last.noteTrouble(`${request.why} The restart failed and will be retried: ${errorMessage(error)}`);
       }
       await this.#pause(pauseMs);
     }

@@ -44,7 +44,7 @@ const requiredOptions = {
     { publicKey: z.string(), privateKeyPem: z.string() },
     "expected this server's key pair, { publicKey, privateKeyPem }",
   ),
-  vendorKey: z.union([z.string(), texts], "expected the vendor's public key as text, or a list of such keys"),
+  vendorKey: z.union([z.string(), texts], "expected the vendor's public key as a string, or a list of such keys"),
   readLicense: z.custom(isFunction, 'expected a function that resolves to the text of the license file'),
   listen: z.array(z.string(), 'expected a list of addresses such as ["tcp://0.0.0.0:7411"]'),
   isNew: z.boolean('expected true at the first start of a new triad, and otherwise false'),
@@ -139,7 +139,7 @@ function storeProblems({ consensus, store }: Readonly<Record<string, unknown>>):
   if (isFunction(consensus) && store === undefined)
     return [`store: ${storeExpected}, unless consensus is the result of a call such as etcd({ endpoints })`];
   if (isSharedConsensus(consensus) && store !== undefined)
-    return ['store: expected none, because this consensus engine keeps the log in a shared service'];
+    return ['store: must be omitted, because this consensus engine keeps the log in a shared service'];
   return [];
 }
 

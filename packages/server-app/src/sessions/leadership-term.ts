@@ -115,7 +115,7 @@ export class LeadershipTerm {
   async recover(): Promise<void> {
     const term = this.#term;
     if (term === null || this.#sessions === undefined)
-      throw new LicError('NOT_IN_CONTROL', 'This server does not serve now: ask the one in control.', {
+      throw new LicError('NOT_IN_CONTROL', 'This server is not serving requests now. Send the request to the leader.', {
         retryable: true,
       });
     // An earlier wait must not put its time after this recovery in the log.
@@ -182,7 +182,11 @@ export class LeadershipTerm {
     if (clock.stampMs() === 0) throw new LicError('CLOCKS_DISAGREE', 'The clocks have not agreed yet.', retryable);
     const ledgerVersion = await versionKnownByAll();
     if (ledgerVersion === null && ++this.#versionAsks < versionAsksMax)
-      throw new LicError('NOT_READY', 'Another server has not said yet which ledger versions it knows.', retryable);
+      throw new LicError(
+        'NOT_READY',
+        'Another server has not yet reported which ledger versions it supports.',
+        retryable,
+      );
     const texts = licensesOf(license.initial);
     const licenses = license.initial.texts.map((text) => parseLicense(text));
     await propose({
@@ -196,7 +200,7 @@ export class LeadershipTerm {
       ledgerVersion: ledgerVersion ?? versionNeededBy(texts, licenses),
     });
     if (ledger.summary().licenseHash === null)
-      throw new LicError('NOT_OPENED', 'The ledger refused its first entry.', retryable);
+      throw new LicError('NOT_OPENED', 'The ledger rejected its first entry.', retryable);
   }
 
   /**

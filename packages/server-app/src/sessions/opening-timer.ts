@@ -48,7 +48,7 @@ export class OpeningTimer {
 
   start(): void {
     const waitMs = Math.max(0, this.#longestMs() - this.#waitedMs());
-    this.#parts.logger.info('checkouts open once no older grant can be in use', { waitMs });
+    this.#parts.logger.info('checkouts will open once all earlier grants have expired', { waitMs });
     this.#schedule();
   }
 

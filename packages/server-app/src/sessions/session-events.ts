@@ -114,7 +114,7 @@ export class SessionEvents {
       .then(() => propose({ kind: 'revoke', grants: [id], reason: 'The license has another signer.', as: 'removed' }))
       .catch((error: unknown) => {
         this.#takenBack.delete(id);
-        logger.debug('a grant was not taken back', { grant: id, code: errorCode(error) });
+        logger.debug('could not revoke a grant', { grant: id, code: errorCode(error) });
       });
   }
 

@@ -80,7 +80,7 @@ export class SessionService {
     if (!isOpening && !this.#isBound(link, message)) return;
     // A repeated first request does not count against the address's limit again.
     if (isOpening && !shares.mayOpen(link.limitKey) && !shares.knows(message.session)) {
-      const what = `The clients at ${link.limitKey} have as many sessions as one address may. Close some, or have the administrator raise limits.sessionsPerAddress.`;
+      const what = `The clients at ${link.limitKey} have reached the session limit for one address. Close some, or ask the administrator to raise limits.sessionsPerAddress.`;
       link.send(errorReply('BUSY', what, { id: message.id }));
       return;
     }
@@ -264,7 +264,7 @@ export class SessionService {
     if (this.#components.table.isBoundTo(session, link, epoch) || this.#parts.ledger.session(session) === undefined)
       return true;
     const [code, what] = this.#isSuperseded(session, epoch)
-      ? (['SUPERSEDED', 'A newer connection of this session exists.'] as const)
+      ? (['SUPERSEDED', 'This session has a newer connection.'] as const)
       : (['RESUME', 'The session is not bound to this connection under this epoch: send a resume first.'] as const);
     link.send(errorReply(code, what, { id }));
     return false;
@@ -273,7 +273,7 @@ export class SessionService {
   /** Has the client repeat a request whose reply is outdated. */
   #withholds(link: ClientLink, id: number, reply: LedgerReply): boolean {
     if (!this.#components.events.isOutdated(reply)) return false;
-    const what = 'A grant or queue entry of this session has changed meanwhile. Repeat the request.';
+    const what = 'A grant or queue entry of this session changed in the meantime. Retry the request.';
     link.send(errorReply('BUSY', what, { id, details: { reason: 'OUTDATED' } }));
     return true;
   }

@@ -140,7 +140,7 @@ export async function copyPart(
       const buffer = new Uint8Array(readBytes);
       for (let at = 0; at < bytes; ) {
         const count = await source.read(buffer, Math.min(buffer.length, bytes - at), at);
-        if (count === 0) throw new LicError('EIO', `${from} is shorter than it was.`);
+        if (count === 0) throw new LicError('EIO', `${from} was truncated.`);
         await writeAll(target, buffer.subarray(0, count), at);
         at += count;
       }
@@ -157,7 +157,7 @@ export async function copyPart(
 export async function writeAll(file: OpenFile, bytes: Uint8Array, at: number): Promise<void> {
   for (let done = 0; done < bytes.length; ) {
     const count = await file.write(bytes, done, bytes.length - done, at + done);
-    if (count === 0) throw new LicError('EIO', 'A write wrote nothing.');
+    if (count === 0) throw new LicError('EIO', 'A write stored zero bytes.');
     done += count;
   }
 }

@@ -150,7 +150,7 @@ export class UsageRecorder {
     return [
       notice(
         'USAGE_INCOMPLETE',
-        `The usage record is complete here up to record ${this.#directory.records} of ${this.#parts.ledger.usage().records}: the others are fetched from the other servers.`,
+        `This server has usage records up to ${this.#directory.records} of ${this.#parts.ledger.usage().records}, and is fetching the rest from the other servers.`,
       ),
     ];
   }
@@ -187,7 +187,7 @@ export class UsageRecorder {
     } catch (error) {
       const why = `The usage record can't be written: ${errorMessage(error)} Seats are still granted, and the write will be retried.`;
       if (this.#trouble === null)
-        this.#parts.logger.warn('the usage record can not be written yet', { code: errorCode(error), why });
+        this.#parts.logger.warn('cannot write the usage record yet', { code: errorCode(error), why });
       this.#trouble = why;
       this.#later();
     }
@@ -292,7 +292,7 @@ export class UsageRecorder {
 
   /** Quarantines the directory's records from record `n` on, since they don't lead to the ledger's last record. */
   async #quarantineFrom(n: number): Promise<void> {
-    this.#parts.logger.warn('usage records that the log has lost are set aside', { from: n });
+    this.#parts.logger.warn('setting aside usage records that are no longer in the log', { from: n });
     this.#isJoined = false;
     this.#synced = 0;
     // If this fails half-way, the directory has to be read again.
@@ -319,7 +319,7 @@ export class UsageRecorder {
     }
     // All servers have deleted or lost them.
     const next = fetched === 'nowhere' ? wanted : Math.min(fetched.next, wanted);
-    this.#parts.logger.warn('usage records are lost at all servers', {
+    this.#parts.logger.warn('usage records are missing on all servers', {
       from: this.#directory.records + 1,
       through: next - 1,
     });

@@ -113,7 +113,7 @@ export class UsageSigner {
       isSigned = await this.signNow();
     } catch (error) {
       // The next leader signs the record, or this server does after the next line.
-      this.#parts.logger.debug('the usage record was not signed', { code: errorCode(error) });
+      this.#parts.logger.debug('could not sign the usage record', { code: errorCode(error) });
     } finally {
       this.#isSigning = false;
     }

@@ -126,7 +126,7 @@ describe('applying', () => {
     applier.run();
     applier.add([command(2, 'b')]);
     applier.run();
-    expect(told).toEqual(['1=1', expect.stringContaining('entry 3 is to be applied behind entry 1')]);
+    expect(told).toEqual(['1=1', expect.stringContaining('entry 3 cannot be applied after entry 1')]);
   });
 
   it('resumes where it was suspended, and prepares unapplied commands again', async () => {

@@ -114,7 +114,7 @@ export class Applier<Result> {
       // State machine safety (Raft paper, figure 3).
       if (entry.index !== this.index + 1) {
         this.stop();
-        this.#events.onGap(`entry ${entry.index} is to be applied behind entry ${this.index}`);
+        this.#events.onGap(`entry ${entry.index} cannot be applied after entry ${this.index}`);
         return;
       }
       if (entry.kind !== 'command') {

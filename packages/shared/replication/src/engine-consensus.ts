@@ -136,7 +136,7 @@ export class EngineConsensus<Result> implements Consensus<Result> {
     const { context } = this.#setup;
     if (to === context.self.id) return;
     const { target } = this.#transfer;
-    if (target !== null) throw consensusErrors.transferFailed(to, `it is being handed to ${target} already`);
+    if (target !== null) throw consensusErrors.transferFailed(to, `it is already being handed to ${target}`);
     context.logger.info('control is being handed over', { to });
     // Commands that listeners propose now still reach the log.
     for (const listener of this.#listeners) listener.onTransferring?.(to);
@@ -177,7 +177,7 @@ export class EngineConsensus<Result> implements Consensus<Result> {
 
   async #stop(): Promise<void> {
     this.#isStopped = true;
-    const why = 'this server stops';
+    const why = 'this server is stopping';
     const stopped = this.#engine?.stop();
     this.#loseLeadership(why, consensusErrors.rejected(stopping));
     this.#transfer.fail(why);
@@ -197,8 +197,8 @@ export class EngineConsensus<Result> implements Consensus<Result> {
   #refusal(bytes: number, signal: AbortSignal | undefined): LicError | undefined {
     if (this.#isStopped) return consensusErrors.rejected(stopping);
     if (bytes > commandBytesMax)
-      return consensusErrors.rejected(`it has ${bytes} bytes, at most ${commandBytesMax} are allowed`);
-    if (signal?.aborted) return consensusErrors.rejected('its caller had given up before');
+      return consensusErrors.rejected(`it is ${bytes} bytes long; the limit is ${commandBytesMax}`);
+    if (signal?.aborted) return consensusErrors.rejected('its caller had already given up');
     if (this.#engine === undefined || this.#engine.controlTerm === 0) return this.#notLeaderError();
     const { inFlightBytesMax, inFlightMax } = this.#setup;
     if (this.#proposals.bytes + bytes > inFlightBytesMax)
@@ -280,7 +280,7 @@ export class EngineConsensus<Result> implements Consensus<Result> {
     for (const { reject } of this.#memberChanges) reject(consensusErrors.unknown(why));
     this.#memberChanges = [];
     if (term === 0) return;
-    this.#setup.context.logger.warn('this server is not in control any more', { term, why });
+    this.#setup.context.logger.warn('this server is no longer the leader', { term, why });
     for (const listener of this.#listeners) listener.onControlLost?.(term);
   }
 }

@@ -40,7 +40,7 @@ export class LeadershipTransfer {
     if (leader !== null) this.#end()?.resolve();
     else
       current.timer ??= this.#runtime.setTimer(this.#electionTimeoutMs, () => {
-        this.fail('this server is not in control any more, and no other server is known to have taken over');
+        this.fail('this server is no longer the leader, and no other server is known to have taken over');
       });
   }
 

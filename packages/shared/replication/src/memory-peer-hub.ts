@@ -79,7 +79,7 @@ export class MemoryPeerHub {
     if (!this.#servers.has(a) || !this.#servers.has(b)) return;
     const older = this.#links.filter((each) => pair(each.self, each.peer) === pair(a, b));
     this.#link(a, b, channelName);
-    for (const link of older) this.#end(link, { kind: 'replaced', message: 'a new link took its place' });
+    for (const link of older) this.#end(link, { kind: 'replaced', message: 'it was replaced by a new link' });
   }
 
   /** Drops frames from `from` to `to` without closing the link (a one-way partition). */

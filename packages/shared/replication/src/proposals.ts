@@ -59,7 +59,7 @@ export class Proposals<Result> {
   sent(index: number, term: number): void {
     const last = this.#positions.at(-1);
     if (this.#positions.length >= this.#pending.length || (last !== undefined && last.index >= index))
-      throw broken(`entry ${index} is proposed behind entry ${last?.index}`);
+      throw broken(`entry ${index} is proposed after entry ${last?.index}`);
     this.#positions.push({ index, term });
   }
 
@@ -78,7 +78,7 @@ export class Proposals<Result> {
   applied({ index, term }: LogEntry, result: Result): void {
     const position = this.#positions[this.#next];
     if (position === undefined || position.index > index) return;
-    if (position.index < index) throw broken(`entry ${position.index} was passed over, and its caller waits`);
+    if (position.index < index) throw broken(`entry ${position.index} was skipped while its caller was waiting`);
     if (position.term !== term)
       throw broken(`entry ${index} is of term ${term}, its caller waits for term ${position.term}`);
     const { command, settled, resolve } = this.#pending[this.#next]!;

@@ -71,7 +71,7 @@ it('refuses to reload a renewal that starts next month, and adds it without a qu
 
   expect(await triad.lic('license', 'add', files.renewal)).toMatchObject({ code: 0, stderr: '' });
   const again = await triad.lic('license', 'add', files.renewal);
-  expect(again).toMatchObject({ code: 0, stdout: 'The license renewal is in force already.\n' });
+  expect(again).toMatchObject({ code: 0, stdout: 'The license renewal is already active.\n' });
   const { stdout } = await triad.lic('license', 'list');
   expect(stdout).toMatch(new RegExp(`^renewal .* from ${firstDay} UTC until`, 'm'));
   expect(stdout).toMatch(new RegExp(`^compare +12.0 +20 seats until ${firstDayText(Date.parse(day(395)))}$`, 'm'));
@@ -105,7 +105,7 @@ it('needs --yes for fewer seats on a later day', { timeout }, async () => {
   const early = await triad.lic('license', 'add', await sign('early', renewed, ['main']));
   expect(early).toMatchObject({
     code: 2,
-    stderr: expect.stringContaining('supersedes main at once, but starts only on'),
+    stderr: expect.stringContaining('supersedes main immediately, but does not start until'),
   });
   expect(await inForce()).toEqual(['main']);
 });

@@ -62,7 +62,7 @@ describe('on three servers', { timeout }, () => {
     expect(await triad.lic('transfer', next?.name ?? '')).toMatchObject({ code: 0 });
     await triad.until('a relayed client', (report) => report.servers.some(({ relays }) => relays === 1));
     const text = await shown();
-    expect(text).toMatch(/^Since .* UTC, because an administrator moved control from lic\d\.$/m);
+    expect(text).toMatch(/^Since .* UTC, because an administrator transferred control from lic\d\.$/m);
     expect(text).not.toContain('firewall');
   });
 
@@ -80,7 +80,7 @@ describe('on three servers', { timeout }, () => {
     expect(asked.stdout).toMatch(/would revoke 2 grants.*its grants are revoked\n {2}ann@desk holds 1 of compare/s);
     expect((await triad.status()).grants).toMatchObject([{ state: 'active' }, { state: 'active' }]);
 
-    expect((await triad.lic('reload', expired, '--yes')).stdout).toMatch(/is in force.*ann@desk holds/s);
+    expect((await triad.lic('reload', expired, '--yes')).stdout).toMatch(/is now active.*ann@desk holds/s);
     expect((await triad.status()).grants).toEqual([]);
   });
 
@@ -152,10 +152,10 @@ describe('on three servers', { timeout }, () => {
   it('status says that nothing listens at the address of a server, whether or not that server is the leader', async () => {
     await triad.stop('lic1');
     await triad.start('lic1', { listen: [`tcp://127.0.0.1:${await freeBasePort()}`] });
-    const warning = `! lic1: The server runs, but takes no connections at ${triad.prepared.servers[0]?.addresses[0]}`;
+    const warning = `! lic1: The server is running, but is not accepting connections at ${triad.prepared.servers[0]?.addresses[0]}`;
     await expect.poll(shown, { timeout: 60_000, interval: 300 }).toContain(warning);
     await expect.poll(() => triad.lic('transfer', 'lic1'), { timeout: 60_000 }).toMatchObject({ code: 0 });
-    await expect.poll(shown, { timeout: 60_000 }).toMatch(/^Degraded: lic1 .*! lic1: The server runs, but/s);
+    await expect.poll(shown, { timeout: 60_000 }).toMatch(/^Degraded: lic1 .*! lic1: The server is running, but/s);
     await triad.stop('lic1');
     await triad.start('lic1');
     expect((await triad.inSync()).noticeDetails).toEqual([]);

@@ -96,7 +96,9 @@ it('gives advice for the report of an older version, which has only states and n
   const text = shownFor([{}, { state: 'unreachable' }, { trouble: 'No space left for the log.' }], {
     notices: ['Old words.'],
   });
-  expect(text).toMatch(/! server-3: No space.*\n {2}Make space.*\n! server-2: .*\n {2}Start it.*\n! Old words\.\n\n/);
+  expect(text).toMatch(
+    /! server-3: No space.*\n {2}Free up disk space.*\n! server-2: .*\n {2}Start the server.*\n! Old words\.\n\n/,
+  );
 });
 
 it('shows reserved seats apart from those that anybody can get', () => {
@@ -157,7 +159,7 @@ it('prints one line while a new triad waits for its servers, and the notices tha
 it.each<Partial<ServerInReport>>([
   { state: 'isolated' },
   { state: 'learner' },
-  { state: 'forming', trouble: 'the data directory holds a log, but no record of the triad that it belongs to.' },
+  { state: 'forming', trouble: 'the data directory contains a log, but no record of which triad it belongs to.' },
   { state: 'forming', trouble: "s2 (LICENSE_DIFFERS: no) and s3 can't be reached. All servers must be up to form." },
 ])('raises the alarm if the only running server has %j', (server) => {
   expect(shownAlone(server)).toMatch(/^No quorum.*NO_QUORUM.*SERVER_LOST/s);

@@ -48,7 +48,7 @@ it('three servers test their receivers, and send each alert once through refusal
   expect(counts('FEATURE_ENDED')).toEqual([1, 2]);
 
   const { code, stdout } = await triad.lic('alerts', 'test');
-  expect([code, stdout]).toEqual([1, expect.stringMatching(`${lost} +- +It does not answer`)]);
+  expect([code, stdout]).toEqual([1, expect.stringMatching(`${lost} +- +The server did not respond`)]);
   expect(stdout).not.toContain('secret-path');
 });
 

@@ -64,7 +64,7 @@ describeLastWithoutPersonalKeys((released) => {
     expect(await lic('user', 'add', 'ann')).toEqual(tooEarly);
 
     await postgres.primary.sql(ageOldProcesses, 'seats');
-    await first.child.line('the ledger version in force was raised');
+    await first.child.line('upgraded the ledger version');
     const added = await lic('user', 'add', 'ann');
     expect(added).toMatchObject({ code: 0 });
     await using ann = await clientWith(String(/lic-user-\S+/.exec(added.text)));

@@ -45,7 +45,7 @@ describe('thesis 4.1, single-server membership changes', () => {
     const net = elected({ members: ['a', 'b', 'c', 'd', 'e'] });
     expect(isTaken(net.at('a'), ['a', 'b', 'c', 'd'])).toBe(true);
     expect(net.at('a').changeMembers(['a', 'b', 'c'])).toEqual({
-      refused: 'the change before, entry 2, is not committed yet',
+      refused: 'the previous change (entry 2) is not committed yet',
     });
     net.stabilize();
     expect(isTaken(net.at('a'), ['a', 'b', 'c'])).toBe(true);
@@ -167,7 +167,7 @@ describe('thesis 4.2.1, catching up new servers', () => {
     net.at('a').changeMembers(withLearner);
     net.stabilize();
     expect(net.at('a').changeMembers(['a', 'b', 'c', 'd'])).toMatchObject({
-      refused: expect.stringContaining('does not answer'),
+      refused: expect.stringContaining('is not responding'),
     });
     net.start('d', { term: 0, log: [] });
     net.run(1_200);

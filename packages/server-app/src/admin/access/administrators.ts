@@ -124,7 +124,7 @@ export class Administrators {
     if (maySend(sender.role, verb)) return;
     throw new LicError(
       'UNAUTHORIZED',
-      `${sender.name} has the role ${sender.role}, and "${verb}" needs ${roleFor(verb)}.`,
+      `${sender.name} has the role ${sender.role}, but "${verb}" requires ${roleFor(verb)}.`,
     );
   }
 
@@ -135,7 +135,12 @@ export class Administrators {
     const secretsSent =
       senders.length === 0
         ? []
-        : [notice('SECRET_SENT', `The secret itself was sent with requests of ${senders.join(', ')}.`)];
+        : [
+            notice(
+              'SECRET_SENT',
+              `Requests from ${senders.join(', ')} contained the secret itself instead of a signature.`,
+            ),
+          ];
     return [...this.#attempts.notices(), ...secretsSent];
   }
 
@@ -170,7 +175,7 @@ export class Administrators {
     }
     return new LicError(
       'UNAUTHORIZED',
-      `This is the admin.token of ${this.#context.roster.nameOf(peer)}, and is valid only there. Ask that server, or use the secret of an administrator.`,
+      `This is the admin.token of ${this.#context.roster.nameOf(peer)}, and is valid only on that server. Connect to that server, or use an administrator's secret.`,
     );
   }
 
@@ -183,7 +188,7 @@ export class Administrators {
 }
 
 const roleInDoubt =
-  "This server can't read all of its log, so it can't tell whether this secret is still valid. Ask another server, or use the admin.token in this server's data directory.";
+  "This server can't read all of its log, so it can't tell whether this secret is still valid. Try another server, or use the admin.token in this server's data directory.";
 
 const wrongProof =
-  'The signature is not valid for this request. It may be replayed or belong to another connection. Sign each request separately.';
+  'The signature is not valid for this request. It may have been replayed, or belong to another connection. Sign each request separately.';

@@ -8,7 +8,7 @@ const { freeMax, answers, delayedMax, forgottenMs } = limits.failedAttempts;
 
 /** Blocking a loopback address would lock out all clients of a proxy. */
 const localAdvice =
-  'Correct the secret that is used on that machine. If a proxy runs there, list it in `trustedProxies` to see the addresses of its clients.';
+  'Correct the secret on that machine. If a proxy runs there, add it to `trustedProxies` to see the addresses of its clients.';
 
 interface Failures {
   count: number;
@@ -66,7 +66,7 @@ export class FailedAttempts {
     if (failures === undefined || !isLimited) return;
     const nowMs = this.#runtime.monotonic();
     if (this.#delayed >= delayedMax || !failures.answers.take(nowMs))
-      throw new LicError('BUSY', 'This secret is not valid here, and too many requests had a wrong one.', {
+      throw new LicError('BUSY', 'This secret is not valid, and there have been too many failed attempts.', {
         retryable: true,
       });
     this.#delayed++;
@@ -96,10 +96,13 @@ export class FailedAttempts {
       this.#failures.delete(this.#failures.keys().next().value as string);
     if (failures.isLogged || (unknownKey !== undefined && failures.count <= freeMax)) return failures;
     failures.isLogged = true;
-    this.#logger.warn("an administrator's request was refused; further refusals for this address are only counted", {
-      address,
-      what,
-    });
+    this.#logger.warn(
+      'an administrative request was rejected; further rejections for this address are counted but not logged',
+      {
+        address,
+        what,
+      },
+    );
     return failures;
   }
 
@@ -108,7 +111,7 @@ export class FailedAttempts {
     return [...this.#failures.keys()].flatMap((key) => {
       const count = this.#of(key)?.count ?? 0;
       if (count <= freeMax) return [];
-      const text = `${count} requests from ${key} had a wrong key or token.`;
+      const text = `${count} requests from ${key} used an invalid key or token.`;
       return [notice('WRONG_SECRETS', text, { about: key, ...(isLoopback(key) && { advice: localAdvice }) })];
     });
   }

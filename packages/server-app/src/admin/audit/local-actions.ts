@@ -75,7 +75,7 @@ export class LocalActions {
         } catch (error) {
           if (isLicError(error, 'UNAUTHORIZED')) throw error;
         }
-      logger.warn('an administrative action waits for a quorum to record it', { ...action });
+      logger.warn('an administrative action will be recorded once there is a quorum', { ...action });
       await this.#keep(action);
       this.#later(retryMs);
     });
@@ -121,7 +121,7 @@ export class LocalActions {
         });
       }
     } catch (error) {
-      this.#parts.logger.debug('administrative actions wait to be recorded', { code: errorCode(error) });
+      this.#parts.logger.debug('administrative actions are waiting to be recorded', { code: errorCode(error) });
       this.#later(retryMs);
     }
   }
@@ -135,7 +135,7 @@ export class LocalActions {
     try {
       this.#waiting = parseBySchema(z.array(localActionSchema), JSON.parse(text));
     } catch (error) {
-      logger.warn('the file with administrative actions that wait to be recorded is damaged', {
+      logger.warn('the file of pending administrative actions is damaged', {
         path: this.#path(),
         err: error,
       });

@@ -69,7 +69,7 @@ export class BackupService {
     if (waiting === undefined)
       throw new LicError(
         'SNAPSHOT_BROKEN_OFF',
-        'Control has moved, or the backup paused too long. Begin it again.',
+        'The leader changed, or the backup was paused for too long. Start the backup again.',
         retryable,
       );
     this.#waiting.delete(cursor);

@@ -47,7 +47,10 @@ export async function restoreDataFolder(options: RestoreOptions): Promise<Restor
   try {
     const hasLog = entries.length > 0 || damage !== undefined || (snapshot?.index ?? 0) > firstEntry.index;
     if (hasLog)
-      throw new LicError('FOLDER_NOT_EMPTY', 'The data directory has a log, which may be newer than the backup.');
+      throw new LicError(
+        'FOLDER_NOT_EMPTY',
+        'The data directory already contains a log, which may be newer than the backup.',
+      );
     await store.wipe();
     const member = { id: self, incarnation: generateId(runtime) };
     const meta = { ...firstEntry, config: options.encodeConfiguration([{ ...member, voter: true }]) };

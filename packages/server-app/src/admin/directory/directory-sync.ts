@@ -161,5 +161,4 @@ export class DirectorySync extends PeriodicTask {
   }
 }
 
-const notConfigured =
-  'The policy has groups from a directory, but the configuration of this server has no `directory`.';
+const notConfigured = "The policy uses directory groups, but this server's configuration has no `directory`.";

@@ -27,20 +27,20 @@ export class GroupReader {
     if (ledgerVersion < directoryVersion)
       throw new LicError(
         'LEDGER_VERSION',
-        `Groups from a directory need ledger version ${directoryVersion}: ${ledgerVersion} is in force. Update all servers first.`,
+        `Directory groups require ledger version ${directoryVersion}, but version ${ledgerVersion} is active. Update all servers first.`,
       );
     const settings = this.#parts.options.directory?.();
     if (settings !== undefined) return settings;
     throw new LicError(
       'DIRECTORY_NOT_CONFIGURED',
-      'The server in control has no directory. Add the key `directory` to the configuration of each server, and run `lic serve --reread`.',
+      'The leader has no directory configured. Add `directory` to the configuration of each server, and run `lic serve --reread`.',
     );
   }
 
   /** Throws the errors of {@link GroupReader.settings} and of the directory. */
   async read(groups: readonly string[]): Promise<ReadonlyMap<string, GroupReading>> {
     const readings = await this.settings().source.read(groups, this.#abort.signal);
-    const unanswered = { kind: 'failed', reason: 'The directory gave no answer.' } as const;
+    const unanswered = { kind: 'failed', reason: 'The directory did not respond.' } as const;
     return new Map(groups.map((group, at) => [group, readings[at] ?? unanswered]));
   }
 

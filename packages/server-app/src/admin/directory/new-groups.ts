@@ -83,7 +83,7 @@ export class NewGroups {
     ]);
     const [total, most] = [[...sizes.values()].reduce((sum, size) => sum + size, 0), ledgerLimits.directoryMembersMax];
     if (total <= most) return;
-    const message = `with those of the policy in force, the directory groups have ${total} members: at most ${most} are allowed.`;
+    const message = `together with those of the active policy, the directory groups have ${total} members; the limit is ${most}.`;
     throw invalidPolicy([{ line: 1, message }]);
   }
 }
@@ -102,6 +102,6 @@ function refusal({ document, directoryLines }: Policy, readings: ReadonlyMap<str
 }
 
 function busy(): LicError {
-  const message = 'The directory is still being read, and the policy has not changed. Try again in a moment.';
+  const message = 'The policy was not changed, because the directory is still being read. Try again in a moment.';
   return new LicError('DIRECTORY_BUSY', message, { retryable: true });
 }

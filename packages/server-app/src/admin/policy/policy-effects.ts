@@ -1,5 +1,6 @@
 import { type LicenseFeature, ruleText } from '@lic/core';
 import { type LostRule, lostRules } from '@lic/core/internal';
+import { plural } from '@lic/interfaces';
 import { inSlices } from '@lic/overload';
 import type { VerbResult } from '@lic/protocol/api';
 import type { MemberContext } from '../../cluster/replica/context.ts';
@@ -35,7 +36,5 @@ function warningOf(lost: readonly LostRule[]): string {
   const named = features.slice(0, listLimits.featuresMax);
   const more = features.length > named.length ? ` and ${features.length - named.length} more` : '';
   const which = `of the policy for ${named.join(', ')}${more}`;
-  return lost.length === 1
-    ? `Warning: 1 rule ${which} loses its effect.`
-    : `Warning: ${lost.length} rules ${which} lose their effect.`;
+  return `Warning: ${plural(lost.length, 'rule')} ${which} will no longer have any effect.`;
 }

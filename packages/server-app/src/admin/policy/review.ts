@@ -49,6 +49,6 @@ function sizeIssues(text: string, document: PolicyDocument): readonly PolicyIssu
   const anyTimeMs = 1e12;
   const bytes = Buffer.byteLength(JSON.stringify({ kind: 'policy', at: anyTimeMs, text, document }));
   if (bytes <= commandBytesMax) return [];
-  const message = `the file and its rules take ${bytes} bytes in the log, at most ${commandBytesMax} are allowed. Replace rules for single users or hosts with rules for groups.`;
+  const message = `the file and its rules take up ${bytes} bytes in the log; the limit is ${commandBytesMax}. Replace rules for individual users or hosts with rules for groups.`;
   return [{ line: 1, message }];
 }

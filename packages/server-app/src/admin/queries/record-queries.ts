@@ -113,7 +113,7 @@ export class RecordQueries {
       try {
         await (await this.reader()).prepare?.(await this.#context());
       } catch (error) {
-        logger.warn('the usage record could not be summed up', { why: errorMessage(error) });
+        logger.warn('could not summarize the usage record', { why: errorMessage(error) });
       }
     };
     runtime.setTimer(prepareAfterMs, () => void prepare(), { keepAlive: false });
@@ -130,7 +130,7 @@ export class RecordQueries {
 
   async userHistory({ verb: _verb, ...query }: Query<'userHistory'>): Promise<UserHistory> {
     return (
-      (await this.reader()).userHistory?.({ ...query, ...(await this.#context()) }) ?? unsupported('histories of users')
+      (await this.reader()).userHistory?.({ ...query, ...(await this.#context()) }) ?? unsupported('user histories')
     );
   }
 
@@ -188,14 +188,14 @@ export class RecordQueries {
   async reader(): Promise<UsageReader> {
     const { options, usage } = this.#parts;
     const reader = options.usage?.reader;
-    if (reader === undefined) throw new LicError('NO_USAGE_RECORD', 'This server has no usage record to sum up.');
+    if (reader === undefined) throw new LicError('NO_USAGE_RECORD', 'This server has no usage record to summarize.');
     await usage?.keep();
     return reader;
   }
 }
 
 function unsupported(what: string): never {
-  throw new LicError('NO_USAGE_RECORD', `The reader of this server's usage record provides no ${what}.`);
+  throw new LicError('NO_USAGE_RECORD', `This server's usage record reader does not provide ${what}.`);
 }
 
 const keyOf = ({ feature, version }: { readonly feature: string; readonly version: string }) => `${feature} ${version}`;

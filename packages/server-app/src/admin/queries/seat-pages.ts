@@ -23,7 +23,7 @@ export function* grantPage(
 ): Generator<void, GrantPage> {
   const { after, sort, only = 'all' } = query;
   if (after !== undefined && sort !== undefined)
-    throw new LicError('BAD_MESSAGE', '"after" follows the default order. With "sort", use "offset".');
+    throw new LicError('BAD_MESSAGE', '"after" works only with the default order. With "sort", use "offset".');
   const [part = -1, number = 0] = after?.split('-').map(Number) ?? [];
   const { namesOf, groupsIn, isWanted, orders } = requestsFor(ledger, query, reader);
   const counts = { all: 0, borrowed: 0, idle: 0, silent: 0 };

@@ -39,7 +39,7 @@ export class Statements {
     const held = ledger.pools().filter(({ inUse, metered }) => inUse > 0 && !metered);
     const reader = await this.#reader();
     if (reader.statement === undefined || instance === null || licenseHash === null)
-      throw new LicError('STATEMENT_UNAVAILABLE', 'This server can not compute statements.');
+      throw new LicError('STATEMENT_UNAVAILABLE', 'This server cannot compute statements.');
     const { missing, ...figures } = await reader.statement({ month, newest: { record, hash }, nowMs });
     const recorded = new Set(missing?.pools);
     if (missing !== undefined && held.some(({ feature, version }) => !recorded.has(`${feature} ${version}`)))
@@ -63,7 +63,7 @@ export class Statements {
     });
     for (let waitedMs = 0; ledger.usage().records < records; waitedMs += catchUpStepMs) {
       if (waitedMs >= confirmMs)
-        throw new LicError('NOT_READY', 'This server is behind the others. Ask another one.', { retryable: true });
+        throw new LicError('NOT_READY', 'This server is behind the others. Try another server.', { retryable: true });
       await sleep(runtime, catchUpStepMs);
     }
     return nowMs;
@@ -81,7 +81,7 @@ export class Statements {
     if (status.consensus === undefined) throw new LicError('NOT_READY', 'This server has not joined its triad.');
     // After a recovery, the leader serves only once the record says so. An earlier statement would show a new instance
     // without that explanation.
-    if (!status.isServing) throw new LicError('NOT_READY', 'No server serves clients yet.');
+    if (!status.isServing) throw new LicError('NOT_READY', 'No server is serving clients yet.');
     const nowMs = clock.stampMs();
     await status.consensus.readBarrier();
     return { records: ledger.usage().records, nowMs };

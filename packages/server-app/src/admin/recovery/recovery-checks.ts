@@ -31,13 +31,12 @@ export function repairOf(
 ): { readonly kind: 'refill' | 'reopen'; readonly why: string } {
   const { directory, failure, damage, status, view, isDuplicated, isRecovering } = own;
   if (isDuplicated)
-    throw notPossible(server, 'two processes answer under its identity. Stop one, or see `lic recover --keep`.');
+    throw notPossible(server, 'two processes are using its identity. Stop one, or see `lic recover --keep`.');
   if (isRecovering) throw notPossible(server, 'it is being recovered, and has the only copy of the data.');
   if (failure?.code === 'FOLDER_FORMAT_UNKNOWN') throw notPossible(server, failure.message);
   if (failure !== null)
     return { kind: failure.code === 'FOLDER_RECORD_INVALID' ? 'refill' : 'reopen', why: failure.message };
-  if (directory === 'data')
-    return { kind: 'refill', why: 'its log has lost the record of the triad that it belongs to.' };
+  if (directory === 'data') return { kind: 'refill', why: 'its log no longer records which triad it belongs to.' };
   if (damage !== undefined)
     return { kind: 'refill', why: `${damage.file} is damaged at byte ${damage.offset}: ${damage.what}` };
   const trouble = status?.trouble ?? null;
@@ -48,7 +47,7 @@ export function repairOf(
   const what = view.trouble === null ? '' : ` It reports: ${view.trouble}`;
   throw new LicError(
     'REPAIR_NOT_NEEDED',
-    `${server} is ${view.state}, and its disk is neither damaged nor rolled back nor failed: there is nothing to repair.${what}`,
+    `There is nothing to repair: ${server} is ${view.state}, and its disk is not damaged, rolled back or failed.${what}`,
     { details: { server, state: view.state } },
   );
 }
@@ -69,7 +68,7 @@ export function checkResync(server: string, others: readonly OtherServer[]): voi
   const states = others.map(({ name, state }) => `${name} is ${state}`).join(', ');
   throw notPossible(
     server,
-    `${states}. Both other servers must be up and in sync, with one in control. Until then, the copy on this server may be ` +
+    `${states}. Both other servers must be up and in sync, and one must be the leader. Until then, the copy on this server may be ` +
       'the last good one. Start them. If they are permanently lost, see `lic recover`.',
     { others: others.map(({ name, state }) => ({ name, state })) },
   );
@@ -104,7 +103,7 @@ export function checkRecovery(own: ServerCondition, server: string, others: read
   const { directory, failure, view, isRecovering, isDuplicated } = own;
   const details = { server, state: view.state };
   if (isDuplicated) {
-    const why = `${server} has another process under its identity. Stop one, or see \`lic recover --keep\`.`;
+    const why = `Another process is using the identity of ${server}. Stop one of them, or see \`lic recover --keep\`.`;
     throw new LicError('RECOVER_NOT_POSSIBLE', why, { details });
   }
   if (directory === 'empty' || directory === undefined) {
@@ -114,7 +113,7 @@ export function checkRecovery(own: ServerCondition, server: string, others: read
         : 'Its data directory is empty. To form a new triad, run lic form.';
     throw new LicError('RECOVER_NOT_POSSIBLE', `${server} has no data to recover from. ${what}`, { details });
   }
-  if (isRecovering) throw new LicError('RECOVER_NOT_NEEDED', `${server} is being recovered already.`, { details });
+  if (isRecovering) throw new LicError('RECOVER_NOT_NEEDED', `${server} is already being recovered.`, { details });
   const intact = others.filter(({ state, isSuperseded }) => holdsVote.has(state) && isSuperseded !== true);
   const isIn = view.state === 'in-control' || view.state === 'standby';
   if (!isIn && (intact.length === 0 || refusesLeader(own))) return;
@@ -122,8 +121,8 @@ export function checkRecovery(own: ServerCondition, server: string, others: read
   throw new LicError(
     'RECOVER_NOT_NEEDED',
     isIn
-      ? `${server} is ${view.state}: there is a quorum, and nothing to recover.`
-      : `${who}, with an intact copy of the log. That makes a quorum once ${server} is healthy. If ${server} is damaged, recover the other server instead.`,
+      ? `There is nothing to recover: ${server} is ${view.state}, and the triad has a quorum.`
+      : `${who}, with an intact copy of the log. There will be a quorum once ${server} is healthy. If ${server} is damaged, recover the other server instead.`,
     { details: { ...details, others: others.map(({ name, state }) => ({ name, state })) } },
   );
 }

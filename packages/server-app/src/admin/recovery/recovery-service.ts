@@ -38,8 +38,8 @@ export class RecoveryService {
     parts.calls.handle('life.run', async (params, from) => {
       const request = recoveryRequestSchema.safeParse(params);
       if (!request.success || request.data.verb === 'rejoin')
-        throw new LicError('ADMIN_FAILED', 'This server runs another version and does not know this command.');
-      parts.logger.warn('an admin request came from a peer', { from, verb: request.data.verb });
+        throw new LicError('ADMIN_FAILED', 'This server runs a different version and does not know this command.');
+      parts.logger.warn('received an admin request from a peer', { from, verb: request.data.verb });
       return this.#runHere(request.data);
     });
     const recovered = (params: unknown, id: PeerId): RecoveredPeer => ({
@@ -75,7 +75,7 @@ export class RecoveryService {
     const name = roster.nameOf(self);
     const named = server === undefined ? undefined : findEndpoint(roster.servers, server);
     if (named !== undefined && named.id !== self) {
-      const why = `this request has reached ${name}, and is never forwarded. Run the command on ${named.name}, or give that server's address and token.`;
+      const why = `this request was sent to ${name} and cannot be forwarded. Run the command on ${named.name}, or specify that server's address and token.`;
       throw rejoinRefusal(named.name, 'NOT_THIS_SERVER', why);
     }
     const findTarget = () => findRejoinTarget(this.#parts, findEndpoint(roster.servers, join));
@@ -102,14 +102,14 @@ export class RecoveryService {
     if (keep === true && peer !== self) {
       throw new LicError(
         'ADMIN_FAILED',
-        'Give the boot id of the process to keep, as `lic status` shows it. Or send the command without a boot id to the process to keep.',
+        'Specify the boot id of the process to keep, as shown by `lic status`, or send the command to that process without a boot id.',
         { details: { reason: 'BOOT_ID_NEEDED' } },
       );
     }
     await keepProcess(peer, keep === true ? undefined : keep);
     const server = roster.nameOf(peer);
     return {
-      message: `The chosen process of ${server} continues. The servers now refuse links from the other process. Stop it.`,
+      message: `The chosen process of ${server} keeps running. The servers now reject connections from the other process, so stop it.`,
       result: { server, kept: keep === true ? 'this' : keep },
     };
   }

@@ -27,7 +27,7 @@ export async function findGivenUp(parts: RejoinPreviewParts, { server: other }: 
   const fork = await comparisons.compareWith(other.id);
   if (fork === undefined) {
     unknown.push(
-      `The usage records of ${own} and ${other.name} could not be compared, so only held seats are listed. That needs usage files on both, a connection from ${own} to ${other.name}, and a version with --join on both.`,
+      `The usage records of ${own} and ${other.name} could not be compared, so only held seats are listed. A comparison requires usage files on both servers, a connection from ${own} to ${other.name}, and a version with --join on both.`,
     );
   } else {
     if (!fork.isShared)
@@ -38,7 +38,7 @@ export async function findGivenUp(parts: RejoinPreviewParts, { server: other }: 
   const hasQuorum = state === 'in-control' || state === 'standby';
   if (!hasQuorum)
     unknown.push(
-      `${own} has no quorum, so it may not know the last changes on its side. Read this list for each of that side's servers.`,
+      `${own} has no quorum, so it may not know the latest changes on its side. Check this list on each server of that side.`,
     );
   // A server that has started without a quorum has not applied its log, but its usage files have the grants.
   const seats = hasQuorum || fork === undefined ? heldSeats(parts) : unshared.seats();
@@ -86,26 +86,30 @@ const sections = [
   [
     'seats',
     'Held seats',
-    'They end, unless the other side knows their sessions too. Tell these users to save their work, and to check out again.',
+    'These grants will end, unless the other side also knows their sessions. Tell these users to save their work and check out again.',
   ],
-  ['borrows', 'Borrows', 'They stay usable, but count as free until each user runs `lic borrow FEATURE --present`.'],
+  [
+    'borrows',
+    'Borrows',
+    'These seats stay usable, but count as free until each user runs `lic borrow FEATURE --present`.',
+  ],
   [
     'consumed',
     'Consumed units',
-    'They count as unused again. Keep the copy of the usage files for your vendor, or charge them again with `lic consume`.',
+    'These units will count as unused again. Keep the copy of the usage files for your vendor, or charge them again with `lic consume`.',
   ],
-  ['licenses', 'Changes to licenses', 'Repeat them afterwards with `lic license add` or `lic reload`.'],
+  ['licenses', 'Changes to licenses', 'Reapply them afterwards with `lic license add` or `lic reload`.'],
   [
     'policy',
     'Changes to the policy',
-    'Repeat the last one afterwards with `lic policy apply`. Its record has the text.',
+    'Reapply the last change afterwards with `lic policy apply`. Its usage record contains the policy text.',
   ],
   [
     'administrators',
     'Changes to administrators',
-    'Repeat them afterwards with `lic admin add` and `lic admin remove`. Until then, a removed administrator has access again.',
+    'Reapply them afterwards with `lic admin add` and `lic admin remove`. Until then, a removed administrator has access again.',
   ],
-  ['users', 'Changes to named users and personal keys', 'Repeat them afterwards with `lic name` and `lic user`.'],
+  ['users', 'Changes to named users and personal keys', 'Reapply them afterwards with `lic name` and `lic user`.'],
 ] as const;
 
 /** The lists for people, each with what to do about it. */
@@ -118,7 +122,7 @@ export function givenUpLines(givenUp: GivenUp, { server, join }: Record<'server'
   });
   const heading =
     lists.length > 0
-      ? `Nothing is merged. This is what the side of ${server} gives up:`
+      ? `Nothing is merged. The side of ${server} loses the following:`
       : `No seats, borrows, consumed units or changes were found on ${server} that ${join} lacks.`;
   return [heading, ...lists, ...givenUp.unknown.map((sentence) => `Note: ${sentence}`)];
 }

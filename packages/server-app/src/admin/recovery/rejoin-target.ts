@@ -45,7 +45,8 @@ export function rejoinRefusal(server: string, reason: Reason, why: string): LicE
 export async function findRejoinTarget(parts: RejoinTargetParts, server: PeerEndpoint): Promise<RejoinTarget> {
   const { runtime, timing, self, roster, peers, sightings } = parts;
   const own = roster.nameOf(self);
-  if (server.id === self) throw sameInstance(own, `${own} can't join itself. Name a server of the instance to keep.`);
+  if (server.id === self)
+    throw sameInstance(own, `${own} can't join itself. Specify a server from the instance to keep.`);
   const sinceMs = runtime.monotonic();
   const untilMs = sinceMs + Math.min(searchLimits.rounds * timing.roundMs, searchLimits.msMax);
   while (runtime.monotonic() < untilMs) {
@@ -54,12 +55,12 @@ export async function findRejoinTarget(parts: RejoinTargetParts, server: PeerEnd
     await sleep(runtime, timing.roundMs);
   }
   if (peers.isHeard(server.id) || sightings.since(server.id, sinceMs) !== undefined) {
-    const why = `${server.name} knows no server in control, so ${own} may have the best copy of the data. See \`lic status\` on ${server.name}.`;
+    const why = `${server.name} can't find a leader, so ${own} may have the best copy of the data. See \`lic status\` on ${server.name}.`;
     throw rejoinRefusal(own, 'NO_LEADER', why);
   }
   const failure = peers.failureOf(server.id);
   const detail = failure === undefined ? '' : ` (${failure.address}: ${failure.detail})`;
-  const why = `${server.name} does not answer, or has not proved its key${detail}. Check that it runs, that the two servers can connect, and that the licenses of both name both.`;
+  const why = `${server.name} is not responding, or failed to authenticate${detail}. Check that it is running, that the two servers can connect, and that each server's license lists both.`;
   throw rejoinRefusal(own, 'NOT_REACHED', why);
 }
 
@@ -68,7 +69,7 @@ function fromMeeting(parts: RejoinTargetParts, server: PeerEndpoint, sinceMs: nu
   const priority = sightings.since(server.id, sinceMs)?.priority;
   if (priority === undefined) return undefined;
   if (priority.vendor !== sha256Hex(license.initial.license.vendor)) {
-    const why = `the server that answers as ${server.name} serves another vendor's license. Correct its address in \`servers\`.`;
+    const why = `the server that responds as ${server.name} serves another vendor's license. Correct its address in \`servers\`.`;
     throw rejoinRefusal(roster.nameOf(self), 'OTHER_VENDOR', why);
   }
   return { server, instance: priority.instance, isYielding: priority.isYielding };

@@ -63,12 +63,12 @@ export class UnsharedRecords {
         this.#change('policy', record, 'a policy was applied');
         return;
       case 'administrator': {
-        const what = record.role === undefined ? 'was removed' : `got the role ${record.role}`;
+        const what = record.role === undefined ? 'was removed' : `was given the role ${record.role}`;
         this.#change('administrators', record, `${record.name} ${what}`);
         return;
       }
       case 'seatNamed':
-        this.#change('users', record, `${record.user} got a named seat of ${record.feature}`);
+        this.#change('users', record, `${record.user} was assigned a named seat of ${record.feature}`);
         return;
       case 'seatFreed':
         this.#change('users', record, `${record.user} lost a named seat of ${record.feature}`);

@@ -28,5 +28,5 @@ export function personOf(
   const role = preferred.find((one) => roles[one]?.some((value) => values.includes(value)));
   if (role !== undefined) return { name, subject, role };
   const why = whyNoRole(claims, rolesClaim, '`signIn.roles` of the servers');
-  throw new LicError('NO_ROLE', `${name} has no role here. ${why}`);
+  throw new LicError('NO_ROLE', `${name} has no role on these servers. ${why}`);
 }

@@ -1,7 +1,8 @@
 import { LicError } from '@lic/interfaces';
 import { type Clock, ConcurrencyLimiter, limits, TokenBucket } from '@lic/overload';
 
-const tooMany = (): LicError => new LicError('BUSY', 'There are too many sign-ins. Try again.', { retryable: true });
+const tooMany = (): LicError =>
+  new LicError('BUSY', 'Too many sign-in attempts. Try again later.', { retryable: true });
 
 /** Limits sign-in requests. Anybody may send them, and each makes the server call the identity provider. */
 export class SignInLimiter {

@@ -91,7 +91,8 @@ export class SignInService {
     const token = await ('ticket' in flow
       ? provider.pollDevice(binding, flow.ticket)
       : provider.finishRedirect(binding, flow));
-    if (typeof token === 'string') return { message: 'The person has not signed in yet.', result: { wait: token } };
+    if (typeof token === 'string')
+      return { message: 'The user has not completed the sign-in yet.', result: { wait: token } };
     const { name, role, untilMs } = await this.#register(signIn, key, token);
     await this.#applied(key);
     return {
@@ -143,6 +144,6 @@ export class SignInService {
 }
 
 const noLeader = (): LicError =>
-  new LicError('NO_QUORUM', 'A sign-in needs a server in control, and none is known. Try again, or use a secret.', {
+  new LicError('NO_QUORUM', 'Cannot sign in, because there is no known leader. Try again, or use a secret.', {
     retryable: true,
   });

@@ -9,14 +9,14 @@ export const acknowledge: Verb<'acknowledge'> = async ({ ledger, reports, commit
   if (inForce < acknowledgementsVersion)
     throw refusal(
       'LEDGER_VERSION',
-      `Acknowledgements need ledger version ${acknowledgementsVersion}: ${inForce} is in force. Update all servers first.`,
+      `Acknowledgements require ledger version ${acknowledgementsVersion}, but version ${inForce} is active. Update all servers first.`,
     );
   const notice = onlyOne(findNotice(await reports.brief(), request.notice), request.notice);
   const { id } = notice;
   if (request.undo === true) {
     await commit({ kind: 'notice', id });
     return {
-      message: `This notice is not acknowledged now: ${noticeText(notice)}`,
+      message: `This notice is no longer acknowledged: ${noticeText(notice)}`,
       result: { id, acknowledged: false },
     };
   }
@@ -24,7 +24,7 @@ export const acknowledge: Verb<'acknowledge'> = async ({ ledger, reports, commit
     throw refusal('NOTICE_CRITICAL', `A critical notice about the service can't be acknowledged. ${notice.advice}`);
   await commit({ kind: 'notice', id, acknowledged: { cause: causeOf(notice), by, note: request.note ?? '' } });
   return {
-    message: `This notice is acknowledged for everybody, until it changes: ${noticeText(notice)}`,
+    message: `This notice is acknowledged for everyone until it changes: ${noticeText(notice)}`,
     result: { id, acknowledged: true },
   };
 };
@@ -38,7 +38,7 @@ function onlyOne(found: readonly Notice[], wanted: string): Notice {
     );
   if (second === undefined) return first;
   const choices = found.map(({ id, text }) => `"${id}" (${text})`).join(', ');
-  throw refusal('NOTICE_AMBIGUOUS', `${found.length} notices have this code. Name one by its id: ${choices}.`);
+  throw refusal('NOTICE_AMBIGUOUS', `${found.length} notices have this code. Specify one by its id: ${choices}.`);
 }
 
 const refusal = (reason: string, message: string) => new LicError('ADMIN_FAILED', message, { details: { reason } });

@@ -42,12 +42,9 @@ export class AdminService {
       // A newer server may know verbs that this one does not.
       const request = controlRequestSchema.safeParse(asked);
       if (!request.success)
-        throw new LicError(
-          'ADMIN_FAILED',
-          'The server in control runs another version and does not know this command.',
-        );
+        throw new LicError('ADMIN_FAILED', 'The leader runs a different version and does not know this command.');
       const { verb } = request.data;
-      logger.info('an admin request came from a peer', { from: roster.nameOf(from), verb });
+      logger.info('received an admin request from a peer', { from: roster.nameOf(from), verb });
       // The peer's log or clock may be behind. But only the peer can check its own admin.token.
       if (by !== from) administrators.checkRole(by, verb);
       return this.#runHere(request.data, by);
@@ -71,7 +68,7 @@ export class AdminService {
     if (leader === null || leader === self) {
       throw new LicError(
         state === 'isolated' ? 'NO_QUORUM' : 'NOT_IN_CONTROL',
-        'Administrative commands need a server in control, and none is known. Try again, or see `lic status`.',
+        'Administrative commands require a leader, but none is known. Try again, or see `lic status`.',
         { retryable: true },
       );
     }
@@ -88,7 +85,7 @@ export class AdminService {
     const { status, calls, self } = this.#context;
     const { state, leader } = status.view();
     if (state === 'in-control') await this.#recordHere(action, self);
-    else if (leader === null || leader === self) throw new LicError('NO_QUORUM', 'No server is in control.');
+    else if (leader === null || leader === self) throw new LicError('NO_QUORUM', 'There is no leader.');
     else await calls.call(leader, 'admin.record', action, recordMs);
   }
 

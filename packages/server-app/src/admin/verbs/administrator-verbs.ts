@@ -1,5 +1,5 @@
 import { type Ledger, signInsVersion } from '@lic/core';
-import { LicError } from '@lic/interfaces';
+import { LicError, plural } from '@lic/interfaces';
 import { roleTimeMs } from '../access/roles-in-force.ts';
 import type { Verb, VerbContext } from './verbs.ts';
 
@@ -15,7 +15,7 @@ export const admins: Verb<'admins'> = async ({ adminHooks, ledger, consensus, cl
   const signIns = (ledger.signIns?.() ?? [])
     .filter(({ untilMs }) => nowMs < untilMs)
     .map(({ name, role, subject, untilMs }) => ({ name, role, subject, until: new Date(untilMs).toISOString() }));
-  const count = `${administrators.length} administrator${administrators.length === 1 ? '' : 's'}.`;
+  const count = `${plural(administrators.length, 'administrator')}.`;
   const message =
     administrators.length === 0
       ? 'There are no named administrators. The admin.token of a server gives full access.'
@@ -43,7 +43,7 @@ export const adminRemove: Verb<'adminRemove'> = async ({ adminHooks, ledger, com
   if (isSignedIn && !ledger.administrators().some(isNamed))
     throw new LicError(
       'UNKNOWN_ADMINISTRATOR',
-      `${name} has a role from the identity provider. Take it away there, and then run "lic admin sign-out ${name}".`,
+      `${name} has a role from the identity provider. Revoke it there, and then run "lic admin sign-out ${name}".`,
     );
   await commit({ kind: 'admin', name });
   await keepCopy(adminHooks);
@@ -55,7 +55,7 @@ export const adminSignOut: Verb<'adminSignOut'> = async ({ ledger, commit }, { n
   requireSignIns(ledger);
   await commit({ kind: 'signOut', name });
   return {
-    message: `${name} is signed out everywhere, and can sign in again while the identity provider gives a role.`,
+    message: `${name} is signed out everywhere, but can sign in again as long as the identity provider grants a role.`,
     result: { name },
   };
 };
@@ -71,7 +71,7 @@ async function keepCopy(hooks: VerbContext['adminHooks']): Promise<void> {
   try {
     await hooks.keepAdministrators?.();
   } catch (cause) {
-    throw new LicError('UNKNOWN', 'The change of administrators could not be stored completely.', { cause });
+    throw new LicError('UNKNOWN', 'The change to the administrators could not be fully saved.', { cause });
   }
 }
 
@@ -81,6 +81,6 @@ export function requireSignIns(ledger: Pick<Ledger, 'summary'>): void {
   if (ledgerVersion >= signInsVersion) return;
   throw new LicError(
     'LEDGER_VERSION',
-    `Sign-ins and the role helpdesk need ledger version ${signInsVersion}: ${ledgerVersion} is in force. Update all servers first.`,
+    `Sign-ins and the helpdesk role require ledger version ${signInsVersion}, but version ${ledgerVersion} is active. Update all servers first.`,
   );
 }

@@ -15,8 +15,13 @@ export const alertsTest: Verb<'alertsTest'> = async ({ alerts, roster, calls, se
       const results = resultsSchema.parse(await asked);
       return results.length > 0 ? results : [{ to: null, error: 'Its configuration has no receiver in `alerts`.' }];
     } catch (error) {
-      if (isLicError(error, 'METHOD_UNKNOWN')) return [{ to: null, error: 'Its version has no alerts.' }];
-      return [{ to: null, error: isLicError(error, 'PEER_UNREACHABLE') ? 'It does not answer.' : errorMessage(error) }];
+      if (isLicError(error, 'METHOD_UNKNOWN')) return [{ to: null, error: 'Its version does not support alerts.' }];
+      return [
+        {
+          to: null,
+          error: isLicError(error, 'PEER_UNREACHABLE') ? 'The server did not respond.' : errorMessage(error),
+        },
+      ];
     }
   };
   const byServer = roster.servers.map(async ({ id, name }) =>
@@ -26,9 +31,7 @@ export const alertsTest: Verb<'alertsTest'> = async ({ alerts, roster, calls, se
   const failed = tests.filter(({ error }) => error !== null).length;
   return {
     message:
-      failed === 0
-        ? 'Every server has sent a test alert to its receivers.'
-        : `${failed} of ${tests.length} tests failed.`,
+      failed === 0 ? 'Every server sent a test alert to its receivers.' : `${failed} of ${tests.length} tests failed.`,
     result: { tests, failed },
   };
 };

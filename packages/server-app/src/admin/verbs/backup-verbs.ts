@@ -4,7 +4,7 @@ import type { Verb } from './verbs.ts';
 export const backup: Verb<'backup'> = async ({ backups }, { next, ledgerVersionMax }) =>
   next === undefined
     ? { message: 'The first part of a backup.', result: await backups.begin(ledgerVersionMax) }
-    : { message: 'A further part of a backup.', result: await backups.continue(next) };
+    : { message: 'The next part of a backup.', result: await backups.continue(next) };
 
 export const usageSign: Verb<'usageSign'> = async ({ signer, ledger }) => {
   const { records, unsigned } = await signer.signAll(() => ledger.usage());
@@ -18,12 +18,12 @@ export const rollbackAccept: Verb<'rollbackAccept'> = async ({ clock, ledger, re
   if (clock.pendingLeapMs() !== null)
     throw new LicError(
       'RECOVER_NOT_POSSIBLE',
-      'License time is still that of the older data. Check the clocks with `lic time`, run `lic time accept`, and repeat this.',
+      'License time still reflects the older data. Check the clocks with `lic time`, run `lic time accept`, and then rerun this command.',
     );
   await recover();
   const holdMs = ledger.openingWait()?.longestMs ?? ledger.longestHoldMs();
   return {
-    message: `The loss is recorded. Checkouts open in ${Math.ceil(holdMs / 1000)} s at the latest, and lost borrows can be presented.`,
+    message: `The loss has been recorded. Checkouts will open within ${Math.ceil(holdMs / 1000)} s, and lost borrows can be presented.`,
     result: { holdMs },
   };
 };

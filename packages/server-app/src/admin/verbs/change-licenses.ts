@@ -98,7 +98,7 @@ async function carryOut(
   if (request.dryRun === true)
     return {
       message: answer(
-        `A dry run: nothing has changed. ${checked.join(', ')} would accept the ${incoming === undefined ? 'change' : 'license'}.`,
+        `Dry run: nothing has changed. ${checked.join(', ')} would accept the ${incoming === undefined ? 'change' : 'license'}.`,
         ...ofPolicy.warnings,
       ),
       result: {
@@ -134,7 +134,7 @@ async function checkOnPeers({ peers, calls, roster, self }: VerbContext, license
 
 function refuseLosses({ losses, advice, grantsEnding }: Awaited<ReturnType<typeof preview>>, changeId: string): void {
   if (losses.length === 0 && grantsEnding === 0) return;
-  const loss = losses[0]?.text ?? 'grants in use end';
+  const loss = losses[0]?.text ?? 'grants that are in use will end';
   const sentences = [`Nothing has changed. With this change, ${loss}.`, ...advice];
   throw new LicError('NOT_CONFIRMED', `${sentences.join(' ')} To confirm the change, send \`changeId\` or \`yes\`.`, {
     details: { changeId },
@@ -145,7 +145,7 @@ function supersededWarning(superseded: readonly SupersededLicense[]): readonly s
   if (superseded.length === 0) return [];
   const which = superseded.map(({ id, by }) => `license ${by} has superseded license ${id}`).join(', and ');
   return [
-    `Warning: ${which}. A superseded license in force is a critical notice, and an incident in the usage record and in this month's statement for the vendor.`,
+    `Warning: ${which}. Using a superseded license raises a critical notice, and is recorded as an incident in the usage record and in this month's statement for the vendor.`,
   ];
 }
 
@@ -186,7 +186,7 @@ export async function verifiedBy<Value>(
     return await verified;
   } catch (error) {
     const server = roster.nameOf(peer);
-    throw new LicError('LICENSE_REFUSED', `${server} refuses the license: ${errorMessage(error)}`, {
+    throw new LicError('LICENSE_REFUSED', `${server} rejected the license: ${errorMessage(error)}`, {
       cause: error,
       details: { server, reason: isLicError(error) ? error.code : 'INTERNAL' },
     });

@@ -1,4 +1,4 @@
-import { LicError } from '@lic/interfaces';
+import { LicError, plural } from '@lic/interfaces';
 import type { GroupOutcome } from '../directory/group-outcome.ts';
 import { activeMembers } from '../directory/group-update.ts';
 import type { OutcomeOf, Verb, VerbContext } from './verbs.ts';
@@ -15,7 +15,7 @@ export const directoryConfirm: Verb<'directoryConfirm'> = async (context, { grou
   const confirmed = groups.map((group) => {
     const directory = links.get(group);
     if (directory !== undefined) return directory;
-    const message = `The policy has no group "${group}" from the directory. \`lic directory show\` lists the groups.`;
+    const message = `The policy has no directory group "${group}". \`lic directory show\` lists the groups.`;
     throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_GROUP', group } });
   });
   context.directory.request(confirmed);
@@ -30,7 +30,7 @@ async function report({ directory: sync, ledger, options }: VerbContext): Promis
     const unsynced = { state: stored?.isRead ? 'stored' : 'unread', joined: 0, left: 0 } as const;
     return { name, directory, members: [...activeMembers(stored)].length, ...(outcome ? factsOf(outcome) : unsynced) };
   });
-  const failure = options.directory?.() === undefined ? 'The server in control has no `directory`.' : last?.failure;
+  const failure = options.directory?.() === undefined ? 'The leader has no `directory` configured.' : last?.failure;
   const troubled = groups.filter(({ state }) => state === 'unconfirmed' || state === 'failed').length;
   const facts = { isRunning, ...(last && { at: new Date(last.atMs).toISOString() }), ...(failure && { failure }) };
   return { message: messageOf(facts, groups.length, troubled), result: { ...facts, groups } };
@@ -49,10 +49,10 @@ function messageOf(
 ): string {
   const { isRunning, at, failure } = facts;
   if (isRunning) return 'The directory is being read.';
-  if (failure !== undefined) return groups === 0 ? failure : `${failure} The last good lists of members stay in force.`;
-  if (groups === 0) return 'The policy has no groups from the directory.';
-  if (at === undefined) return 'The server in control has not synced yet.';
+  if (failure !== undefined) return groups === 0 ? failure : `${failure} The last known member lists remain active.`;
+  if (groups === 0) return 'The policy has no directory groups.';
+  if (at === undefined) return 'The leader has not synced the directory yet.';
   const read = `The directory was read at ${at.slice(0, 19).replace('T', ' ')} UTC.`;
   if (troubled === 0) return read;
-  return `${read} ${troubled === 1 ? '1 group is' : `${troubled} groups are`} not up to date.`;
+  return `${read} ${plural(troubled, 'group is', 'groups are')} not up to date.`;
 }

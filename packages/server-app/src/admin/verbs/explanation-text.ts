@@ -7,6 +7,7 @@ import type {
   PolicyExplanation,
   ServingPool,
 } from '@lic/core';
+import { plural, pluralForm } from '@lic/interfaces';
 
 type Unit = 'seat' | 'token';
 
@@ -25,17 +26,18 @@ export function verdictLines(verdict: Verdict): readonly [string, ...string[]] {
   if (dependsOn.length === 0) return [verdictText(verdict)];
   const properties = dependsOn.map(({ property }) => property);
   return [
-    `Whether the policy lets ${user} have "${feature}" depends on the ${properties.join(' and the ')}.`,
+    `Whether the policy allows ${user} to use "${feature}" depends on the ${properties.join(' and the ')}.`,
     ...dependsOn.map(({ line, text }) => `  line ${line}: ${text}`),
     `  Hint: add ${properties.map((property) => `--${property}`).join(' and ')}.`,
   ];
 }
 
 function verdictText({ user, feature, explanation: { code, rule }, denial }: Verdict): string {
-  if (rule !== undefined) return `The policy denies ${user} "${feature}": ${code}, line ${rule.line} (${rule.text}).`;
-  if (denial === undefined) return `The policy lets ${user} have "${feature}": no rule denies it.`;
+  if (rule !== undefined)
+    return `The policy denies ${user} access to "${feature}": ${code}, line ${rule.line} (${rule.text}).`;
+  if (denial === undefined) return `The policy allows ${user} to use "${feature}": no rule denies it.`;
   const byRule = denial.rule?.source === 'policy' ? `, ${denial.rule.where} (${denial.rule.text})` : '';
-  return `The policy lets ${user} ask for "${feature}", but a checkout would be denied now: ${denial.code}${byRule}.`;
+  return `The policy allows ${user} to request "${feature}", but a checkout would be denied now: ${denial.code}${byRule}.`;
 }
 
 /** Says which host and address were assumed because the user was seen there. */
@@ -67,19 +69,19 @@ function poolLines(pool: ServingPool, user: string): readonly string[] {
 function matchingLines(rules: MatchingRules, user: string, unit: Unit): readonly string[] {
   const { limits, reserved, keptForOthers, idleMs, lingerMs, overdraft, borrow, borrowBarredBy: barring } = rules;
   return [
-    ...limits.map(({ line, text, has, max }) => `line ${line}: ${text}: ${has} of ${max} are held or waited for`),
+    ...limits.map(({ line, text, has, max }) => `line ${line}: ${text}: ${has} of ${max} are held or queued`),
     ...reserved.map(({ line, text, unused }) => `line ${line}: ${text}: ${unused} still free for ${user}`),
     ...(keptForOthers > 0 ? [keptText(keptForOthers, unit)] : []),
-    ...(idleMs === undefined ? [] : [`idle grants end after ${idleMs / 1000} s`]),
+    ...(idleMs === undefined ? [] : [`idle grants are reclaimed after ${idleMs / 1000} s`]),
     ...(lingerMs === undefined ? [] : [`${unit}s linger ${lingerMs / 1000} s`]),
-    ...(overdraft === undefined ? [] : [`${overdraft} ${unit}s of overdraft at most`]),
+    ...(overdraft === undefined ? [] : [`${plural(overdraft, unit)} of overdraft at most`]),
     ...(borrow === undefined ? [] : [`borrowing: ${JSON.stringify(borrow)}`]),
     ...(barring === undefined ? [] : [`${user} may not borrow it: line ${barring.line} (${barring.text})`]),
   ];
 }
 
 function keptText(count: number, unit: Unit): string {
-  return `${count} free ${count === 1 ? `${unit} is` : `${unit}s are`} reserved for others`;
+  return `${count} free ${pluralForm(count, `${unit} is`, `${unit}s are`)} reserved for others`;
 }
 
 interface ForeseenGrant {
@@ -94,7 +96,7 @@ export function grantText({ user, host, seats, isConsumption }: ForeseenGrant): 
   const unit = isConsumption ? 'unit' : 'seat';
   const parts = seats.map(({ count, feature, version, takes }) => {
     const taken = takes === undefined ? '' : ` (${takes.count} of "${takes.feature}")`;
-    return `${count} ${unit}${count === 1 ? '' : 's'} of "${feature}" ${version}${taken}`;
+    return `${plural(count, unit)} of "${feature}" ${version}${taken}`;
   });
   return `${user} on ${host} ${isConsumption ? 'could use' : 'would be granted'} ${parts.join(' and ')} now.`;
 }

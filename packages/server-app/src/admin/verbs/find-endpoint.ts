@@ -12,8 +12,8 @@ export function findEndpoint(endpoints: readonly PeerEndpoint[], wanted: string 
   throw new LicError(
     'ADMIN_FAILED',
     wanted === undefined
-      ? `Name one of the servers: ${names}.`
-      : `No server is called ${JSON.stringify(wanted)}. There are: ${names}.`,
+      ? `Specify one of the servers: ${names}.`
+      : `There is no server named ${JSON.stringify(wanted)}. The servers are: ${names}.`,
     { details: { reason: 'UNKNOWN_SERVER' } },
   );
 }

@@ -1,5 +1,5 @@
 import type { LedgerCommand } from '@lic/core';
-import { hourMs, isLicError, LicError, minuteMs } from '@lic/interfaces';
+import { hourMs, isLicError, LicError, minuteMs, pluralForm } from '@lic/interfaces';
 import { inQuerySlices } from '../../options/query-slices.ts';
 import { grantsOf, holderText } from './holder.ts';
 import type { Verb, VerbContext } from './verbs.ts';
@@ -18,7 +18,7 @@ export const revoke: Verb<'revoke'> = async (context, { grants, reason }) => {
   }
   await endGrants(context, { grants, reason });
   return {
-    message: `${grants.length === 1 ? 'The grant is' : `${grants.length} grants are`} ending. ${whenFree(context, grants)}`,
+    message: `${pluralForm(grants.length, 'The grant is', `${grants.length} grants are`)} ending. ${whenFree(context, grants)}`,
     result: { grants },
   };
 };
@@ -34,7 +34,7 @@ export const remove: Verb<'remove'> = async (context, { holder, reason }) => {
   }
   await endGrants(context, { grants, reason, as: 'removed' });
   return {
-    message: `${holderText(holder)} is removed: ${grants.length === 1 ? 'its grant is' : `its ${grants.length} grants are`} ending. ${whenFree(context, grants)}`,
+    message: `${holderText(holder)} is removed: ${pluralForm(grants.length, 'its grant is', `its ${grants.length} grants are`)} ending. ${whenFree(context, grants)}`,
     result: { grants },
   };
 };
@@ -54,7 +54,7 @@ function whenFree({ ledger, freeInMs }: VerbContext, ids: readonly string[]): st
   const grants = ids.flatMap((id) => ledger.grant(id) ?? []);
   const waitMs = grants.reduce((longestMs, grant) => Math.max(longestMs, freeInMs(grant)), 0);
   if (waitMs === 0) return 'The seats are free.';
-  return `The seats are free when the client stops, and at the latest in about ${roundedUpText(waitMs)}, once its lease has run out.`;
+  return `The seats will be freed when the client stops, or in about ${roundedUpText(waitMs)} at the latest, when its lease expires.`;
 }
 
 /** A time in the largest unit of which it has at least two. */
@@ -75,7 +75,7 @@ const returnBorrow: Verb<'return'> = async ({ ledger, borrows }, { borrow }) => 
   const until = new Date(untilMs ?? 0).toISOString();
   const seats = share === undefined ? 'its seats are free' : 'its seats are free unless a checkout shares them';
   return {
-    message: `${id} is returned: ${seats}. ${user}@${host} can't be notified, and may keep using them until ${until}.`,
+    message: `${id} was returned: ${seats}. ${user}@${host} can't be notified, and may keep using them until ${until}.`,
     result: { borrow: id, user, host, feature, count, until },
   };
 };

@@ -25,7 +25,7 @@ export const reload: Verb<'reload'> = (context, request) =>
     return {
       next,
       incoming,
-      message: isInForce ? 'This license is in force already.' : `${subject(next.licenses)} in force.`,
+      message: isInForce ? 'This license is already active.' : `${subject(next.licenses)} now active.`,
     };
   });
 
@@ -54,7 +54,7 @@ export const licenseAdd: Verb<'licenseAdd'> = (context, request) =>
     const remarks = dropped.flatMap(remarkOn);
     if (next.refusal !== undefined)
       remarks.push(
-        'Warning: a license that stays in force is signed with a retired vendor key. Ask the vendor to sign it again.',
+        'Warning: a license that remains active is signed with a retired vendor key. Ask the vendor to sign it again.',
       );
     return { next, incoming, message: `${subject(added)} added.`, remarks };
   });
@@ -65,13 +65,13 @@ export const licenseRemove: Verb<'licenseRemove'> = (context, request) =>
     const all = [...inForce.keys()];
     const unknown = request.ids.find((id) => !all.some((one) => one.id === id));
     if (unknown !== undefined)
-      throw refusal('UNKNOWN_LICENSE', `No license in force has the id ${unknown}. ${subject(all)} in force.`);
+      throw refusal('UNKNOWN_LICENSE', `No active license has the id ${unknown}. ${subject(all)} active.`);
     // A superseded license goes too, or removing its successor would bring it back.
     const kept = licensesInForce(all).filter(({ id }) => !request.ids.includes(id));
     if (kept.length === 0)
       throw refusal(
         'LAST_LICENSE',
-        'The last license cannot be removed, because it names the servers. Add its successor first with `lic license add`.',
+        'The last license cannot be removed, because it defines the servers. Add its successor first with `lic license add`.',
       );
     const next = await context.license.verifyLogged(joinLicenses(kept.map((one) => inForce.get(one)!)));
     return { next, message: `${subject(all.filter((one) => !kept.includes(one)))} removed.` };
@@ -87,7 +87,7 @@ async function readFiles({ license }: VerbContext, text: string): Promise<Files>
   if (texts.length > licenseFilesMax)
     throw new LicError(
       'LICENSE_SET',
-      `At most ${licenseFilesMax} license files can be added at once, not ${texts.length}.`,
+      `At most ${licenseFilesMax} license files can be added at a time, not ${texts.length}.`,
     );
   return new Map(texts.map((one) => [license.readLicense(one), one]));
 }
@@ -108,7 +108,7 @@ async function nothingToAdd(
     throw refusal('LICENSE_ENDED', `There is nothing to add. ${remarks.join(' ')}`);
   return {
     next: await license.verifyLogged(joinLicenses(ledger.licenseTexts())),
-    message: present.length === 0 ? 'There is nothing to add.' : `${subject(present)} in force already.`,
+    message: present.length === 0 ? 'There is nothing to add.' : `${subject(present)} already active.`,
     remarks,
   };
 }
@@ -124,13 +124,13 @@ function checkSameServers(licenses: readonly License[], added: readonly License[
   const keys = licenses.find((one) => !added.includes(one))?.servers.map(({ key }) => key);
   const other = keys && added.find(({ servers }) => !servers.some(({ key }) => keys.includes(key)));
   if (other !== undefined)
-    throw refusal('LICENSE_SET', `License ${other.id} was issued to ${other.licensee} for other servers than these.`);
+    throw refusal('LICENSE_SET', `License ${other.id} was issued to ${other.licensee} for different servers.`);
 }
 
 function withSetAdvice(error: unknown): never {
   if (!isLicError(error, 'LICENSE_SET')) throw error;
   const advice =
-    'Ask the vendor for a license that fits or supersedes those in force, or replace them all with `lic reload`.';
+    'Ask the vendor for a license that is compatible with the active ones or supersedes them, or replace them all with `lic reload`.';
   throw new LicError(error.code, `${error.message} ${advice}`, { cause: error });
 }
 

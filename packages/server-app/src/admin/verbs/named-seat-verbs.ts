@@ -11,7 +11,7 @@ export const names: Verb<'names'> = async ({ ledger, consensus }, { feature }) =
   const isWanted = (one: { readonly feature: string }) => feature === undefined || one.feature === feature;
   const pools = ledger.pools().filter((pool) => pool.named !== undefined && isWanted(pool));
   if (pools.length === 0 && feature !== undefined) {
-    const message = `The license has no named users of "${feature}". \`lic status\` shows the features that have named users.`;
+    const message = `The license has no named-user seats for "${feature}". \`lic status\` shows the features that have named users.`;
     throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_FEATURE', feature } });
   }
   // The ledger also remembers the named seats of earlier licenses.
@@ -28,7 +28,7 @@ export const names: Verb<'names'> = async ({ ledger, consensus }, { feature }) =
   const named = pools.reduce((sum, pool) => sum + pool.named!.seats, 0);
   const count = pools.reduce((sum, pool) => sum + Number(pool.count), 0);
   return {
-    message: pools.length === 0 ? 'The license has no named users.' : `${named} of ${count} seats have a user.`,
+    message: pools.length === 0 ? 'The license has no named users.' : `${named} of ${count} seats are assigned.`,
     result: { seats, cut: isCut },
   };
 };
@@ -48,6 +48,6 @@ export const name: Verb<'name'> = async ({ ledger, commit }, { feature, version,
   const given =
     user === undefined
       ? 'The seat is available to the next user who requests it.'
-      : `${user} has a seat of "${feature}"${free === undefined ? '' : ', at the latest after the hold time of the previous user'}.`;
+      : `${user} has a seat of "${feature}"${free === undefined ? '' : ", available at the latest after the previous user's reclaim timeout"}.`;
   return { message: [taken, given].filter((text) => text !== '').join(' '), result: { ...asked, changesLeft } };
 };

@@ -1,5 +1,6 @@
 import { type DirectoryViews, type PolicyDocument, type PolicyRule, ruleText, type UserGroup } from '@lic/core';
 import type { PolicyIssue } from '@lic/core/policy-text';
+import { plural } from '@lic/interfaces';
 import { unreadableText } from '../directory/group-outcome.ts';
 import { activeMembers, type GroupUpdate } from '../directory/group-update.ts';
 import type { ReviewedPolicy } from '../policy/review.ts';
@@ -10,7 +11,7 @@ export function directoryChanges(ledger: DirectoryViews, document: PolicyDocumen
   const textOf = ([name, directory]: readonly [string, string]): string => {
     const members = read.find((update) => update.directory === directory)?.members;
     const { length } = [...activeMembers(members ? { isRead: true, members } : ledger.directoryGroup(directory))];
-    return `group ${name}: the directory group "${directory}", with ${length} member${length === 1 ? '' : 's'}`;
+    return `group ${name}: the directory group "${directory}", with ${plural(length, 'member')}`;
   };
   const onlyIn = (links: typeof before, others: typeof before) =>
     [...links].filter(([name, directory]) => others.get(name) !== directory).map(textOf);
@@ -26,7 +27,9 @@ export function directoryWarnings(
   return [...directoryLines].flatMap(([name, line]) => {
     const unreadable = gaps.get(document.directoryGroups?.[name] ?? '');
     if (unreadable === undefined) return [];
-    const effect = unreadable.mayHideUsers ? ' Its rules, even exclusions, miss the users behind them.' : '';
+    const effect = unreadable.mayHideUsers
+      ? ' Its rules, including exclusions, do not apply to the users in those entries.'
+      : '';
     return { line, message: `group ${name}: ${unreadableText(unreadable)}${effect}` };
   });
 }
@@ -52,7 +55,7 @@ export function groupLines(
 
 function groupText(user: string, { name, directory, through, onlyExcludes }: UserGroup): string {
   if (onlyExcludes === 'otherDomain')
-    return `group ${name}: "domains" of the policy lacks the domain of ${user}, so only exclusions apply`;
+    return `group ${name}: the policy's "domains" does not include the domain of ${user}, so only exclusions apply`;
   if (directory === undefined) return `group ${name}: the policy lists ${user}`;
   if (onlyExcludes === 'unread')
     return `group ${name}: the directory group "${directory}" was never read, so its exclusions apply to everybody`;

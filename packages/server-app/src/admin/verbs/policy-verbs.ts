@@ -2,7 +2,7 @@ import { type GroupChange, type PolicyDocument, type PolicyPreview, policyVersio
 import { groupChangesInSteps, hostWarnings, reorderedReservations } from '@lic/core/internal';
 import type { PolicyIssue } from '@lic/core/policy-text';
 import { plainYaml } from '@lic/core/yaml';
-import { LicError } from '@lic/interfaces';
+import { LicError, plural, pluralForm } from '@lic/interfaces';
 import { inQuerySlices } from '../../options/query-slices.ts';
 import { revisionOf } from '../audit/policy-revision.ts';
 import type { GroupUpdate } from '../directory/group-update.ts';
@@ -38,7 +38,7 @@ async function replacePolicy(context: VerbContext, { text, ifRevision }: Paramet
   // Nothing is awaited between the check and the proposal, and no other policy is in flight.
   assertUnchanged();
   await commit({ kind: 'policy', text, document });
-  const message = `The policy is in force on all servers, with ${rulesText(document.rules.length)}.`;
+  const message = `The policy is now active on all servers, with ${plural(document.rules.length, 'rule')}.`;
   const facts = { rules: document.rules.length, ...preview, revision: revisionOf(text), ...issues };
   return outcomeOf([message, ...summaryOf(preview, 'are'), ...linesOf(issues)], facts);
 }
@@ -59,7 +59,7 @@ async function issuesOf(context: VerbContext, policy: ReviewedPolicy, newGroups:
 function assertRevision(inForce: string | undefined, expected: string, text: string): void {
   const revision = revisionOf(inForce);
   if (revision === expected || inForce === text) return;
-  const message = `The policy was changed meanwhile: revision ${revision} is in force, not ${expected}. Nothing was applied. Merge your changes into the policy in force.`;
+  const message = `The policy was changed in the meantime: the active revision is ${revision}, not ${expected}. Nothing was applied. Merge your changes into the active policy.`;
   throw new LicError('ADMIN_FAILED', message, { details: { reason: 'POLICY_CHANGED', revision } });
 }
 
@@ -67,13 +67,11 @@ export const policyShow: Verb<'policyShow'> = async ({ ledger }) => {
   const policy = ledger.policy();
   const revision = revisionOf(policy?.text);
   if (policy === null)
-    return outcomeOf(['No policy is in force: the license alone decides.'], { text: null, revision });
+    return outcomeOf(['There is no active policy, so only the license limits apply.'], { text: null, revision });
   const rules = policy.document.rules.map((rule) => ({ line: rule.line, text: ruleText(rule) }));
-  const message = `A policy with ${rulesText(rules.length)} is in force (revision ${revision}):`;
+  const message = `The active policy has ${plural(rules.length, 'rule')} (revision ${revision}):`;
   return outcomeOf([message, ...policy.text.split('\n')], { text: policy.text, revision, rules });
 };
-
-const rulesText = (count: number): string => (count === 1 ? '1 rule' : `${count} rules`);
 
 /** Names that a line for people has of those who join or leave a group. The result has all. */
 const namesMax = 20;
@@ -137,7 +135,7 @@ function groupLine({ kind, name, change, joins, leaves }: GroupChange): string {
     const more = names.length > namesMax ? ` and ${names.length - namesMax} more` : '';
     return names.length === 0
       ? []
-      : `${names.slice(0, namesMax).join(', ')}${more} ${verb}${names.length === 1 ? 's' : ''}`;
+      : `${names.slice(0, namesMax).join(', ')}${more} ${pluralForm(names.length, `${verb}s`, verb)}`;
   };
   const mark = { added: '+', removed: '-', changed: '~' }[change];
   return `  ${mark} ${kind} ${name}: ${[named(joins, 'join'), named(leaves, 'leave')].flat().join('; ')}`;
@@ -148,7 +146,7 @@ function linesOf({ remarks, warnings }: Record<'remarks' | 'warnings', readonly 
     issues.length === 0 ? [] : [title, ...issues.map(({ line, message }) => `  line ${line}: ${message}`)];
   return [
     ...section('These rules have no effect, or only a partial one, under this license:', remarks),
-    ...section('Warning: these lines may not do what you mean:', warnings),
+    ...section('Warning: these lines may not do what you intend:', warnings),
   ];
 }
 
@@ -159,7 +157,7 @@ function summaryOf(preview: Preview, tense: string): readonly string[] {
   const ofMatching = matching.added.length + matching.removed.length > 0 ? ' The matching of names changes.' : '';
   const ofPrices = prices.added.length + prices.removed.length > 0 ? ' Prices change.' : '';
   return [
-    `${rulesText(added.length)} ${added.length === 1 && tense === 'are' ? 'is' : tense} added, ${removed.length} removed.${ofGroups}${ofOrder}${ofMatching}${ofPrices}`,
+    `${plural(added.length, 'rule')} ${added.length === 1 && tense === 'are' ? 'is' : tense} added, ${removed.length} removed.${ofGroups}${ofOrder}${ofMatching}${ofPrices}`,
     ...added.map((text) => `  + ${text}`),
     ...removed.map((text) => `  - ${text}`),
     ...reordered.map((text) => `  ~ ${text}`),
@@ -168,9 +166,9 @@ function summaryOf(preview: Preview, tense: string): readonly string[] {
     ...[...links.removed, ...matching.removed, ...prices.removed].map((text) => `  - ${text}`),
     deniedCount === 0
       ? 'No current holder or queued request would be denied.'
-      : `${deniedCount} of the current holders and queued requests would be denied. They keep their seats, but get no more:`,
+      : `${deniedCount} of the current holders and queued requests would be denied. They keep their seats, but can't get more:`,
     ...denied.map(({ user, host, feature, code, rule, has }) => {
-      const how = has === undefined ? '' : `, ${has} held or waited for`;
+      const how = has === undefined ? '' : `, ${has} held or queued`;
       return `  ${user}@${host} ${feature}: ${code}, line ${rule.line} (${rule.text})${how}`;
     }),
   ];

@@ -5,7 +5,7 @@ import type { UserVerbs } from './verbs.ts';
 export function noPersonalKeys(): LicError {
   return new LicError(
     'ADMIN_FAILED',
-    'Personal keys are only for hosted seats. Your own servers ignore them, and go by the name that a client reports. To keep a user out, exclude that name in the policy.',
+    'Personal keys apply only to hosted seats. Self-hosted servers ignore them and use the name that the client reports. To block a user, exclude that name in the policy.',
     { details: { reason: 'ONLY_FOR_HOSTED_SEATS' } },
   );
 }

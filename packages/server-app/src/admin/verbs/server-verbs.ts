@@ -14,7 +14,7 @@ async function setDrained(
   await commit({ kind: 'drain', server: id, on });
   return {
     message: on
-      ? `${name} is drained. It hands over control and does not take it again until it is undrained. It still votes.`
+      ? `${name} is drained. It hands over control, and will not become the leader again until it is undrained. It still votes.`
       : `${name} is no longer drained.`,
     result: { server: name, drained: on },
   };
@@ -24,7 +24,7 @@ export const transfer: Verb<'transfer'> = async ({ self, roster, failback: { tra
   const named = to === undefined ? undefined : findEndpoint(roster.servers, to).id;
   const target = await transferManually({ self, roster, transfers }, named);
   return {
-    message: `${target.name} is in control now. Failback is suspended until the next unplanned change.`,
+    message: `${target.name} is now the leader. Failback is suspended until the next unplanned leader change.`,
     result: { inControl: target.rank, name: target.name },
   };
 };

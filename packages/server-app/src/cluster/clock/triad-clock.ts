@@ -154,7 +154,7 @@ class ExchangedClock implements TriadClock {
   acceptLeap(): void {
     const leapMs = this.pendingLeapMs();
     this.#state = acceptClock(this.#state, this.#options.runtime.monotonic());
-    if (leapMs !== null) this.#options.logger.warn('an operator has accepted the leap of license time', { leapMs });
+    if (leapMs !== null) this.#options.logger.warn('an operator accepted the jump in license time', { leapMs });
     this.#refresh();
   }
 
@@ -251,15 +251,18 @@ class ExchangedClock implements TriadClock {
     this.#reported = now;
     if (now.alarms === before.alarms && isAgreed === before.isAgreed && now.isLeaping === before.isLeaping) return;
     if (off.length > 0 && now.alarms !== before.alarms) {
-      logger.warn('clock alarm: more than 60 s off the agreed clock', { servers: off });
+      logger.warn('clock alarm: this clock differs from the agreed time by more than 60 s', { servers: off });
     }
     if (before.isAgreed && !isAgreed) {
       logger.warn('too few server clocks agree: time continues from the last agreed value');
     }
     if (now.isLeaping && !before.isLeaping) {
-      logger.warn('license time would leap: it waits for ten minutes of agreement, or for `lic time accept`', {
-        leapMs: pendingLeapMs,
-      });
+      logger.warn(
+        'license time would jump forward; waiting for the clocks to agree for ten minutes, or for `lic time accept`',
+        {
+          leapMs: pendingLeapMs,
+        },
+      );
     }
     for (const listener of this.#listeners) listener();
   }

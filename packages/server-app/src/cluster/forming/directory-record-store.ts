@@ -96,12 +96,12 @@ export class DirectoryRecordStore {
         throw new LicError('OFFER_REFUSED', `This server is joining the instance of ${before.rejoining.server}.`);
       const own = offer.formation.members.find(({ id }) => id === self);
       if (own?.incarnation !== before.incarnation) {
-        throw new LicError('OFFER_OUTDATED', "The offer does not name this server's data directory.", {
+        throw new LicError('OFFER_OUTDATED', "The offer is not for this server's data directory.", {
           retryable: true,
         });
       }
       if (isPartial(before.offer) && before.offeredBy !== from) {
-        throw new LicError('OFFER_PENDING', 'An operator has told this server to form a triad with another server.', {
+        throw new LicError('OFFER_PENDING', 'An operator instructed this server to form a triad with another server.', {
           retryable: true,
         });
       }
@@ -184,7 +184,7 @@ export class DirectoryRecordStore {
 }
 
 function assertEmpty(kind: DirectoryKind): void {
-  if (kind === 'formed') throw new LicError('ALREADY_FORMED', 'This server belongs to a triad that has formed.');
+  if (kind === 'formed') throw new LicError('ALREADY_FORMED', 'This server already belongs to a triad.');
   if (kind === 'data')
-    throw new LicError('FOLDER_NOT_EMPTY', 'This server holds data of a triad, so no triad can form with it.');
+    throw new LicError('FOLDER_NOT_EMPTY', "This server already has data from a triad, so it can't form a new one.");
 }

@@ -71,7 +71,7 @@ export function decodeDirectoryRecord(bytes: Uint8Array): DirectoryRecord {
   if (format !== undefined && format !== 1 && format !== 2 && format !== 3) {
     throw new LicError(
       'FOLDER_FORMAT_UNKNOWN',
-      `The data directory was written in format ${JSON.stringify(format)}; this version knows formats 1 to 3. Start the version that wrote it.`,
+      `The data directory was written in format ${JSON.stringify(format)}; this version supports formats 1 to 3. Start the version that wrote it.`,
       { details: { format } },
     );
   }

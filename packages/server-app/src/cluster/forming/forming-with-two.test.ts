@@ -77,7 +77,9 @@ describe('forming with two of three', () => {
     await hosts.start(0);
     await hosts.world.run({ forMs: 3_000 });
     expect(hosts.record(1)?.formed).toBeUndefined();
-    expect(hosts.server(1).reasons.at(-1)).toMatch(/^c can't be reached. It was about to form with this server/);
+    expect(hosts.server(1).reasons.at(-1)).toMatch(
+      /^c can't be reached\. It was about to form a triad with this server/,
+    );
     await hosts.start(2);
     await hosts.until(() => hosts.allUpJoined(), 5_000);
     expectFormedWithout(hosts, 0);

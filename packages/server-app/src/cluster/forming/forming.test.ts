@@ -66,8 +66,8 @@ describe('forming', () => {
       const reason = triad.servers.get(at)?.reasons.at(-1);
       expect(reason).toMatch(
         at === 2
-          ? /^a has another license: hash-1 there, hash-2 here/
-          : /^c has another license: hash-2 there, hash-1 here/,
+          ? /^a has a different license: hash-1 there, hash-2 here/
+          : /^c has a different license: hash-2 there, hash-1 here/,
       );
       expect(triad.record(at)).toEqual({ incarnation: expect.any(String) });
     }
@@ -86,10 +86,10 @@ describe('forming', () => {
     for (const at of everyone) await triad.start(at);
     await triad.world.run({ forMs: 10_000 });
     for (const at of [0, 2]) {
-      expect(triad.servers.get(at)?.reasons.at(-1)).toMatch(/^b holds data/);
+      expect(triad.servers.get(at)?.reasons.at(-1)).toMatch(/^b has data from a triad/);
       expect(triad.record(at)?.offer).toBeUndefined();
     }
-    expect(triad.servers.get(1)?.reasons.at(-1)).toMatch(/^the data directory holds a log/);
+    expect(triad.servers.get(1)?.reasons.at(-1)).toMatch(/^the data directory contains a log/);
     // Nothing was written there, because the directory's data may still be needed.
     expect(triad.record(1)).toBeUndefined();
   });
@@ -240,7 +240,7 @@ describe('a directory that has lost something', () => {
     await triad.world.run({ forMs: 2_000 });
     const { joined, reasons } = triad.servers.get(2) as FormingServer;
     // It may have joined the triad that it met first. After meeting both it joins neither.
-    if (joined === undefined) expect(reasons.at(-1)).toMatch(/^a and b belong to two triads/);
+    if (joined === undefined) expect(reasons.at(-1)).toMatch(/^a and b belong to different triads/);
     expect(triad.servers.get(0)?.peers.isUp(members.endpoints[1]?.id ?? '')).toBe(false);
   });
 

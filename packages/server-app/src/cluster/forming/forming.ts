@@ -128,9 +128,9 @@ async function takeStep(options: FormTriadOptions, recordStore: DirectoryRecordS
 async function tryStep(options: FormTriadOptions, recordStore: DirectoryRecordStore): Promise<string> {
   const { self, endpoints, calls } = options;
   if (recordStore.kind === 'data') {
-    return 'the data directory holds a log, but no record of the triad that it belongs to. To keep a copy and resync it from another server, run `lic repair SERVER --join OTHER`.';
+    return 'the data directory contains a log, but no record of which triad it belongs to. To keep a copy and resync it from another server, run `lic repair SERVER --join OTHER`.';
   }
-  if (!endpoints.some(({ id }) => id === self)) return `the license names no server with this server's key, ${self}.`;
+  if (!endpoints.some(({ id }) => id === self)) return `the license lists no server with this server's key, ${self}.`;
 
   const others = endpoints.filter(({ id }) => id !== self);
   const views = await Promise.all(others.map((endpoint) => ask(calls, endpoint)));
@@ -164,7 +164,7 @@ async function joinFormed(recordStore: DirectoryRecordStore, views: readonly Pee
   if (first === undefined) return '';
   const other = more.find(({ formed }) => formed.formation.instance !== first.formed.formation.instance);
   if (other !== undefined) {
-    return `${first.name} and ${other.name} belong to two triads, ${first.formed.formation.instance} and ${other.formed.formation.instance}. One of their data directories is in the wrong place.`;
+    return `${first.name} and ${other.name} belong to different triads, ${first.formed.formation.instance} and ${other.formed.formation.instance}. One of their data directories is in the wrong place.`;
   }
   await recordStore.join(first.formed);
   return '';
@@ -174,12 +174,12 @@ async function joinFormed(recordStore: DirectoryRecordStore, views: readonly Pee
 function obstacleOf({ licenseHash }: FormTriadOptions, views: readonly PeerView[]): string | undefined {
   for (const { endpoint, state } of views) {
     if (state !== undefined && state.licenseHash !== licenseHash) {
-      return `${endpoint.name} has another license: ${state.licenseHash} there, ${licenseHash} here. All servers need the same file.`;
+      return `${endpoint.name} has a different license: ${state.licenseHash} there, ${licenseHash} here. All servers need the same file.`;
     }
   }
   for (const { endpoint, state } of views) {
     if (state?.kind === 'data')
-      return `${endpoint.name} holds data of a triad, but no record of it: no triad can form with it.`;
+      return `${endpoint.name} has data from a triad, but no record of which one, so it can't form a new triad.`;
   }
   return undefined;
 }
@@ -202,13 +202,13 @@ async function formWithTwo(
     const named = pending.formation.members.filter(({ incarnation }) => incarnation !== absentIncarnation);
     const other = views.find(({ endpoint }) => endpoint.id !== self && named.some(({ id }) => id === endpoint.id));
     if (other?.state === undefined)
-      return `${other?.endpoint.name} can't be reached. It was about to form with this server.`;
+      return `${other?.endpoint.name} can't be reached. It was about to form a triad with this server.`;
     return offerTo(options, recordStore, [other]);
   }
   const offerer = endpoints.find(({ id }) => id === offeredBy && id !== self);
   const isOffererMissing = missing.some(({ id }) => id === offeredBy);
   if (pending !== undefined && offerer !== undefined && !(override.isActive && isOffererMissing))
-    return `${offerer.name} is about to form with this server.`;
+    return `${offerer.name} is about to form a triad with this server.`;
   if (missing.length === 0) return 'all servers are there.';
   if (missing.length > 1 || !override.isActive) return missingText(options, missing);
 

@@ -148,9 +148,9 @@ export class FailbackController extends PeriodicTask {
   get #whyUnelectable(): string | null {
     const { clock, ledger, self, status } = this.#parts;
     if (this.#isLeaving || this.isStopped) return 'it is stopping';
-    if (ledger.license()?.servers.every(({ key }) => key !== self)) return 'the license does not name it';
+    if (ledger.license()?.servers.every(({ key }) => key !== self)) return 'the license does not list it';
     if (clock.alarm) return 'its clock is wrong';
-    return status.isAvoided ? 'it is drained, or its triad yields to another one' : null;
+    return status.isAvoided ? 'it is drained, or its triad is yielding to another instance' : null;
   }
 
   /**
@@ -241,10 +241,10 @@ export class FailbackController extends PeriodicTask {
       const server = roster.nameOf(id);
       if (active) {
         this.#lost.delete(id);
-        logger.info('a stand-by is back', { server });
+        logger.info('a standby is back online', { server });
       } else {
         this.#lost.add(id);
-        logger.warn('a stand-by is lost: the triad is degraded', { server });
+        logger.warn('lost a standby; the triad is degraded', { server });
       }
     }
   }
@@ -265,7 +265,7 @@ export class FailbackController extends PeriodicTask {
     } catch (error) {
       // `NOT_READY` is expected for some seconds after all servers have started.
       const level = isLicError(error, 'NOT_READY') ? 'debug' : 'warn';
-      logger[level]('control could not be moved', { reason: errorMessage(error) });
+      logger[level]('could not transfer control', { reason: errorMessage(error) });
     }
   }
 
@@ -298,7 +298,7 @@ export class FailbackController extends PeriodicTask {
     if (appliedIndex + caughtUpEntriesMax >= commitIndex) return;
     throw new LicError(
       'NOT_READY',
-      `${roster.nameOf(self)} is still reading its state: it can take control in some seconds.`,
+      `${roster.nameOf(self)} is still loading its state. It can take control in a few seconds.`,
       {
         retryable: true,
       },
@@ -311,7 +311,7 @@ export class FailbackController extends PeriodicTask {
     if (!this.#isCertificateRefused()) return;
     // A leader logs no warning for `NOT_READY`, but `lic` would repeat the request and lose this message.
     const code = reason === 'transfer' ? 'TRANSFER_FAILED' : 'NOT_READY';
-    throw new LicError(code, `${roster.nameOf(self)} cannot take control now: a proxy refuses its certificate.`, {
+    throw new LicError(code, `${roster.nameOf(self)} cannot take control now: a proxy rejects its certificate.`, {
       retryable: true,
     });
   }

@@ -16,7 +16,7 @@ export async function transferManually(
   to: PeerId | undefined,
 ): Promise<PeerEndpoint> {
   if (transfers.pending !== undefined)
-    throw refusal('Control is being handed over already. Look at `lic status`, then try again.');
+    throw refusal('A leadership transfer is already in progress. Check `lic status`, then try again.');
   const target = transfers.candidates().find(({ id }) => to === undefined || id === to);
   const endpoint = roster.servers.find(({ id }) => id === target?.id);
   if (endpoint === undefined) throw refusal(whyNot(to, self));
@@ -26,9 +26,9 @@ export async function transferManually(
 
 function whyNot(to: PeerId | undefined, self: PeerId): string {
   if (to === undefined)
-    return 'No other server can take control now: none is reachable, caught up, not drained and not stopping.';
-  if (to === self) return 'That server is in control already.';
-  return 'That server cannot take control now: it is not reachable, not caught up, drained or stopping.';
+    return 'No other server can take control now: each is unreachable, behind, drained or stopping.';
+  if (to === self) return 'That server is already the leader.';
+  return 'That server cannot take control now: it is unreachable, behind, drained or stopping.';
 }
 
 function refusal(message: string): LicError {

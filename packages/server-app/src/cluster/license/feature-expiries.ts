@@ -153,6 +153,6 @@ function noticeFor(stage: Finding['stage'], findings: readonly Finding[], timeMs
     // A feature that enters a stage has the latest expiry in that stage, and so makes a new notice.
     about: `${stage}/${last?.atMs}`,
     ...(findings.length === 1 ? { feature: last?.pool.feature } : {}),
-    ...(stage === 'bridged' || stage === 'coming' ? { advice: 'Nothing needs to be done.' } : {}),
+    ...(stage === 'bridged' || stage === 'coming' ? { advice: 'No action is needed.' } : {}),
   });
 }

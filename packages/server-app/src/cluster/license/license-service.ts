@@ -84,7 +84,7 @@ export class LicenseService {
     try {
       const text: unknown = await this.#options.readLicense();
       if (typeof text !== 'string')
-        throw invalidOptions('readLicense: expected text as its result (read a file as "utf8")');
+        throw invalidOptions('readLicense: expected it to return a string (read the file as "utf8")');
       const found = await this.verifyLogged(text);
       hash = found.hash;
       if (found.refusal !== undefined) throw found.refusal;
@@ -102,7 +102,8 @@ export class LicenseService {
   async notices(): Promise<readonly Notice[]> {
     if (this.#options.runtime.monotonic() - this.#fileReadMs > fileAgeMsMax) await this.#refreshFile();
     if (this.#refresh !== undefined && this.#options.runtime.monotonic() - this.#refresh.sinceMs > fileSilentMsMax) {
-      const text = "The disk of the license file does not answer. The license in force is the log's.";
+      const text =
+        'The disk that holds the license file is not responding. The license stored in the log remains active.';
       return [notice('LICENSE_FILE_INVALID', text, { advice: 'Repair that disk.' })];
     }
     const { hash, trouble, isMissing } = this.#file;
@@ -111,13 +112,13 @@ export class LicenseService {
       return [
         notice(
           'LICENSE_FILE_INVALID',
-          `The license file on disk can't be used: ${trouble} The license in force is the log's.`,
+          `The license file on disk can't be used: ${trouble} The license stored in the log remains active.`,
         ),
       ];
     if (hash === this.#latestHash) return [];
     const advice = mountCodes.has(this.#writeErrorCode)
-      ? 'The file has an earlier license, and is in a read-only mount. Put the license in force into the source of that mount.'
-      : 'The file has an earlier license. Replace it, or the source of its mount, with the license in force. Or let the server write to its directory, and restart the server.';
+      ? 'The file contains an older license, and is on a read-only mount. Copy the active license to the source of that mount.'
+      : "The file contains an older license. Replace it, or the source of its mount, with the active license. Alternatively, give the server write access to the file's directory and restart it.";
     const text = 'The license file on disk is not the license in force.';
     return [notice('LICENSE_NOT_LOADED', text, this.#logged.has(hash) ? { advice } : {})];
   }
@@ -167,11 +168,11 @@ export class LicenseService {
       await this.#options.writeLicense(text);
       this.#file = { hash, trouble: null, isMissing: false };
       this.#isWaiting = false;
-      this.#logger.info('the license in force was written into the license file', { licenseHash: hash });
+      this.#logger.info('wrote the active license to the license file', { licenseHash: hash });
     } catch (error) {
       this.#writeErrorCode = errorCode(error);
       if (isTransient(error)) return this.#followLater({ text, hash }, error);
-      this.#logger.warn('the license file could not be written; the license in force is in the log', {
+      this.#logger.warn('could not write the license file; the active license is stored in the log', {
         reason: errorMessage(error),
       });
     }
@@ -179,7 +180,7 @@ export class LicenseService {
 
   #followLater(wanted: Pick<VerifiedLicense, 'text' | 'hash'>, error: unknown): void {
     if (!this.#isWaiting)
-      this.#logger.warn('the license file can not be written yet; the license in force is in the log', {
+      this.#logger.warn('cannot write the license file yet; the active license is stored in the log', {
         reason: errorMessage(error),
       });
     this.#isWaiting = true;
@@ -232,7 +233,7 @@ export class LicenseService {
     if (found.license.servers.length === 0)
       throw new LicError(
         'LICENSE_INVALID',
-        `License ${found.license.id} names no servers: it is a trial or single-seat license, which the product opens itself. Ask the vendor for a license for these servers.`,
+        `License ${found.license.id} lists no servers: it is a trial or single-seat license, which the product opens itself. Ask the vendor for a license for these servers.`,
       );
     for (const license of found.licenses)
       try {
@@ -260,7 +261,7 @@ export class LicenseService {
         continue;
       throw new LicError(
         'IDENTITY_IN_USE',
-        `License ${id} binds server ${bound.name} to this machine, and another process here already serves with its identity key. Stop that one first.`,
+        `License ${id} binds server ${bound.name} to this machine, and another process here is already using its identity key. Stop that process first.`,
         { details: { server: bound.name } },
       );
     }

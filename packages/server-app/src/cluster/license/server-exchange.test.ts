@@ -22,9 +22,9 @@ describe('a reload', () => {
   });
 
   it.each([
-    ['exchanges two servers', 'abc', 'ade', 'abc', /2 new server keys/],
+    ['exchanges two servers', 'abc', 'ade', 'abc', /2 server keys/],
     ['makes one of three', 'abc', 'a', 'abc', /drops 2/],
-    ['makes three of one', 'a', 'abc', 'a', /2 new server keys/],
+    ['makes three of one', 'a', 'abc', 'a', /2 server keys/],
     [
       'exchanges a second while the first is in progress',
       'abd',

@@ -1,5 +1,5 @@
 import { isOneServerAtMost, type License, needsSharedLog, serverChanges } from '@lic/core';
-import { type ConfiguredMember, LicError } from '@lic/interfaces';
+import { type ConfiguredMember, LicError, plural } from '@lic/interfaces';
 
 /**
  * Refuses a reload that exchanges more than one server, or a second one during an exchange
@@ -18,7 +18,7 @@ export function checkServerExchange(current: License, next: License, members: re
   const changes = serverChanges(current, next);
   if (!isOneServerAtMost(changes)) {
     throw refused(
-      `The new license names ${changes.added.length} new server keys and drops ${changes.removed.length}. ` +
+      `The new license adds ${plural(changes.added.length, 'server key')} and drops ${changes.removed.length}. ` +
         'Replace one server at a time, each with a separate license. Names, addresses and ranks may change freely.',
     );
   }
@@ -26,7 +26,7 @@ export function checkServerExchange(current: License, next: License, members: re
     throw new LicError(
       'LICENSE_REFUSED',
       'The new license replaces the only server, which cannot be done while it runs. Stop this server, then start the new one ' +
-        'with that license. It starts with an empty ledger, and checkouts open after the longest hold time.',
+        'with that license. It starts with an empty ledger, and checkouts open after the longest reclaim timeout.',
       { details: { reason: 'ONLY_SERVER' } },
     );
   }

@@ -78,7 +78,7 @@ export class SignerGuard {
     let isAdmitted = this.trustsInForce(link);
     if (this.#proposed.size > 0) isAdmitted &&= [...this.#proposed].every((set) => this.#trusts(link, set));
     if (isAdmitted || !link.isOpen) return isAdmitted;
-    this.#parts.logger.debug('a client has to verify another license', { remote: link.remote });
+    this.#parts.logger.debug('a client must verify a different license', { remote: link.remote });
     link.close();
     return false;
   }

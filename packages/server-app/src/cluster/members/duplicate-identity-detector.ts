@@ -92,13 +92,13 @@ export class DuplicateIdentityDetector extends PeriodicTask {
    */
   async keep(peer: PeerId, kept: string = this.#parts.bootId): Promise<void> {
     const { peers, logger, roster } = this.#parts;
-    logger.warn('an operator has kept one process of a server', { server: roster.nameOf(peer), bootId: kept });
+    logger.warn('an operator chose which process of a server to keep', { server: roster.nameOf(peer), bootId: kept });
     const isNotified = await this.#notifyPeers(peer, kept);
     if (peer === peers.self && !isNotified) {
       throw new LicError(
         'KEEP_FAILED',
-        'No other server accepts a link from this process, so it cannot ask them to keep it. Stop the other process, or ' +
-          `repeat the command at another server with this server's name and --keep=${kept}.`,
+        'No other server accepts connections from this process, so it cannot ask them to keep it. Stop the other process, or ' +
+          `rerun the command on another server with this server's name and --keep=${kept}.`,
         { retryable: true },
       );
     }
@@ -193,7 +193,7 @@ export class DuplicateIdentityDetector extends PeriodicTask {
   #twoProcesses(peer: PeerId, bootIds: readonly string[]): Notice {
     return notice(
       'IDENTITY_IN_USE',
-      `IDENTITY_IN_USE: two processes answer under the identity of ${this.#parts.roster.nameOf(peer)} (${shortKey(peer)}), with the boot ids ` +
+      `IDENTITY_IN_USE: two processes are using the identity of ${this.#parts.roster.nameOf(peer)} (${shortKey(peer)}), with the boot ids ` +
         `${bootIds.join(' and ')}. Neither votes.`,
       { about: shortKey(peer), values: { SERVER: this.#parts.roster.nameOf(peer) } },
     );

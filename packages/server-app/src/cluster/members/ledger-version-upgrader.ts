@@ -93,7 +93,7 @@ export class LedgerVersionUpgrader extends PeriodicTask {
         if (known !== null && this.#mayRaiseTo(known)) await this.#raiseTo(known);
       }
     } catch (error) {
-      logger.debug('the ledger version could not be raised yet', { reason: errorMessage(error) });
+      logger.debug('could not upgrade the ledger version yet', { reason: errorMessage(error) });
     }
   }
 
@@ -105,6 +105,6 @@ export class LedgerVersionUpgrader extends PeriodicTask {
 
   async #raiseTo(ledgerVersion: number): Promise<void> {
     const { reply } = await this.#parts.propose({ kind: 'raiseVersion', ledgerVersion });
-    if (reply.kind === 'ok') this.#parts.logger.info('the ledger version in force was raised', { ledgerVersion });
+    if (reply.kind === 'ok') this.#parts.logger.info('upgraded the ledger version', { ledgerVersion });
   }
 }

@@ -81,7 +81,7 @@ describe('the reconciler of members', () => {
     expect(state.asked.map(([, members]) => members)).toEqual([[voter('a'), voter('b'), voter('c', 'c2')]]);
     expect(state.logger.lines).toEqual([
       expect.objectContaining({
-        message: expect.stringContaining('votes again'),
+        message: expect.stringContaining('can vote again'),
         fields: expect.objectContaining({ server: 'server-c' }),
       }),
     ]);

@@ -98,7 +98,7 @@ export class MembershipReconciler extends PeriodicTask {
     const refusal = `${kind} ${server} ${errorCode(error)}`;
     const level = refusal === this.#loggedRefusal ? 'debug' : 'info';
     this.#loggedRefusal = refusal;
-    this.#parts.logger[level]('a change of members is refused for now', {
+    this.#parts.logger[level]('a membership change was rejected for now', {
       step: kind,
       server,
       reason: errorMessage(error),
@@ -114,11 +114,11 @@ export class MembershipReconciler extends PeriodicTask {
 
 /** The log line of each step. */
 const logMessages: Readonly<Record<MemberStep['kind'], string>> = {
-  readmit: 'a server with a new data directory has caught up and votes again',
-  learn: 'a new server is sent the log; it has no vote yet',
-  remove: 'a server that the license no longer names has lost its vote',
-  admit: 'a server is caught up and has a vote now',
-  forget: 'a learner that the license no longer names was removed',
+  readmit: 'a server with a new data directory has caught up and can vote again',
+  learn: 'sending the log to a new server, which cannot vote yet',
+  remove: 'a server that is no longer in the license lost its vote',
+  admit: 'a server has caught up and can now vote',
+  forget: 'removed a learner that is no longer in the license',
   follow: 'the members now match the servers in the license',
-  handOver: 'the license no longer names this server: it hands control over and is removed',
+  handOver: 'this server is no longer in the license; it will hand over control and be removed',
 };

@@ -126,7 +126,7 @@ export class StateHashMonitor extends PeriodicTask {
       else if (this.#parts.logRules.canReplayState) await this.#notifyOdd(all, verdict, servers);
       else this.#notifySplit(verdict, servers);
     } catch (error) {
-      logger.warn('the states of servers could not be compared', { reason: errorMessage(error) });
+      logger.warn("could not compare the servers' states", { reason: errorMessage(error) });
     } finally {
       this.#isBusy = false;
     }
@@ -177,7 +177,7 @@ export class StateHashMonitor extends PeriodicTask {
   #setDifference(difference: StateDifference | null): void {
     const { logger } = this.#parts;
     if ((difference === null) !== (this.#difference === null)) {
-      if (difference === null) logger.info('the states of servers agree again: checkouts are granted');
+      if (difference === null) logger.info("the servers' states match again; checkouts have resumed");
       else logger.error(splitText(difference.index), { hashes: difference.hashes });
     }
     this.#difference = difference;

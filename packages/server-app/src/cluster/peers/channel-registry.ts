@@ -18,7 +18,7 @@ export class ChannelRegistry {
     if (name.length === 0 || name.length > peerLimits.channelNameCharsMax) {
       throw new LicError(
         'CHANNEL_NAME',
-        `"${name}" can't name a channel: 1 to ${peerLimits.channelNameCharsMax} characters.`,
+        `"${name}" is not a valid channel name: it must have 1 to ${peerLimits.channelNameCharsMax} characters.`,
       );
     }
     const entry: { readonly channel: PeerChannel; listener?: (link: PeerLink) => void } = {

@@ -72,7 +72,7 @@ export class ChannelView implements PeerLink {
     this.#waitingBytes += frame.length;
     if (this.#waiting.length <= peerLimits.waitingFramesMax && this.#waitingBytes <= peerLimits.waitingBytesMax)
       return undefined;
-    const message = `${this.#waiting.length} frames wait on channel "${this.#name}", which nobody reads here.`;
+    const message = `${this.#waiting.length} frames are queued on channel "${this.#name}", which has no reader on this server.`;
     return new LicError('CHANNEL_OVERRUN', message);
   }
 

@@ -82,7 +82,7 @@ export async function runHandshake(options: HandshakeOptions): Promise<ProvenCon
   const limit = runtime.setTimer(peerLimits.handshakeMsMax, () => {
     inbox.fail(new LicError('HANDSHAKE_TIMEOUT', `No handshake within ${peerLimits.handshakeMsMax} ms.`));
   });
-  const abort = () => inbox.fail(new LicError('HANDSHAKE_ABORTED', 'The handshake is not needed any more.'));
+  const abort = () => inbox.fail(new LicError('HANDSHAKE_ABORTED', 'The handshake is no longer needed.'));
   if (options.signal?.aborted) abort();
   else options.signal?.addEventListener('abort', abort, { once: true });
   try {
@@ -165,7 +165,7 @@ async function exchange(
     const orOpened = certificate.length > 0 ? ', or a proxy intercepts the TLS connection' : '';
     throw new LicError(
       'PROOF_INVALID',
-      `The peer that claims to be ${shortKey(theirs.from)} could not prove it${orOpened}.`,
+      `The peer that claims to be ${shortKey(theirs.from)} failed to authenticate${orOpened}.`,
       {
         details: { peer: theirs.from },
       },
@@ -209,12 +209,15 @@ function checkSender(hello: Hello, self: HandshakeSelf, dialled: PeerId | null):
   const refuse = (code: string, message: string) => new LicError(code, message, { details: { peer: hello.from } });
   if (hello.from === self.publicKey) {
     throw hello.bootId === self.bootId
-      ? refuse('SELF_CONNECTION', 'This server reached itself: an address of another member leads here. Correct it.')
+      ? refuse(
+          'SELF_CONNECTION',
+          "This server connected to itself, because another member's address points to it. Correct that address.",
+        )
       : refuse('SELF_CONNECTION', "Another process claims this server's own identity key.");
   }
   if (dialled !== null && hello.from !== dialled) throw wrongKey(hello.from, dialled, self);
   if (!self.isMember(hello.from)) {
-    throw refuse('UNKNOWN_KEY', `The license names no server with the key ${hello.from}.`);
+    throw refuse('UNKNOWN_KEY', `The license lists no server with the key ${hello.from}.`);
   }
 }
 
@@ -223,11 +226,11 @@ function wrongKey(found: PeerId, dialled: PeerId, self: HandshakeSelf): LicError
   const name = self.nameOf(found);
   const who = name ?? `A server with the unknown key ${shortKey(found)}`;
   const details = { peer: found, isKnown: name !== undefined };
-  return new LicError('WRONG_KEY', `${who} answers instead of ${nameOrKey(dialled, self)}.`, { details });
+  return new LicError('WRONG_KEY', `${who} responded instead of ${nameOrKey(dialled, self)}.`, { details });
 }
 
 function wrongReceiver({ from, to }: Hello, self: HandshakeSelf): LicError {
-  const message = `${nameOrKey(from, self)} looks for ${nameOrKey(to, self)} at this server's address. Correct it there.`;
+  const message = `${nameOrKey(from, self)} tried to reach ${nameOrKey(to, self)} at this server's address. Correct the address in its configuration.`;
   return new LicError('WRONG_RECEIVER', message, { details: { peer: from } });
 }
 
@@ -253,8 +256,8 @@ function isSentToPeer(code: string): boolean {
 
 function refusedThere(frame: Uint8Array, peer: PeerId | null): LicError {
   const { code } = decodeControl(refuseSchema, frame);
-  const hint = code === 'UNKNOWN_KEY' ? " Its license names no server with this server's key." : '';
-  return new LicError(`PEER_SAYS_${code}`, `The other side refuses the link: ${code}.${hint}`, { details: { peer } });
+  const hint = code === 'UNKNOWN_KEY' ? " Its license lists no server with this server's key." : '';
+  return new LicError(`PEER_SAYS_${code}`, `The peer rejected the connection: ${code}.${hint}`, { details: { peer } });
 }
 
 function garbage(message: string, peer: PeerId | null): LicError {
@@ -316,8 +319,9 @@ class Inbox {
 }
 
 function refusalOf(frame: Frame, waitingFrames: number): LicError | undefined {
-  if (typeof frame === 'string') return garbage('A text frame came within a peer handshake.', null);
-  if (waitingFrames >= peerLimits.handshakeFramesMax) return garbage('More frames came than a handshake has.', null);
+  if (typeof frame === 'string') return garbage('Received a text frame during a peer handshake.', null);
+  if (waitingFrames >= peerLimits.handshakeFramesMax)
+    return garbage('Received too many frames during the handshake.', null);
   return frame.length > peerLimits.controlBytesMax
     ? frameTooLarge(frame.length, peerLimits.controlBytesMax)
     : undefined;

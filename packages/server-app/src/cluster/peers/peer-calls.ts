@@ -98,7 +98,9 @@ export function createPeerCalls(network: PeerNetwork, { runtime }: { readonly ru
     const handler = handlers.get(method);
     if (handler === undefined) {
       return {
-        error: new LicError('METHOD_UNKNOWN', `This server answers no calls of "${method}" now.`, { retryable: true }),
+        error: new LicError('METHOD_UNKNOWN', `This server is not currently handling "${method}" calls.`, {
+          retryable: true,
+        }),
       };
     }
     if (answering > callLimits.inFlightMax) return { error: busy(from) };
@@ -113,7 +115,7 @@ export function createPeerCalls(network: PeerNetwork, { runtime }: { readonly ru
     handle: (method, handler) => void handlers.set(method, handler),
     call(peer, method, params, timeoutMs) {
       const entry = links.get(peer);
-      if (entry === undefined) return Promise.reject(unreachable(peer, 'there is no link to it'));
+      if (entry === undefined) return Promise.reject(unreachable(peer, 'there is no connection to it'));
       const { link, pending } = entry;
       if (pending.size >= callLimits.inFlightMax) return Promise.reject(busy(peer));
       const requestId = calls++;
@@ -191,6 +193,6 @@ function busy(peer: PeerId): LicError {
 function tooLarge(bytes: number): LicError {
   return new LicError(
     'CALL_TOO_LARGE',
-    `A call of ${bytes} bytes was refused: at most ${callLimits.messageBytesMax} are sent.`,
+    `A call of ${bytes} bytes was rejected; the limit is ${callLimits.messageBytesMax}.`,
   );
 }

@@ -92,7 +92,7 @@ export class PeerDialler {
     const routes = this.#routes(addresses);
     const route = routes[this.#addressAt % Math.max(routes.length, 1)];
     if (route === undefined) {
-      const message = `None of the addresses of ${name} can be reached with the transports of this server.`;
+      const message = `This server has no transport for any address of ${name}.`;
       refusals.note({ peer: id, address: addresses.join(' '), code: 'NO_TRANSPORT', message });
       this.#dialAfter(times.redialMaxMs);
       return;

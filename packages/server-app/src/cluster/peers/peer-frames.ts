@@ -89,7 +89,7 @@ export function encodeHello(hello: Hello): Uint8Array {
 /** Reads a hello. Throws `FRAME_GARBAGE`, or `PROTOCOL_VERSION` if it is one of another version. */
 export function decodeHello(frame: Uint8Array): Hello {
   if (frame[0] !== frameType.hello || !magic.every((byte, at) => frame[1 + at] === byte)) {
-    throw new LicError('FRAME_GARBAGE', 'The first frame is not the hello of a peer.');
+    throw new LicError('FRAME_GARBAGE', 'The first frame is not a peer hello.');
   }
   const version = frame[1 + magic.length];
   if (version !== peerProtocolVersion) {
@@ -141,7 +141,7 @@ export function encodeBytes(type: number, bytes: Uint8Array): Uint8Array {
 }
 
 /** Why a connection is refused. The sender may not be authenticated, so the receiver only logs it. */
-export const refuseSchema = z.strictObject({ code: z.string().regex(/^[A-Z_]{1,40}$/, 'expected a code in capitals') });
+export const refuseSchema = z.strictObject({ code: z.string().regex(/^[A-Z_]{1,40}$/, 'expected an uppercase code') });
 /** A notice to a linked peer about the link itself. */
 export const noticeSchema = z.strictObject({ kind: z.enum(['replaced', 'renewing', 'identity-in-use', 'stopping']) });
 export const pingSchema = z.strictObject({ id: z.int().min(0) });
@@ -176,7 +176,7 @@ export function encodeData(channel: number, payload: Uint8Array): Uint8Array {
 
 /** The error for a frame that exceeds a size limit. */
 export function frameTooLarge(bytes: number, bytesMax: number): LicError {
-  return new LicError('FRAME_TOO_LARGE', `A peer sent a frame of ${bytes} bytes; at most ${bytesMax} are taken.`);
+  return new LicError('FRAME_TOO_LARGE', `A peer sent a frame of ${bytes} bytes; the limit is ${bytesMax}.`);
 }
 
 const strictText = new TextDecoder('utf-8', { fatal: true });

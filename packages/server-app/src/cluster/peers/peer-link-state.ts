@@ -91,7 +91,7 @@ export class PeerLinkState implements LinkOwner {
     const leaving = this.#leaving;
     this.#leaving = undefined;
     leaving?.timer.cancel();
-    leaving?.link.endChannels({ kind: 'local', message: 'This server stops.' });
+    leaving?.link.endChannels({ kind: 'local', message: 'This server is stopping.' });
     for (const link of links) {
       link.notice('stopping');
       link.close();
@@ -135,7 +135,7 @@ export class PeerLinkState implements LinkOwner {
     const link = this.#current;
     if (link === undefined || link.bootId !== bootId) return;
     this.#reject(link, false);
-    this.#lose(link, { kind: 'local', message: 'An operator has named another process of this server.' });
+    this.#lose(link, { kind: 'local', message: 'An operator chose to keep another process of this server.' });
   }
 
   /** This server's triad has formed. Notifies the peer, or closes the link where the peer belongs to another triad. */
@@ -231,8 +231,8 @@ export class PeerLinkState implements LinkOwner {
     if (!isSameProcess) {
       const { refusals } = this.#context;
       const message = this.#banned.has(link.bootId)
-        ? `A process claims the identity of ${this.endpoint.name}, but an operator has named another one.`
-        : `A second process claims the identity of ${this.endpoint.name}, while the first one answers.`;
+        ? `A process claims the identity of ${this.endpoint.name}, but an operator chose to keep another process.`
+        : `A second process claims the identity of ${this.endpoint.name}, but the first is still responding.`;
       refusals.note({ peer: this.endpoint.id, address: link.remote, code: 'IDENTITY_IN_USE', message });
     }
     link.notice(isSameProcess ? 'replaced' : 'identity-in-use');
@@ -252,7 +252,7 @@ export class PeerLinkState implements LinkOwner {
     if (before !== undefined && before.bootId !== link.bootId) {
       before.endChannels({
         kind: 'reset',
-        message: 'The process at the other end is gone; a new one has taken its place.',
+        message: 'The peer process was replaced by a new one.',
       });
       this.#notifyLost();
     }
@@ -266,7 +266,7 @@ export class PeerLinkState implements LinkOwner {
     link.comparePorts();
     channels.show(link);
     if (before !== undefined) {
-      before.endChannels({ kind: 'replaced', message: 'Another link to the same process has taken its place.' });
+      before.endChannels({ kind: 'replaced', message: 'The link was replaced by a newer link to the same process.' });
       before.notice('replaced');
       before.close();
     }
@@ -284,7 +284,7 @@ export class PeerLinkState implements LinkOwner {
     if (this.#current === link) this.#current = undefined;
     link.endChannels(end);
     if (!this.#isRunning) return;
-    logger.warn(`the link to ${this.endpoint.name} has ended: ${end.message}`, { peer: link.peer, kind: end.kind });
+    logger.warn(`the link to ${this.endpoint.name} was closed: ${end.message}`, { peer: link.peer, kind: end.kind });
     this.#suspicion?.timer.cancel();
     const timer = runtime.setTimer(times.lossJitterMs(), () => {
       if (this.#suspicion?.timer === timer) this.#suspicion.isOver = true;
@@ -318,7 +318,7 @@ export class PeerLinkState implements LinkOwner {
   }
 
   #notifyLost(): void {
-    this.#context.logger.warn(`${this.endpoint.name} is lost`, { peer: this.endpoint.id });
+    this.#context.logger.warn(`lost contact with ${this.endpoint.name}`, { peer: this.endpoint.id });
     this.#context.onLost(this.endpoint.id);
   }
 
@@ -339,7 +339,7 @@ export class PeerLinkState implements LinkOwner {
     if (isInUse) {
       const { logger } = this.#context;
       logger.error(
-        `IDENTITY_IN_USE: ${this.endpoint.name} is linked to another process with this server's identity. Stop one of the two.`,
+        `IDENTITY_IN_USE: ${this.endpoint.name} is connected to another process with this server's identity. Stop one of the two.`,
       );
     }
     this.#context.onChange();
@@ -352,5 +352,5 @@ export class PeerLinkState implements LinkOwner {
 }
 
 function probeTimedOut(probeMs: number): CloseReason {
-  return { kind: 'timeout', message: `The process at the other end did not respond for ${probeMs} ms.` };
+  return { kind: 'timeout', message: `The peer process did not respond for ${probeMs} ms.` };
 }

@@ -226,7 +226,7 @@ export class PhysicalLink implements LinkCarrier {
   #receive(frame: Frame): void {
     if (this.isEnded) return;
     this.#owner.onHeard?.();
-    if (typeof frame === 'string') this.#break(garbage('A text frame came on a peer link.'));
+    if (typeof frame === 'string') this.#break(garbage('Received a text frame on a peer link.'));
     else if (frame[0] === frameType.data) this.#onData(frame);
     else {
       try {
@@ -250,7 +250,7 @@ export class PhysicalLink implements LinkCarrier {
       frame.length > peerLimits.frameBytesMax
         ? frameTooLarge(frame.length, peerLimits.frameBytesMax)
         : view === undefined
-          ? garbage(`A frame came for channel ${String(frame[1])}, which the peer has not named.`)
+          ? garbage(`Received a frame for channel ${String(frame[1])}, which the peer has not announced.`)
           : view.receive(frame.subarray(dataHeaderBytes));
     if (refusal !== undefined) this.#break(refusal);
   }
@@ -287,7 +287,7 @@ export class PhysicalLink implements LinkCarrier {
         this.#owner.onInstance(this);
         return;
       default:
-        throw garbage(`A frame of the unknown type ${String(frame[0])} came.`);
+        throw garbage(`Received a frame of unknown type ${String(frame[0])}.`);
     }
   }
 }

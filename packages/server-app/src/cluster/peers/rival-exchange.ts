@@ -72,7 +72,7 @@ export async function meetRival(
     if (isLicError(cause, 'HANDSHAKE_ABORTED')) throw cause;
     // Anybody can dial this server, so only a process that answers at the peer's own address is reported.
     if (isInitiator && isLicError(cause, 'PROOF_INVALID')) handler.unproved(peer);
-    const message = `The peer claims to belong to another triad instance, but has not proved it (${errorCode(cause)}).`;
+    const message = `The peer claims to belong to another triad instance, but failed to authenticate (${errorCode(cause)}).`;
     throw new LicError('OTHER_INSTANCE', message, { cause, details: { peer } });
   }
   const { records } = handler;
@@ -129,6 +129,6 @@ async function receive<Schema extends z.ZodType>(
   const { text, signature } = decodeControl(signedOfferSchema, frame);
   const bytes = Buffer.from(text);
   if (!(await connection.verify(bytes, Buffer.from(signature, 'base64url'))))
-    throw new LicError('PROOF_INVALID', 'The offer of another instance has a wrong signature.');
+    throw new LicError('PROOF_INVALID', 'The offer from another instance has an invalid signature.');
   return decodeControl(schema, encodeBytes(frameType.offer, bytes));
 }

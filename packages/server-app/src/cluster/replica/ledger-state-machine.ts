@@ -56,7 +56,7 @@ export function createLedgerStateMachine(
     try {
       hook();
     } catch (error) {
-      logger.error('a component failed on an applied command', { err: error });
+      logger.error('a component failed while handling an applied command', { err: error });
     }
   };
   return {

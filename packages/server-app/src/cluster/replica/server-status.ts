@@ -8,7 +8,7 @@ import { hintOf, type LeaderView } from './leader-view.ts';
 import type { LogRules } from './log-rules.ts';
 
 /** The trouble of a server whose identity a peer has seen in another process. */
-export const identityInUseText = 'another process answers under this identity key (IDENTITY_IN_USE)';
+export const identityInUseText = 'another process is using this identity key (IDENTITY_IN_USE)';
 
 export interface ServerStatusParts {
   readonly logRules: LogRules;

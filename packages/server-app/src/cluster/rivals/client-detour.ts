@@ -35,7 +35,7 @@ export class ClientDetour {
     const nowMs = runtime.monotonic();
     if (nowMs - (this.#sentAwayMs.get(link) ?? -Infinity) < everyRounds * timing.roundMs) return false;
     this.#sentAwayMs.set(link, nowMs);
-    const text = 'Another instance of this license grants its seats (OTHER_INSTANCE). Ask the other servers.';
+    const text = 'Another instance is serving this license (OTHER_INSTANCE). Try the other servers.';
     link.send(errorReply('NOT_IN_CONTROL', text, { id: message.id, control: null }));
     runtime.setTimer(searchRounds * timing.roundMs, () => announce(link), { keepAlive: false });
     return true;

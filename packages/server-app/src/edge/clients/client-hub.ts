@@ -87,7 +87,7 @@ export class ClientHub {
   accept(connection: Connection): void {
     const { origin } = connection.remote;
     if (origin !== undefined && !this.#parts.pages.mayConnect(origin)) {
-      this.#parts.logger.warn('a web page was refused', { origin, remote: connection.remote.address });
+      this.#parts.logger.warn('rejected a request from a web page', { origin, remote: connection.remote.address });
       connection.send(encodeServerMessage(errorReply('ORIGIN_REFUSED', originRefused(origin))));
       connection.close();
       return;

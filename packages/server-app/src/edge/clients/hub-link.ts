@@ -239,7 +239,7 @@ export class HubLink implements ClientLink, InboxOwner, DenialOwner {
   }
 
   onEvicted(): void {
-    this.#parts.logger.warn('a client was disconnected: too many messages wait', { remote: this.remote });
+    this.#parts.logger.warn('disconnected a client with too many queued messages', { remote: this.remote });
     this.abort();
   }
 
@@ -257,7 +257,7 @@ export class HubLink implements ClientLink, InboxOwner, DenialOwner {
 
   handle(frame: Frame): Promise<void> | undefined {
     if (typeof frame !== 'string')
-      return this.#refuse('BAD_MESSAGE', 'A client sends JSON in text frames; this one was binary.', {});
+      return this.#refuse('BAD_MESSAGE', 'Received a binary frame; clients must send JSON in text frames.', {});
     const sender = this.isGreeted ? senderOfLong(frame) : undefined;
     if (sender !== undefined && !this.#mayAdminister) return this.#refusePage(sender);
     if (sender !== undefined && !this.#parts.handlers.mayBeLong(sender)) {
@@ -272,7 +272,7 @@ export class HubLink implements ClientLink, InboxOwner, DenialOwner {
     }
     if (message.t === 'hello') {
       if (!this.#isGreeting) return this.#greet(message);
-      return this.#refuse('HELLO_EXPECTED', 'A connection sends only one hello; open another one.', {});
+      return this.#refuse('HELLO_EXPECTED', 'Only one hello is allowed per connection. Open a new connection.', {});
     }
     if (this.isGreeted) {
       this.#badMessages = 0;
@@ -280,7 +280,7 @@ export class HubLink implements ClientLink, InboxOwner, DenialOwner {
       this.#charge(message);
       return this.#parts.handlers.message(this, message);
     }
-    const text = 'The first message of a connection is a hello, and its welcome is awaited.';
+    const text = 'A client must send a hello first, and wait for the welcome.';
     return this.#refuse('HELLO_EXPECTED', text, message);
   }
 
@@ -311,7 +311,7 @@ export class HubLink implements ClientLink, InboxOwner, DenialOwner {
       this.#parts.handlers.greeted(this, welcome);
     } catch (error) {
       const code = isLicError(error, 'PROTOCOL_UNSUPPORTED') ? 'PROTOCOL_UNSUPPORTED' : 'INTERNAL';
-      if (code === 'INTERNAL') this.#parts.logger.error('a welcome could not be made', { err: error });
+      if (code === 'INTERNAL') this.#parts.logger.error('could not create a welcome message', { err: error });
       this.send(errorReply(code, errorMessage(error), isLicError(error) ? { details: { ...error.details } } : {}));
       this.close();
     }

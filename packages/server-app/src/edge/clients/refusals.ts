@@ -12,19 +12,19 @@ export function errorReply(
 
 /** The text of `UNAUTHORIZED`. */
 export const wrongToken =
-  'No administrator has this secret, or the access has expired. If you were signed in, sign in again. The token of this server is in the file admin.token of its data directory.';
+  "The secret is not valid for any administrator, or has expired. If you were signed in, sign in again. This server's token is in the admin.token file in its data directory.";
 
 /** The text of `ORIGIN_REFUSED`. */
 export function originRefused(origin: string): string {
-  return `The web page ${origin} may not do this: add it to \`origins\` in the configuration of the servers.`;
+  return `Requests from the web origin ${origin} are not allowed. Add it to \`origins\` in the server configuration.`;
 }
 
 const consensusTexts: Readonly<Record<string, string>> = {
-  NOT_IN_CONTROL: 'This server is not in control. Ask the one that is.',
+  NOT_IN_CONTROL: 'This server is not the leader. Send the request to the leader.',
   NO_QUORUM: 'Fewer than two servers can reach each other. No new seats are granted, and existing grants are kept.',
-  BUSY: 'Too many requests are in flight at this server. Try again shortly.',
+  BUSY: 'Too many requests are in flight on this server. Try again shortly.',
   UNKNOWN:
-    'Control moved while the request was in flight; it may or may not have been carried out. Repeat it with the same seq.',
+    'The leader changed while the request was in flight, so it may or may not have been executed. Retry it with the same seq.',
 };
 
 /** Makes the reply to a request that consensus has refused (codes of `Consensus.propose`). */

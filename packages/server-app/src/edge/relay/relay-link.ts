@@ -164,7 +164,9 @@ export class RelayLink {
         return;
       }
       case relayFrame.left:
-        this.#incoming.get(relay)?.connection.gone(readRelayJson(endSchema, frame)?.message ?? 'The client has gone.');
+        this.#incoming
+          .get(relay)
+          ?.connection.gone(readRelayJson(endSchema, frame)?.message ?? 'The client disconnected.');
         this.#incoming.delete(relay);
         return;
       case relayFrame.answered:

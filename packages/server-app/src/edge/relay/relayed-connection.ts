@@ -36,7 +36,7 @@ export class RelayedConnection implements Connection {
     this.#wire.send(frame);
     const waitingBytes = this.#wire.waitingBytes();
     if (waitingBytes > limits.relays.answersBytesMax) {
-      const message = `${waitingBytes} bytes wait for a relayed client, more than answersBytesMax (${limits.relays.answersBytesMax}).`;
+      const message = `${waitingBytes} bytes are queued for a relayed client, more than answersBytesMax (${limits.relays.answersBytesMax}).`;
       this.#finish({ kind: 'overrun', message }, true);
     }
     return waitingBytes === 0;
@@ -58,11 +58,11 @@ export class RelayedConnection implements Connection {
   }
 
   close(): void {
-    this.#finish({ kind: 'local', message: 'This server has ended the relayed connection.' }, false);
+    this.#finish({ kind: 'local', message: 'This server closed the relayed connection.' }, false);
   }
 
   abort(): void {
-    this.#finish({ kind: 'local', message: 'This server has aborted the relayed connection.' }, true);
+    this.#finish({ kind: 'local', message: 'This server aborted the relayed connection.' }, true);
   }
 
   /** Does nothing: the link to the other server has its own keep-alive. */

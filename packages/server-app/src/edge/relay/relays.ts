@@ -34,7 +34,7 @@ export class Relays {
       link.announceServing(status.isServing);
       peerLink.onClose(({ message }) => {
         if (this.#links.get(peerLink.peer) === link) this.#links.delete(peerLink.peer);
-        link.end(`The link to the other server has ended: ${message}`);
+        link.end(`The link to the other server was closed: ${message}`);
         status.changed();
       });
     });
@@ -51,7 +51,7 @@ export class Relays {
     const leaderLink = this.#leaderLink;
     for (const link of this.#links.values()) {
       link.announceServing(isServing);
-      if (link !== leaderLink) link.leaveAll('Control is elsewhere.');
+      if (link !== leaderLink) link.leaveAll('The leader changed.');
     }
   }
 
@@ -61,15 +61,13 @@ export class Relays {
     if (!client.mayBeRelayed || client.protocol > (leaderLink?.protocolMax ?? 0)) return false;
     // A dropped heartbeat gets no answer, so it extends no lease.
     if (leaderLink?.pass(client, message) === false && 'id' in message)
-      client.send(
-        errorReply('BUSY', 'Too many requests are waiting to be relayed to the server in control.', { id: message.id }),
-      );
+      client.send(errorReply('BUSY', 'Too many requests are waiting to be relayed to the leader.', { id: message.id }));
     return true;
   }
 
   /** Ends the relay of a client whose connection has ended. */
   closed(client: ClientLink): void {
-    for (const link of this.#links.values()) link.leave(client, 'The connection of the client has ended.');
+    for (const link of this.#links.values()) link.leave(client, "The client's connection was closed.");
   }
 
   get #leaderLink(): RelayLink | undefined {

@@ -39,7 +39,9 @@ export function composeAdmin({ backend, recovery, context, usage, server }: Laye
     keepProcess: async (peer, process) => {
       const { member } = server();
       if (member === undefined)
-        throw new LicError('NOT_READY', 'This server has not joined its triad: ask another one.', { retryable: true });
+        throw new LicError('NOT_READY', 'This server has not joined its triad. Try another server.', {
+          retryable: true,
+        });
       await member.duplicates.keep(peer, process);
     },
     ...context,

@@ -48,7 +48,7 @@ export const ownBehaviour = {
     otherAccess: ['The admin.token of a server also gives full access.'],
     callerDetails: () => ({}),
     unconfirmedUsageError(cause) {
-      const message = `A statement needs a server in control, of version 0.2.0 or later, that confirms the usage record: ${errorMessage(cause)}`;
+      const message = `A statement requires a leader running version 0.2.0 or later to confirm the usage record: ${errorMessage(cause)}`;
       return new LicError('NO_QUORUM', message, { cause, retryable: true });
     },
   },

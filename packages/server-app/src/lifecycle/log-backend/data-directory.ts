@@ -52,7 +52,7 @@ export class DataDirectory {
     isPending: () => this.#recordStore?.record.rejoining !== undefined,
     done: () =>
       void this.#recordStore?.rejoined().catch((error: unknown) => {
-        this.#logger.warn('the end of the rejoin could not be recorded yet', { reason: errorMessage(error) });
+        this.#logger.warn('could not yet record that the rejoin completed', { reason: errorMessage(error) });
       }),
   };
 
@@ -75,7 +75,7 @@ export class DataDirectory {
     this.#isRenewed = true;
     this.#recordStore.renew().catch((error: unknown) => {
       this.#isRenewed = false;
-      this.#logger.warn('the data directory could not get another incarnation', { reason: errorMessage(error) });
+      this.#logger.warn('could not assign a new incarnation to the data directory', { reason: errorMessage(error) });
     });
   }
 }

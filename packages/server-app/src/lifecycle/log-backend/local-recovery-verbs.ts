@@ -45,14 +45,14 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     if (repair.kind === 'refill') {
       checkResync(server, await others());
       if (hasOtherHistory(condition)) await this.#checkRoom('copy', server);
-      const why = `${server} is resynced from the other servers. ${repair.why}`;
+      const why = `${server} is being resynced from the other servers. ${repair.why}`;
       if (hasOtherHistory(condition)) kept = ` It keeps a copy of its log as log-${this.#setAside(why)}.`;
       else restart(restartResynced(store, runtime, why));
-    } else restart(restartAsIs(`${server} reopens its data directory. ${repair.why}`));
+    } else restart(restartAsIs(`${server} is reopening its data directory. ${repair.why}`));
     return {
       message:
         repair.kind === 'refill'
-          ? `${server} is discarding its data and is being resynced from the other servers.${kept} It has no vote until it has caught up and both others have accepted it. \`lic status\` shows when. Reason for the repair: ${repair.why}`
+          ? `${server} is discarding its data and is being resynced from the other servers.${kept} It can't vote until it has caught up and both other servers have accepted it. \`lic status\` shows its progress. Reason for the repair: ${repair.why}`
           : `${server} is reopening its data directory, without a process restart. Reason for the repair: ${repair.why}`,
       result: { server, repair: repair.kind, why: repair.why },
     };
@@ -74,16 +74,16 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     }
     await record();
     const copyName = asideName(runtime.now());
-    const why = `${server} sets its data aside, and joins the instance of ${join}, as an operator has requested.`;
+    const why = `${server} is setting its data aside and joining the instance of ${join}, as requested by an operator.`;
     restart(restartRejoined(store, runtime, { why, rejoining: { instance, server: join, copyName } }));
     const log = `log-${copyName}`;
     const usage = options.usage && recordsAsidePath(options.usage, copyName);
     const kept = `It keeps its log as ${log} in its data directory${usage === undefined ? '' : `, and its usage files in ${usage}`}.`;
     const wait = target.isYielding
-      ? ` That instance yields. It grants again one longest hold after the other side has lost its quorum, because that side's seats may be in use until then.`
+      ? " That instance is yielding. It resumes granting seats once the other side has been without a quorum for the longest reclaim timeout, because that side's seats may be in use until then."
       : '';
     return {
-      message: `${server} is joining the instance of ${join}. ${kept} It has no vote until it has caught up. \`lic status\` shows when.${wait}`,
+      message: `${server} is joining the instance of ${join}. ${kept} It can't vote until it has caught up. \`lic status\` shows its progress.${wait}`,
       result: { ...result, copies: usage === undefined ? [log] : [log, usage] },
     };
   }
@@ -93,13 +93,12 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     const { license, status } = this.#parts;
     const { isDuplicated, failure } = this.#condition();
     if (status.ending !== undefined) throw rejoinRefusal(server, 'RESTARTING', status.ending.why);
-    if (isDuplicated)
-      throw rejoinRefusal(server, 'IDENTITY_IN_USE', 'two processes answer under its identity. Stop one.');
+    if (isDuplicated) throw rejoinRefusal(server, 'IDENTITY_IN_USE', 'two processes are using its identity. Stop one.');
     if (failure?.code === 'FOLDER_FORMAT_UNKNOWN') throw rejoinRefusal(server, failure.code, failure.message);
     try {
       license.checkNamed((await license.read()).license);
     } catch (error) {
-      const why = `without its log it starts from its license file, which can't be used. Copy that of the server to join. ${errorMessage(error)}`;
+      const why = `without its log it would start from its license file, which can't be used. Copy the license file from the server that it should join. ${errorMessage(error)}`;
       throw rejoinRefusal(server, 'LICENSE_FILE', why);
     }
   }
@@ -136,7 +135,7 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     if (!isSupersededBy(this.#condition(), peer)) return false;
     // A peer of version 0.5.0 has not asked before. This server then keeps its log, as another instance.
     await this.#parts.store.checkRoom?.('copy');
-    const why = `An operator has recovered ${peer.name}, so this server sets its log aside and is resynced.`;
+    const why = `An operator recovered ${peer.name}, so this server is setting its log aside and resyncing.`;
     // Otherwise it could send its log to the third server, which has just been emptied.
     this.#parts.suspend(why);
     this.#setAside(why);
@@ -147,7 +146,7 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
   async #checkRoom(purpose: 'copy' | 'recovery', server: string): Promise<void> {
     await this.#parts.store.checkRoom?.(purpose).catch((error: unknown) => {
       if (!isLicError(error, 'STORE_FULL')) return;
-      const message = `${server}: ${error.message} Nothing has changed. Free space there, and repeat the command.`;
+      const message = `${server}: ${error.message} Nothing has changed. Free up disk space on that server, and rerun the command.`;
       throw new LicError(error.code, message, { retryable: true, details: { ...error.details, server } });
     });
   }
@@ -164,9 +163,9 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     const { directory, failure } = this.#condition();
     const refusal = (code: string, why: string) => new LicError(code, why, { details: { server } });
     if (directory === 'formed')
-      throw refusal('FORM_NOT_NEEDED', `${server} belongs to a triad that has formed: see \`lic status\`.`);
+      throw refusal('FORM_NOT_NEEDED', `${server} already belongs to a triad. See \`lic status\`.`);
     if (directory !== 'empty' || failure !== null) {
-      const what = failure?.message ?? 'its data directory holds a log of a triad, but no record of it.';
+      const what = failure?.message ?? 'its data directory contains a log, but no record of which triad it belongs to.';
       throw refusal('FORM_NOT_POSSIBLE', `${server} can't form: ${what}`);
     }
     const formed = await this.#form();

@@ -3,13 +3,13 @@ import { commandWord, type Notice, type StatusReport } from '@lic/protocol';
 type States = Pick<StatusReport, 'quorum' | 'servers'>;
 
 const unreachableAdvice =
-  'Repair the service that holds the shared log, or the access to it. The servers then continue by themselves.';
+  'Restore the service that holds the shared log, or access to it. The servers then resume automatically.';
 
 /** The advice of a notice for servers on a shared log, where one server suffices, if it differs from the usual one. */
 export function sharedLogAdvice({ id, code, server }: Notice, { quorum, servers }: States): string | undefined {
-  if (code === 'ROLLED_BACK') return 'Run `lic recover --rolled-back`, which accepts the loss.';
+  if (code === 'ROLLED_BACK') return 'Run `lic recover --rolled-back` to accept the loss.';
   if (code === 'OTHER_INSTANCE' || id.startsWith('LINK_REFUSED/OTHER_INSTANCE/'))
-    return 'Choose the log to keep. Configure the other servers with that log, and restart them. Their former log stays as it is.';
+    return 'Choose the log to keep. Configure the other servers with that log, and restart them. Their previous log is left unchanged.';
   if (code !== 'NO_QUORUM' && code !== 'SERVER_TROUBLE') return undefined;
   const concerned = servers.filter(({ name }) => server === undefined || name === server);
   const fenced = concerned.find(({ state }) => state === 'fenced');
@@ -18,6 +18,6 @@ export function sharedLogAdvice({ id, code, server }: Notice, { quorum, servers 
   // One recovery is enough, so only the notice about the whole triad advises it.
   if (code === 'NO_QUORUM')
     return `If the shared log was restored from a backup, run \`lic recover ${name}\`. Otherwise see each server's notice.`;
-  const when = quorum ? '' : ' once a server is in control';
+  const when = quorum ? '' : ' once there is a leader';
   return `If the shared log was restored from a backup, run \`lic repair ${name}\`${when}. Otherwise read that server's log.`;
 }

@@ -55,7 +55,7 @@ export class SharedLogBackend implements LogBackend {
     const report = (reason: string): void => {
       if (reason === lastReason) return;
       lastReason = reason;
-      logger.warn('this server waits for the shared log', { reason });
+      logger.warn('waiting for the shared log', { reason });
       onWaiting(reason);
     };
     const record = await consensus.join({ runtime, logger, proposal: encodeRecord(own), signal, onWaiting: report });
@@ -95,7 +95,7 @@ function decodeRecord(bytes: Uint8Array): FormedRecord {
   } catch (cause) {
     const what = `The triad's record in the shared service can't be read: ${errorMessage(cause)}`;
     const why =
-      'Another program wrote it, or a newer version of this one: update this server, or give its triad a namespace of its own.';
+      'It was written by another program or by a newer version. Update this server, or give its triad its own namespace.';
     throw new LicError('TRIAD_RECORD_INVALID', `${what} ${why}`, { cause });
   }
 }

@@ -2,9 +2,9 @@ import type { LogRules } from '../../cluster/replica/log-rules.ts';
 import { sharedLogAdvice } from './shared-log-advice.ts';
 
 const unnamedText =
-  "The license in force names no server with this server's key. If it has been replaced, stop it; if its license is newer, load that with " +
-  '`lic reload FILE` at another server; if the log is that of other servers, give its own triad another namespace.';
-const foreignText = 'The log may be that of other servers: give each triad a namespace of its own.';
+  "The active license lists no server with this server's key. If this server has been replaced, stop it. If its license is newer, load that with " +
+  '`lic reload FILE` on another server. If the log belongs to other servers, give this triad a different namespace.';
+const foreignText = 'The log may belong to other servers. Give each triad its own namespace.';
 
 /** The rules of a log in a shared service. No server has a vote on that log, so one server alone can serve. */
 export const sharedLogRules: LogRules = {

@@ -16,15 +16,15 @@ export class SharedRecoveryVerbs implements RecoveryVerbs {
   async repair({ name: server }: AskedServer): Promise<OutcomeOf<'repair'>> {
     const { view, failure, isDuplicated } = conditionOf(this.#parts.status);
     if (isDuplicated) {
-      const why = `${server} can't be repaired: two processes answer under its identity. Stop one, or see \`lic recover --keep\`.`;
+      const why = `${server} can't be repaired: two processes are using its identity. Stop one, or see \`lic recover --keep\`.`;
       throw new LicError('REPAIR_NOT_POSSIBLE', why, { details: { server } });
     }
     const why = failure?.message ?? view.trouble;
     if (why === null) {
-      const what = `${server} is ${view.state}, and reports no trouble: there is nothing to repair.`;
+      const what = `There is nothing to repair: ${server} is ${view.state}, and reports no problem.`;
       throw new LicError('REPAIR_NOT_NEEDED', what, { details: { server, state: view.state } });
     }
-    this.#parts.restart(restartAsIs(`${server} reloads its state from the shared log. ${why}`));
+    this.#parts.restart(restartAsIs(`${server} is reloading its state from the shared log. ${why}`));
     return {
       message: `${server} is reloading its state from the shared log, without a process restart. Reason for the repair: ${why}`,
       result: { server, repair: 'reopen', why },
@@ -46,7 +46,7 @@ export class SharedRecoveryVerbs implements RecoveryVerbs {
     else if (trouble !== null)
       restart({ ...restartAsIs(`An operator has recovered ${server}. ${trouble}`), isRecovering: true });
     else {
-      const why = `${server} is ${state}. To recover a shared log, name the server in control, or a server that is fenced because of lost entries (\`lic status\`).`;
+      const why = `${server} is ${state}. To recover a shared log, specify the leader, or a server that is fenced because of lost entries (\`lic status\`).`;
       throw new LicError('RECOVER_NOT_POSSIBLE', why, { details: { server, state } });
     }
     return {

@@ -127,7 +127,7 @@ export class ClientRouter {
 
   /** An unexpected error is a bug. It fails one request, and the server goes on. */
   #fail(link: ClientLink, message: Request, error: unknown): void {
-    this.#parts.logger.error('a message could not be answered', { remote: link.remote, t: message.t, err: error });
+    this.#parts.logger.error('could not reply to a message', { remote: link.remote, t: message.t, err: error });
     const id = 'id' in message ? { id: message.id } : {};
     link.send(errorReply('INTERNAL', `The request failed: ${errorMessage(error)}`, id));
   }
@@ -145,7 +145,7 @@ export class ClientRouter {
     const { state, trouble, isStopping } = status.view();
     const control = status.leaderHint();
     if (isStopping === true) {
-      link.send(errorReply('NOT_READY', 'This server is stopping. Ask another one.', { id }));
+      link.send(errorReply('NOT_READY', 'This server is stopping. Try another server.', { id }));
       return;
     }
     if (state === 'isolated' || state === 'standby' || state === 'candidate') {
@@ -212,7 +212,7 @@ export class ClientRouter {
     const message =
       page.lines.length > 0
         ? `Records ${from} to ${last} of ${page.records}.`
-        : `There is no record ${from} here: they go from ${page.first} to ${page.records}.`;
+        : `Record ${from} does not exist on this server, which has records ${page.first} to ${page.records}.`;
     return { message, result: { ...page } };
   }
 

@@ -26,7 +26,7 @@ export class AlertFile {
       this.#written = (usage && (await readSmallFile(usage.fileSystem, `${usage.folder}/${name}`))) ?? '[]';
       return parseBySchema(alertEntriesSchema, JSON.parse(this.#written));
     } catch (error) {
-      this.#parts.logger.warn("the file of sent alerts can't be read: some may be sent again", {
+      this.#parts.logger.warn('could not read the file of sent alerts; some alerts may be sent again', {
         reason: errorMessage(error),
       });
       return [];

@@ -1,5 +1,5 @@
 import { sha256Hex } from '@lic/core';
-import { errorMessage, isLicError, LicError, setServerTimer } from '@lic/interfaces';
+import { errorMessage, isLicError, LicError, plural, setServerTimer } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import { backoff, sleep } from '@lic/runtime/internal/async';
 import type { ServerContext } from '../../cluster/replica/context.ts';
@@ -78,7 +78,7 @@ export class AlertSender {
     const backoffMsMax = repeats ? sendLimits.repeatMs : sendLimits.retryMsMax;
     const backoffMs = backoff(count, { min: sendLimits.retryMsMin, max: backoffMsMax });
     this.#failures.set(channel.id, { count: count + 1, retryMs: runtime.monotonic() + backoffMs });
-    logger.warn('an alert could not be sent, and is tried again', { ...facts, ...failure });
+    logger.warn('could not send an alert; retrying', { ...facts, ...failure });
     return false;
   }
 
@@ -88,7 +88,7 @@ export class AlertSender {
    */
   async test(channel: AlertChannel): Promise<string | undefined> {
     const { runtime, self } = this.#parts;
-    const texts = { text: 'Alerts of this license server reach you.', advice: 'Nothing needs to be done.' };
+    const texts = { text: 'This is a test alert from the license server.', advice: 'No action is needed.' };
     const alert = this.#alert(channel, { id: self, code: 'TEST', severity: 'info', ...texts }, runtime.now());
     const endMs = runtime.monotonic() + sendLimits.testMs;
     for (let leftMs: number = sendLimits.testMs; ; leftMs = endMs - runtime.monotonic()) {
@@ -103,7 +103,7 @@ export class AlertSender {
   notices(): readonly Notice[] {
     const { size } = this.#failures;
     if (size === 0) return [];
-    return [notice('ALERTS_FAILING', `Alerts can't be sent to ${size === 1 ? '1 receiver' : `${size} receivers`}.`)];
+    return [notice('ALERTS_FAILING', `Alerts can't be sent to ${plural(size, 'receiver')}.`)];
   }
 
   abort(): void {
@@ -126,7 +126,7 @@ export class AlertSender {
     const { runtime } = this.#parts;
     const attempt = new AbortController();
     const timer = setServerTimer(runtime, limitMs, () =>
-      attempt.abort(new LicError('TIMEOUT', `No answer within ${Math.round(limitMs / 1_000)} s.`)),
+      attempt.abort(new LicError('TIMEOUT', `No response within ${Math.round(limitMs / 1_000)} s.`)),
     );
     this.#inFlight.add(attempt);
     try {

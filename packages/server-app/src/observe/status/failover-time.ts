@@ -19,7 +19,7 @@ export interface TriadSpeed {
   readonly paths: readonly NamedPath[];
 }
 
-const consequence = 'A failover could take longer than products wait.';
+const consequence = 'A failover could exceed the checkout timeout.';
 
 /**
  * Names the disks, paths and processes that are too slow together (guarantee F8 In sync). Each of them alone may be
@@ -91,6 +91,6 @@ export function longPauseNotices({ timing, servers }: TriadSpeed): readonly Noti
 
 function pauseNotices({ name, pauses }: ServerSpeed): readonly Notice[] {
   if (pauses === undefined) return [];
-  const text = `Its process stands still for at least ${Math.round(100 * pauses.share)} % of the time, in pauses of ${pauses.lengthMs} ms or more.`;
+  const text = `The process is stalled at least ${Math.round(100 * pauses.share)}% of the time, in pauses of ${pauses.lengthMs} ms or more.`;
   return [noticeAt(name, notice('SERVER_PAUSING', text))];
 }

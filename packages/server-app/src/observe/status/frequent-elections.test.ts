@@ -45,15 +45,15 @@ it.each(['failback', 'transfer', 'drain', 'alarm', 'certificate', 'stop', 'hando
 
 const paused = { ...healthy, longestPauseMs: 900 };
 it.each([
-  [{ a: healthy, b: healthy }, 'interruptions of the network between the servers'],
-  [{ a: { uptimeMs: 5_000 }, b: paused }, 'a crashes or is killed, and restarts'],
-  [{ a: paused, b: healthy }, 'the process of a stalls, as when it lacks CPU time or memory'],
-  [{ a: healthy, b: paused }, 'the process of b stalls, as when it lacks CPU time or memory'],
+  [{ a: healthy, b: healthy }, 'network interruptions between the servers'],
+  [{ a: { uptimeMs: 5_000 }, b: paused }, 'a keeps crashing or being killed'],
+  [{ a: paused, b: healthy }, 'the process on a is stalling, possibly for lack of CPU time or memory'],
+  [{ a: healthy, b: paused }, 'the process on b is stalling, possibly for lack of CPU time or memory'],
   [{ a: { ...healthy, noticeDetails: [notice('CONTROL_GIVEN_UP', '')] } }, 'the disk of a is too slow'],
   [{ a: { ...healthy, writeMs: 800 } }, 'the disk of a is too slow'],
   // An older server, and one that does not answer.
-  [{ a: {}, b: healthy }, 'crashes or pauses of a, or interruptions of the network between the servers'],
-  [{ b: healthy }, 'crashes or pauses of a, or interruptions of the network between the servers'],
+  [{ a: {}, b: healthy }, 'crashes or pauses of a, or network interruptions between the servers'],
+  [{ b: healthy }, 'crashes or pauses of a, or network interruptions between the servers'],
 ])('finds the likely cause %#', (servers, cause) => {
   expect(textOf({ servers: new Map(Object.entries(servers)) })).toContain(`Likely cause: ${cause}. `);
 });

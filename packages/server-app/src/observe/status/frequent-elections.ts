@@ -40,7 +40,7 @@ export function frequentElectionNotices(facts: ElectionFacts): readonly Notice[]
   const isCut = facts.changes.length >= controlChangesMax && oldest === facts.changes.findLast(isUnplanned);
   if (!isCut && timeOf(newest) - timeOf(oldest) < lastingMs) return [];
   const count = `There were ${isCut ? 'at least ' : ''}${series.length} unplanned elections since ${oldest.since.slice(11, 16)} UTC.`;
-  const consequence = 'Each election restarts the reclaim timeout, so clients that have vanished may keep their seats.';
+  const consequence = 'Each election restarts the reclaim timeout, so dead clients may keep their seats.';
   return [notice('FREQUENT_ELECTIONS', `${count} Likely cause: ${likelyCause(series, facts)}. ${consequence}`)];
 }
 
@@ -70,12 +70,12 @@ function likelyCause(series: readonly ControlChange[], facts: ElectionFacts): st
   const ofLosers = lastLosses.flatMap((loss) => {
     const name = loserOf(loss);
     const hasRestarted = (servers.get(name)?.uptimeMs ?? Infinity) < nowMs - timeOf(loss);
-    return hasRestarted ? `${name} crashes or is killed, and restarts` : (slow(name) ?? []);
+    return hasRestarted ? `${name} keeps crashing or being killed` : (slow(name) ?? []);
   });
   const causes = ofLosers.length > 0 ? ofLosers : [...servers.keys()].flatMap((name) => slow(name) ?? []);
   if (causes.length > 0) return causes.sort().join('; ');
 
-  const network = isLogShared ? 'a slow or unreachable shared log' : 'interruptions of the network between the servers';
+  const network = isLogShared ? 'a slow or unreachable shared log' : 'network interruptions between the servers';
   // Older servers report neither restarts nor single pauses.
   const unknown = lastLosses.map(loserOf).filter((name) => servers.get(name)?.uptimeMs === undefined);
   return unknown.length === 0 ? network : `crashes or pauses of ${unknown.sort().join(' and ')}, or ${network}`;
@@ -86,6 +86,6 @@ function slownessOf(name: string, evidence: Evidence | undefined, timing: Consen
   const hasDiskNotice = noticeDetails.some(({ code }) => code === 'DISK_SLOW' || code === 'CONTROL_GIVEN_UP');
   // A measured pause is a lower bound.
   if (longestPauseMs > timing.electionTimeoutMinMs / 2)
-    return `the process of ${name} stalls, as when it lacks CPU time or memory`;
+    return `the process on ${name} is stalling, possibly for lack of CPU time or memory`;
   return hasDiskNotice || writeMs > failoverBudget.harmless.writeMs ? `the disk of ${name} is too slow` : undefined;
 }

@@ -1,5 +1,6 @@
 import { decodeCommand } from '@lic/core';
 import type { PeerId } from '@lic/interfaces';
+import { pluralForm } from '@lic/interfaces';
 import { commandWord, type Notice, notice } from '@lic/protocol';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
@@ -48,7 +49,7 @@ function twoHistories(servers: readonly ServerWithFacts[]): Notice | undefined {
   if (one === undefined || other === undefined || other.length === 0) return undefined;
   const sides = [one, other].sort((a, b) => a.length - b.length);
   const sharedIndex = Math.min(...one.flatMap(({ facts }) => facts?.history?.others.map((o) => o.sharedIndex) ?? []));
-  const text = `The servers have two histories since log entry ${sharedIndex}, so seats may be granted twice.`;
+  const text = `The servers' logs diverged after entry ${sharedIndex}, so seats may be granted twice.`;
   // A server in control has a quorum, also if its stand-by is of a release that compares no histories.
   const ways = sides.map((side, at) =>
     side.length === 1 && !isServing(side) ? keepOne(namesOf(side)) : keepQuorum(namesOf(side), namesOf(sides[1 - at]!)),
@@ -70,7 +71,7 @@ export function notFollowingNotices({
   const leader = status.consensus?.status().localLog?.refusedLeader;
   if (leader === undefined) return [];
   const [own, other] = [roster.nameOf(peers.self), roster.nameOf(leader)];
-  const text = `It drops the log entries of ${other}, which lacks entries that it has committed, so seats may be granted twice.`;
+  const text = `It rejects log entries from ${other}, which lacks entries that this server has committed. Seats may be granted twice.`;
   return [notice('NOT_FOLLOWING', text, { advice: choiceAdvice([keepOne(own), keepQuorum(other, own)]) })];
 }
 
@@ -97,7 +98,7 @@ function describe(side: readonly ServerWithFacts[], sharedIndex: number): string
     Math.max(0, ...side.map(({ facts }) => facts?.history?.[field] ?? 0));
   const count = newest('lastIndex') - sharedIndex;
   const when = new Date(newest('lastChangeMs')).toISOString().slice(0, 19).replace('T', ' ');
-  const entries = `${count} more ${count === 1 ? 'entry' : 'entries'}, up to ${when} UTC in license time`;
+  const entries = `${count} more ${pluralForm(count, 'entry', 'entries')}, up to ${when} UTC in license time`;
   return `The history of ${namesOf(side)} has ${entries}${isServing(side) ? ', and is in use' : ''}.`;
 }
 
@@ -116,7 +117,7 @@ function unelectedNewest(servers: readonly ServerWithFacts[]): Notice | undefine
   const { name } = newest;
   return notice(
     'NO_QUORUM',
-    `Only ${name} has the current data, and it can't be elected. The others have older copies.`,
+    `Only ${name} has the current data, but it can't be elected. The others have older copies.`,
     {
       advice: `Continue from ${name} with \`lic recover ${commandWord(name)}\`.`,
     },

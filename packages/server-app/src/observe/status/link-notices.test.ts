@@ -13,16 +13,31 @@ const system = (code: string, message: string) => failed(Object.assign(new Error
 const unknownName = failed(new LicError('DIAL_FAILED', 'no such host', { details: { lookup: 'name-unknown' } }));
 
 it.each<[string, Error, DialProgress, RegExp]>([
-  ['refused', new LicError('DIAL_REFUSED', ''), unaccepted, /Nothing listens at tls:\/\/lic3:7411\. Start it/],
+  [
+    'refused',
+    new LicError('DIAL_REFUSED', ''),
+    unaccepted,
+    /Connections to tls:\/\/lic3:7411 fail: connection refused\. Start the server/,
+  ],
   ['timeout', new LicError('DIAL_TIMEOUT', ''), unaccepted, /time out\. .* firewall/],
   ['timeout', new Error('aborted'), { ...unaccepted, isLate: true }, /time out/],
-  ['silent', new Error('aborted'), { ...accepted, isLate: true }, /accepted, but get no answer\. .* paused/],
-  ['silent', new LicError('HANDSHAKE_TIMEOUT', ''), connected, /get no answer/],
-  ['name', unknownName, unaccepted, /no such host\. Correct the name in DNS/],
-  ['certificate', system('CERT_HAS_EXPIRED', 'expired'), accepted, /refused \(expired\)\. Correct `tls.cert` of lic3/],
+  ['silent', new Error('aborted'), { ...accepted, isLate: true }, /accepted, but get no response\. .* paused/],
+  ['silent', new LicError('HANDSHAKE_TIMEOUT', ''), connected, /get no response/],
+  ['name', unknownName, unaccepted, /no such host\. Correct the hostname in DNS/],
+  [
+    'certificate',
+    system('CERT_HAS_EXPIRED', 'expired'),
+    accepted,
+    /rejected \(expired\)\. Correct `tls\.cert` on lic3/,
+  ],
   ['certificate', system('UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'unknown CA'), accepted, /unknown CA/],
   ['certificate', system('ERR_TLS_CERT_ALTNAME_INVALID', 'another name'), accepted, /another name/],
-  ['handshake', new LicError('PEER_SAYS_OTHER_INSTANCE', 'Another triad.'), connected, /link is refused: Another/],
+  [
+    'handshake',
+    new LicError('PEER_SAYS_OTHER_INSTANCE', 'Another triad.'),
+    connected,
+    /connection was rejected: Another/,
+  ],
   ['wrong-server', new LicError('PEER_SAYS_WRONG_RECEIVER', ''), connected, /wrong server: .* lic3 in DNS/],
   ['handshake', new LicError('WRONG_KEY', '', { details: { isKnown: false } }), connected, /DNS .* same license/],
   ['other', system('EHOSTUNREACH', 'no route'), unaccepted, /fail \(no route\)/],
@@ -31,8 +46,8 @@ it.each<[string, Error, DialProgress, RegExp]>([
   expect(failure.reason).toBe(reason);
   const line = noticeLine(lostNotice('lic3', { error: undefined, waitedMs: 0, failure }));
   expect(line).toMatch(expected);
-  expect(line.includes('Start it')).toBe(reason === 'refused');
-  expect(linkDownNotice('lic3', failure).advice).not.toContain('Start it');
+  expect(line.includes('Start the server')).toBe(reason === 'refused');
+  expect(linkDownNotice('lic3', failure).advice).not.toContain('Start the server');
 });
 
 it('prefers the failure that shows that the server runs, and among equal ones the first address', () => {

@@ -10,36 +10,37 @@ interface Explanation {
 
 const explanations: Record<LinkFailureReason, (failure: ReportedFailure, server: string) => Explanation> = {
   refused: ({ address }) => ({
-    text: `Nothing listens at ${address}.`,
-    advice: 'Start it. It catches up by itself. If it runs, check `listen` in its configuration, and the firewall.',
+    text: `Connections to ${address} fail: connection refused.`,
+    advice:
+      'Start the server; it catches up automatically. If it is already running, check `listen` in its configuration, and the firewall.',
   }),
   timeout: ({ address }) => ({
     text: `Connections to ${address} time out.`,
-    advice: 'Check that its machine is up, and that the network and the firewall let the servers connect.',
+    advice: 'Check that its machine is up, and that the network and the firewall allow the servers to connect.',
   }),
   name: ({ address, detail }) => ({
-    text: `The name in ${address} has no address: ${detail}.`,
-    advice: 'Correct the name in DNS or in `servers`, or repair the name servers that the other servers use.',
+    text: `The hostname in ${address} does not resolve: ${detail}.`,
+    advice: 'Correct the hostname in DNS or in `servers`, or fix the DNS resolvers that the other servers use.',
   }),
   certificate: ({ address, detail }, server) => ({
-    text: `The certificate at ${address} is refused (${detail}).`,
-    advice: `Correct \`tls.cert\` of ${server}, or \`tls.ca\` of the other servers. Run \`lic serve --reread -c CONFIG\` on each server whose file you have changed. If the certificate is another server's, correct DNS or \`servers\` instead.`,
+    text: `The certificate at ${address} was rejected (${detail}).`,
+    advice: `Correct \`tls.cert\` on ${server}, or \`tls.ca\` on the other servers. Then run \`lic serve --reread -c CONFIG\` on each server that you changed. If the certificate belongs to another server, correct DNS or \`servers\` instead.`,
   }),
   silent: ({ address }, server) => ({
-    text: `Connections to ${address} are accepted, but get no answer.`,
+    text: `Connections to ${address} are accepted, but get no response.`,
     advice: `Check whether ${server} is paused, overloaded, or waiting for its disk. If it is not, check the MTU: the network may drop large packets.`,
   }),
   'wrong-server': ({ address, detail }, server) => ({
-    text: `The address ${address} leads to the wrong server: ${detail}`,
-    advice: `Correct the name of ${server} in DNS, or correct its address in \`servers\` and restart the servers one at a time.`,
+    text: `The address ${address} points to the wrong server: ${detail}`,
+    advice: `Correct the hostname of ${server} in DNS, or correct its address in \`servers\` and restart the servers one at a time.`,
   }),
   handshake: ({ address, detail }, server) => ({
-    text: `A server runs at ${address}, but the link is refused: ${detail}`,
-    advice: `Check that DNS and \`servers\` lead to ${server}, and that both servers have the same license, and data directories of the same triad.`,
+    text: `A server is running at ${address}, but the connection was rejected: ${detail}`,
+    advice: `Check that DNS and \`servers\` point to ${server}, that both servers have the same license, and that their data directories belong to the same triad.`,
   }),
   other: ({ address, detail }, server) => ({
     text: `Connections to ${address} fail (${detail}).`,
-    advice: `Check that ${server} runs, and the network and any proxy in front of it.`,
+    advice: `Check that ${server} is running, and check the network and any proxy in front of it.`,
   }),
 };
 
@@ -68,18 +69,21 @@ export function lostNotice(server: string, { error, waitedMs, failure }: Silence
   const code = errorCode(error);
   if (code === 'PEER_UNREACHABLE') return notice('SERVER_LOST', 'The server does not answer.');
   if (code !== 'PEER_TIMEOUT' && code !== 'PEER_BUSY')
-    return lost(`The server runs, but gives no status: ${errorMessage(error)}`, 'Read the log of that server.');
+    return lost(
+      `The server is running, but did not report its status: ${errorMessage(error)}`,
+      "Check that server's log.",
+    );
   return lost(
-    `The server is connected, but has not answered within ${waitedMs / 1_000} s.`,
+    `The server is connected, but did not respond within ${waitedMs / 1_000} s.`,
     'Check whether it is paused, overloaded, or waiting for its disk, and check the network to it.',
   );
 }
 
 /** The notice at a server that has no link to `peer`, although both answer the server that makes the report. */
 export function linkDownNotice(peer: string, failure: ReportedFailure | undefined): Notice {
-  const text = `It has no link to ${peer}.`;
+  const text = `It is not connected to ${peer}.`;
   if (failure === undefined) return notice('LINK_DOWN', text, { about: peer });
-  // "Start it" would be wrong: both servers run.
+  // "Start the server" would be wrong: both servers run.
   const { text: why, advice } = explainFailure(failure, peer);
   const isNetwork = ['refused', 'timeout', 'other'].includes(failure.reason);
   return notice('LINK_DOWN', `${text} ${why}`, { about: peer, ...(isNetwork ? {} : { advice }) });

@@ -10,7 +10,7 @@ export interface NamedPath extends Omit<PathFacts, 'peer'> {
   readonly to: string;
 }
 
-const mtuAdvice = 'Correct the MTU first: the network between the servers loses large messages.';
+const mtuAdvice = 'Correct the MTU first: the network between the servers drops large messages.';
 
 /** The findings of all servers that have answered. */
 export function pathsOf(
@@ -47,15 +47,15 @@ export function unreachableNotices(paths: readonly NamedPath[]): readonly Notice
 
 function unreachable({ to, losesLargeMessages }: NamedPath, failure: ReportedFailure): Notice {
   if (losesLargeMessages && failure.reason === 'silent')
-    return notice('ADDRESS_UNREACHABLE', `Its open links work, but new connections to ${failure.address} stall.`, {
+    return notice('ADDRESS_UNREACHABLE', `Existing connections work, but new ones to ${failure.address} stall.`, {
       advice: mtuAdvice,
     });
   if (failure.reason !== 'timeout') {
     const { text, advice } = explainFailure(failure, to);
-    return notice('ADDRESS_UNREACHABLE', `Its open links work, but new ones fail. ${text}`, { advice });
+    return notice('ADDRESS_UNREACHABLE', `Existing connections work, but new ones fail. ${text}`, { advice });
   }
-  const advice = 'Open the port in the firewalls, and check that the address leads to that machine.';
-  return notice('ADDRESS_UNREACHABLE', `Its open links work, but new connections to ${failure.address} time out.`, {
+  const advice = 'Open the port in the firewalls, and check that the address points to that machine.';
+  return notice('ADDRESS_UNREACHABLE', `Existing connections work, but new ones to ${failure.address} time out.`, {
     advice,
   });
 }

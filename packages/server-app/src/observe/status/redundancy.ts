@@ -76,12 +76,12 @@ function takesPart(server: KnownServer | undefined): boolean {
 function lagNotices(server: KnownServer | undefined, leaderIndex: number, isUnmatched: boolean): readonly Notice[] {
   if (server?.state !== 'standby') return [];
   if (server.isConfirmed === false)
-    return [notice('SERVER_JOINING', 'The server has started, and has no vote until the others confirm its log.')];
+    return [notice('SERVER_JOINING', "The server has started, but can't vote until the others confirm its log.")];
   const entries = leaderIndex - server.lastApplied;
   if (entries > caughtUpEntriesMax) return [notice('SERVER_BEHIND', `It is ${entries} log entries behind.`)];
   // A server's own index says nothing about whose entries it has. A full or slow disk has a notice of its own.
   if (!isUnmatched || !takesPart(server)) return [];
-  return [notice('SERVER_BEHIND', 'It has acknowledged no entry of the server in control in this term.')];
+  return [notice('SERVER_BEHIND', 'It has not acknowledged any entry from the leader in the current term.')];
 }
 
 /** One notice for a pair of servers, or one for each wrong address. Servers up to 0.4.0 don't report their links. */

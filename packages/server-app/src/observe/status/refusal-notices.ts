@@ -8,7 +8,7 @@ const otherInstance = { advice: noticeCodes.OTHER_INSTANCE.advice };
 
 const stranger = {
   severity: 'info',
-  advice: 'If that is a server that was replaced, stop it. Otherwise correct the addresses in its configuration.',
+  advice: 'If that server was replaced, stop it. Otherwise correct the addresses in its configuration.',
 } as const;
 
 /**

@@ -14,7 +14,7 @@ export function noticesOfServer(server: KnownServer, inForce: string | null): re
   const notices: Notice[] = [];
   if (closed.length > 0) notices.push(unreachableNotice(server));
   if (refusal !== undefined) {
-    const text = `Its certificate at ${refusal.address} is refused (${refusal.detail}). A restarted server could not connect to it.`;
+    const text = `Its certificate at ${refusal.address} was rejected (${refusal.detail}). A restarted server would be unable to connect to it.`;
     notices.push(notice('CERTIFICATE_REFUSED', text));
   }
   return [...notices, ...own];
@@ -28,7 +28,9 @@ function unreachableNotice({ closed, listen = [] }: KnownServer): Notice {
   const needIPv4 = endpoints.filter((one) => !bound.has(one) && !isBoundAt(one, '[::]'));
   const where = closed.join(' and ');
   if (!needIPv4.every((one) => !one.startsWith('[') && isBoundAt(one, '0.0.0.0')))
-    return notice('ADDRESS_UNREACHABLE', `The server runs, but takes no connections at ${where}.`);
-  const advice = `Open the port in the firewalls, and check that the address leads to that machine${needIPv4.length > 0 ? ' by IPv4' : ''}.`;
-  return notice('ADDRESS_UNREACHABLE', `The server listens, but connections to ${where} are rejected.`, { advice });
+    return notice('ADDRESS_UNREACHABLE', `The server is running, but is not accepting connections at ${where}.`);
+  const advice = `Open the port in the firewalls, and check that the address points to that machine${needIPv4.length > 0 ? ' over IPv4' : ''}.`;
+  return notice('ADDRESS_UNREACHABLE', `The server is listening, but connections to ${where} are rejected.`, {
+    advice,
+  });
 }

@@ -1,5 +1,6 @@
 import { featureGraceEndMs, type Ledger, type License, type PolicyDocument } from '@lic/core';
 import { StaleRules } from '@lic/core/internal';
+import { plural, pluralForm } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 
 /** The reasons that the notice gives, and the lines that it names for each. */
@@ -42,7 +43,7 @@ function noticesOf({ rules }: PolicyDocument, stale: StaleRules): readonly Notic
     count++;
   }
   if (count === 0) return [];
-  const heading = count === 1 ? '1 rule of the policy has no effect.' : `${count} rules of the policy have no effect.`;
+  const heading = `${plural(count, 'rule')} of the policy ${pluralForm(count, 'has', 'have')} no effect.`;
   const reasons = [...linesByReason].slice(0, namedMax).map(([reason, lines]) => `${linesText([...lines])}: ${reason}`);
   const rest = linesByReason.size > namedMax ? ['Other features are affected too.'] : [];
   return [notice('POLICY_STALE', [heading, ...reasons, ...rest].join(' '))];
@@ -50,5 +51,5 @@ function noticesOf({ rules }: PolicyDocument, stale: StaleRules): readonly Notic
 
 function linesText(lines: readonly number[]): string {
   const more = lines.length > namedMax ? ` and ${lines.length - namedMax} more` : '';
-  return `${lines.length === 1 ? 'Line' : 'Lines'} ${lines.slice(0, namedMax).join(', ')}${more}`;
+  return `${pluralForm(lines.length, 'Line')} ${lines.slice(0, namedMax).join(', ')}${more}`;
 }

@@ -85,14 +85,14 @@ export class DiskWatch extends PeriodicTask {
     const write = this.#slowWrite();
     if (write !== undefined) {
       const seconds = (activeClock.runningMs(write) / 1_000).toFixed(1);
-      const duration = write === this.#last ? `took ${seconds} s` : `has not ended after ${seconds} s`;
+      const duration = write === this.#last ? `took ${seconds} s` : `has not completed after ${seconds} s`;
       notices.push(
         notice('DISK_SLOW', `A write to its disk ${duration}. Writes should take at most ${harmlessMs / 1_000} s.`),
       );
     }
     if (this.#stepDown !== undefined && runtime.monotonic() - this.#stepDown.atMs < stepDownNoticeMs) {
       const when = new Date(this.#stepDown.wallMs).toISOString().slice(0, 19).replace('T', ' ');
-      const text = `It gave up control on ${when} UTC, because a write to its disk took more than ${limit}.`;
+      const text = `It stepped down as leader on ${when} UTC, because a write to its disk took more than ${limit}.`;
       notices.push(notice('CONTROL_GIVEN_UP', text));
     }
     return notices;

@@ -63,7 +63,7 @@ export class IncidentRecorder extends PeriodicTask {
   async #propose({ code, text }: Incident): Promise<void> {
     const { ledger, propose } = this.#parts;
     if (ledger.summary().ledgerVersion < incidentsVersion)
-      throw new LicError('NOT_READY', 'The ledger version in force has no incidents.');
+      throw new LicError('NOT_READY', 'The active ledger version does not support incidents.');
     const { reply } = await propose({ kind: 'incident', code, text: text.slice(0, ledgerLimits.incidentCharsMax) });
     if (reply.kind === 'rejected') throw new LicError(reply.code, reply.message);
   }

@@ -29,7 +29,12 @@ export class LogFilesWatch extends PeriodicTask {
     const [first, ...others] = this.#lost;
     if (first === undefined) return [];
     const files = others.length === 0 ? first : `${first} and ${others.length} more`;
-    return [notice('LOG_FILES_LOST', `Files of its log are gone or replaced: ${files}. A restart may lose its data.`)];
+    return [
+      notice(
+        'LOG_FILES_LOST',
+        `Some of its log files were removed or replaced: ${files}. It may lose its data on restart.`,
+      ),
+    ];
   }
 
   protected run(): number {
@@ -47,7 +52,7 @@ export class LogFilesWatch extends PeriodicTask {
     this.#lost = lost;
     if (before.length === 0)
       for (const { code, advice } of this.notices())
-        logger.error('files of the log are gone or replaced', { code, files: lost, advice });
-    else if (lost.length === 0) logger.info('the log has all its files again');
+        logger.error('log files were removed or replaced', { code, files: lost, advice });
+    else if (lost.length === 0) logger.info('all log files are present again');
   }
 }

@@ -1,4 +1,5 @@
 import type { PeerId } from '@lic/interfaces';
+import { plural } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { ClientLink } from '../../edge/clients/client-link.ts';
@@ -52,9 +53,9 @@ export class RelayWatch {
       const clients = relayed.get(id) ?? 0;
       if (clients === 0 || lastMessageMs - sinceMs < lastingMs || runtime.monotonic() - lastMessageMs >= gapMs)
         return [];
-      const who = clients === 1 ? '1 client reaches' : `${clients} clients reach`;
+      const who = plural(clients, 'client reaches', 'clients reach');
       const relay = roster.nameOf(id);
-      const text = `${who} ${roster.nameOf(self)} only through ${relay}: is a firewall or a broken route in between?`;
+      const text = `${who} ${roster.nameOf(self)} only through ${relay}. A firewall or routing problem may be blocking direct connections.`;
       return [notice('CLIENTS_RELAYED', text, { about: relay })];
     });
   }

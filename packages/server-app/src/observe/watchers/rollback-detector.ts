@@ -103,7 +103,7 @@ export class RollbackDetector {
     return [
       notice(
         'ROLLED_BACK',
-        `The servers run on an older copy of their data. ${who} record ${loss.records} of ${when} UTC, which the log lacks.`,
+        `The servers are running on an older copy of their data. ${who} record ${loss.records} of ${when} UTC, which the log lacks.`,
       ),
     ];
   }
@@ -160,7 +160,10 @@ export class RollbackDetector {
     const { logger, options } = this.#parts;
     if (this.#isStopped || this.#openLoss() !== undefined) return;
     this.#loss = lossSchema.parse(loss);
-    logger.error('the servers run on an older copy of their data: the log lacks a committed record', this.#loss);
+    logger.error(
+      'the servers are running on an older copy of their data: the log lacks a committed record',
+      this.#loss,
+    );
     const file = { name: fileName, text: JSON.stringify(this.#loss) };
     if (options.usage !== undefined) await replaceSmallFile(options.usage.fileSystem, options.usage.folder, file);
   }

@@ -23,9 +23,13 @@ export class BorrowService {
     const { ledger, options } = this.#parts;
     const { publicKey } = options.identity;
     if (ledger.license()?.servers.some(({ key }) => key === publicKey) !== true)
-      return errorReply('UNKNOWN', 'This server is being replaced. Repeat the request: its successor answers it.', {
-        id,
-      });
+      return errorReply(
+        'UNKNOWN',
+        'This server is being replaced. Retry the request, and its replacement will handle it.',
+        {
+          id,
+        },
+      );
     const { feature, version, count, user, host, sinceMs, untilMs = sinceMs, vendorData } = view;
     const token = await signBorrowToken(
       {
@@ -78,7 +82,7 @@ export class BorrowService {
     const { borrow, user, host, feature, version, count, sinceMs, untilMs } = token;
     if (!this.#isOfThisTriad(token.licenses)) {
       const message =
-        'The borrow comes from other servers: its license names none of these. Present it to the servers that issued it.';
+        'This borrow was issued by other servers: its license lists none of these. Present it to the servers that issued it.';
       throw new LicError('BORROW_REFUSED', message, { details: { reason: 'BORROW_OTHER_TRIAD' } });
     }
     // The instance shows that the borrow is from before a recovery: license time may have been behind then. Only an

@@ -65,7 +65,7 @@ export class DeadlineScheduler {
         await this.#parts.propose({ kind: 'tick' });
       } catch (error) {
         leastMs = retryMs;
-        this.#parts.logger.debug('a deadline of license time could not be applied', { code: errorCode(error) });
+        this.#parts.logger.debug('could not apply a license time deadline', { code: errorCode(error) });
       } finally {
         this.#isProposing = false;
       }

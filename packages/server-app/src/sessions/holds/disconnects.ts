@@ -16,6 +16,6 @@ export function releaseIfClosed({ table, ledger, propose, logger }: DisconnectPa
   if (!ledger.grantsOf(session).some(({ reclaim }) => reclaim === 'disconnect')) return;
   propose({ kind: 'disconnect', session, epoch: record.epoch }).catch((error: unknown) => {
     // The hold timer reclaims these grants later.
-    logger.debug('grants could not be released at a disconnect', { session, code: errorCode(error) });
+    logger.debug('could not release grants after a disconnect', { session, code: errorCode(error) });
   });
 }

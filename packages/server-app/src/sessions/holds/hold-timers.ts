@@ -29,7 +29,7 @@ const holdLimits = {
 /** How the log names a session, by the cause of its reclaim. */
 const reclaimedSessions = {
   unresponsive: 'an unresponsive session',
-  crashed: 'the session of an ended process',
+  crashed: 'the session of an exited process',
 } as const;
 
 interface Due extends HeapItem {
@@ -270,7 +270,7 @@ export class HoldTimers {
     try {
       await this.#parts.propose({ kind: 'settle', grants });
     } catch (error) {
-      this.#parts.logger.warn('ending grants were not settled', { grants: grants.length, code: errorCode(error) });
+      this.#parts.logger.warn('could not finalize ending grants', { grants: grants.length, code: errorCode(error) });
       for (const grant of grants) this.watchEnding(grant, holdLimits.retryMs);
     }
   }

@@ -41,7 +41,7 @@ export class IdleMonitor {
       await this.#parts.propose({ kind: 'revoke', grants, reason: '', as: 'idle' });
     } catch (error) {
       // The next heartbeat reports them again.
-      this.#parts.logger.debug('idle grants were not ended', { session, code: errorCode(error) });
+      this.#parts.logger.debug('could not reclaim idle grants', { session, code: errorCode(error) });
     } finally {
       this.#ending.delete(session);
     }

@@ -47,7 +47,7 @@ export function replyMessage(asked: Answered & { readonly id: number }, reply: L
     case 'ok':
     // `BorrowService` answers a borrow, with a token.
     case 'borrowed':
-      return errorReply('INTERNAL', 'The ledger answered a session as it answers an administrator.', { id });
+      return errorReply('INTERNAL', 'The ledger returned an administrative reply to a session request.', { id });
     case 'rejected':
       return errorReply('REFUSED', reply.message, { id, details: { reason: reply.code } });
   }

@@ -98,7 +98,7 @@ export class RequestProposer {
     { what, version }: { readonly what: string; readonly version: number },
   ): boolean {
     if (this.#parts.ledger.summary().ledgerVersion >= version) return true;
-    const why = `${what} needs ledger version ${version}, which comes into force once all servers are updated.`;
+    const why = `${what} requires ledger version ${version}, which becomes active once all servers are updated.`;
     link.send(errorReply('NOT_READY', why, { id }));
     return false;
   }

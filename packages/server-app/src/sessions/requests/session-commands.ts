@@ -66,9 +66,9 @@ export function notInForce(
   { more, isHalted }: { readonly more: readonly unknown[]; readonly isHalted: boolean },
 ): string | undefined {
   if (more.length > 0 && ledgerVersion < termsVersion)
-    return `Several features at once need ledger version ${termsVersion}, which comes into force once all servers are updated.`;
+    return `Checking out several features together requires ledger version ${termsVersion}, which becomes active once all servers are updated.`;
   return isHalted && ledgerVersion < recoverVersion
-    ? 'The states of two servers differ: nothing is granted.'
+    ? 'Checkouts are suspended, because the states of two servers differ.'
     : undefined;
 }
 

@@ -123,8 +123,8 @@ export class ServerPaths {
     if (message === 'clients are no longer relayed through this server') coverage.sometimes('relayLost');
     if (message === 'control was handed over as planned')
       coverage.sometimes(fields?.why === 'away' ? 'movedAway' : 'failback');
-    if (message === 'the session of an ended process was reclaimed') coverage.sometimes('crashReclaimed');
-    if (message.startsWith('license time would leap')) coverage.sometimes('leapPending');
+    if (message === 'the session of an exited process was reclaimed') coverage.sometimes('crashReclaimed');
+    if (message.startsWith('license time would jump')) coverage.sometimes('leapPending');
   }
 
   /** Wraps a server's store to notice what is written. */

@@ -73,7 +73,7 @@ export function watchedServer(named: NamedServer, license: string, parts: Watche
   server.onLogLine = (line) => {
     const { level, message, fields } = line;
     serverPaths.logged(line);
-    if (message === 'an operator has accepted the leap of license time') parts.leapAccepted();
+    if (message === 'an operator accepted the jump in license time') parts.leapAccepted();
     if (level === 'debug') return;
     const error = fields?.err ?? fields?.reason ?? fields?.why;
     const why = error === undefined ? '' : ` (${errorMessage(error)})`;

@@ -15,7 +15,7 @@ function scopeOf(link: ScriptedLink): ProofScope {
 
 const drain = (id: number): AdminMessage => ({ t: 'admin', id, request: { verb: 'drain', server: '3' } });
 
-const refusals = ({ logger }: ClusterServer) => logger.lines.filter(({ message }) => message.includes('was refused'));
+const refusals = ({ logger }: ClusterServer) => logger.lines.filter(({ message }) => message.includes('was rejected'));
 
 it('a signed request is carried out once: not on the same connection, another one, or another server', {
   tags: 'guarantee',
@@ -81,7 +81,7 @@ it('a sender of the plain token, such as lic 0.0.0, is served and reported', asy
   const message = { ...drain(link.nextId()), token: leader.adminToken };
   expect(await link.ask(message)).toMatchObject({ t: 'adminAnswer' });
   const { notices } = await link.status(leader.adminToken);
-  expect(notices).toEqual([expect.stringContaining('The secret itself was sent with requests of admin.token from')]);
+  expect(notices).toEqual([expect.stringMatching(/Requests from admin\.token from .* contained the secret itself/)]);
   const forEverybody = await link.status();
   expect(forEverybody.noticeDetails).toMatchObject([{ code: 'SECRET_SENT' }]);
   expect(JSON.stringify(forEverybody)).not.toContain('admin.token from');

@@ -422,10 +422,10 @@ it('a removal says when the seats are free, and every server lists that time', a
   await cluster.run(20_000);
   const admin = await cluster.link(leader);
   const removed = await admin.admin(leader.adminToken, { verb: 'remove', holder: { host: 'desk' }, reason: 'dead' });
-  expect(removed).toMatchObject({ message: expect.stringContaining('at the latest in about 42 s') });
+  expect(removed).toMatchObject({ message: expect.stringContaining('in about 42 s at the latest') });
   // This client may have had a heartbeat confirmed just now.
   const revoked = await admin.admin(leader.adminToken, { verb: 'revoke', grants: [id], reason: 'enough' });
-  expect(revoked).toMatchObject({ message: expect.stringContaining('at the latest in about 62 s') });
+  expect(revoked).toMatchObject({ message: expect.stringContaining('in about 62 s at the latest') });
 
   const standby = cluster.server(2);
   const page = await (await cluster.link(standby)).admin(standby.adminToken, { verb: 'grants' });

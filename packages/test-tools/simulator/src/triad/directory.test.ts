@@ -118,7 +118,7 @@ it('raises a notice for a group that was never read, as after restoring an older
 
 it.each([
   ['has no directory', { directory: undefined }],
-  ['need ledger version 11: 10 is in force', { ledgerVersions: { min: 1, max: 10 } }],
+  ['require ledger version 11, but version 10 is active', { ledgerVersions: { min: 1, max: 10 } }],
 ])('refuses a directory group with the answer "%s"', async (answer, changes) => {
   const { ask } = await start((server) => Object.assign(server, changes));
   const refusal = { t: 'error', message: expect.stringContaining(answer) };

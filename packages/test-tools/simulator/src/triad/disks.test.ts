@@ -51,7 +51,7 @@ describe('a disk that can not be written for a while', () => {
     standby.disk.faults.isReadOnly = true;
     const starting = standby.start();
     await cluster.run(3_000);
-    expect(standby.logger.lines.some(({ message }) => message.includes('can not start yet'))).toBe(true);
+    expect(standby.logger.lines.some(({ message }) => message.includes('cannot start yet'))).toBe(true);
     standby.disk.faults.isReadOnly = false;
     await cluster.during(starting);
     await cluster.until('it to stand by', () => standby.state === 'standby');

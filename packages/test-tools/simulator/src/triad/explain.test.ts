@@ -41,10 +41,10 @@ it('explains the rules of suites and tokens, and does not guess a host or an add
     '  from the suite "studio":',
     '    ivo may not use it: line 6 (studio: exclude group interns)',
     '    1 free seat is reserved for others',
-    '    idle grants end after 1800 s',
+    '    idle grants are reclaimed after 1800 s',
   ];
   expect(await explainPolicy('ivo', 'draw')).toMatchObject({
-    message: 'The policy denies ivo "draw": EXCLUDED, line 6 (studio: exclude group interns).',
+    message: 'The policy denies ivo access to "draw": EXCLUDED, line 6 (studio: exclude group interns).',
     result: { allowed: false, lines: expect.arrayContaining(suiteLines), pools: [{ kind: 'suite', keptForOthers: 1 }] },
   });
   expect(await ask({ verb: 'explain', user: 'ivo', host: 'pc', feature: 'draw', count: 1 })).toMatchObject({
@@ -60,7 +60,7 @@ it('explains the rules of suites and tokens, and does not guess a host or an add
 
   expect(await explainPolicy('ann', 'survey')).toMatchObject({ result: { allowed: true, seen: { host: 'geo-1' } } });
   expect(await explainPolicy('bob', 'survey')).toMatchObject({
-    message: 'Whether the policy lets bob have "survey" depends on the host.',
+    message: 'Whether the policy allows bob to use "survey" depends on the host.',
     result: { dependsOn: [{ property: 'host', line: 12 }] },
   });
   expect(await explainPolicy('lea', 'survey')).toMatchObject({ message: expect.stringContaining('no rule denies it') });

@@ -13,7 +13,7 @@ const proxyAddress = 'mem://proxy:7411';
 const termOf = ({ server }: ClusterServer): number => server.inspect().consensus?.term ?? 0;
 const lastIndexOf = ({ server }: ClusterServer): number => server.inspect().consensus?.lastIndex ?? 0;
 const lossesOf = ({ logger }: ClusterServer): number =>
-  logger.lines.filter(({ message }) => message === 'primary is lost').length;
+  logger.lines.filter(({ message }) => message === 'lost contact with primary').length;
 
 /** Starts a TCP proxy in front of the primary. */
 async function startProxy(cluster: Cluster, name: string): Promise<void> {

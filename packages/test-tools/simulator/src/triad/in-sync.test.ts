@@ -55,7 +55,9 @@ describe('a slow disk', () => {
     await cluster.run(5_000);
     expect(await verdict(cluster)).toEqual({
       degraded: false,
-      notices: [expect.stringMatching(/^CONTROL_GIVEN_UP primary: It gave up control on .* UTC, because a write/)],
+      notices: [
+        expect.stringMatching(/^CONTROL_GIVEN_UP primary: It stepped down as leader on .* UTC, because a write/),
+      ],
     });
   });
 });
@@ -79,7 +81,9 @@ describe('a broken link between the stand-bys', () => {
     const cluster = await triad();
     cluster.network.partition(['secondary-1'], ['secondary-2']);
     await cluster.run(25_000);
-    expect(await verdict(cluster)).toEqual(degradedBy(/^LINK_DOWN secondary-.: .* no link to secondary-.* time out/));
+    expect(await verdict(cluster)).toEqual(
+      degradedBy(/^LINK_DOWN secondary-.: .* not connected to secondary-.* time out/),
+    );
     expect(await isReady(cluster, cluster.server(2))).toBe(true);
     cluster.network.heal();
     await cluster.run(5_000);
@@ -128,8 +132,8 @@ describe('a server without an answer', () => {
     expect((await cluster.status(cluster.server(2))).noticeDetails).toMatchObject([
       {
         code: 'SERVER_LOST',
-        text: expect.stringContaining(`Nothing listens at ${cluster.server(3).address}`),
-        advice: expect.stringMatching(/^Start it/),
+        text: expect.stringContaining(`Connections to ${cluster.server(3).address} fail: connection refused.`),
+        advice: expect.stringMatching(/^Start the server/),
       },
     ]);
   });

@@ -67,7 +67,7 @@ describe('a drain', () => {
     const gaveBackMs = await cluster.until('the failback', () => cluster.leaders().includes(first), 30_000);
     // It must have been fit for this long, not only up.
     expect(gaveBackMs).toBeGreaterThan(9_500);
-    expect(lines(second, 'could not be moved')).toBe(0);
+    expect(lines(second, 'could not transfer control')).toBe(0);
   });
 
   it('skips a server that has not applied the log yet, which would lead without being active', {

@@ -118,7 +118,7 @@ it('a rehost is added in place of the licenses that it supersedes, one server at
   });
   const others = { ...keys, 1: (await keyPair(71)).publicKey };
   expect(await add(await sign('foreign', {}, { keys: others }))).toMatchObject({
-    message: expect.stringMatching(/^License foreign was issued to .* for other servers than these\.$/),
+    message: expect.stringMatching(/^License foreign was issued to .* for different servers\.$/),
     details: { reason: 'LICENSE_SET' },
   });
   await add(await sign('license-1'), await sign('rehost', {}, { keys: { 3: keys[3] }, supersedes }));

@@ -93,7 +93,7 @@ describe('a reload', () => {
     });
     expect(await reload(cluster, first, await signFor([], { id: 'trial' }))).toMatchObject({
       code: 'LICENSE_REFUSED',
-      message: expect.stringContaining('names no servers'),
+      message: expect.stringContaining('lists no servers'),
     });
     second.licenseFile = 'not a license';
     expect(await reload(cluster, second)).toMatchObject({

@@ -215,7 +215,7 @@ describe('a server that is replaced', () => {
     await cluster.during(old.start());
     await cluster.until('the old one to be told', () => old.state === 'fenced', 5_000);
     const report = await cluster.status(old);
-    expect(report.servers.find(({ name }) => name === old.name)?.trouble).toContain('no longer names its key');
+    expect(report.servers.find(({ name }) => name === old.name)?.trouble).toContain('no longer lists its key');
     expect(isWhole(cluster, whole)).toBe(true);
   });
 

@@ -37,7 +37,7 @@ it('a named seat goes to another user once the one before has stopped, through a
   expect(await later.next('granted', { from: 0 })).toMatchObject({ grant: { feature: 'cad' } });
 
   expect(await later.admin(next.adminToken, { verb: 'names', feature: 'cad' })).toMatchObject({
-    message: '1 of 1 seats have a user.',
+    message: '1 of 1 seats are assigned.',
     result: { seats: [{ feature: 'cad', version: '12.0', user }], cut: false },
   });
   expect((await later.status()).pools).toMatchObject([{ feature: 'cad', named: { seats: 1, changesLeft: 0 } }]);

@@ -35,7 +35,7 @@ describe('a server whose certificate a proxy refuses', () => {
     expect((await cluster.leader()).name).toBe(leader.name);
     expect(await noticeIds(cluster)).toEqual([expect.stringMatching(/^PROXY_REFUSES_CERTIFICATE.*primary/)]);
     const transfer = await (await cluster.link(leader)).admin(leader.adminToken, { verb: 'transfer', to: '1' });
-    expect(transfer).toMatchObject({ t: 'error', message: expect.stringContaining('a proxy refuses its certificate') });
+    expect(transfer).toMatchObject({ t: 'error', message: expect.stringContaining('a proxy rejects its certificate') });
     pin();
     await cluster.until('the failback', () => cluster.leaders().includes(first), 35_000);
     expect(await noticeIds(cluster)).toEqual([]);

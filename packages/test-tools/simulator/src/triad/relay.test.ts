@@ -121,7 +121,7 @@ describe('a client that can reach only a stand-by', () => {
       expect(new Set(relayedBy(report))).toEqual(new Set(['secondary-1', undefined]));
       expect(report.servers.map(({ relays }) => relays)).toEqual([undefined, 1, undefined]);
       expect(report.notices).toEqual([
-        expect.stringContaining('1 client reaches primary only through secondary-1: is a firewall'),
+        expect.stringContaining('1 client reaches primary only through secondary-1. A firewall'),
       ]);
     }
   });

@@ -99,7 +99,9 @@ describe('the old servers rejoin the recovered one', () => {
     const cluster = await recoveredBehindCutLine();
     expect(await answers(cluster)).toEqual({ 1: 'granted', 3: 'OTHER_INSTANCE' });
     const holdMs = cluster.server(1).server.inspect().ledger.longestHoldMs();
-    expect(await rejoin(cluster, 1, 3)).toMatchObject({ message: expect.stringContaining('That instance yields') });
+    expect(await rejoin(cluster, 1, 3)).toMatchObject({
+      message: expect.stringContaining('That instance is yielding'),
+    });
     expect(await rejoin(cluster, 2, 3)).toMatchObject(answered);
     await cluster.run(holdMs);
     expect(Object.values(await answers(cluster))).toEqual(['OTHER_INSTANCE']);
@@ -257,7 +259,7 @@ describe('the preview', () => {
       consumed: { first: ['render 1.0: 7'] },
       licenses: { count: 1 },
       policy: { count: 1 },
-      administrators: { first: [expect.stringMatching(/^late got the role operator/)] },
+      administrators: { first: [expect.stringMatching(/^late was given the role operator/)] },
       unknown: [],
     });
     expect(lines?.join('\n')).toMatch(/^Nothing is merged.*lic borrow FEATURE --present.*lic policy apply/s);

@@ -92,7 +92,7 @@ describe('nothing is stopped or recorded', () => {
     await cluster.run(1_000);
     expect(await answers(cluster)).toEqual({ 1: 'granted' });
     expect(noticesOf(await cluster.status(first))).toMatchObject([
-      { code: 'LINK_REFUSED', severity: 'warning', text: expect.stringContaining('has not proved') },
+      { code: 'LINK_REFUSED', severity: 'warning', text: expect.stringContaining('failed to authenticate') },
     ]);
     expect(await incidents(first)).toEqual([]);
   });

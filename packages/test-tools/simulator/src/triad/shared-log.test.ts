@@ -209,7 +209,7 @@ it('a server that starts while the service is down is isolated, says why, and st
   await cluster.run(1_000);
   const { servers } = await cluster.status(only);
   expect(servers[0]).toMatchObject({ state: 'isolated', trouble: expect.stringContaining('service') });
-  expect(only.logger.lines.filter(({ message }) => message.includes('waits for the shared log'))).toHaveLength(1);
+  expect(only.logger.lines.filter(({ message }) => message.includes('waiting for the shared log'))).toHaveLength(1);
   cluster.service.heal(only.name);
   expect(await cluster.leader()).toBe(only);
 });

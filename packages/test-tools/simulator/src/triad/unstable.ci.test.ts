@@ -46,9 +46,9 @@ async function textsAt(cluster: Cluster, server: ClusterServer): Promise<readonl
 
 describe('an election every 30 s', () => {
   it.each([
-    ['crashes', crash, /crashes or is killed/],
-    ['pauses', pause, /the process of \S+ stalls/],
-    ['network faults', cutOff, /interruptions of the network/],
+    ['crashes', crash, /keeps crashing or being killed/],
+    ['pauses', pause, /the process on \S+ is stalling/],
+    ['network faults', cutOff, /network interruptions/],
   ])('after %s is reported by all servers, with its cause', async (_what, fault, cause) => {
     const cluster = await Cluster.start({ failback: 'sticky' });
     await repeat(cluster, fault, 4);

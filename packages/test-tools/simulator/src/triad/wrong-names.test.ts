@@ -31,13 +31,13 @@ it('a restarted server whose names all lead to the next server says once for eac
 
   const { notices } = await verdict(cluster);
   expect(notices.filter((one) => /instead of secondary-2|LINK_REFUSED/.test(one))).toEqual([
-    expect.stringMatching(/^SERVER_LOST secondary-2: .* wrong server: primary answers instead of secondary-2\.$/),
+    expect.stringMatching(/^SERVER_LOST secondary-2: .* wrong server: primary responded instead of secondary-2\.$/),
   ]);
   const advice = expect.stringMatching(/in DNS, or .* `servers`/);
   expect((await cluster.during(third.server.status())).noticeDetails).toMatchObject([
     { code: 'NO_QUORUM' },
-    { server: 'primary', text: expect.stringContaining('secondary-1 answers instead of primary'), advice },
-    { server: 'secondary-1', text: expect.stringContaining('secondary-2 answers instead of secondary-1'), advice },
+    { server: 'primary', text: expect.stringContaining('secondary-1 responded instead of primary'), advice },
+    { server: 'secondary-1', text: expect.stringContaining('secondary-2 responded instead of secondary-1'), advice },
   ]);
 
   wrongNames.clear();
@@ -52,8 +52,8 @@ it('two stand-bys with wrong names for each other get a notice each, until the n
   await cluster.run(2_000);
   expect(await verdict(cluster)).toEqual(
     degradedBy(
-      /^LINK_DOWN secondary-1: .* primary answers instead of secondary-2/,
-      /^LINK_DOWN secondary-2: .* secondary-2 answers instead of secondary-1/,
+      /^LINK_DOWN secondary-1: .* primary responded instead of secondary-2/,
+      /^LINK_DOWN secondary-2: .* secondary-2 responded instead of secondary-1/,
     ),
   );
   wrongNames.clear();

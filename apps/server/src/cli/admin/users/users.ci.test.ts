@@ -78,7 +78,10 @@ it('issues a key, and lets the helpdesk remove it and see what remains', async (
   expect(await helpdesk('remove', 'ann')).toEqual({ code: 0, stdout: remainder, stderr });
   expect(await helpdesk('remove', 'ann')).toMatchObject({ code: 1, stderr: containing('no personal key for ann') });
 
-  expect(await user('require', 'on')).toMatchObject({ code: 0, stdout: containing('nobody gets a new seat') });
+  expect(await user('require', 'on')).toMatchObject({
+    code: 0,
+    stdout: containing('all new checkouts will be denied'),
+  });
   expect(await user('list')).toMatchObject({
     code: 0,
     stderr: expect.not.stringContaining('can still check out seats'),
