@@ -168,7 +168,7 @@ export class BreakingChanges {
           .getSignaturesOfType(now, kind)
           .map((other) => this.#signature(signature, other, maker, path))
           .sort((one, other) => one.length - other.length);
-        return closest ?? `${path} can't be called`;
+        return closest ?? `${path} can't be cancelled`;
       }),
     );
   }

@@ -24,7 +24,7 @@ async function setUpOffice(stage: GuideStage): Promise<void> {
   await stage.run('office', 'setup');
   const catalog = stage.block('catalog').replace('*.seats.example.com:443', hostingAddress);
   await writeFile(stage.folder.at('office/catalog.yaml'), stage.local(catalog));
-  await leaveRunning(stage, 'office', stage.block('service'), "Serving the office's keys");
+  await leaveRunning(stage, 'office', stage.block('service'), "Serving license activation");
 }
 
 /** Runs a block in the office after the given lines, and compares its output with the page. */
@@ -127,7 +127,7 @@ it('docs/guides/vendor/subscriptions.md: from the first invoice to a cancellatio
 it("README.md: the demo's printed command takes two hosted seats, and no third", async () => {
   await using home = await TemporaryDirectory.make();
   await using demo = new LicProcess('office', 'serve', '--demo');
-  const command = (await demo.line('To take one of them: ')).replace(/^.*?: /, '');
+  const command = (await demo.line('To check out one of them: ')).replace(/^.*?: /, '');
   const terminal = () => new RunningProcess('sh', '-c', `exec env HOME='${home.path}' ${command}`);
   await using first = terminal();
   await first.line('Ctrl-C gives');

@@ -35,7 +35,7 @@ describe.skipIf(whySkipped !== '')(`the console of hosted seats${whySkipped}`, {
     for (const secret of [south.adminSecret, north.key]) {
       await tab.page.reload();
       await site.enterSecret(tab, secret);
-      await tab.shows('This is not the secret of an administrator');
+      await tab.shows('Invalid administrator secret for');
     }
     await site.picture(tab, 'sign-in');
     expect(await site.total('lic_hosting_wake_ups_total')).toBe(0);

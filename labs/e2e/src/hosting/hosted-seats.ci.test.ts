@@ -97,7 +97,7 @@ it('names a wrong option or secret', async () => {
   const url = ['--office-url', 'http://127.0.0.1:1'];
   const mistakes = [
     [url, 'is not a hosting secret'],
-    [[...url, '--listen', '7443'], '--listen needs HOST:PORT'],
+    [[...url, '--listen', '7443'], '--listen must be HOST:PORT'],
     [['--office-url', 'keys'], 'must begin with https://'],
   ] as const;
   for (const [options, text] of mistakes)

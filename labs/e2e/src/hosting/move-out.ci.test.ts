@@ -19,7 +19,7 @@ const features = [
 ];
 const policy = 'policy: 1\nfeatures:\n  compare:\n    exclude: [{ user: mallory }]\n';
 const bob = { user: 'bob', host: 'desk' };
-const withVendor = 'The request is with the vendor';
+const withVendor = 'The request was sent';
 const ready = 'Give your users';
 
 /** A hosted sale, and the machines that it moves to. */
@@ -327,8 +327,8 @@ it('moves to one server for a later admin, after a call-off without hosting', {
   await vendor.stopHosting();
   expect((await runLic([...customer.line(1), ...removed, '--call-off'])).stderr).toContain('FORBIDDEN');
   const callOff = [...customer.line(1), ...customer.secret, '--call-off'];
-  expect(await run(callOff)).toContain('The move is called off');
-  await calledOff.line('has called off this move');
+  expect(await run(callOff)).toContain('The move was cancelled');
+  await calledOff.line('cancelled this move');
 
   await customer.setUp(1).line("but can't reach it");
   expect(await run(callOff)).toContain('No move is pending');

@@ -92,7 +92,7 @@ describe('the README', { timeout: buildMsMax }, () => {
     expect(grantRow.exec(after)?.[0]).toBe(grantRow.exec(before)?.[0]);
 
     expect(await run(runProduct)).toBe('at work under a seat\n');
-    await terminal(hostedDemo).line('To take one of them');
+    await terminal(hostedDemo).line('To check out one of them');
   });
 
   it('builds the client again only after a change, also of a package that is bundled into it', async () => {

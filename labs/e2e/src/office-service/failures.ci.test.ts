@@ -96,7 +96,7 @@ it("root's commands act as the office's owner, but use root's files and signer",
 
   mkdirSync(at('office/journals/82'));
   const refused = await served.lic('sell acme --product studio=1 --for 1y --machines 1');
-  expect(refused.stderr).toContain(`journals/82 belongs to root`);
+  expect(refused.stderr).toContain(`journals/82 is owned by root`);
   expect(refused.stderr).toContain(`chown -R ${owner}:${owner} ${at('office')}`);
   expect([refused.code, existsSync(at('office/journals/82/acme.jsonl'))]).toEqual([1, false]);
 });

@@ -77,11 +77,11 @@ describe.skipIf(needsChromium !== '')(`the customers' page${needsChromium}`, { t
       vendor.renew,
       'mailto:help@example.com',
     ]);
-    expect(await press('Release pc1')).toMatch(/Release pc1\?.*one move.*allows 2.*0 are in use.*at once/s);
+    expect(await press('Release pc1')).toMatch(/Release pc1\?.*one move.*allows 2.*0 are in use.*immediately/s);
     expect(await accessibilityViolations(page)).toEqual([]);
     expect(await press('No, keep it')).toContain('2 of 2');
     await press('Release pc1');
-    expect(await press('Yes, release it')).toMatch(/is released.*1 of 2/s);
+    expect(await press('Yes, release it')).toMatch(/was released.*1 of 2/s);
     expect((await served.refresh(token)).body.error.code).toBe('MACHINE_RELEASED');
     expect((await served.activate(key, 3)).status).toBe(200);
     expect([...targets]).toEqual(['/licensing']);

@@ -57,7 +57,7 @@ it('refuses a second process, finishes a request when it stops, and takes --rest
   const answered = once(slow, 'response');
   await once(slow, 'continue');
   service.signal('SIGTERM');
-  await service.line('the service stops');
+  await service.line('the service is stopping');
   expect((await served.ask('/health')).status).toBe(503);
   slow.end(JSON.stringify(activation(key, 1)));
   const [answer] = (await answered) as [IncomingMessage];
@@ -121,11 +121,11 @@ it('serves its own certificate, rereads it at SIGHUP, and believes only the list
 });
 
 it.each([
-  ['--listen 8080', 'needs HOST:PORT'],
+  ['--listen 8080', 'must be HOST:PORT'],
   ['--listen 0.0.0.0:0 --office missing', 'without TLS'],
   ['--tls-cert /etc/hosts', 'must be used together'],
   ['--trusted-proxy proxy', 'needs an IP address'],
-  ['--signer a --signer b', 'needs its public key'],
+  ['--signer a --signer b', 'requires its public key'],
 ])('refuses %s with the exit code that systemd does not restart', async (options, message) => {
   await using served = await ServedOffice.make();
   const service = served.launch(...options.split(' '));

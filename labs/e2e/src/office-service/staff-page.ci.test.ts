@@ -35,7 +35,7 @@ describe.skipIf(needsChromium !== '')(`the staff's page${needsChromium}`, { time
     clerk = { office, clerk: { name: 'olga', role: 'admin' }, order: (...args) => office.issue(...args) };
     await served.sell('old');
     const service = await served.start('--staff-listen', '127.0.0.1:0', '--restored');
-    const staffUrl = (await service.line("staff's URL")).replace(/.* /, '');
+    const staffUrl = (await service.line("staff URL")).replace(/.* /, '');
     // The vendor's proxy serves the page below a path.
     const proxy = await listen((incoming, outgoing) => {
       const { method, headers, url: path = '' } = incoming;
@@ -113,16 +113,16 @@ describe.skipIf(needsChromium !== '')(`the staff's page${needsChromium}`, { time
     await using tab = await signIn('admin');
     expect(await tab.press('Waiting')).not.toMatch(/--[a-z]/);
     expect(await tab.flaws()).toEqual([]);
-    expect(await tab.press('Accept re_1')).toContain('The order is recorded.');
+    expect(await tab.press('Accept re_1')).toContain('The order was recorded.');
     await tab.press('Dismiss re_2');
-    expect(await tab.press('Dismiss the order')).toContain('The order is ignored.');
+    expect(await tab.press('Dismiss the order')).toContain('The order will be ignored.');
     expect(await tab.press('Approve old')).toContain('can activate again');
     await tab.press('Approve all');
     await tab.press('Approve all customers');
     await tab.press('Merge');
     await tab.press('Preview');
     await tab.press((await tab.controls())[0] ?? '');
-    expect(await tab.press('Waiting')).toContain('Nothing waits');
+    expect(await tab.press('Waiting')).toContain('Nothing is waiting');
     const states = await Promise.all(['gone', 'kept', 'twin'].map((name) => served.office.customer(name)));
     expect(states.map(({ state }) => state)).toEqual(['cancelled', 'active', 'active']);
   });
@@ -161,7 +161,7 @@ describe.skipIf(needsChromium !== '')(`the staff's page${needsChromium}`, { time
     expect(await readFile(await download.path(), 'utf8')).toBe((await served.office.lastFile('solo')).text);
     expect(tab.requests.join()).not.toMatch(new RegExp(`${key}|${replaced}|example|lic-staff`));
     expect(await tab.press('Sign out')).toContain('Sign in');
-    expect(await tab.press('Sign in', { Token: 'wrong' })).toContain('does not know this token');
+    expect(await tab.press('Sign in', { Token: 'wrong' })).toContain('does not recognize this token');
     expect(await tab.flaws()).toEqual([]);
   });
 
@@ -178,9 +178,9 @@ describe.skipIf(needsChromium !== '')(`the staff's page${needsChromium}`, { time
     expect(await tab.press('Confirm')).toContain('This is the new plan.');
     expect(await orderCount('bob')).toBe(2);
     const posted = tab.page.waitForRequest((one) => one.method() === 'POST');
-    expect(await tab.press('Confirm')).toMatch(/The order is recorded.*sales-clerk\s+Renewal/s);
+    expect(await tab.press('Confirm')).toMatch(/The order was recorded.*sales-clerk\s+Renewal/s);
     const again = { data: (await posted).postData(), headers: { 'sec-fetch-site': 'same-origin' } };
-    expect(await (await tab.page.request.post(`${url}order`, again)).text()).toContain('The order is recorded');
+    expect(await (await tab.page.request.post(`${url}order`, again)).text()).toContain('The order was recorded');
     expect(await orderCount('bob')).toBe(3);
 
     await tab.press('Add');
@@ -213,13 +213,13 @@ describe.skipIf(needsChromium !== '')(`the staff's page${needsChromium}`, { time
 
     await press('Sell');
     const buyer = { Customer: 'dana', Licensee: 'Dnaa Example', 'E-mail': 'dana@example.com' };
-    expect(await press('Preview', { ...buyer, Desktops: '10', studio: '1' })).toContain('A sale needs a “Term”');
+    expect(await press('Preview', { ...buyer, Desktops: '10', studio: '1' })).toContain('A sale requires a “Term”');
     expect(await press('Preview', { [term]: '1y' })).toContain('each of 10 desktops');
     await tab.back();
     expect(await tab.page.getByLabel(/^Term(?!s)/).inputValue()).toBe('1y');
     await press('Preview');
     const key = keyIn(await press('Confirm'));
-    expect(await tab.back()).toContain('is not recorded again');
+    expect(await tab.back()).toContain('will not be recorded again');
     await tab.page.goForward();
     expect(await tab.text()).toContain(key);
 

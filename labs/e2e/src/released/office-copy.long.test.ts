@@ -50,7 +50,7 @@ it('each sample comes back the same from two databases, and no message has their
     ];
     expect(outcomes).toMatchObject([
       { code: 0, stderr: expect.stringContaining('fsync off') },
-      { stderr: expect.stringContaining('needs an empty target') },
+      { stderr: expect.stringContaining('requires an empty target') },
       { code: 0 },
       { stderr: expect.stringContaining(`to ${second.replace(/lic:.*@/, '')}.`) },
       { code: 0 },

@@ -48,7 +48,7 @@ describeLastWithoutPersonalKeys((released) => {
     const site = vendor.directory.at('site');
     const options = ['--dir', site, '--as', `127.0.0.1:${await freeBasePort()}`];
     const setup = (key: string) => ['setup', vendor.officeUrl, key, ...options];
-    expect((await runLic(setup(`U${ownKey.slice(1)}`))).stderr).toContain('typing error');
+    expect((await runLic(setup(`U${ownKey.slice(1)}`))).stderr).toContain('typo');
     await using server = new LicProcess(...setup(oldKey));
     await server.line('Ctrl-C stops it');
     expect(server.lines.join() + (await readFile(`${site}/setup.json`, 'utf8'))).not.toContain('K7QX');

@@ -14,7 +14,7 @@ import { follow, printedNotices, type Terminal } from '../advice/follow.ts';
 import { Vendor } from './vendor.ts';
 
 const ready = 'Ctrl-C stops it';
-const withVendor = 'The request is with the vendor';
+const withVendor = 'The request was sent';
 const timeoutMs = 300_000;
 let vendor: Vendor;
 let site: TemporaryDirectory;

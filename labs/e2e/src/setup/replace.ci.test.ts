@@ -9,7 +9,7 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { Vendor } from './vendor.ts';
 
-const [ready, withVendor] = ['Ctrl-C stops it', 'The request is with the vendor'];
+const [ready, withVendor] = ['Ctrl-C stops it', 'The request was sent'];
 let vendor: Vendor;
 let site: TemporaryDirectory;
 let port: number;
@@ -49,7 +49,7 @@ it('replaces a dead server with the line of the first set-up, once the vendor an
   await using declined = new LicProcess(...replacing);
   await declined.line(withVendor);
   await decide('--dismiss');
-  await declined.line('The vendor has declined');
+  await declined.line('The vendor declined');
   await using interrupted = new LicProcess(...replacing);
   await interrupted.line(withVendor);
   await vendor.crash();

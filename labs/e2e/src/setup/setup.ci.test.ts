@@ -58,7 +58,7 @@ it('sets up a triad despite a replaced machine, Ctrl-C and a crash of the servic
   const admins = await ask('admin', 'list', '--json', '--token-file', site.at('lic1/admin.secret'));
   expect(JSON.parse(admins.stdout).administrators).toHaveLength(1);
   await using late = new LicProcess(...single(key, 'wrong').with(-1, address(4)), '--replaces', address(1));
-  await late.line('The request is with the vendor');
+  await late.line('The request was sent');
   expect(existsSync(site.at('wrong/license.lic'))).toBe(false);
 
   await vendor.run('issue', 'example', '--add', 'studio=5');

@@ -207,7 +207,7 @@ it('waits for a clerk while the old license is valid, and then grants under both
   await old.stop('SIGINT');
 
   await using server = new LicProcess(...line(await vendor.sell('new'), 1, [1]));
-  await server.line('The request is with the vendor');
+  await server.line('The request was sent');
   const [{ reference }] = JSON.parse(await vendor.run('office', 'orders')).serverRequests;
   await vendor.run('office', 'orders', 'new', '--accept', reference);
   await server.line(ready);

@@ -94,6 +94,6 @@ it('lic activate and a remote office take HTTPS_PROXY, unless they are given a p
 
   const list = (variables: object) => runLic(['customers', '--office', url], { LIC_OFFICE_TOKEN: 't', ...variables });
   // The customers' port answers, and has no calls of the staff.
-  expect((await list({ HTTPS_PROXY: good })).stderr).toContain('does not know the call');
+  expect((await list({ HTTPS_PROXY: good })).stderr).toContain('does not support the API call');
   expect((await list({ LIC_PROXY: bad, HTTPS_PROXY: good })).stderr).toEqual(refused.stderr);
 });

@@ -29,7 +29,7 @@ export function choosePrimary(primaries: readonly Server[], experience: Experien
     return new Fault('severalPrimaries', `${describeRivals(servers)}, and each has changes that the other lacks`);
   if (experience.current !== undefined && candidates.includes(experience.current)) return experience.current;
   if (second === undefined) return first;
-  return new Fault('severalPrimaries', `${describeRivals(candidates)}, and nothing shows which is the newer`);
+  return new Fault('severalPrimaries', `${describeRivals(candidates)}, and it is unclear which is newer`);
 }
 
 /** Whether a server is certainly the right one for now, so that a process need not wait for the other hosts. */
@@ -50,14 +50,14 @@ export function describeRivals(servers: readonly Server[]): string {
   const names = servers.map(({ address, timeline }) =>
     timeline === undefined ? address : `${address} (timeline ${timeline.number})`,
   );
-  return `${names.join(' and ')} each answer as a primary`;
+  return `${names.join(' and ')} each claim to be the primary`;
 }
 
 function objectionTo(server: Server, { current, timeline }: Experience): string | undefined {
   if (server === current || server.standing?.isRestored === true) return undefined;
   if (isNewer(timeline, server.timeline))
-    return `${server.address} is an older primary than the one that this process has used`;
-  if (server.standing?.lacksChanges === true) return `${server.address} lacks changes that this process has seen`;
+    return `${server.address} is an older primary than the one this process used before`;
+  if (server.standing?.lacksChanges === true) return `${server.address} is missing changes that this process has already seen`;
   return undefined;
 }
 

@@ -17,7 +17,7 @@ const fullPauseMs = 100;
 
 /** The fault of a change while commits wait for a stand-by. */
 export function standbyMissing(): Fault {
-  return new Fault('standbyMissing', 'its commits wait for a synchronous stand-by that is missing');
+  return new Fault('standbyMissing', 'its commits are waiting for a synchronous standby that is not connected');
 }
 
 /** Gives calls their connections to the primary, and sees to it that no call waits forever. */
@@ -68,14 +68,14 @@ export class Connections {
   assertSameRun(pools: Pools, run: string | undefined): void {
     if (run === pools.server.run) return;
     this.primary.drop(pools);
-    throw new Fault('unavailable', `another server has answered at ${pools.server.address}`);
+    throw new Fault('unavailable', `a different server responded at ${pools.server.address}`);
   }
 
   /** Throws if a server lacks changes that this process has seen. Otherwise the guard remembers how far it has come. */
   assertNothingLost(pools: Pools, comparison: Comparison, rows: readonly object[]): void {
     if (comparison.standingOf(rows).lacksChanges) {
       this.primary.drop(pools);
-      throw new Fault('behind', `${pools.server.address} lacks changes that this process has seen`);
+      throw new Fault('behind', `${pools.server.address} is missing changes that this process has already seen`);
     }
     comparison.accept(rows);
   }

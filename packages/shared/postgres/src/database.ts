@@ -189,7 +189,7 @@ export class Database {
         heartbeat.cancel();
         scope.isOver = true;
       });
-      if (!isInTime()) throw new Fault('contended', 'this change took too long, and has lost its lock');
+      if (!isInTime()) throw new Fault('contended', 'this change took too long and lost its lock');
       await transaction.commit();
       return result;
     } catch (error) {

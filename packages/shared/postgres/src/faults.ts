@@ -60,7 +60,7 @@ const fullPoolerMessages: Readonly<Record<string, RegExp>> = {
 export function faultOf(error: unknown): Fault {
   if (error instanceof Fault) return error;
   const code = errorCode(error) ?? '';
-  const message = code === 'CONNECTION_DESTROYED' ? 'the host does not answer' : errorMessage(error) || code;
+  const message = code === 'CONNECTION_DESTROYED' ? 'the host is not responding' : errorMessage(error) || code;
   // A server without room for its WAL panics with the same code, and may have written the commit before.
   if (code === '53100' && !isPanic(error)) return new Fault('diskFull', message, [code]);
   const isPoolerFull = fullPoolerMessages[code]?.test(message) === true;

@@ -69,7 +69,7 @@ async function describe(sql: postgres.ReservedSql, { host, guard, current }: Sub
     `${selectRun}, pg_is_in_recovery() as "isStandby", pg_backend_pid() as pid`,
   );
   const [row] = rows;
-  if (row?.isStandby !== false) throw new Fault('unavailable', 'the host is a stand-by');
+  if (row?.isStandby !== false) throw new Fault('unavailable', 'the host is a standby');
   // Each read checks the current server. Here, a lock on the guard's tables would make that server look frozen.
   if (current?.host === host && current.run === row.run) return current;
 

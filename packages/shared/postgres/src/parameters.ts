@@ -54,12 +54,12 @@ export function withVariables(inUrl: Parameters, env: Environment): Parameters {
 
   // A service file overrides the variables, and may be the only place that asks for TLS.
   if (env['PGSERVICE'] && inUrl.sslmode === undefined) {
-    throw unsupported('PGSERVICE', "Put the service's settings, with its sslmode, into the database's URL");
+    throw unsupported('PGSERVICE', 'Put the service\'s settings, with its sslmode, in the database URL');
   }
   if (env['PGGSSENCMODE'] === 'require') throw unsupported('PGGSSENCMODE=require', 'Use sslmode=verify-full');
   if (env['PGSSLCERTMODE'] === 'require') throw unsupported('PGSSLCERTMODE=require', 'Use sslmode=verify-full');
   if (env['PGREQUIREPEER'] && parameters.host?.split(',').some(isSocket)) {
-    throw unsupported('PGREQUIREPEER', "Let only the server's user write to the socket's directory");
+    throw unsupported('PGREQUIREPEER', 'Make the socket directory writable only by the server\'s user');
   }
   return parameters;
 }
@@ -73,13 +73,13 @@ export function isSocket(host: string): boolean {
 export function invalidUrl(problem: string): LicError {
   return new LicError(
     'USAGE',
-    `The database's URL, with the PG variables, ${problem}. Percent-encode any of @/?&% in a value.`,
+    `The database URL, combined with the PG variables, ${problem}. Percent-encode any of @/?&% in a value.`,
   );
 }
 
 function unsupported(setting: string, advice: string): LicError {
   return new LicError(
     'USAGE',
-    `${setting} is not supported, and ignoring it could weaken the database's connection. ${advice}, and unset the variable.`,
+    `${setting} is not supported, and ignoring it could weaken the security of the database connection. ${advice}, and unset the variable.`,
   );
 }

@@ -13,7 +13,7 @@ export async function whyTooOld(database: Database): Promise<string | undefined>
     `select current_setting('server_version_num')::integer / 10000 as major`,
   );
   if (row === undefined || row.major >= versionMin) return undefined;
-  return `${database.name} runs PostgreSQL ${row.major}, but lic needs ${versionMin} or newer. Upgrade the database.`;
+  return `${database.name} runs PostgreSQL ${row.major}, but lic requires ${versionMin} or newer. Upgrade the database.`;
 }
 
 /** Describes each setting under which a crash or a failover can lose a commit that was answered. */
@@ -25,7 +25,7 @@ export async function durabilityWarnings(database: Database): Promise<string[]> 
   const settings = new Map(rows.map(({ name, value }) => [name, value]));
   const warnings = ['fsync', 'synchronous_commit']
     .filter((name) => settings.get(name) === 'off')
-    .map((name) => `${database.name} has ${name} off, so a crash can lose changes that were answered.`);
+    .map((name) => `${database.name} has ${name} off, so a crash can lose acknowledged changes.`);
 
   const waitsForStandby =
     settings.get('synchronous_standby_names') !== '' &&
@@ -33,7 +33,7 @@ export async function durabilityWarnings(database: Database): Promise<string[]> 
     settings.get('synchronous_commit') !== 'local';
   if (!waitsForStandby && (await hasStandbys(database)))
     warnings.push(
-      `${database.name} has a stand-by, but its commits don't wait for one, so a failover can lose changes that were answered. Set synchronous_standby_names, and keep synchronous_commit on.`,
+      `${database.name} has a standby, but its commits don't wait for one, so a failover can lose acknowledged changes. Set synchronous_standby_names, and keep synchronous_commit on.`,
     );
   return warnings;
 }

@@ -53,7 +53,7 @@ function readLists({ file, directory }: RevocationSources): string[] {
 /** Splits a file into its lists, because Node.js reads only the first list of a text. */
 function listsInFile(parameter: 'sslcrl' | 'sslcrldir', path: string): string[] {
   const lists = readTlsFile(parameter, path).toString().match(listPattern);
-  if (lists === null || !areValid(lists)) throw unusableFile(parameter, path, 'is not a revocation list in PEM');
+  if (lists === null || !areValid(lists)) throw unusableFile(parameter, path, 'is not a PEM revocation list');
   return lists;
 }
 
@@ -75,7 +75,7 @@ function filesIn(directory: string): string[] {
     throw unusableFile('sslcrldir', directory, `can't be read: ${errorCode(error)}`);
   }
   if (names.length === 0) {
-    throw unusableFile('sslcrldir', directory, 'has no revocation list that openssl rehash has named');
+    throw unusableFile('sslcrldir', directory, 'contains no revocation list processed by openssl rehash');
   }
   return names.map((name) => join(directory, name));
 }

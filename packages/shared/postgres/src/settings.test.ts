@@ -42,7 +42,7 @@ it('reads the limit of connections from pool_max_conns', () => {
 });
 
 it.each(['2', '1001', '4.5', '-5', '1e2', '0x10', 'many'])('refuses pool_max_conns=%s', (value) => {
-  expect(() => settingsOf(`postgres://db/lic?pool_max_conns=${value}`, {})).toThrow('pool_max_conns from 3 to 1000');
+  expect(() => settingsOf(`postgres://db/lic?pool_max_conns=${value}`, {})).toThrow('pool_max_conns between 3 and 1000');
 });
 
 it.each([
@@ -112,10 +112,10 @@ it('refuses revocation lists that would check nothing', async () => {
     expect(() => settingsOf('postgres://db/lic', { PGSSLMODE: 'verify-full', ...env })).toThrow(refusal);
   };
   expectRefusal({ PGSSLCRL: directory.at('missing.crl') }, 'ENOENT');
-  expectRefusal({ PGSSLCRL: directory.at('empty.crl') }, 'is not a revocation list in PEM');
-  expectRefusal({ PGSSLCRL: directory.at('damaged.crl') }, 'is not a revocation list in PEM');
+  expectRefusal({ PGSSLCRL: directory.at('empty.crl') }, 'is not a PEM revocation list');
+  expectRefusal({ PGSSLCRL: directory.at('damaged.crl') }, 'is not a PEM revocation list');
   expectRefusal({ PGSSLCRLDIR: directory.path }, 'openssl rehash');
-  expectRefusal({ PGSSLCRL: directory.at('empty.crl'), PGSSLMODE: 'require' }, 'needs sslrootcert');
+  expectRefusal({ PGSSLCRL: directory.at('empty.crl'), PGSSLMODE: 'require' }, 'requires sslrootcert');
 });
 
 it('ignores white space around a URL', () => {
@@ -123,10 +123,10 @@ it('ignores white space around a URL', () => {
 });
 
 it.each([
-  ['pgbouncer=true', 'support: pgbouncer, number 1 '],
-  ['sslmode=require&supa=base-pooler.x', 'support: supa, number 2 '],
-  ['sslnegotiation=direct', 'support: sslnegotiation, number 1 '],
-  ['password=open&sesame=1', 'support: number 2 '],
+  ['pgbouncer=true', 'unsupported parameter: pgbouncer, number 1 '],
+  ['sslmode=require&supa=base-pooler.x', 'unsupported parameter: supa, number 2 '],
+  ['sslnegotiation=direct', 'unsupported parameter: sslnegotiation, number 1 '],
+  ['password=open&sesame=1', 'unsupported parameter: number 2 '],
 ])('says which parameter of %s it refuses', (query, text) => {
   expect(() => settingsOf(`postgres://db/lic?${query}`, {})).toThrow(text);
 });

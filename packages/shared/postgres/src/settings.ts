@@ -91,7 +91,7 @@ function requiredAuthenticationOf({ require_auth: list }: Parameters): string | 
 function timeoutSecondsOf({ connect_timeout: text = '3' }: Parameters): number {
   const seconds = Number(text);
   if (seconds > 0) return seconds;
-  throw invalidUrl('needs a connect_timeout above 0');
+  throw invalidUrl('requires a connect_timeout above 0');
 }
 
 /** What the server is told at the start of a connection. */
@@ -101,6 +101,6 @@ function sessionSettingsOf({ application_name = 'lic', options }: Parameters): R
 
 function connectionsMaxOf({ pool_max_conns: text = '21' }: Parameters): number {
   const count = Number(text);
-  if (!/^\d+$/.test(text) || count < 3 || count > 1000) throw invalidUrl('needs a pool_max_conns from 3 to 1000');
+  if (!/^\d+$/.test(text) || count < 3 || count > 1000) throw invalidUrl('requires a pool_max_conns between 3 and 1000');
   return count;
 }

@@ -29,8 +29,8 @@ export function tlsOf(parameters: Parameters): postgres.SSL {
   // As in libpq, a root certificate is checked in each mode. Without one, verify-full trusts Node's authorities.
   const rootPath = rootCertificatePathOf(parameters);
   const isVerified = rootPath !== undefined || mode === 'verify-full';
-  if (!isVerified && mode === 'verify-ca') throw invalidUrl('needs sslrootcert for sslmode=verify-ca');
-  if (!isVerified && namesLists) throw invalidUrl('needs sslrootcert or sslmode=verify-full for a revocation list');
+  if (!isVerified && mode === 'verify-ca') throw invalidUrl('requires sslrootcert for sslmode=verify-ca');
+  if (!isVerified && namesLists) throw invalidUrl('requires sslrootcert or sslmode=verify-full for a revocation list');
 
   const options: ConnectionOptions = { rejectUnauthorized: isVerified, ...clientCertificateOf(parameters) };
   if (mode !== 'verify-full') options.checkServerIdentity = () => undefined;
@@ -64,7 +64,7 @@ function modeOf({ sslmode, sslrootcert }: Parameters): Mode {
   if (sslmode === undefined) return isSystem ? 'verify-full' : 'prefer';
   const mode = modes.find((known) => known === sslmode);
   if (mode === undefined) throw invalidUrl('has an invalid sslmode');
-  if (isSystem && mode !== 'verify-full') throw invalidUrl('needs sslmode=verify-full for sslrootcert=system');
+  if (isSystem && mode !== 'verify-full') throw invalidUrl('requires sslmode=verify-full for sslrootcert=system');
   return mode;
 }
 

@@ -59,7 +59,7 @@ export class Transaction {
     const { cancelledWaits } = this.pools;
     const { command } = await this.#send(() => this.pools.trackCommit(this.#sql.unsafe('commit')));
     // The server answers a commit with a rollback if a statement has failed that nobody has waited for.
-    if (command !== 'COMMIT') throw new Fault('unavailable', 'it has rolled the change back');
+    if (command !== 'COMMIT') throw new Fault('unavailable', 'it rolled back the change');
     // The driver does not say on which connection a wait was cancelled, so it may have been this one.
     if (this.pools.cancelledWaits !== cancelledWaits) throw standbyMissing();
     this.#sql.release();

@@ -74,11 +74,11 @@ function unknownParameter(text: string, earlier: readonly string[]): LicError {
   const position = `number ${earlier.length + 1} after the "?"`;
   const name = /^([\w-]{1,40})=/.exec(text)?.[1];
   if (name === undefined || earlier.some((one) => /password=/i.test(one)))
-    return invalidUrl(`has a parameter that lic does not support: ${position}`);
-  const advice = /ssl|tls/i.test(name) ? 'Remove it, and ask for TLS with sslmode' : 'Remove it, or correct its name';
+    return invalidUrl(`has an unsupported parameter: ${position}`);
+  const advice = /ssl|tls/i.test(name) ? 'Remove it, and enable TLS with sslmode' : 'Remove it, or correct its name';
   return new LicError(
     'USAGE',
-    `The database's URL has a parameter that lic does not support: ${name}, ${position}. ${advice}.`,
+    `The database URL has an unsupported parameter: ${name}, ${position}. ${advice}.`,
   );
 }
 

@@ -13,15 +13,15 @@ export function errorOf(name: string, { kind, message, codes }: Fault): LicError
     case 'noTable':
       return tablesIncomplete(name);
     case 'standbyMissing':
-      return failed(`The database ${name} can't record changes: ${message}. Start a stand-by.`);
+      return failed(`The database ${name} can't record changes: ${message}. Start a standby.`);
     case 'behind':
       return failed(`${cause} Start the newer primary. If there is none, start one process with --restored.`);
     case 'severalPrimaries':
-      return failed(`${cause} Stop the one that should not be a primary.`);
+      return failed(`${cause} Stop the server that should not be a primary.`);
     case 'full':
       return failed(`${cause} Allow more connections, or lower pool_max_conns in the URL.`);
     case 'diskFull':
-      return new LicError('STORE_FULL', `The disk of the database ${name} is full: ${message}. Give it more space.`, {
+      return new LicError('STORE_FULL', `The disk of the database ${name} is full: ${message}. Add disk space.`, {
         retryable: true,
         details: { kind, codes },
       });
@@ -32,8 +32,8 @@ export function errorOf(name: string, { kind, message, codes }: Fault): LicError
 }
 
 export function tablesIncomplete(name: string): LicError {
-  const advice = 'If a restore is running, wait for its end.';
-  return new LicError('STORE_FAILED', `${name} lacks some tables or rows of hosted seats. ${advice}`, {
+  const advice = 'If a restore is running, wait for it to finish.';
+  return new LicError('STORE_FAILED', `${name} is missing some tables or rows for hosted seats. ${advice}`, {
     retryable: true,
   });
 }

@@ -33,7 +33,7 @@ const connectionsMin = 3;
 export async function openPostgresStore(url: string, options: PostgresStoreOptions): Promise<SharedStore> {
   const settings = settingsOf(url);
   if (settings.connectionsMax < 2 * connectionsMin)
-    throw new LicError('USAGE', `Hosted seats need a pool_max_conns of at least ${2 * connectionsMin} in the URL.`);
+    throw new LicError('USAGE', `Hosted seats require a pool_max_conns of at least ${2 * connectionsMin} in the URL.`);
 
   const database = connect({ ...settings, connectionsMax: settings.connectionsMax - connectionsMin }, options.runtime);
   // Heartbeats wait for `confirm`, so it shares no connection with checkouts.
@@ -81,5 +81,5 @@ async function prepareTables(database: Database, logger: Logger): Promise<void> 
   await database.guard();
   if (!(await areTablesWhole(database))) throw tablesIncomplete(database.name);
   if (await declareRestoreOfCopy(database))
-    logger.warn('the database is a copy or was restored, so every customer recovers', { storage: database.name });
+    logger.warn('the database is a copy or was restored, so every customer\'s server starts in recovery', { storage: database.name });
 }

@@ -57,7 +57,7 @@ export class StateGuard implements Guard {
 /** Throws `STORE_VERSION` if a newer lic has changed the tables. */
 export function assertKnownVersion(name: string, version: number): void {
   if (version <= schemaVersion) return;
-  const message = `The tables of ${name} have version ${version}, and this lic knows only ${schemaVersion}. Upgrade lic.`;
+  const message = `The tables of ${name} have version ${version}, but this version of lic supports only ${schemaVersion}. Upgrade lic.`;
   throw new LicError('STORE_VERSION', message);
 }
 

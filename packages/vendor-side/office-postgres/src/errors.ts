@@ -14,16 +14,16 @@ export function errorOf(name: string, { kind, message, codes }: Fault): LicError
     case 'noTable':
       return new LicError(
         'OFFICE_MISSING',
-        `${name} is not a vendor's office: its search path has no office's tables. Fill it with lic office copy, or lic office init.`,
+        `${name} is not a vendor's office: no office tables were found in its search path. Create them with lic office copy or lic office init.`,
       );
     case 'contended':
       return new LicError(
         'OFFICE_BUSY',
-        'Another command is changing the office, or this one took too long. Nothing was changed: try again.',
+        'Another command is changing the office, or this one took too long. Nothing was changed. Try again.',
       );
     case 'standbyMissing':
       return unavailable(
-        `The database ${name} can't record changes: ${message}. Start a stand-by, or empty synchronous_standby_names. This change may then take effect after all.`,
+        `The database ${name} can't record changes: ${message}. Start a standby, or clear synchronous_standby_names. This change may still take effect when you do.`,
         'standby',
       );
     case 'behind':
@@ -32,7 +32,7 @@ export function errorOf(name: string, { kind, message, codes }: Fault): LicError
         'behind',
       );
     case 'severalPrimaries':
-      return unavailable(`${cause} Stop the one that should not be a primary.`, 'primaries');
+      return unavailable(`${cause} Stop the server that should not be a primary.`, 'primaries');
     case 'full':
       return unavailable(`${cause} Allow more connections, or lower pool_max_conns in the URL.`);
     case 'diskFull':

@@ -10,7 +10,7 @@ import { create, databaseOf, keysOf, open, record, unavailable } from './testing
 import { servedOffice } from './testing/served-office.ts';
 
 const whyNot = whyNoPostgres ?? whyNoPgBouncer;
-const lacking = unavailable('lacks changes that this process has seen');
+const lacking = unavailable('is missing changes that this process has already seen');
 
 /** A primary and its stand-by, with the empty database `office`. */
 async function pair({ isSynchronous }: { readonly isSynchronous: boolean }) {
@@ -109,7 +109,7 @@ describe.skipIf(whyNot !== undefined)(`an old primary that boots again (${whyNot
     await create(url);
     await primary.sql('revoke execute on function pg_control_checkpoint from public', 'office');
     await standby.promote();
-    await expect(keysOf(open(url), 'acme')).rejects.toMatchObject(unavailable('nothing shows which is the newer'));
+    await expect(keysOf(open(url), 'acme')).rejects.toMatchObject(unavailable('it is unclear which is newer'));
     await primary.kill();
     await record(open(url), 'acme', 'key');
   });

@@ -100,7 +100,7 @@ export class OfficeGuard implements Guard {
     if (row.version > schemaVersion)
       throw new LicError(
         'OFFICE_UNAVAILABLE',
-        `The tables of ${this.#name} have version ${row.version}, and this lic knows only ${schemaVersion}. Upgrade lic.`,
+        `The tables of ${this.#name} have version ${row.version}, but this version of lic supports only ${schemaVersion}. Upgrade lic.`,
       );
   }
 }

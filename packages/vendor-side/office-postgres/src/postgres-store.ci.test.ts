@@ -192,7 +192,7 @@ describePostgres('a store in PostgreSQL', (cluster) => {
     await expect(open(cluster().url('none')).read('x')).rejects.toMatchObject({ code: 'OFFICE_MISSING' });
     const url = await cluster().createDatabase();
     const store = await create(url);
-    await expect(Office.create(store, { vendor: 'other' })).rejects.toThrow('exists already');
+    await expect(Office.create(store, { vendor: 'other' })).rejects.toThrow('already exists');
     await cluster().primary.sql('update lic_office set version = 2', databaseOf(url));
     for (const call of [() => keysOf(store, 'acme'), () => record(store, 'acme', 'a')])
       await expect(call()).rejects.toThrow('Upgrade lic');

@@ -106,7 +106,7 @@ describePostgres('a rented database', (cluster) => {
       cpSync(`${oldPostgres}/${name}`, programs.at(name), { recursive: true, verbatimSymlinks: true });
     await using old = await PostgresCluster.start({ programs: programs.at('bin') });
     const url = await old.createDatabase();
-    const tooOld = expect.stringContaining('runs PostgreSQL 14, but lic needs 15 or newer') as string;
+    const tooOld = expect.stringContaining('runs PostgreSQL 14, but lic requires 15 or newer') as string;
     await expect(create(url)).rejects.toMatchObject({ code: 'USAGE', message: tooOld });
 
     const source = await cluster().createDatabase();

@@ -31,8 +31,8 @@ export async function createTables(database: Database): Promise<void> {
     `select exists (select from pg_tables where schemaname = current_schema() and tablename = 'lic_office') as "isTaken",
        current_setting('server_encoding') as encoding`,
   );
-  if (found?.isTaken) throw new LicError('USAGE', `${database.name} has an office already.`);
-  if (found?.encoding !== 'UTF8') throw new LicError('USAGE', `${database.name} needs the encoding UTF8.`);
+  if (found?.isTaken) throw new LicError('USAGE', `${database.name} already contains an office.`);
+  if (found?.encoding !== 'UTF8') throw new LicError('USAGE', `${database.name} must use the UTF8 encoding.`);
   await Promise.all(definitions.map((definition) => database.query(definition)));
 }
 

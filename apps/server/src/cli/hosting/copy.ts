@@ -1,3 +1,4 @@
+import { plural } from '@lic/interfaces';
 import { copyStorage } from '@lic/hosting/internal';
 import { runtime } from '@lic/runtime';
 import { plain, print, printError } from '../../output/print.ts';
@@ -18,25 +19,25 @@ export async function copy(from: string, to: string, { move: isMove = false, jso
   if (json === true)
     print(JSON.stringify({ ok, source: source.name, target: target.name, isMoved: isMove, ...copied }));
   else {
-    const count = `${customers} ${customers === 1 ? 'customer' : 'customers'}`;
+    const count = plural(customers, 'customer');
     print(
       plain(`${isMove ? 'Moved' : 'Copied'} ${count} from ${source.name} to ${target.name}, and verified the target.`),
     );
     for (const line of adviceOn(isMove, isRestore)) print(line);
   }
   for (const label of damaged)
-    printError(`The log of ${label} is damaged, and the copy has only its readable part. See lic hosting recover.`);
+    printError(`The log of ${label} is damaged, so only its readable part was copied. See lic hosting recover.`);
   return ok ? 0 : 1;
 }
 
 function* adviceOn(isMove: boolean, isRestore: boolean): Generator<string> {
   if (isMove) {
-    yield 'Start the processes on the target now. Holders keep their seats if that happens within their lease.';
-    yield 'The source is retired. It keeps its data, with user names, until you remove it or move back onto it.';
+    yield 'Start the processes on the target now. Clients keep their seats if the processes start before their leases expire.';
+    yield 'The source is retired. Its data, including user names, remains until you delete it or move back to it.';
   } else {
-    yield 'The copy contains user names, and not the hosting secret.';
-    yield 'Never serve both places: each would grant all seats.';
+    yield 'The copy contains user names, but not the hosting secret.';
+    yield 'Never serve both copies: each would grant all seats.';
   }
   if (isRestore)
-    yield 'The target counts as restored: new checkouts open one longest hold after its first process starts.';
+    yield 'The target is treated as restored: after its first process starts, new checkouts wait for the longest reclaim timeout.';
 }

@@ -28,24 +28,24 @@ interface TimeOptions extends ConfirmedOptions {
 const timeVerbs = { show: 'time', accept: 'timeAccept', reset: 'timeReset' } as const;
 
 const recoveryConsequences = [
-  "The customer's connections are closed, and its log is cut off where it is damaged.",
-  'Grants, borrows, used units and changes of policy or administrators after that point are lost.',
-  'New checkouts of each feature wait for its longest hold, since clients may still use lost grants.',
+  'The customer\'s connections will be closed, and its log will be truncated at the point of damage.',
+  'Grants, borrows, used units, and policy or administrator changes after that point will be lost.',
+  'New checkouts of each feature will wait for its longest reclaim timeout, because clients may still be using lost grants.',
 ];
 const erasureConsequences = [
-  "The customer's log, documents and usage record are removed for good.",
-  'That happens only if the office says that the sale has ended, or if it does not know a pool that you have closed.',
-  'After a renewal it begins without its policy, borrows and used units. Backups keep their copies of the data.',
+  'The customer\'s log, documents and usage record will be permanently deleted.',
+  'This is allowed only if the office reports that the sale has ended, or if the pool is unknown to the office and you have closed it.',
+  'If the customer renews, it starts without its policy, borrows and used units. Existing backups still contain the data.',
 ];
 const closingConsequences = [
-  'If the office does not know the pool, its connections are closed, and its users and administrators are refused.',
-  'Holders lose their seats when their leases end. Borrowed seats work until they end.',
-  'The data stays, and lic hosting reopen takes the closing back.',
+  'If the pool is unknown to the office, its connections will be closed, and its users and administrators will be rejected.',
+  'Clients lose their seats when their leases expire. Borrowed seats work until they expire.',
+  'The data is kept, and you can undo this with lic hosting reopen.',
 ];
 const resetConsequences = [
-  'Each server concerned restarts, and its clients resume their sessions.',
-  'License time is set back where it is ahead, so features that have expired by mistake are valid again.',
-  'What has ended meanwhile stays ended, and borrows keep their dates.',
+  'Each affected server will restart, and its clients will resume their sessions.',
+  'License time will be set back where it is ahead, so features that expired by mistake become valid again.',
+  'Anything that ended in the meantime is not restored, and borrows keep their dates.',
 ];
 
 /** `lic hosting recover LABEL`: lets a customer continue with the readable part of its log. */
@@ -60,9 +60,9 @@ export async function recover(label: string, options: ConfirmedOptions): Promise
   }
   const { damage, lastIndex, keptAt } = salvage;
   print(plain(damage ?? 'The log is not damaged.'));
-  print(lastIndex === 0 ? 'The customer begins with an empty log.' : `The log is kept up to entry ${lastIndex}.`);
+  print(lastIndex === 0 ? 'The customer starts with an empty log.' : `The log is kept up to entry ${lastIndex}.`);
   if (keptAt !== null) print(`The damaged file is kept as ${plain(keptAt)}.`);
-  print(`${label} is served again. New checkouts open after the longest hold.`);
+  print(`${label} is being served again. New checkouts resume after the longest reclaim timeout.`);
   return 0;
 }
 
@@ -73,7 +73,7 @@ export async function erase(label: string, options: ConfirmedOptions): Promise<n
   await using mailboxes = await mailboxesAt(options.data);
   await requestErasure(mailboxes, label, runtime);
   if (options.json === true) print(JSON.stringify({ ok: true, label }));
-  else print(`Erased the log, the documents and the usage record of ${label}. Earlier backups still have them.`);
+  else print(`Erased the log, the documents and the usage record of ${label}. Earlier backups still contain them.`);
   return 0;
 }
 
@@ -84,7 +84,7 @@ export async function close(label: string, options: ConfirmedOptions): Promise<n
   await using mailboxes = await mailboxesAt(options.data);
   await requestClosing(mailboxes, label, runtime);
   if (options.json === true) print(JSON.stringify({ ok: true, label }));
-  else print(`Closed ${label}. Its holders lose their seats when their leases end.`);
+  else print(`Closed ${label}. Its clients lose their seats when their leases expire.`);
   return 0;
 }
 
@@ -94,7 +94,7 @@ export async function reopen(label: string, options: StorageOptions): Promise<nu
   await using mailboxes = await mailboxesAt(options.data);
   await requestReopening(mailboxes, label, runtime);
   if (options.json === true) print(JSON.stringify({ ok: true, label }));
-  else print(`Reopened ${label}. It serves as far as its license allows.`);
+  else print(`Reopened ${label}. It grants seats again if its license is valid.`);
   return 0;
 }
 
@@ -113,24 +113,24 @@ export async function time(action: 'accept' | 'reset' | undefined, options: Time
     printTime(result);
   }
   if (result.silentProcesses > 0) {
-    const advice = 'If any of them is only cut off from the database, restart it.';
-    printError(`Processes that have lately stopped or are silent: ${result.silentProcesses}. ${advice}`);
+    const advice = 'If any of them has only lost its database connection, restart it.';
+    printError(`Processes that stopped recently or are not responding: ${result.silentProcesses}. ${advice}`);
   }
-  for (const failure of result.failed) printError(plain(`${failure.label} is not corrected: ${failure.reason}`));
+  for (const failure of result.failed) printError(plain(`${failure.label} was not corrected: ${failure.reason}`));
   return ok ? 0 : 1;
 }
 
 function checkLabel(label: string): void {
   if (labelSchema.safeParse(label).success) return;
-  const where = "The process's log names it, and lic customers NAME or lic hosting unknown shows it.";
-  throw usageError(`${plain(label)} is not a customer's label, which has 20 lower-case letters and digits. ${where}`);
+  const where = 'You can find the label in the process\'s log, or with lic customers NAME or lic hosting unknown.';
+  throw usageError(`${plain(label)} is not a valid customer label. A label has 20 lowercase letters and digits. ${where}`);
 }
 
 function printUnconfirmed(consequences: readonly string[], { json }: StorageOptions): number {
   if (json === true) print(JSON.stringify({ ok: false, code: 'NOT_CONFIRMED', consequences }));
   else {
     for (const consequence of consequences) print(consequence);
-    printError('\nNothing has changed. To do this, repeat the command with --yes.');
+    printError('\nNothing was changed. To proceed, rerun the command with --yes.');
   }
   return 2;
 }
@@ -138,7 +138,7 @@ function printUnconfirmed(consequences: readonly string[], { json }: StorageOpti
 function printTime({ licenseTime, clock, pendingLeapMs, customerTime }: HostingTime): void {
   const minutesAhead = (later: string, earlier: string): number =>
     Math.trunc((Date.parse(later) - Date.parse(earlier)) / 60_000);
-  print(`License time is ${licenseTime}, and the clock of the process's machine says ${clock}.`);
+  print(`License time is ${licenseTime}, and the system clock on the process's machine shows ${clock}.`);
   if (pendingLeapMs !== null)
     print(`The clock is ${minutesAhead(clock, licenseTime)} min ahead. If it is correct, run lic hosting time accept.`);
   if (minutesAhead(licenseTime, clock) > 0)

@@ -30,14 +30,14 @@ async function answerTo(exchange: HttpExchange, hosting: Hosting, options: Monit
   const { method, target } = exchange;
   const [path] = target.split('?');
   if (path !== '/health' && path !== '/metrics')
-    return refusal(404, 'NOT_FOUND', 'This port has /health and /metrics.');
-  if (method !== 'GET' && method !== 'HEAD') return refusal(405, 'METHOD_NOT_ALLOWED', 'This path takes GET.');
+    return refusal(404, 'NOT_FOUND', 'This port serves only /health and /metrics.');
+  if (method !== 'GET' && method !== 'HEAD') return refusal(405, 'METHOD_NOT_ALLOWED', 'This path accepts only GET.');
   if (path === '/health') {
     const health = await hosting.health();
     return json(health.ok ? 200 : 503, health);
   }
   if (!mayReadMetrics(exchange, options))
-    return refusal(403, 'FORBIDDEN', 'The metrics are for the addresses of --metrics-from.');
+    return refusal(403, 'FORBIDDEN', 'Metrics are available only to the addresses in --metrics-from.');
   const expiry = certificateExpiry(
     'lic_hosting_certificate_expiry_timestamp_seconds',
     options.certificateExpiresAtMs?.(),

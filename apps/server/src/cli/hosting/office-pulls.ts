@@ -14,7 +14,7 @@ export function officePulls(url: string, secret: HostingSecret): SendPull {
     try {
       return hostingPull.answer.parse(JSON.parse(text));
     } catch {
-      throw new LicError('ACTIVATION_UNAVAILABLE', `${url} does not answer as a vendor's service does.`);
+      throw new LicError('ACTIVATION_UNAVAILABLE', `The response from ${url} is not from a vendor's service.`);
     }
   };
 }

@@ -22,6 +22,6 @@ it.each([
   'DATABASE_URL',
   'undefined',
 ])('refuses the unexpanded variable %s, unless it is written as a path', (place) => {
-  expect(() => isDatabase(place)).toThrow('a variable that was not expanded');
+  expect(() => isDatabase(place)).toThrow('an unexpanded variable');
   expect(isDatabase(`./${place}`)).toBe(false);
 });

@@ -25,12 +25,12 @@ interface OpenedStorage {
  */
 export function isDatabase(place: string): boolean {
   // With an unset variable for the URL, each process would grant all seats from its own current directory.
-  if (place.trim() === '') throw usageError('Name a directory, or a URL that begins with postgres://.');
+  if (place.trim() === '') throw usageError('Specify a directory, or a URL that begins with postgres://.');
   if (/^\s*postgres(?:ql)?:/i.test(place)) return true;
   const mistake = mistakeInDirectory(place);
   if (mistake === undefined) return false;
   throw usageError(
-    `The place of the hosted seats looks like ${mistake}. It must be a directory on this machine, or a database, whose URL begins with postgres://. The variable LIC_HOSTING_DATA can replace --data. For a directory of that name, write ./NAME.`,
+    `The data location for hosted seats looks like ${mistake}. It must be a directory on this machine, or a database URL that begins with postgres://. You can set LIC_HOSTING_DATA instead of --data. For a directory of that name, write ./NAME.`,
   );
 }
 

@@ -72,7 +72,7 @@ export async function serve(options: ServeOptions): Promise<number> {
     if (options.json === true) print(JSON.stringify({ ready: true, pid: process.pid, address, httpUrl, data }));
     else announce(service, tls.listen !== undefined);
     notifyReady(logger.warn);
-    logger.info('the hosting process stops', { signal: await interrupted.first });
+    logger.info('the hosting process is stopping', { signal: await interrupted.first });
   }
   // Clients that don't close their connections would keep the process alive.
   return await exitSoon(0, runtime);
@@ -80,7 +80,7 @@ export async function serve(options: ServeOptions): Promise<number> {
 
 function announce({ address, httpUrl, data }: HostingService, hasConsoles: boolean): void {
   print(`Serving hosted seats${hasConsoles ? ' and their consoles' : ''} at ${address}`);
-  const place = isDatabase(data) ? `the database ${data}` : `the directory ${data}, for this process alone`;
+  const place = isDatabase(data) ? `the database ${data}` : `the directory ${data}, for this process only`;
   print(plain(`The customers' data is in ${place}`));
   if (httpUrl !== undefined) print(`The health check is at ${httpUrl}/health, and the metrics are at /metrics`);
 }
@@ -95,11 +95,11 @@ function officeUrlOf(text: string): string {
 
 function checkedListen(option: string, listen: string): string {
   if (isBindable(`tls://${listen}`)) return listen;
-  throw usageError(`${option} needs HOST:PORT, such as 127.0.0.1:7443, not ${plain(listen)}.`);
+  throw usageError(`${option} must be HOST:PORT, such as 127.0.0.1:7443, not ${plain(listen)}.`);
 }
 
 async function readSecret(path: string): Promise<HostingSecret> {
   const secret = parseHostingSecret(pastedSecret(await readText(path, fileKinds.hostingSecret)));
   if (secret !== undefined) return secret;
-  throw usageError(`${plain(path)} is not a hosting secret. Write one with lic office hosting-secret -o FILE.`);
+  throw usageError(`${plain(path)} is not a hosting secret. Create one with lic office hosting-secret -o FILE.`);
 }

@@ -16,7 +16,7 @@ export interface CatalogOptions extends OfficeOptions {
 
 /** `lic office catalog`: prints the catalog, or replaces it. */
 export async function catalog({ office, replace, base }: CatalogOptions): Promise<number> {
-  if (replace === undefined && base !== undefined) throw usageError('--base needs --replace.');
+  if (replace === undefined && base !== undefined) throw usageError('--base requires --replace.');
   await using api = await openStaffApi({ office });
   if (replace === undefined) {
     writeOut((await api.call('catalog', {})).text);

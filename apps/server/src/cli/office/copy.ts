@@ -38,13 +38,13 @@ function storeAt(place: string, role: string): Promise<OfficeStore> {
 function* adviceOn({ hasSecret, isRestore }: CopiedOffice, source: OfficeStore, isMoved: boolean): Generator<string> {
   const secret = source.secretPath ?? 'FILE';
   yield hasSecret
-    ? `The copy has neither the vendor's key nor the office's secret. Name the secret with --secret ${secret}.`
-    : "The copy does not have the vendor's key. The office has no secret yet; --secret FILE says where to create it.";
+    ? `The copy contains neither the vendor's key nor the office's secret. Specify the secret with --secret ${secret}.`
+    : 'The copy does not contain the vendor\'s key. The office has no secret yet; use --secret FILE to choose where it is created.';
   yield isRestore
-    ? 'The copy counts as a restore: new machines of its sales wait for lic office approve, and older staff tokens end.'
-    : `The copy does not count as a restore${isMoved ? '' : ', because the office has neither license keys nor staff'}.`;
-  if (!isMoved) yield 'The source stays open. Never serve both: each would give out all places.';
-  else yield 'The source is closed for good, and keeps its data for inspection. Restart its services on the target.';
+    ? 'The copy is treated as a restore: new machines on existing sales must wait for lic office approve, and existing staff tokens are invalid.'
+    : `The copy is not treated as a restore${isMoved ? '' : ', because the office has neither license keys nor staff'}.`;
+  if (!isMoved) yield 'The source is still open. Never serve both: each would hand out all activation slots.';
+  else yield 'The source is permanently closed; its data is kept for inspection. Restart its services on the target.';
   if (isMoved && source instanceof OfficeDirectory)
     yield 'If the source is in git, commit and push its journal.jsonl, which closes the clones too.';
 }

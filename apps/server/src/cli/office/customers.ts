@@ -20,7 +20,7 @@ export interface CustomersOptions extends OfficeOptions {
 
 /** `lic customers [NAME]`: lists the customers or what is revoked, or shows one. Exits with 1 after a fork or damage. */
 export async function customers(name: string | undefined, options: CustomersOptions): Promise<number> {
-  if (options.find !== undefined && name !== undefined) throw usageError('Give either a name, or --find.');
+  if (options.find !== undefined && name !== undefined) throw usageError('Specify either a name or --find.');
   await using api = await openStaffApi(options);
   if (options.find !== undefined) return showFound(await api.call('search', { text: options.find }), options);
   const { customers: shown, damaged = [] } =
@@ -42,7 +42,7 @@ function showFound({ matches, isCut }: CallResult<'search'>, { json }: Customers
   if (json === true) print(JSON.stringify({ matches, isCut }));
   else if (rows.length === 0) print('No customer matches.');
   else printTable(['CUSTOMER', 'LICENSEE', 'STATE', 'UNTIL', 'FOUND BY'], rows);
-  if (isCut) printError('Note: More customers match. Search for a longer text.');
+  if (isCut) printError('Note: More customers match. Use a more specific search.');
   return 0;
 }
 
@@ -50,7 +50,7 @@ async function showAll(
   api: StaffApi,
   { ending, csv, revoked, json, out }: CustomersOptions,
 ): Promise<CallResult<'customers'>> {
-  if (out !== undefined) throw usageError('-o needs a customer: lic customers NAME -o FILE.');
+  if (out !== undefined) throw usageError('-o requires a customer: lic customers NAME -o FILE.');
   const isDate = typeof ending === 'string';
   const { customers: list, damaged } = await api.call(
     'customers',
@@ -61,7 +61,7 @@ async function showAll(
   else if (csv === true) writeOut(customersCsv(list));
   else if (list.length > 0 || damaged !== undefined) printList(list);
   else if (ending === undefined) print('No customers yet.');
-  else print(`No license ends ${isDate ? `by ${ending}` : `within ${ending} days`}.`);
+  else print(`No license expires ${isDate ? `by ${ending}` : `within ${ending} days`}.`);
   return { customers: list, ...(damaged && { damaged }) };
 }
 
@@ -90,7 +90,7 @@ function printList(list: readonly Customer[]): void {
 async function showOne(api: StaffApi, name: string, options: CustomersOptions): Promise<Customer> {
   const { ending, csv, revoked, json, out, yes } = options;
   if ((ending ?? revoked) !== undefined)
-    throw usageError('--ending and --revoked are for all customers. Leave out the name.');
+    throw usageError('--ending and --revoked apply to all customers. Omit the name.');
   const shown = await api.call('customer', { customer: name });
   const { record, sale, email, seatUse, replacedServers } = shown;
   if (out !== undefined) {
@@ -131,7 +131,7 @@ function printMachines(machines: Sale['machines']): void {
 
 function printSeatUse(use: CallResult<'customer'>['seatUse']): void {
   if (use === undefined) {
-    print('The hosted server has reported no use yet.\n');
+    print('The hosted server has not reported any usage yet.\n');
     return;
   }
   printTable(

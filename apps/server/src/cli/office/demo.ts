@@ -41,14 +41,14 @@ export async function makeDemo(): Promise<{ office: string; keyFile: string; acc
 export function demoText({ tokens, licenseKey, hostedKey, adminSecret }: DemoAccess, url: string): string {
   const { shop, ...staff } = tokens;
   return [
-    "\nOpen the staff's URL in a browser, and sign in with the token of a role:",
+    '\nOpen the staff URL in a browser, and sign in with the token for one of these roles:',
     ...Object.entries(staff).map(([role, token]) => `  ${role.padEnd(9)}${token}`),
     `\nThe shop's token is ${shop}`,
     `A customer's license key is ${licenseKey}`,
     `A key for two hosted seats is ${hostedKey}`,
-    `To take one of them: LIC_ACTIVATION=${url} DEMO_LICENSE_KEY=${hostedKey} ${typedCommand()} checkout compare`,
-    `Their administrator's secret is ${adminSecret}`,
-    `Their console opens with ${consoleCommand.replace('URL', url)}`,
-    '\nCtrl-C stops the demo, and removes its office.',
+    `To check out one of them: LIC_ACTIVATION=${url} DEMO_LICENSE_KEY=${hostedKey} ${typedCommand()} checkout compare`,
+    `The administrator's secret for these seats is ${adminSecret}`,
+    `To open their console, run ${consoleCommand.replace('URL', url)}`,
+    '\nPress Ctrl-C to stop the demo and delete its office.',
   ].join('\n');
 }

@@ -1,9 +1,9 @@
+import { plural } from '@lic/interfaces';
 import { type CustomerRow, exportRows } from '@lic/vendor/internal';
 import { plain, print, printError } from '../../output/print.ts';
 import { writeCustomers } from './customer-file/write-customers.ts';
 import type { SecretOptions } from './open-office.ts';
 import { checkOutput, writeOutput } from './output-file.ts';
-import { counted } from './show-import.ts';
 import { assertNotService, openLocalOffice } from './staff-api.ts';
 
 /** Options of `lic office export`. */
@@ -19,18 +19,18 @@ export async function exportCustomers({ out, withKeys = false, ...options }: Exp
   await using local = await openLocalOffice(options);
   const rows = await exportRows(local.office, { withKeys });
   await writeOutput(out, writeCustomers(rows), 0o600);
-  print(plain(`Wrote ${customersIn(rows)} in ${counted(rows.length, 'row')} to ${out}.`));
+  print(plain(`Wrote ${customersIn(rows)} in ${plural(rows.length, 'row')} to ${out}.`));
   if (!withKeys) {
-    print('The file has no license keys. To include them, add --with-keys.');
+    print('The file contains no license keys. To include them, add --with-keys.');
     return 0;
   }
-  print('The file has license keys, so keep it private, and out of git.');
+  print('The file contains license keys, so keep it private and out of git.');
   const keyless = rows.filter(({ key }) => key === undefined);
   if (keyless.length > 0)
-    printError(`Warning: The key is empty for ${customersIn(keyless)} without one, or with one from a lost secret.`);
+    printError(`Warning: The key column is empty for ${customersIn(keyless)} whose key does not exist or was derived from a lost secret.`);
   return 0;
 }
 
 function customersIn(rows: readonly CustomerRow[]): string {
-  return counted(new Set(rows.map(({ customer }) => customer)).size, 'customer');
+  return plural(new Set(rows.map(({ customer }) => customer)).size, 'customer');
 }

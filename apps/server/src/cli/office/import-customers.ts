@@ -1,3 +1,4 @@
+import { plural } from '@lic/interfaces';
 import type { RowChoice } from '@lic/http-api/internal';
 import { carryOutImport, type ImportPlan, planImport, type RowProblem } from '@lic/vendor/internal';
 import { fileKinds } from '../../files/file-kinds.ts';
@@ -7,7 +8,7 @@ import { byColumn, valueMapsOf } from './customer-file/columns.ts';
 import type { DateOrder } from './customer-file/last-day.ts';
 import { type CustomerFile, readCustomers } from './customer-file/read-customers.ts';
 import type { SecretOptions } from './open-office.ts';
-import { counted, importInJson, showImport } from './show-import.ts';
+import { importInJson, showImport } from './show-import.ts';
 import { assertNotService, openLocalOffice } from './staff-api.ts';
 
 /** Options of `lic office import`. */
@@ -41,7 +42,7 @@ export async function importCustomers(path: string, options: ImportOptions): Pro
     ignore: options.ignore,
     today: local.office.store.now().slice(0, 10),
   });
-  if (isLarge) printError(`Checking ${counted(file.rows.length, 'row')}`);
+  if (isLarge) printError(`Checking ${plural(file.rows.length, 'row')}`);
   // The readable rows are checked in any case, so that one run shows all problems.
   const checked = await planImport(local.office, file.rows, {
     excluded: file.excluded,
@@ -62,10 +63,10 @@ export async function importCustomers(path: string, options: ImportOptions): Pro
 
   if (json) print(JSON.stringify({ ok: isSound, imported, ...importInJson(plan, file) }));
   else if (!isSound)
-    printError(`Nothing was imported, because the file has ${counted(plan.problems.length, 'problem')}.`);
+    printError(`Nothing was imported, because the file has ${plural(plan.problems.length, 'problem')}.`);
   else if (total === 0) print('There is nothing to import.');
-  else if (yes) print(`Imported ${counted(imported, 'sale')}. To list them: lic customers`);
-  else print(`Nothing was changed. To import ${counted(total, 'sale')}, repeat the command with --yes.`);
+  else if (yes) print(`Imported ${plural(imported, 'sale')}. To list them: lic customers`);
+  else print(`Nothing was changed. To import ${plural(total, 'sale')}, rerun the command with --yes.`);
   return isSound ? 0 : 2;
 }
 

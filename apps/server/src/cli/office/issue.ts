@@ -58,7 +58,7 @@ export async function issue(customer: string, options: IssueOptions): Promise<nu
   const planned = await api.call('plan', order);
   const isSigned = planned.plan.sale === undefined;
   if (isSigned && key === undefined && !api.isRemote && dryRun !== true)
-    throw usageError("Name the vendor's key with -k FILE, or use --dry-run.");
+    throw usageError('Specify the vendor\'s key with -k FILE, or use --dry-run.');
   if (!isSigned && out !== undefined) throw usageError(`${customer} activates with a key, so there is no file for -o.`);
   const issued = await carryOut(planned, options, async (confirmed) =>
     api.call(
@@ -98,7 +98,7 @@ function showUnissued(plan: IssuePlan, { json }: IssueOptions, exitCode: 0 | 2):
   const outcome = exitCode === 0 ? { ok: true, dryRun: true } : { ok: false, code: 'NOT_CONFIRMED' };
   if (json === true) print(JSON.stringify({ ...outcome, ...plan }));
   else showPlan(plan);
-  printError(`Nothing was issued.${exitCode === 0 ? '' : ' To issue it anyway, repeat the command with --yes.'}`);
+  printError(`Nothing was issued.${exitCode === 0 ? '' : ' To issue it anyway, rerun the command with --yes.'}`);
   return exitCode;
 }
 
@@ -114,18 +114,18 @@ async function deliver(issued: IssuedFile, options: IssueOptions, api: StaffApi)
   if (json === true)
     print(JSON.stringify({ ok: true, ...plan, file: entry.file, path, ids: entry.ids, repeated: plan === undefined }));
   else if (plan === undefined)
-    print(`This reference was issued at ${entry.at}, as ${path || entry.file}. Nothing new was issued.`);
+    print(`An order with this reference was already issued at ${entry.at}, as ${path || entry.file}. Nothing new was issued.`);
   else if (entry.isHosted === true)
-    print(`Recorded ${entry.file}. You need not send anything: the hosted server gets it within ten minutes.`);
+    print(`Recorded ${entry.file}. You don't need to send anything: the hosted server receives it within ten minutes.`);
   else if (plan.after.length === 0 && entry.sale !== undefined)
     print('Cancelled. lic customers --revoked lists the licenses of offline machines, if there are any.');
   else if (plan.after.length === 0)
-    print('Cancelled. Put the output of lic customers --revoked into the next release of your products.');
+    print('Cancelled. Include the output of lic customers --revoked in the next release of your products.');
   else if (entry.sale !== undefined)
     print(
-      `Recorded ${entry.file}. ${entry.sale.machines === undefined ? 'The servers get it with lic setup' : 'Each machine gets it with its next refresh'}.`,
+      `Recorded ${entry.file}. ${entry.sale.machines === undefined ? 'The servers download it with lic setup' : 'Each machine downloads it at its next refresh'}.`,
     );
-  else if (entry.servers.length === 0) print(`Issued ${where}. It needs no server: the product opens the file.`);
+  else if (entry.servers.length === 0) print(`Issued ${where}. No server is needed: the product reads the file directly.`);
   else {
     const isForNewServers =
       ((entry.number === 1 ||
@@ -140,14 +140,14 @@ async function deliver(issued: IssuedFile, options: IssueOptions, api: StaffApi)
     if (isForNewServers || options.rehost !== undefined || !(await hasServersByKey(entry.customer, api)))
       print(`Issued ${where}. The customer runs: ${next} FILE`);
     else {
-      print(`Issued ${where}. You need not send it: servers that pull get it within a day, or an hour near an expiry.`);
-      print('A file that takes something away, or has another signing key, waits there for an administrator.');
+      print(`Issued ${where}. You don't need to send it: servers that pull updates download it within a day, or within an hour if a license is about to expire.`);
+      print('If the file removes anything or has a different signing key, the customer\'s administrator must confirm it.');
       print(`To get it now, the customer runs on a server: sudo lic license pull (offline: ${next} FILE)`);
     }
   }
   if (out !== options.out) printError(`Note: ${options.out} was not written. A cancellation has no file to send.`);
   if (!hasFiles && !isCancelled && out === undefined && entry.sale === undefined && entry.isHosted !== true)
-    printError(`Note: The file is in the office. To get the last one: lic customers ${entry.customer} -o FILE`);
+    printError(`Note: The file is in the office. To get the latest one: lic customers ${entry.customer} -o FILE`);
   // After the result is printed, so that a failure here does not look as if nothing was issued.
   if (out !== undefined && dryRun !== true && entry.sale === undefined) await writeOutput(out, text);
   return 0;

@@ -136,6 +136,6 @@ it('creates nothing under the name of a variable that was not expanded', async (
     [...sale, '--secret', '$SECRET_FILE'],
   ];
   for (const command of commands)
-    expect(await lic(...command)).toMatchObject({ code: 2, stderr: expect.stringContaining('not expanded') });
+    expect(await lic(...command)).toMatchObject({ code: 2, stderr: expect.stringContaining('unexpanded variable') });
   expect(allFiles()).toEqual(files);
 });

@@ -80,7 +80,7 @@ it("shows a customer, writes the last file again, and overwrites nobody else's",
     /before .* until 2098-12-31\n +after .* until 2099-12-31/,
   );
   const trial = ['ann-2', '--trial', '30d', '--product', 'studio=1'];
-  expect((await issue(...trial)).stderr).toContain('has the license ann-0001 of ann, not one of ann-2');
+  expect((await issue(...trial)).stderr).toContain('contains the license ann-0001 of ann, not a license of ann-2');
   expect((await issue(...trial, '--yes')).stdout).toContain('A trial for 30 days from its first use, on any machine');
   expect((await lic('customers', 'ann', '-o', out)).code).toBe(2);
   await lic('customers', 'ann', '-o', out, '--yes');
@@ -90,7 +90,7 @@ it("shows a customer, writes the last file again, and overwrites nobody else's",
     /compare=1 permanently\n +maintenance until 2098-12-31\n.*ann-0001 +PO-7 +first: \+1 compare .*note: by phone/s,
   );
   const ending = (date: string) => lic('customers', '--ending', date);
-  expect((await ending('2098-12-30')).stdout).toBe('No license ends by 2098-12-30.\n');
+  expect((await ending('2098-12-30')).stdout).toBe('No license expires by 2098-12-30.\n');
   expect((await ending('2098-12-31')).stdout).toMatch(/^ann +ann +active +2098-12-31/m);
   expect((await ending('2098-02-30')).code).toBe(2);
 });

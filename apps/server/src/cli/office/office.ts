@@ -15,7 +15,7 @@ export async function init({ office, vendor }: OfficeOptions & { readonly vendor
     await Office.create(store, { vendor });
     print(`Created an office in ${store.name}. To describe your products, edit the output of lic office catalog,`);
     print(
-      'and pass it to lic office catalog --replace FILE. The first sale needs --secret FILE, and creates that file.',
+      'and pass it to lic office catalog --replace FILE. The first sale requires --secret FILE and creates that file.',
     );
     return 0;
   }
@@ -33,9 +33,9 @@ export async function migrate({ office }: OfficeOptions): Promise<number> {
   const opened = await openOffice({ office });
   await using _ = opened.store;
   if (await opened.migrate()) {
-    print(`Each customer now has a journal in ${join(office, 'journals')}. lic 0.4.0 and earlier refuse this office.`);
+    print(`Each customer now has a journal in ${join(office, 'journals')}. lic 0.4.0 and earlier can't open this office.`);
     print('Commit it with the new files: git add --all && git commit');
-  } else print('Each customer has a journal already. Nothing was changed.');
+  } else print('Each customer already has a journal. Nothing was changed.');
   return 0;
 }
 
@@ -54,12 +54,12 @@ export async function revoke(customer: string, options: RevokeOptions): Promise<
   try {
     const { licenses, keys } = await api.call('revoke', { ...revocation, confirmed: options.yes });
     print(plain(`Revoked ${[...licenses, ...keys].join(', ')}.`));
-    print('Put the output of lic customers --revoked into the next release of your products.');
+    print('Include the output of lic customers --revoked in the next release of your products.');
     return 0;
   } catch (error) {
     if (!isLicError(error, 'NOT_CONFIRMED')) throw error;
     printError(
-      `${errorMessage(error)}\nA revocation can't be undone. To record it anyway, repeat the command with --yes.`,
+      `${errorMessage(error)}\nA revocation can't be undone. To record it anyway, rerun the command with --yes.`,
     );
     return 2;
   }

@@ -17,7 +17,7 @@ const beginnings = {
 
 /** Throws unless the path is free or has a file of this kind, so that no key, catalog or journal is overwritten. */
 export async function checkOutput(path: string, kind: keyof typeof beginnings): Promise<void> {
-  if (!existsSync(dirname(path))) throw usageError(`${path} can't be written: there is no such directory.`);
+  if (!existsSync(dirname(path))) throw usageError(`${path} can't be written: the directory does not exist.`);
   if (!existsSync(path)) return;
   const text = await asInvoker(() => readText(path, fileKinds[kind]));
   if (text !== '' && !beginnings[kind].test(text))
@@ -43,7 +43,7 @@ export async function checkLicenseOutput(
 ): Promise<void> {
   await checkOutput(path, 'license');
   if (resolve(path).startsWith(resolve(office, 'licenses') + sep))
-    throw usageError(`${path} is among the office's own license files. Choose another path.`);
+    throw usageError(`${path} is one of the office's own license files. Choose another path.`);
   if (yes === true || !existsSync(path)) return;
   const other = licensesIn(await asInvoker(() => readText(path, fileKinds.license))).find(
     ({ id }) => id.replace(/-(?:\d{4,}(?:\.\d+)?|m[\da-f]{12})$/, '') !== customer && !supersedes.includes(id),
@@ -51,7 +51,7 @@ export async function checkLicenseOutput(
   if (other === undefined) return;
   throw usageError(
     plain(
-      `${path} has the license ${other.id} of ${other.licensee}, not one of ${customer}. Choose another path, or replace it with --yes.`,
+      `${path} contains the license ${other.id} of ${other.licensee}, not a license of ${customer}. Choose another path, or overwrite it with --yes.`,
     ),
   );
 }

@@ -28,5 +28,5 @@ function warnOfRootsFiles(office: string): void {
   if (found === undefined) return;
   const { uid, gid } = statSync(office);
   const repair = `sudo chown -R ${uid}:${gid} ${quoted(office)}`;
-  printError(plain(`Warning: ${found} belongs to root, so commands and the service may fail. To repair: ${repair}`));
+  printError(plain(`Warning: ${found} is owned by root, so commands and the service may fail. To fix this: ${repair}`));
 }

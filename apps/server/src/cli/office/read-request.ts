@@ -13,7 +13,7 @@ const fieldPattern = /\b(key|hostId|address)(?:": ?"|[^\S\n]+)([\w+.-]+:[^\s"]+)
 export async function readRequest(path: string): Promise<LicenseRequest> {
   if (/^(?:host|machine|product|mac):/i.test(path) && !existsSync(path))
     throw usageError(
-      "--rehost and --request take the file that lic request writes on a server, not a host id. Name a single seat's machine with --host-id.",
+      '--rehost and --request expect a file created by lic request on a server, not a host id. For a single seat, specify the machine with --host-id.',
     );
   return requestIn(await readText(path, fileKinds.request), path);
 }
@@ -33,8 +33,8 @@ export function requestIn(text: string, source: string): LicenseRequest {
     if (server !== undefined) server[name] ??= value;
   }
   const invalid = (why: string) => new LicError('REQUEST_INVALID', `The request ${plain(source)} ${why}`);
-  if (servers.length === 0) throw invalid('is neither a file of lic request nor the output of lic identity.');
+  if (servers.length === 0) throw invalid('is neither a file from lic request nor the output of lic identity.');
   if (!servers.every((server) => 'address' in server))
-    throw invalid("lacks a server's address. Add this line below its key: address tls://HOST:7411");
+    throw invalid('is missing a server\'s address. Add this line below its key: address tls://HOST:7411');
   return parseRequest(JSON.stringify({ licRequest: 1, servers }), source);
 }

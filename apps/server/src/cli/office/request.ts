@@ -36,7 +36,7 @@ export async function request(options: RequestOptions): Promise<number> {
     ['SERVER', 'ADDRESS', 'HOST ID'],
     made.servers.map((one) => [one.name ?? '(this machine)', one.address, one.hostId ?? 'unknown']),
   );
-  if (licenses.length > 0) print(`\nLicenses in force: ${plain(licenses.join(', '))}`);
+  if (licenses.length > 0) print(`\nActive licenses: ${plain(licenses.join(', '))}`);
   print(`\nWrote ${out}. Send it to the vendor; it contains no secret.`);
   return 0;
 }
@@ -57,8 +57,8 @@ async function requestOfTriad(options: RequestOptions): Promise<LicenseRequest> 
   const source = answers.find((answer) => 'report' in answer && answer.report === report);
   if (source === undefined || !('report' in source)) {
     const [cause] = answers.flatMap((answer) => ('error' in answer ? [answer.error] : []));
-    const advice = 'For a machine whose server does not run yet, use --identity DIR.';
-    throw new LicError(errorCode(cause), `No server answered: ${errorMessage(cause)}\n${advice}`, { cause });
+    const advice = 'For a machine whose server is not running yet, use --identity DIR.';
+    throw new LicError(errorCode(cause), `No server responded: ${errorMessage(cause)}\n${advice}`, { cause });
   }
   // Only administrators are told host ids.
   if (!source.isFull) throw tokenMissing();
@@ -72,7 +72,7 @@ async function requestOfTriad(options: RequestOptions): Promise<LicenseRequest> 
     const running = source.report.servers.find((server) => server.rank === rank);
     if (running?.hostId === undefined)
       printError(
-        `Note: ${name} did not report a host id (${running?.state === 'unreachable' ? 'it is unreachable' : 'it may run an older version'}). The request has ${licensed.hostId === undefined ? 'none' : "the license's"}.`,
+        `Note: ${name} did not report a host id (${running?.state === 'unreachable' ? 'it is unreachable' : 'it may be running an older version'}). The request has ${licensed.hostId === undefined ? 'none' : "the license's"}.`,
       );
     return {
       name,

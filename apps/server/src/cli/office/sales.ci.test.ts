@@ -36,7 +36,7 @@ it('a clerk sells, renews, releases and refunds without the signing key', async 
       hostId: `host:m${name.repeat(16)}`,
       vendorKeys,
     });
-  expect(await clerk('issue solo --renew 1y')).toContain('with its next refresh');
+  expect(await clerk('issue solo --renew 1y')).toContain('at its next refresh');
   expect(await clerk('issue solo --machines 1')).toMatch(/2 machines are active.*exit 2/s);
   expect(await clerk('office release solo c')).toContain('no active machine "c"');
   expect(await clerk('office release solo a')).toContain('counts as an early move');
@@ -69,7 +69,7 @@ it('warns of terms that only JavaScript supports, and lists a place that several
   writeFileSync(directory.at('catalog.yaml'), JSON.stringify({ vendor: 'acme', products }));
   expect(await clerk('sell solo --product studio=1 --for 1y --machines 1')).toMatchObject({
     code: 0,
-    stderr: expect.stringMatching(/Warning: .*only products in JavaScript support overdraft/),
+    stderr: expect.stringMatching(/Warning: .*only JavaScript products support overdraft/),
   });
 
   const signers = [readFileSync(directory.at('vendor.key'), 'utf8')];
@@ -109,7 +109,7 @@ it('a clerk writes the hosting secret, and sells hosted seats', async () => {
   const replaced = await clerk('office admin-secret team --replace');
   expect(replaced).toMatch(/^lic-admin-.*The old secret stops working/s);
   expect(replaced).not.toContain(adminSecret);
-  expect(await clerk('issue team --renew 1y')).toContain('the hosted server gets it');
+  expect(await clerk('issue team --renew 1y')).toContain('the hosted server receives it');
   expect(await clerk('customers team')).toMatch(/Runs on +a server that you host\nLabel +\w{20}\n/);
   expect(await clerk('office key team --replace')).toContain('Every machine needs the new key');
 });

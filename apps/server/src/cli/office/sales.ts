@@ -31,7 +31,7 @@ export async function sell(customer: string, options: SellOptions): Promise<numb
     print(JSON.stringify({ ok: true, customer, ...secrets, ...plan, repeated: plan === undefined }));
     return 0;
   }
-  if (plan === undefined) print(`This reference was sold at ${entry.at}. Nothing new was recorded.`);
+  if (plan === undefined) print(`A sale with this reference was already recorded at ${entry.at}. Nothing new was recorded.`);
   print(`License key: ${sold.key}`);
   print(nextStepAfter(order));
   printAdminAccess(sold);
@@ -79,8 +79,8 @@ export async function key(customer: string, { office, secret, replace, yes, json
   const { record } = await api.call('customer', { customer });
   printError(
     record.isHosted === true
-      ? 'The old key no longer works, and its connections close within ten minutes. Every machine needs the new key.'
-      : `The old key no longer works. Machines that it has activated go on: see lic customers ${customer}.`,
+      ? 'The old key no longer works, and its connections will be closed within ten minutes. Every machine needs the new key.'
+      : `The old key no longer works. Machines activated with it keep working: see lic customers ${customer}.`,
   );
   return 0;
 }
@@ -93,7 +93,7 @@ export async function adminSecret(customer: string, options: Omit<KeyOptions, 'y
   print(json === true ? JSON.stringify({ ok: true, customer, ...access }) : `${access.adminSecret}`);
   if (json !== true) printError(consoleLine(access.consoleUrl));
   if (replace === true)
-    printError('The old secret stops working within ten minutes. The license key and the other administrators stay.');
+    printError('The old secret stops working within ten minutes. The license key and the other administrators are unchanged.');
   return 0;
 }
 
@@ -103,7 +103,7 @@ export async function email(
   address: string | undefined,
   { office, erase = false }: OfficeOptions & { readonly erase?: boolean },
 ): Promise<number> {
-  if (erase === (address !== undefined)) throw usageError('Give either an address, or --erase.');
+  if (erase === (address !== undefined)) throw usageError('Specify either an address or --erase.');
   await using api = await openStaffApi({ office });
   await api.call('setEmail', { customer, email: address ?? null });
   print(`${erase ? 'Erased' : 'Set'} the e-mail address of ${customer}.`);
@@ -117,10 +117,10 @@ export async function release(customer: string, machine: string, { office }: Off
   print(plain(`Released ${machine}.`));
   if (held === undefined) return 0;
   print(
-    `Its file may work ${held.heldUntil ? `until ${held.heldUntil}` : 'permanently'}, and counts as an early move.`,
+    `Its file may keep working ${held.heldUntil ? `until ${held.heldUntil}` : 'permanently'}, and the release counts as an early move.`,
   );
   if (held.isOffline)
-    print(`To make later releases refuse it: lic office revoke ${customer} --license ${held.licenseId}`);
+    print(`To make later releases of your product reject it: lic office revoke ${customer} --license ${held.licenseId}`);
   return 0;
 }
 
@@ -147,9 +147,9 @@ export async function approve(
   customer: string | undefined,
   { office, all = false }: OfficeOptions & { readonly all?: boolean },
 ): Promise<number> {
-  if (all === (customer !== undefined)) throw usageError('Name either one customer, or --all.');
+  if (all === (customer !== undefined)) throw usageError('Specify either one customer or --all.');
   await using api = await openStaffApi({ office });
   await (customer === undefined ? api.call('approveAll', {}) : api.call('approve', { customer }));
-  print(`New machines of ${customer ?? 'all customers'} can activate at a service on this copy of the office.`);
+  print(`New machines of ${customer ?? 'all customers'} can now activate with a service that runs on this copy of the office.`);
   return 0;
 }

@@ -20,7 +20,7 @@ it('serves a demo with what it prints, ignores the real office, and leaves nothi
   vi.stubEnv('LIC_OFFICE_SECRET', temporary.at('real.secret'));
   await using demo = new LicProcess('office', 'serve', '--demo');
   const printed = async (text: string): Promise<string> => (await demo.line(text)).replace(/.* /, '');
-  const [url, staffUrl] = [await printed('Serving'), await printed("staff's URL is")];
+  const [url, staffUrl] = [await printed('Serving'), await printed("staff URL is")];
   expect([url, staffUrl].map((one) => new URL(one).hostname)).toEqual(['127.0.0.1', '127.0.0.1']);
   const form = { 'content-type': 'application/x-www-form-urlencoded', 'sec-fetch-site': 'same-origin' };
   const signIn = (token: string, headers = {}) =>
@@ -82,10 +82,10 @@ it('names the option that is wrong or missing', async () => {
     signInRole: ['admin=owners'],
   };
   const mistakes = [
-    [{ signInClientId: '' }, 'needs --sign-in-issuer, --sign-in-client-id'],
-    [{ staffUrl: 'http://office.example' }, '--staff-url needs an https URL'],
+    [{ signInClientId: '' }, 'requires --sign-in-issuer, --sign-in-client-id'],
+    [{ staffUrl: 'http://office.example' }, '--staff-url must be an https URL'],
     [{ signInIssuer: 'http://login.example' }, '--sign-in-issuer: expected an https URL'],
-    [{ signInRole: ['constructor=owners'] }, '--sign-in-role needs ROLE=VALUE'],
+    [{ signInRole: ['constructor=owners'] }, '--sign-in-role must be ROLE=VALUE'],
     [{ signInClientSecretFile: import.meta.dirname }, '--sign-in-client-secret-file: got'],
   ] as const;
   for (const [mistake, text] of mistakes) await expect(readStaffSignIn({ ...flags, ...mistake })).rejects.toThrow(text);

@@ -61,7 +61,7 @@ async function serveOffice(
   demo?: { readonly access: DemoAccess; readonly interrupted: ReturnType<typeof untilInterrupted> },
 ): Promise<number> {
   assertNotService(options.office, 'serve');
-  if (options.key === undefined) throw usageError("Name the vendor's key with -k, or try the service with --demo.");
+  if (options.key === undefined) throw usageError('Specify the vendor\'s key with -k, or try the service with --demo.');
   const signIn = await readStaffSignIn(options);
   const tls = new RenewableTls(await readTls(options));
   const hasTls = tls.listen !== undefined;
@@ -122,7 +122,7 @@ async function serveOffice(
   if (options.json === true) print(JSON.stringify({ ready: true, pid: process.pid, url, staffUrl, ...access }));
   else announce(url, staffUrl, access);
   notifyReady(logger.warn);
-  logger.info('the service stops', { signal: await interrupted.first });
+  logger.info('the service is stopping', { signal: await interrupted.first });
   await hosting?.[Symbol.asyncDispose]();
   await service.close();
   await closeListeners();
@@ -133,8 +133,8 @@ async function serveOffice(
 
 function announce(url: string, staffUrl: string | undefined, demo: DemoAccess | undefined): void {
   const lines = [
-    `Serving the office's keys at ${url}`,
-    staffUrl && `The staff's URL is ${staffUrl}`,
+    `Serving license activation at ${url}`,
+    staffUrl && `The staff URL is ${staffUrl}`,
     demo && demoText(demo, url),
   ];
   print(lines.filter((line) => line !== undefined).join('\n'));
@@ -147,15 +147,15 @@ function addressOf(
 ): string {
   const address = `${hasTls ? 'wss' : 'ws'}://${listen}`;
   if (!isBindable(address))
-    throw usageError(`${option} needs HOST:PORT, such as 127.0.0.1:8080, not ${plain(listen)}.`);
+    throw usageError(`${option} must be HOST:PORT, such as 127.0.0.1:8080, not ${plain(listen)}.`);
   if (isProtected || isLoopback(hostIn(address))) return address;
   throw usageError(
-    `Keys would reach ${listen} without TLS. Add --tls-cert and --tls-key, or name your HTTPS proxy with --trusted-proxy.`,
+    `License keys would be sent to ${listen} without TLS. Add --tls-cert and --tls-key, or specify your HTTPS proxy with --trusted-proxy.`,
   );
 }
 
 async function signersOf({ key: keys = [], signer: commands = [] }: ServeOptions): Promise<LicenseSigner[]> {
-  if (commands.length > keys.length) throw usageError('Each --signer needs its public key as -k, in the same order.');
+  if (commands.length > keys.length) throw usageError('Each --signer requires its public key in -k, in the same order.');
   const signers: LicenseSigner[] = [];
   for (const [at, key] of keys.entries()) signers.push(await signerOf({ key, signer: commands[at] }, signerMsMax));
   return signers;

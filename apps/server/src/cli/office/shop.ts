@@ -34,9 +34,9 @@ export interface OrdersOptions extends SecretOptions {
 /** `lic office orders [CUSTOMER]`. Exits with 1 if an order is damaged. */
 export async function orders(customer: string | undefined, options: OrdersOptions): Promise<number> {
   const { accept, digest, dismiss, key, json = false } = options;
-  if (digest !== undefined && accept === undefined) throw usageError('--digest needs --accept.');
+  if (digest !== undefined && accept === undefined) throw usageError('--digest requires --accept.');
   const hasChoice = options.new === true || options.continue !== undefined;
-  if (hasChoice && accept === undefined) throw usageError('--continue and --new need --accept.');
+  if (hasChoice && accept === undefined) throw usageError('--continue and --new require --accept.');
   await using api = await openStaffApi(options);
   const signer = key === undefined ? undefined : await signerOf({ key, signer: options.signer });
   const reference = accept ?? dismiss;
@@ -44,18 +44,18 @@ export async function orders(customer: string | undefined, options: OrdersOption
     const { waiting, invoices, serverRequests, damaged = [] } = await api.call('orders', { customer });
     const parts = [describeInvoices(invoices), describe(waiting, serverRequests, api.isRemote ? '' : ' -k vendor.key')];
     if (json) print(JSON.stringify({ ok: damaged.length === 0, waiting, invoices, serverRequests }));
-    else print(parts.filter((part) => part !== '').join('\n') || 'No order waits.');
+    else print(parts.filter((part) => part !== '').join('\n') || 'No orders are waiting.');
     for (const message of damaged) printError(plain(`Warning: ${message}`));
     return damaged.length === 0 ? 0 : 1;
   }
-  if (customer === undefined) throw usageError("--accept and --dismiss need the customer's name.");
+  if (customer === undefined) throw usageError('--accept and --dismiss require the customer\'s name.');
   const listed = await api.call('orders', { customer });
   const isOrder = listed.waiting.some((one) => one.order.reference === reference);
   if (!isOrder && listed.invoices?.some((one) => one.reference === reference)) {
     if (accept !== undefined)
-      throw usageError(`${reference} is a report about an invoice and not an order, so there is nothing to accept.`);
+      throw usageError(`${reference} is an invoice report, not an order, so there is nothing to accept.`);
     await api.call('dismissInvoice', { customer, reference });
-    print(json ? JSON.stringify({ ok: true }) : 'The invoice is dismissed.');
+    print(json ? JSON.stringify({ ok: true }) : 'The invoice was dismissed.');
     return 0;
   }
   // A shop chooses its references freely, so one may look like that of a request.
@@ -68,11 +68,11 @@ export async function orders(customer: string | undefined, options: OrdersOption
     );
     if (json) print(JSON.stringify({ ok: true, file, files, isMove }));
     else if (isMove === true)
-      print(`The move is accepted. The hosted server closes, and the service issues ${file} once it is backed up.`);
-    else if (isCallOff === true) print('The move is called off. The hosted server opens again within ten minutes.');
-    else if (file === undefined) print('The request is declined.');
-    else if (files === undefined) print(`Issued ${file}. Send nothing: the machines fetch it.`);
-    else print(`Issued ${files.join(' and ')}, one for each server. Send nothing: the machines fetch them in order.`);
+      print(`The move was accepted. The hosted server will close, and the service will issue ${file} once the server has been backed up.`);
+    else if (isCallOff === true) print('The move was cancelled. The hosted server will reopen within ten minutes.');
+    else if (file === undefined) print('The request was declined.');
+    else if (files === undefined) print(`Issued ${file}. You don't need to send it: the machines download it.`);
+    else print(`Issued ${files.join(' and ')}, one for each server. You don't need to send them: the machines download them in order.`);
     return 0;
   }
   const as = options.new === true ? customer : options.continue;
@@ -84,7 +84,7 @@ export async function orders(customer: string | undefined, options: OrdersOption
   if (!json) printAdminAccess(answer);
   if (!json && answer.continues !== undefined) {
     const next =
-      answer.state === 'waiting' ? `See why the order waits: lic office orders ${answer.continues}` : 'Send nothing.';
+      answer.state === 'waiting' ? `To see why the order is waiting: lic office orders ${answer.continues}` : 'You don\'t need to send anything.';
     print(`${customer} continues ${answer.continues}, which keeps its key. ${next}`);
   }
   return 0;
@@ -96,15 +96,15 @@ function describeInvoices(invoices: CallResult<'orders'>['invoices'] = []): stri
     if (kind === undefined)
       return [
         `${customer} ${reference}: a paid invoice of ${licensee} that the shop can't use, since ${at.slice(0, 10)}`,
-        `  The shop says: ${reason}`,
-        `  It stops waiting when its order arrives, or with: ${dismissal}`,
+        `  Reason from the shop: ${reason}`,
+        `  It leaves this list when its order arrives. To dismiss it: ${dismissal}`,
       ];
     const { title, advice } = importReportWords[kind];
     return [
       `${customer} ${reference}: an invoice of ${licensee}, since ${at.slice(0, 10)}`,
       `  ${title}. ${reason}`,
       `  ${advice}`,
-      `  It stops waiting with: ${dismissal}`,
+      `  To dismiss it: ${dismissal}`,
     ];
   });
   return lines.map((line) => plain(line)).join('\n');
@@ -144,15 +144,15 @@ function describe(
 function adviceOn(request: NonNullable<CallResult<'orders'>['serverRequests']>[number], keyOption: string): string {
   const { customer, reference, isBlocked, move } = request;
   const command = `lic office orders ${customer}`;
-  if (move === 'accepted') return `An admin may call it off: ${command} --dismiss ${reference}`;
-  if (isBlocked === true) return `An admin may decline it: ${command} --dismiss ${reference}`;
+  if (move === 'accepted') return `An admin can cancel it: ${command} --dismiss ${reference}`;
+  if (isBlocked === true) return `An admin can decline it: ${command} --dismiss ${reference}`;
   // The service signs the file of a move, so accepting one needs no key.
   const key = move === undefined ? keyOption : '';
-  return `An admin decides: ${command} --accept ${reference}${key}, or --dismiss ${reference}`;
+  return `An admin must decide: ${command} --accept ${reference}${key}, or --dismiss ${reference}`;
 }
 
 function lossLines(losses: CallResult<'orders'>['waiting'][number]['losses']): string[] {
   if (losses === undefined) return [];
-  if (losses.length === 0) return ['  Accepting takes nothing away.'];
-  return ['  Accepting takes away:', ...losses.map((loss) => `    ${causeInWords(loss, 'command')}`)];
+  if (losses.length === 0) return ['  Accepting removes nothing.'];
+  return ['  Accepting removes:', ...losses.map((loss) => `    ${causeInWords(loss, 'command')}`)];
 }

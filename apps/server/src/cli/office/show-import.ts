@@ -1,3 +1,4 @@
+import { plural, pluralForm } from '@lic/interfaces';
 import { groupsOf, type ImportPlan, type RowProblem } from '@lic/vendor/internal';
 import { plain, print, printError, printTable, style } from '../../output/print.ts';
 import { quotedList } from './customer-file/columns.ts';
@@ -10,14 +11,13 @@ const shownMax = 10;
 /** Each of these findings needs a decision about one customer, so their lists are never shortened. */
 const shownInFull = new Set(['SALE_DIFFERS', 'KEY_STILL_WORKS']);
 
-export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 /** Prints what an import would do. The problems come last, where they stay on the screen. */
 export function showImport(plan: ImportPlan, { ignoredColumns, exclusions }: CustomerFile): void {
   if (plan.problems.length === 0) showSales(plan);
   for (const exclusion of exclusions) printError(`${plain(exclusion)}\n`);
   if (ignoredColumns.length > 0)
-    printError(`Ignored columns: ${plain(quotedList(ignoredColumns))}. To read one, name it with --column.\n`);
+    printError(`Ignored columns: ${plain(quotedList(ignoredColumns))}. To import one, specify it with --column.\n`);
   showFindings(style('yellow', 'Warnings:', process.stderr), plan.warnings);
   showFindings(style('red', 'Problems:', process.stderr), plan.problems);
 }
@@ -51,17 +51,17 @@ function showSales({ sales, existing, warnings }: ImportPlan): void {
       rows.slice(0, shownMax),
       new Set([0, 5]),
     );
-    if (rows.length > shownMax) print(`… and ${counted(rows.length - shownMax, 'more row')}, which --json lists.`);
+    if (rows.length > shownMax) print(`… and ${plural(rows.length - shownMax, 'more row')}; use --json to list all.`);
     const expired = sales.filter(({ isExpired }) => isExpired).length;
     const subscribed = sales.filter(({ subscription }) => subscription !== undefined).length;
     const keyed = sales.filter(({ oldKey }) => oldKey !== undefined).length;
     print(
-      `\n${counted(sales.length, 'new sale')}: ${keyed} with an old key, ${subscribed} with a subscription, ${expired} expired.\n`,
+      `\n${plural(sales.length, 'new sale')}: ${keyed} with an old key, ${subscribed} with a subscription, ${expired} expired.\n`,
     );
   }
   if (existing.length === 0) return;
   const names = shortList(existing.map(({ customer }) => customer));
-  print(`The office already has ${counted(existing.length, 'sale')} of the file, which the import skips: ${names}.\n`);
+  print(`The office already has ${plural(existing.length, 'sale')} from the file, which will be skipped: ${names}.\n`);
   const differing = warnings.filter(({ code }) => code === 'SALE_DIFFERS').length;
   if (differing > 0) print(`The file differs from the office in ${differing} of them. See the warnings.\n`);
 }
@@ -81,12 +81,12 @@ function showFindings(title: string, findings: readonly RowProblem[]): void {
     const shown = shownInFull.has(similar[0].code) ? groups.length : shownMax;
     for (const group of groups.slice(0, shown)) {
       const [{ column, message, code }] = group;
-      const rows = `${group.length === 1 ? 'Row' : 'Rows'} ${shortList(group.map(({ line }) => line))}`;
+      const rows = `${pluralForm(group.length, 'Row')} ${shortList(group.map(({ line }) => line))}`;
       const place = column === undefined ? rows : `${rows} (${column})`;
       printError(plain(`  ${place}: ${message} [${code}]`));
     }
     const hidden = groups.slice(shown).flat().length;
-    if (hidden > 0) printError(`  … and ${hidden} more of this kind, which --json lists.`);
+    if (hidden > 0) printError(`  … and ${hidden} more of this kind; use --json to list all.`);
   }
   printError('');
 }

@@ -131,7 +131,7 @@ it('says what a remote clerk has to do differently, and lists 50 000 customers',
     return `${code} ${stderr}`;
   };
   const trial = 'issue try --product studio=1 --trial 30d';
-  expect(await refusal(`${trial} -k ${at('vendor.key')}`)).toMatch(/^2 .*Leave out -k/);
+  expect(await refusal(`${trial} -k ${at('vendor.key')}`)).toMatch(/^2 .*Omit -k/);
   expect((await run(trial)).stderr).toContain('lic customers try -o FILE');
   for (const line of ['init --vendor acme', 'migrate', 'serve -k key', `copy ${url} ${at('copy')}`])
     expect(await refusal(`office ${line}`)).toMatch(/^2 .*not the URL of its service/);

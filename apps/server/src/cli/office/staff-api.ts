@@ -43,7 +43,7 @@ const isServiceUrl = (place: string): boolean => /^\s*https?:\/\//i.test(place);
 /** Refuses the URL of a service, for a command that needs the office itself. */
 export function assertNotService(place: string, command: string): void {
   if (isServiceUrl(place))
-    throw usageError(`lic office ${command} needs the office's directory or database, not the URL of its service.`);
+    throw usageError(`lic office ${command} requires the office's directory or database, not the URL of its service.`);
 }
 
 /** Opens the staff API for a command. The caller disposes of it. */
@@ -65,7 +65,7 @@ export async function openLocalOffice(options: SecretOptions): Promise<LocalOffi
     clerk,
     [Symbol.asyncDispose]() {
       if (lackedSecret && !lacksSecret(secretPath)) {
-        const why = secretPath === store.secretPath ? 'Git ignores it' : 'The office has no copy of it';
+        const why = secretPath === store.secretPath ? 'Git ignores this file' : 'The office has no copy of it';
         const path = shownSecretPath(secretPath);
         printError(`Note: Created ${path}, from which all license keys are derived. ${why}, so back it up now.`);
       }
@@ -91,7 +91,7 @@ async function localApi(options: SecretOptions): Promise<StaffApi> {
 function remoteApi({ office, key, signer }: StaffApiOptions): StaffApi {
   const url = checkedVendorUrl(office.trim());
   if ((key ?? signer) !== undefined)
-    throw usageError("The office's service signs with its own keys. Leave out -k and --signer.");
+    throw usageError('The office\'s service signs with its own keys. Omit -k and --signer.');
   const token = pastedSecret(process.env['LIC_OFFICE_TOKEN'] ?? '');
   if (!/^[!-~]+$/.test(token))
     throw usageError("Set LIC_OFFICE_TOKEN to your token for the office's service, from lic office staff add.");
@@ -105,7 +105,7 @@ function remoteApi({ office, key, signer }: StaffApiOptions): StaffApi {
         return JSON.parse(await postToVendor(request)) as CallResult<Name>;
       } catch (cause) {
         if (!(cause instanceof SyntaxError || isLicError(cause, 'NOT_FOUND'))) throw cause;
-        const message = `${url} does not know the call ${name}. Is it the address of lic office serve --staff-listen?`;
+        const message = `${url} does not support the API call ${name}. Is it the address given to lic office serve --staff-listen?`;
         throw new LicError('NOT_FOUND', message, { cause });
       }
     },

@@ -41,10 +41,10 @@ export async function readStaffSignIn(flags: SignInFlags): Promise<StaffSignInOp
   if ([...Object.values(given), pageUrl, grants].every((value) => value === undefined)) return undefined;
   if (!(given.issuer && given.clientId && grants && staffListen && pageUrl))
     throw usageError(
-      'An identity provider needs --sign-in-issuer, --sign-in-client-id, --sign-in-role, --staff-listen and --staff-url.',
+      'An identity provider requires --sign-in-issuer, --sign-in-client-id, --sign-in-role, --staff-listen and --staff-url.',
     );
   if (!isConfidentialUrl(pageUrl))
-    throw usageError(`--staff-url needs an https URL, such as https://office.example.com, not ${plain(pageUrl)}.`);
+    throw usageError(`--staff-url must be an https URL, such as https://office.example.com, not ${plain(pageUrl)}.`);
   const { data, error } = providerSchema.safeParse(given, inWords);
   if (data === undefined)
     throw usageError(error.issues.map(({ path, message }) => `${flagOf(String(path[0]))}: ${message}.`).join('\n'));
@@ -58,7 +58,7 @@ function rolesOf(grants: readonly string[]): StaffSignInOptions['roles'] {
   for (const grant of grants) {
     const [, role = '', value = ''] = /^(\w+)=(.+)$/.exec(grant) ?? [];
     if (!Object.hasOwn(values, role))
-      throw usageError(`--sign-in-role needs ROLE=VALUE, with one of ${roles.join(', ')}, not ${plain(grant)}.`);
+      throw usageError(`--sign-in-role must be ROLE=VALUE, where ROLE is one of ${roles.join(', ')}, not ${plain(grant)}.`);
     values[role]?.push(value);
   }
   return values;

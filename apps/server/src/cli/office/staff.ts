@@ -14,7 +14,7 @@ export async function add(
   const member = await api.call('addStaff', { name, role, expires });
   print(json === true ? JSON.stringify({ ok: true, ...member }) : member.token);
   printError(
-    `Give this token to ${name}, for LIC_OFFICE_TOKEN. It works until ${member.expires} and can't be shown again. Any earlier token of ${name} no longer works.`,
+    `Give this token to ${name}, to use as LIC_OFFICE_TOKEN. It is valid until ${member.expires} and can't be shown again. Any earlier token of ${name} no longer works.`,
   );
   return 0;
 }
@@ -23,9 +23,9 @@ export async function add(
 export async function list({ office, json }: Options): Promise<number> {
   await using api = await openStaffApi({ office });
   const { staff } = await api.call('staff', {});
-  const states = { active: 'active', expired: 'expired', restored: 'ended by a restore' };
+  const states = { active: 'active', expired: 'expired', restored: 'invalidated by a restore' };
   if (json === true) print(JSON.stringify({ ok: true, staff }));
-  else if (staff.length === 0) print('No staff yet. Add somebody with: lic office staff add NAME --role ROLE');
+  else if (staff.length === 0) print('No staff yet. Add a member with: lic office staff add NAME --role ROLE');
   else
     printTable(
       ['NAME', 'ROLE', 'UNTIL', 'TOKEN'],

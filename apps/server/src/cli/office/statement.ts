@@ -1,5 +1,5 @@
 import { formatStatement, incompleteReasons, parseBySchema, type Statement, statementSchema } from '@lic/core';
-import { errorCode, isLicError, LicError } from '@lic/interfaces';
+import { errorCode, isLicError, LicError, plural } from '@lic/interfaces';
 import { readerLimits } from '../../daemon/usage-process.ts';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { readText } from '../../files/read-file.ts';
@@ -23,7 +23,7 @@ export interface StatementOptions extends ServerListOptions {
 /** `lic statement --month MONTH`. Exits with 1 if the statement is incomplete. */
 export async function writeStatement(options: StatementOptions): Promise<number> {
   const { month, out = `statement-${month}.json`, json } = options;
-  if (month === undefined) throw usageError('Name the month, for example --month 2026-11.');
+  if (month === undefined) throw usageError('Specify the month, for example --month 2026-11.');
   await checkOutput(out, 'statement');
   const statement = await bestStatement(month, options);
   await writeOutput(out, formatStatement(statement));
@@ -33,7 +33,7 @@ export async function writeStatement(options: StatementOptions): Promise<number>
     showTotals(`Statement for ${month}`, statement);
     for (const reason of statement.incomplete)
       printError(`Incomplete (${reason}): ${incompleteReasons[reason]} The figures may be too low.`);
-    print(`Wrote ${out}.${ok ? ' Send it to the vendor;' : ' Like any statement,'} it names no user, host or project.`);
+    print(`Wrote ${out}.${ok ? ' Send it to the vendor;' : ' Like any statement,'} it contains no user, host or project names.`);
   }
   return ok ? 0 : 1;
 }
@@ -79,7 +79,7 @@ export async function checkStatement(
     showTotals(`Statement of ${customer} for ${statement.month}`, statement);
     for (const note of notes) print(`Note: ${note}`);
     for (const { code, message } of findings) print(`${style('yellow', code)}: ${message}`);
-    const count = ok ? 'No findings' : `${findings.length} finding${findings.length === 1 ? '' : 's'}`;
+    const count = ok ? 'No findings' : plural(findings.length, 'finding');
     print(`${count}. ${repeated ? 'Already filed' : 'Filed'} as ${path}.`);
   }
   return ok ? 0 : 1;
@@ -104,7 +104,7 @@ function showTotals(title: string, statement: Statement): void {
     ['UNITS', 'OVERDRAFT'],
     units.map((one) => [one.feature, one.version, one.used, one.overdraft]),
   );
-  if (seats.length + units.length === 0) print('No use was recorded.\n');
+  if (seats.length + units.length === 0) print('No usage was recorded.\n');
   print(`Recoveries  ${recoveries}`);
   print(`Licenses    ${plain([...new Set(licenses.flatMap(({ ids }) => ids))].join(', '))}`);
   print(`Instance    ${instance}`);

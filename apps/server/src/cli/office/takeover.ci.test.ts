@@ -37,7 +37,7 @@ it('takes over a running triad, whose counters, named users and borrowed seats s
   expect((await lic('status', '--json', ...anonymous)).stdout).not.toContain('hostId');
   expect(await triad.lic('request', '-o', at('request.json'))).toMatchObject({
     code: 0,
-    stdout: expect.stringContaining('\n\nLicenses in force: ') as string,
+    stdout: expect.stringContaining('\n\nActive licenses: ') as string,
   });
   const { servers, licenses = [] } = parseRequest(readFileSync(at('request.json')));
   const { hostId } = await hostHere();

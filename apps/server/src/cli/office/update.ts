@@ -1,3 +1,4 @@
+import { plural } from '@lic/interfaces';
 import { type CallResult, updatesPerCallMax } from '@lic/vendor/internal';
 import { signerOf } from '../../keys/vendor-signer.ts';
 import { plain, print, printError } from '../../output/print.ts';
@@ -31,26 +32,25 @@ export async function update(product: string, options: UpdateOptions): Promise<n
   const chosen = plans.filter(({ warnings }) => despiteWarnings || warnings.length === 0);
   const isSigned = chosen.some((one) => one.isSigned);
   if (isSigned && key === undefined && !api.isRemote)
-    throw usageError("Some customers get a new file. Name the vendor's key with -k FILE, or use --dry-run.");
+    throw usageError('Some customers get a new file. Specify the vendor\'s key with -k FILE, or use --dry-run.');
   if (chosen.length > 0 && !yes && !(await isConfirmed(chosen.length))) {
-    printError('Nothing was updated. To update without a question, add --yes.');
+    printError('Nothing was updated. To update without a prompt, add --yes.');
     return 2;
   }
   const signer = isSigned && key !== undefined ? await signerOf({ key, signer: options.signer }) : undefined;
   const shown = chosen.map(({ customer, digest }) => ({ customer, digest }));
   const updated = await inBatches(shown, (some) => api.call('update', { product, seats, plans: some }, signer));
-  print(`Updated ${updated.length} of ${counted(customers.length)}.`);
+  print(`Updated ${updated.length} of ${plural(customers.length, 'customer')}.`);
   if (isSigned)
     print(
-      'Servers that pull get their files within a day, or with lic license pull. To send one: lic customers NAME -o FILE',
+      'Servers that pull updates download their files within a day, or with lic license pull. To send one: lic customers NAME -o FILE',
     );
   const skipped = plans.length - chosen.length;
-  if (skipped > 0) printError(`Skipped ${counted(skipped)} with warnings. To include them, add --despite-warnings.`);
+  if (skipped > 0) printError(`Skipped ${plural(skipped, 'customer')} with warnings. To include them, add --despite-warnings.`);
   if (hasFailed || updated.length < chosen.length) return 1;
   return skipped > 0 ? 2 : 0;
 }
 
-const counted = (count: number): string => `${count} customer${count === 1 ? '' : 's'}`;
 
 /** Makes a call for each batch, and prints the failures. */
 async function inBatches<Item, Result>(
@@ -75,7 +75,7 @@ function preview(plans: readonly Planned[]): void {
   }
   for (const [change, names] of byChange) {
     const named = `${names.slice(0, namedMax).join(', ')}${names.length > namedMax ? ', …' : ''}`;
-    print(plain(`${counted(names.length)} (${named}): ${change}`));
+    print(plain(`${plural(names.length, 'customer')} (${named}): ${change}`));
   }
   for (const { customer, warnings, cautions = [] } of plans)
     for (const warning of [...cautions, ...warnings]) printError(plain(`Warning: ${customer}: ${warning}`));
@@ -84,5 +84,5 @@ function preview(plans: readonly Planned[]): void {
 async function isConfirmed(count: number): Promise<boolean> {
   if (!process.stdin.isTTY) return false;
   using questions = new Questions(process.stdin);
-  return await questions.confirm(`Update ${counted(count)}?`);
+  return await questions.confirm(`Update ${plural(count, 'customer')}?`);
 }

@@ -22,5 +22,5 @@ it('does not correct an old key, even if it passes the checksum', () => {
 
 it('refuses only a text that no vendor can know, and doubts a typing error', () => {
   for (const typed of [' ', 'x'.repeat(201)]) expect(() => keyToSend(typed)).toThrow('25 letters and digits');
-  expect(doubtAbout(keyToSend(own.replace('2', '3')))).toContain('typing error');
+  expect(doubtAbout(keyToSend(own.replace('2', '3')))).toContain('typo');
 });

@@ -161,7 +161,7 @@ async function moveOut({ version, scratch, url, run }: Site, sale: HostedSale, h
   await writeFile(scratch.at('moved.secret'), sale.adminSecret);
   const options = ['--dir', scratch.at('own'), '--as', host, '--token-file', scratch.at('moved.secret'), '--yes'];
   await using setup = new RunningProcess(process.execPath, version.lic, 'setup', url, sale.key, ...options);
-  await setup.line('The request is with the vendor');
+  await setup.line('You can interrupt');
   const [request] = JSON.parse(await run(['office', 'orders', '--json'])).serverRequests;
   await run(['office', 'orders', 'moved', '--accept', request.reference, '-k', scratch.at('vendor.key')]);
   await setup.line('after its start');

@@ -125,5 +125,5 @@ async function askForAnotherServer(setup: readonly string[], scratch: TemporaryD
   }
   const replacing = ['--dir', scratch.at('second'), '--as', `127.0.0.1:${port + 10}`, '--replaces', first];
   await using successor = new RunningProcess(process.execPath, ...setup, ...replacing);
-  await successor.line('The request is with the vendor');
+  await successor.line('You can interrupt');
 }

@@ -79,5 +79,5 @@ async function lock(database: Database): Promise<void> {
 }
 
 function inUse({ name }: Database): LicError {
-  return new LicError('STORE_IN_USE', `A hosting process uses ${name}. Stop all of its processes first.`);
+  return new LicError('STORE_IN_USE', `A hosting process is using ${name}. Stop all hosting processes first.`);
 }

@@ -121,7 +121,7 @@ export class AdministratorKeys {
       await this.keep();
     } catch (error) {
       // Products must get their seats even if the ledger has no room for another administrator.
-      logger.error('the first administrator could not be added; the next pull tries again', {
+      logger.error('the first administrator could not be added; retrying at the next pull', {
         why: errorMessage(error),
       });
     }

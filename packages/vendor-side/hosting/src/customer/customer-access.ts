@@ -34,7 +34,7 @@ export function customerAccess(access: ApiAccess, parts: CustomerAccessParts): A
     // The next request may come on another connection, so this one waits instead.
     if (delayMs > 0) await sleep(runtime, delayMs);
     if (!isServing())
-      throw new LicError('NOT_READY', 'The server of your hosted seats has stopped. Try again.', { retryable: true });
+      throw new LicError('NOT_READY', 'The server for your hosted seats has stopped. Try again.', { retryable: true });
     try {
       return masked(await work());
     } catch (error) {

@@ -58,7 +58,7 @@ export class CustomerRules implements Pick<ServerHost, 'refusalOf' | 'delayAfter
     if (personalKey !== undefined && isAdministrative(message))
       return {
         code: 'UNAUTHORIZED',
-        message: 'A personal key only takes seats. Administration needs the license key.',
+        message: 'A personal key can only check out seats. Administration requires the license key.',
       };
     if (isMovingOut === true) return this.#refusalWhileMoving(message);
     if (message.t === 'admin') return refusalOfVerb(message) ?? this.#refusalOfReport(message);
@@ -68,7 +68,7 @@ export class CustomerRules implements Pick<ServerHost, 'refusalOf' | 'delayAfter
     if (room === undefined || !('opening' in message) || message.opening === undefined) return undefined;
     // A repeated first request has its session already.
     if (ledger().session(message.session) !== undefined || room.admitsSession()) return undefined;
-    return { code: 'BUSY', message: `Hosted seats serve at most ${room.clientsMax} clients at a time. Close some.` };
+    return { code: 'BUSY', message: `Hosted seats allow at most ${room.clientsMax} clients at a time. Close some clients.` };
   }
 
   /** No request that this lets through changes a seat or a used unit, so the backup has all that any client was told. */
@@ -106,7 +106,7 @@ export class CustomerRules implements Pick<ServerHost, 'refusalOf' | 'delayAfter
     // All status requests share one report, and a borrow needs it.
     const isCrowdedOut = message.t === 'admin' && queries.isCrowded;
     if (isCrowdedOut || this.#reports.repaidAtMs > nowMs + customerLimits.delayMsMax)
-      return { code: 'BUSY', message: 'These hosted seats get too many status and admin requests. Try again later.' };
+      return { code: 'BUSY', message: 'Too many status and admin requests for these hosted seats. Try again later.' };
     this.#reports.charge(nowMs, weightOf(message), Number.POSITIVE_INFINITY);
     return undefined;
   }
@@ -115,7 +115,7 @@ export class CustomerRules implements Pick<ServerHost, 'refusalOf' | 'delayAfter
 /** A server of one's own answers some queries for everybody. */
 function refusalOfAnonymous({ request, token, proof }: AdminMessage): Refusal {
   if ((token ?? proof) !== undefined) return undefined;
-  return { code: 'UNAUTHORIZED', message: `For hosted seats, "${request.verb}" needs an administrator's secret.` };
+  return { code: 'UNAUTHORIZED', message: `For hosted seats, "${request.verb}" requires an administrator's secret.` };
 }
 
 function refusalOfVerb(admin: AdminMessage): Refusal {
@@ -132,7 +132,7 @@ function refusalOfVerb(admin: AdminMessage): Refusal {
 
 function problemOfPolicy(document: PolicyDocument): string | undefined {
   const { policyRulesMax, policyPatternsMax } = customerLimits;
-  if (Object.keys(document.directoryGroups ?? {}).length > 0) return "can't take groups from a directory";
+  if (Object.keys(document.directoryGroups ?? {}).length > 0) return 'can\'t use groups from a directory';
   if (document.rules.length > policyRulesMax) return `may have at most ${policyRulesMax} rules`;
   if (patternCount(document) > policyPatternsMax) return `may have at most ${policyPatternsMax} different patterns`;
   return undefined;

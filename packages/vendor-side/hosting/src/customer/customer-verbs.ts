@@ -60,7 +60,7 @@ export const withheldVerbs: Readonly<Record<string, readonly Verb[]>> = {
     'rollbackAccept',
   ],
   'the vendor manages the servers': ['drain', 'undrain', 'transfer', 'form', 'site'],
-  'the server connects to no directory, identity provider or receiver of alerts': [
+  'the server does not connect to directories, identity providers or alert receivers': [
     'directoryShow',
     'directorySync',
     'directoryConfirm',

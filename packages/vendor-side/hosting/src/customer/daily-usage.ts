@@ -61,7 +61,7 @@ export class DailyUsage {
       for (const name of await usageNames(usage))
         if (readUsageFileName(name)?.day === date) today.bytes += await usageFileBytes(usage, name);
     } catch (error) {
-      logger.warn("today's usage files can't be measured", { why: errorMessage(error) });
+      logger.warn('could not measure today\'s usage files', { why: errorMessage(error) });
     }
   }
 
@@ -84,7 +84,7 @@ export class DailyUsage {
     const { logger, onSlowed } = this.#parts;
     const today = this.#today();
     if (today.slowed === undefined)
-      logger.warn("a customer's usage record has passed its daily limit, so its requests are slowed", {
+      logger.warn('a customer\'s usage record has exceeded its daily limit, so its requests are throttled', {
         bytes: today.bytes,
         limitBytes: this.#limitBytes,
       });
@@ -96,7 +96,7 @@ export class DailyUsage {
   notices(): readonly Notice[] {
     if (!this.#isOverLimit) return [];
     const { slowed } = this.#today();
-    const culprit = slowed === undefined ? '' : ` The last slowed request came from ${slowed}.`;
+    const culprit = slowed === undefined ? '' : ` The last throttled request came from ${slowed}.`;
     return [notice('USAGE_LIMIT', `${this.#explanation}${culprit}`)];
   }
 
@@ -156,6 +156,6 @@ export class DailyUsage {
   }
 
   get #explanation(): string {
-    return `These hosted seats have written more than ${this.#limitBytes / 1e6} MB of usage records today, so frequent requests are slowed until midnight UTC.`;
+    return `These hosted seats have written more than ${this.#limitBytes / 1e6} MB of usage records today, so frequent requests are throttled until midnight UTC.`;
   }
 }

@@ -17,7 +17,7 @@ export class InProcessTransport implements Transport {
   }
 
   dial(address: string): Promise<Connection> {
-    return Promise.reject(new LicError('ADDRESS_INVALID', `A hosted server does not connect to ${address}.`));
+    return Promise.reject(new LicError('ADDRESS_INVALID', `A hosted server can't connect to ${address}.`));
   }
 
   async listen(address: string, { onConnection }: ListenOptions) {

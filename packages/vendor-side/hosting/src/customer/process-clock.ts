@@ -108,7 +108,7 @@ export class ProcessClock {
     const { runtime, logger } = this.#options;
     const leapMs = this.pendingLeapMs;
     if (leapMs !== null && !this.#isLeapLogged)
-      logger.warn('license time would leap: it waits until the clock has been steady for ten minutes', { leapMs });
+      logger.warn('license time would jump forward; waiting until the clock has been stable for ten minutes', { leapMs });
     this.#isLeapLogged = leapMs !== null;
     this.#timer = runtime.setTimer(markEveryMs, () => void this.#keepMark(), { keepAlive: false });
     return this.#storeOrWarn();
@@ -119,7 +119,7 @@ export class ProcessClock {
     // Other processes start from the mark, so one whose clock is in doubt leaves it alone.
     if (this.#storage.sharing?.isReady === false) return;
     await this.#store().catch((error: unknown) =>
-      this.#options.logger.warn('the mark of license time could not be stored', { reason: errorMessage(error) }),
+      this.#options.logger.warn('could not store the license time checkpoint', { reason: errorMessage(error) }),
     );
   }
 

@@ -87,12 +87,12 @@ export class SurplusWatch {
     for (const { feature, version, allowed } of overdue) {
       const grants = ledger().surplusGrants?.(feature, version).slice(-protocolLimits.grantsMax) ?? [];
       if (grants.length === 0) continue;
-      const reason = `For a day, more seats were in use than the ${allowed} that the license allows. Older checkouts keep their seats.`;
+      const reason = `More seats than the licensed ${allowed} were in use for a day. Older checkouts keep their seats.`;
       try {
         await administer({ verb: 'revoke', grants, reason });
         logger.info('surplus grants were revoked', { feature, version, grants: grants.length });
       } catch (error) {
-        logger.warn('surplus grants could not be revoked; the next pull tries again', { feature, err: error });
+        logger.warn('surplus grants could not be revoked; retrying at the next pull', { feature, err: error });
       }
     }
   }
@@ -106,7 +106,7 @@ export class SurplusWatch {
         await writeDocument(this.#parts.storage, surplusDocument, { sinceMs: Object.fromEntries(this.#sinceMs) });
       } catch (error) {
         this.#hasChanged = true;
-        this.#parts.logger.warn('the beginning of a surplus of seats could not be stored', { err: error });
+        this.#parts.logger.warn('could not store the time at which seat usage exceeded the license', { err: error });
       }
     });
   }
@@ -135,6 +135,6 @@ function noticeOf(surplus: Surplus): Notice {
   const { feature, inUse, allowed, sinceMs } = surplus;
   const name = nameOf(surplus);
   const due = new Date(sinceMs + surplusMsMax).toISOString().slice(0, 16).replace('T', ' ');
-  const text = `${name} has more seats in use than the license allows: ${inUse} of ${allowed}. After ${due} UTC, the newest surplus grants are revoked.`;
+  const text = `${name} has more seats in use than the license allows: ${inUse} of ${allowed}. After ${due} UTC, the newest surplus grants will be revoked.`;
   return notice('LICENSE_EXCEEDED', text, { about: name, feature });
 }

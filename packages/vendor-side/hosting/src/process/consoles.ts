@@ -25,7 +25,7 @@ interface Visitor {
 }
 
 const needsSecret = (): Promise<never> =>
-  Promise.reject(new LicError('UNAUTHORIZED', "Hosted seats show nothing without an administrator's secret."));
+  Promise.reject(new LicError('UNAUTHORIZED', 'An administrator\'s secret is required to view hosted seats.'));
 
 /** What a caller without a secret gets. It is the same for every label, and needs neither the storage nor the office. */
 const anonymous: ApiAccess = {
@@ -118,7 +118,7 @@ class ConsolesBackend implements ApiBackend {
     if (this.#labels.has(request)) return;
     const { openPerCustomerMax } = hostingLimits.consoles;
     if (this.#open.get(label) >= openPerCustomerMax) {
-      const message = `Hosted seats serve at most ${openPerCustomerMax} requests and event streams at a time. Close some consoles.`;
+      const message = `Hosted seats allow at most ${openPerCustomerMax} requests and event streams at a time. Close some consoles.`;
       throw new LicError('BUSY', message, { retryable: true });
     }
     this.#labels.set(request, label);
@@ -132,7 +132,7 @@ class ConsolesBackend implements ApiBackend {
       // Only the office knows a new secret. An answer that says whether it was asked would tell labels apart.
       throw new LicError(
         'UNAUTHORIZED',
-        'This is not the secret of an administrator of these hosted seats. If the secret is new, try again in a few minutes.',
+        'Invalid administrator secret for these hosted seats. If the secret is new, try again in a few minutes.',
       );
     }
     this.#keys.remember(secret, key);
@@ -183,10 +183,10 @@ function closingWhenUnserved(exchange: HttpExchange): HttpExchange {
   };
 }
 
-const misdirected = { status: 421, text: 'This connection was opened for another name. Open a new one.\n' };
+const misdirected = { status: 421, text: 'This connection was opened for a different host name. Open a new one.\n' };
 const noLabel = {
   status: 404,
-  text: 'There is no console at this name. Open the address that your vendor has sent.\n',
+  text: 'There is no console at this host name. Open the address that your vendor sent you.\n',
 };
 
 function refuse(exchange: HttpExchange, { status, text }: { readonly status: number; readonly text: string }): void {

@@ -81,7 +81,7 @@ export class CustomerPulls {
     const bytes = await storage.read(recordName);
     const stored = bytes && decodeRecord(bytes);
     if (bytes !== undefined && stored === undefined)
-      logger.error("the office's stored answer is damaged, so the customer needs the office to start");
+      logger.error('the stored response from the office is damaged, so the customer\'s server can\'t start without the office');
 
     const isCopiedClaim = stored?.start !== undefined && stored.start.lossNoticedAtMs !== lossNoticedAtMs;
     const isIntact = stored !== undefined && !isCopiedClaim;
@@ -240,7 +240,7 @@ export class CustomerPulls {
     if (isOutdated(answer, this.#record)) {
       counts.failures.add('outdated', 1);
       const revisions = { revision: answer.revision, stored: this.#record.sale?.revision };
-      logger.warn("the office's answer is older than the stored one, and is ignored", revisions);
+      logger.warn('ignoring a response from the office that is older than the stored one', revisions);
       return;
     }
     try {
@@ -251,7 +251,7 @@ export class CustomerPulls {
       );
     } catch (error) {
       counts.failures.add('storage', 1);
-      logger.error("the office's answer could not be stored", { err: error });
+      logger.error('could not store the office\'s response', { err: error });
       return;
     }
     this.#isCurrent = true;

@@ -49,34 +49,34 @@ function countedBy(
 }
 
 export const hostingFamilies: readonly Family<HostingFigures>[] = [
-  single('lic_hosting_awake_customers', 'Customers whose server runs.', ({ awake }) => awake),
-  single('lic_hosting_open_connections', "Connections of customers' servers.", ({ connections }) => connections),
-  single('lic_hosting_sessions', 'Sessions of the servers that run.', ({ sessions }) => sessions),
-  single('lic_hosting_wake_ups_total', "Starts of customers' servers.", ({ counts }) => counts.wakeUps),
+  single('lic_hosting_awake_customers', 'Customers whose server is running.', ({ awake }) => awake),
+  single('lic_hosting_open_connections', 'Connections to customers\' servers.', ({ connections }) => connections),
+  single('lic_hosting_sessions', 'Sessions on running servers.', ({ sessions }) => sessions),
+  single('lic_hosting_wake_ups_total', 'Number of times a customer\'s server was started.', ({ counts }) => counts.wakeUps),
   single(
     'lic_hosting_depositions_total',
-    'Servers that were stopped because another process took the customer, or the database did not confirm that none had.',
+    'Servers that were stopped because another process took over the customer, or the database did not confirm that none had.',
     ({ counts }) => counts.depositions,
   ),
   single(
     'lic_hosting_slowed_requests_total',
-    "Requests that were postponed because their customer's usage record has passed its daily limit.",
+    'Requests that were delayed because their customer\'s usage record exceeded its daily limit.',
     ({ counts }) => counts.slowedRequests,
   ),
   countedBy('connections', {
-    help: 'New connections, by whether they were served or why they were refused.',
+    help: 'New connections, by whether they were accepted or why they were rejected.',
     label: 'outcome',
     values: ['served', 'stranger', 'access', 'connections', 'office', 'failed', 'elsewhere', 'unready', 'stopping'],
   }),
   countedBy('pulls', { help: 'Pulls from the office.', label: 'outcome', values: ['answered', 'failed', 'limited'] }),
   countedBy('failures', {
-    help: 'Failures that concern one customer, whom the log names.',
+    help: 'Failures that affect a single customer. The log identifies the customer.',
     label: 'kind',
     values: ['server', 'storage', 'license', 'outdated', 'retention'],
   }),
   {
     name: 'lic_hosting_problems',
-    help: 'What does not work, by kind.',
+    help: 'Current problems, by kind.',
     labels: ['kind'],
     samples: ({ problems }) => problemKinds.map((kind) => [problems.includes(kind), kind]),
   },

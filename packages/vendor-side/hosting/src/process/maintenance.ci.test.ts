@@ -201,6 +201,6 @@ describe("the vendor's requests", () => {
     const { mailboxes, requests } = await runningProcess();
     await expect(requestRecovery(mailboxes, 'c'.repeat(20), real)).rejects.toMatchObject({ code: 'UNKNOWN_CUSTOMER' });
     await requests.close();
-    await expect(requestRecovery(mailboxes, first, real)).rejects.toThrow('No hosting process runs');
+    await expect(requestRecovery(mailboxes, first, real)).rejects.toThrow('No hosting process is');
   });
 });

@@ -62,7 +62,7 @@ export async function maintain(
 ): Promise<Salvage | ProcessTime | PoolPage | null> {
   const request = requestSchema.safeParse(input).data;
   if (request === undefined)
-    throw new LicError('BAD_COMMAND', 'The hosting process does not know this request. Use the same version of lic.');
+    throw new LicError('BAD_COMMAND', 'The hosting process does not support this request. Use the same version of lic.');
   switch (request.verb) {
     case 'recover':
       await requireLog(parts.storage, request.label);
@@ -80,7 +80,7 @@ export async function maintain(
       return null;
     case 'clockAccept':
     case 'clockReset':
-      parts.logger.warn('the vendor corrects license time', { verb: request.verb });
+      parts.logger.warn('the vendor is correcting license time', { verb: request.verb });
       await (request.verb === 'clockAccept' ? parts.clock.accept() : parts.clock.reset());
       return null;
     case 'time':
@@ -92,7 +92,7 @@ export async function maintain(
 
 async function requireLog(storage: HostingStorage, label: string): Promise<void> {
   if (await storage.customer(label).hasLog()) return;
-  throw new LicError('UNKNOWN_CUSTOMER', `${storage.name} has no log of a customer with the label ${label}.`);
+  throw new LicError('UNKNOWN_CUSTOMER', `${storage.name} has no log for a customer with the label ${label}.`);
 }
 
 async function erase(parts: MaintenanceParts, label: string): Promise<void> {
@@ -108,7 +108,7 @@ async function erase(parts: MaintenanceParts, label: string): Promise<void> {
   // With this mark, a server that starts after a renewal waits for the leases of the erased log.
   if (hasLog) await markServed(storage, label);
   await customerOf(label).erase();
-  logger.warn('the vendor has erased a customer', { customer: label });
+  logger.warn('the vendor erased a customer', { customer: label });
 }
 
 async function assertErasable(parts: MaintenanceParts, label: string): Promise<void> {
@@ -121,7 +121,7 @@ async function assertErasable(parts: MaintenanceParts, label: string): Promise<v
 
   const sale = await parts.customerOf(label).pullSale();
   if (sale === undefined) {
-    const message = `Nothing was erased, because the office has given no current answer about ${label}. The process's log says why.`;
+    const message = `Nothing was erased, because the office did not return a current status for ${label}. See the process's log for details.`;
     throw new LicError('NOT_READY', message);
   }
   if (!sale.hasEnded && !hasMovedOut({ sale }))
@@ -135,14 +135,14 @@ async function recover({ customerOf, clock, logger }: MaintenanceParts, label: s
     // This comes first, so that no crash leaves a shortened log that grants at once.
     await requireRecovery(storage, clock.runtime.now());
     const salvage = await storage.salvageLog();
-    logger.warn('the vendor has recovered a customer', { customer: label, ...salvage });
+    logger.warn('the vendor recovered a customer', { customer: label, ...salvage });
     return salvage;
   });
 }
 
 async function time(parts: MaintenanceParts, { verb, label }: TimeRequest): Promise<ProcessTime> {
   const { runtime, clock, logger, customerOf } = parts;
-  if (verb === 'timeReset') logger.warn('the vendor sets customers back', { customer: label });
+  if (verb === 'timeReset') logger.warn('the vendor is setting back customers\' license time', { customer: label });
   const outcome = verb === 'timeReset' ? await reset(parts, label) : { corrected: [], failed: [] };
   const answer =
     label === undefined

@@ -53,10 +53,10 @@ export class OfficeLink {
   /** Sends a pull outside the budgets, and throws the office's refusal. The vendor's commands send one at a time. */
   async ask(body: HostingPullBody): Promise<HostingPullAnswer> {
     const { runtime, sendPull } = this.#parts;
-    if (this.#isClosed) throw new LicError('NOT_READY', 'The hosting process stops.');
+    if (this.#isClosed) throw new LicError('NOT_READY', 'The hosting process is stopping.');
     const pull = new AbortController();
     const givenUp = new Promise<never>((_resolve, reject) => {
-      const silence = `The office has not answered within ${hostingLimits.pullMsMax / 1_000} s.`;
+      const silence = `The office did not respond within ${hostingLimits.pullMsMax / 1_000} s.`;
       pull.signal.addEventListener('abort', () => reject(new LicError('ACTIVATION_UNAVAILABLE', silence)));
     });
     const timer = runtime.setTimer(hostingLimits.pullMsMax, () => pull.abort());
@@ -92,7 +92,7 @@ export class OfficeLink {
       }
       this.#isFailing = true;
       counts.pulls.add('failed', 1);
-      logger.warn('a pull has failed', { customer: body.label, code: errorCode(error), reason: errorMessage(error) });
+      logger.warn('a pull from the office failed', { customer: body.label, code: errorCode(error), reason: errorMessage(error) });
       return undefined;
     } finally {
       this.#inFlightByKind.add(kind, -1);

@@ -300,6 +300,6 @@ describe('the administrator', () => {
     await customer.pass(2 * holdMs);
     expect(await keyNotices(customer)).toEqual([]);
     await restore();
-    expect(await keyNotices(customer)).toEqual([expect.stringContaining('started from restored data')]);
+    expect(await keyNotices(customer)).toEqual([expect.stringContaining('were restored from a backup')]);
   });
 });

@@ -5,11 +5,11 @@ const refusals = {
   // Every cause gets these words, so that a stranger can't tell whether a customer exists.
   access: {
     code: 'ACCESS_REFUSED',
-    message: 'These hosted seats need a valid license key. If your key was replaced, activate the new one.',
+    message: 'These hosted seats require a valid license key. If your key was replaced, activate the new one.',
   },
   connections: {
     code: 'TOO_MANY_CONNECTIONS',
-    message: 'Your hosted seats take no more connections now. Tell your administrator if this lasts.',
+    message: 'Your hosted seats are not accepting more connections right now. Contact your administrator if the problem persists.',
   },
   office: {
     code: 'NOT_READY',
@@ -17,7 +17,7 @@ const refusals = {
   },
   failed: {
     code: 'NOT_READY',
-    message: 'The server of your hosted seats has failed. Tell the vendor if this lasts.',
+    message: 'The server for your hosted seats failed. Contact the vendor if the problem persists.',
   },
   elsewhere: {
     code: 'NOT_READY',
@@ -25,9 +25,9 @@ const refusals = {
   },
   unready: {
     code: 'NOT_READY',
-    message: "The vendor's hosting can't start the server of your seats now. Tell the vendor if this lasts.",
+    message: 'The vendor\'s hosting service can\'t start the server for your seats right now. Contact the vendor if the problem persists.',
   },
-  stopping: { code: 'NOT_READY', message: 'The server of your hosted seats is stopping. Try again shortly.' },
+  stopping: { code: 'NOT_READY', message: 'The server for your hosted seats is stopping. Try again shortly.' },
 } as const satisfies Record<string, { readonly code: ErrorCode; readonly message: string }>;
 
 /** Why the process does not hand a connection to a customer's server. */

@@ -10,13 +10,13 @@ export function seatsClosedError(sale: SaleState['name'], renewUrl: string | und
 function whyClosed(sale: SaleState['name'], renewUrl: string | undefined): string {
   switch (sale) {
     case 'ended':
-      return `These hosted seats have ended, and no reports of them are available. ${renewalAdvice(renewUrl)}`;
+      return `These hosted seats have ended, so their reports are no longer available. ${renewalAdvice(renewUrl)}`;
     case 'fencing':
     case 'moving':
       return 'These hosted seats are moving to your own servers.';
     case 'movedOut':
       return 'These hosted seats have moved to your own servers. Use the console there.';
     default:
-      return 'These hosted seats are closed. Ask the vendor.';
+      return 'These hosted seats are closed. Contact the vendor.';
   }
 }

@@ -57,13 +57,13 @@ type StartRefusal = TakeRefusal | StateRefusal;
 
 /** Why a server does not start, for the vendor. */
 const startRefusalTexts: Record<StartRefusal, string> = {
-  elsewhere: 'Another process has just taken it.',
+  elsewhere: 'Another process has just taken it over.',
   unready: "See the process's health check.",
   office:
-    'Its license file is missing or belongs to another generation of the hosting secret, or its data was restored, and the office has not answered since.',
-  access: 'Its sale has ended and left no server that can start, or it has moved out to its own servers.',
-  failed: "Its server can't start. The process's log says why.",
-  stopping: 'The process stops.',
+    'Its license file is missing or belongs to another generation of the hosting secret, or its data was restored, and the office has not responded since.',
+  access: 'Its sale has ended and it has no server that can start, or it has moved to its own servers.',
+  failed: 'Its server can\'t start. See the process\'s log for details.',
+  stopping: 'The process is stopping.',
 };
 
 /** Takes one customer, runs its server, and releases it. No two calls of its asynchronous methods may overlap. */
@@ -88,7 +88,7 @@ export class ServerRunner {
     const refusal = opened && (await this.start(opened, { kind: 'vendor' }));
     if (refusal !== undefined && refusal !== 'failed') throw this.#notTaken(refusal);
     if (this.#running === undefined)
-      throw new LicError('NOT_READY', `The server of ${this.#owner.label} can't start. The process's log says why.`);
+      throw new LicError('NOT_READY', `The server of ${this.#owner.label} can't start. See the process's log for details.`);
     return this.#running.server;
   }
 
@@ -142,7 +142,7 @@ export class ServerRunner {
     const obstacle = this.#refusalFor(caller);
     if (obstacle !== undefined) return obstacle;
     const tenure = await this.#take().catch((error: unknown): TakeRefusal => {
-      this.#owner.logger.warn('a customer could not be taken', { why: errorMessage(error) });
+      this.#owner.logger.warn('could not take over a customer', { why: errorMessage(error) });
       return 'unready';
     });
     if (typeof tenure === 'string') return tenure;
@@ -174,7 +174,7 @@ export class ServerRunner {
     const { runtime, storage, silence, secret, version, startServer } = this.#parts;
     const { label } = this.#owner;
     const { sale, start } = pulls.record;
-    if (sale?.license === undefined) throw new LicError('NOT_READY', 'The storage has no license of the customer.');
+    if (sale?.license === undefined) throw new LicError('NOT_READY', 'The storage has no license for the customer.');
     const { lossNoticedAtMs, lossAgeMs, ledgerVersionMax } = tenure;
     const server = await startServer({
       runtime,
@@ -270,7 +270,7 @@ export class ServerRunner {
       running.file = sale.license.file;
     } catch (error) {
       this.#parts.counts.failures.add('license', 1);
-      this.#owner.logger.error('a license file could not be installed; the next pull tries again', { err: error });
+      this.#owner.logger.error('a license file could not be installed; retrying at the next pull', { err: error });
     }
   }
 
@@ -288,7 +288,7 @@ export class ServerRunner {
 
   #notTaken(refusal: StartRefusal): LicError {
     const why = startRefusalTexts[refusal];
-    return new LicError('NOT_READY', `The process can't take the customer ${this.#owner.label} now. ${why}`, {
+    return new LicError('NOT_READY', `The process can't take over the customer ${this.#owner.label} right now. ${why}`, {
       retryable: true,
     });
   }

@@ -142,7 +142,7 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
 
   /** A long request of the vendor must wake no server after the others were stopped. */
   function customerUnlessStopped(label: string): VendorWork {
-    if (stopped !== undefined) throw new LicError('NOT_READY', 'The hosting process stops.');
+    if (stopped !== undefined) throw new LicError('NOT_READY', 'The hosting process is stopping.');
     return customerOf(label).vendor;
   }
 

@@ -37,7 +37,7 @@ export class StorageProbe {
       await this.#storage.write('probe', new TextEncoder().encode(`${this.#runtime.now()}\n`));
       return 'written';
     } catch (error) {
-      this.#logger.error('the storage takes no writes', { storage: this.#storage.name, err: error });
+      this.#logger.error('the storage is not accepting writes', { storage: this.#storage.name, err: error });
       return systemErrorKind(error) === 'noSpace' ? 'full' : 'failed';
     }
   }

@@ -105,7 +105,7 @@ describe('seats above the license', { tags: ['slow'] }, () => {
   it('are reported at once, and revoked after a day that a restart does not prolong', async () => {
     const site = await Site.afterAddOn();
     const notice =
-      'cad 1 has more seats in use than the license allows: 3 of 1. After 2026-01-02 00:05 UTC, the newest surplus grants are revoked.';
+      'cad 1 has more seats in use than the license allows: 3 of 1. After 2026-01-02 00:05 UTC, the newest surplus grants will be revoked.';
     expect((await site.status()).notice).toBe(notice);
     expect(site.lastPull?.figures?.features).toMatchObject([{ licensed: 1, inUse: 3, surplus: { seats: 2 } }]);
 
@@ -114,7 +114,7 @@ describe('seats above the license', { tags: ['slow'] }, () => {
     expect(await site.status()).toEqual({ active: ['ann', 'bob', 'cy'], notice });
     await site.skip(hourMs / 2);
     expect((await site.status()).active).toEqual(['ann']);
-    expect(JSON.stringify(await site.usage())).toContain('more seats were in use than the 1 that the license allows');
+    expect(JSON.stringify(await site.usage())).toContain('More seats than the licensed 1 were in use for a day');
   });
 
   it.each<[string, Partial<HostingPullAnswer> | 'down']>([

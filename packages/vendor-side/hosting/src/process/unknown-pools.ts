@@ -65,7 +65,7 @@ export async function listPools(parts: PoolParts, after: string | undefined): Pr
 
     failuresInRow = view.office === 'unanswered' ? failuresInRow + 1 : 0;
     if (failuresInRow === failuresInRowMax)
-      throw new LicError('NOT_READY', `No pools can be listed, because the office gives no answers. ${view.reason}`);
+      throw new LicError('NOT_READY', `Can't list pools because the office is not responding. ${view.reason}`);
     if (failuresInRow === 0 && runtime.monotonic() >= endMs) return { ...page, after: label };
   }
   return page;
@@ -75,21 +75,21 @@ export async function listPools(parts: PoolParts, after: string | undefined): Pr
 export async function closePool(parts: PoolParts, label: string): Promise<void> {
   const { office, reason } = await askOffice(parts, label, await requireSale(parts.storage, label));
   if (office === 'unanswered')
-    throw new LicError('NOT_READY', `Nothing was closed, because the office gives no answer about ${label}. ${reason}`);
+    throw new LicError('NOT_READY', `Nothing was closed, because the office did not return a status for ${label}. ${reason}`);
   if (office !== 'unknown') {
     const approval = office === 'waiting' ? ', and then run lic office approve NAME' : '';
     const advice = `To end its seats, run lic issue NAME --cancel${approval}.`;
-    throw new LicError('SALE_KNOWN', `Nothing was closed, because the office knows the sale of ${label}. ${advice}`);
+    throw new LicError('SALE_KNOWN', `Nothing was closed, because the office has a sale on record for ${label}. ${advice}`);
   }
   await parts.customerOf(label).close();
-  parts.logger.warn('the vendor has closed a pool', { customer: label });
+  parts.logger.warn('the vendor closed a pool', { customer: label });
 }
 
 /** Takes a closing back. It needs no office. */
 export async function reopenPool({ storage, customerOf, logger }: PoolParts, label: string): Promise<void> {
   await requireSale(storage, label);
   await customerOf(label).reopen();
-  logger.warn('the vendor has reopened a pool', { customer: label });
+  logger.warn('the vendor reopened a pool', { customer: label });
 }
 
 /** The state of a pool if the office says now that it does not know it, and otherwise undefined. */

@@ -82,7 +82,7 @@ it('turns to another process if the owner has stopped', async () => {
 it('fails, and withdraws its request, if a process runs but does not take a correction', async () => {
   const { runtime, mailboxes, documents, finish } = cluster([alive('one'), alive('busy')], ['one']);
   await expect(finish(requestTime(mailboxes, { verb: 'timeAccept' }, runtime))).rejects.toThrow(
-    'busy takes no request',
+    'busy did not accept the request',
   );
   expect(documents.size).toBe(0);
 });

@@ -58,7 +58,7 @@ export class HostedReports {
 
   static async start(options: ReportOptions, context: { runtime: Runtime; logger: Logger }): Promise<HostedReports> {
     await removeAbandonedMirrors(options.directory).catch((error: unknown) =>
-      context.logger.warn("the directory for reports' temporary files can't be cleaned", { why: errorMessage(error) }),
+      context.logger.warn('could not clean the temporary directory for reports', { why: errorMessage(error) }),
     );
     return new HostedReports(options, context.runtime);
   }
@@ -100,7 +100,7 @@ export class HostedReports {
         estimate: (query) => estimates.ask(query),
       },
       close: async () => {
-        closing.abort(new LicError('NOT_READY', 'The server has stopped. Ask again.', { retryable: true }));
+        closing.abort(new LicError('NOT_READY', 'The server has stopped. Try again.', { retryable: true }));
         await Promise.allSettled(pending);
         await this.#remove(mirror, logger);
       },
@@ -121,7 +121,7 @@ export class HostedReports {
       onProgress(progress);
     }
     await running.end();
-    const message = `The estimate needs more than ${estimateMsMax / 1_000} s. Ask for a shorter time.`;
+    const message = `The estimate takes longer than ${estimateMsMax / 1_000} s. Request a shorter period.`;
     throw new LicError('USAGE_RECORD_UNREADABLE', message);
   }
 
@@ -137,7 +137,7 @@ export class HostedReports {
       await this.#remove(mirror, logger);
       if (isLicError(error, 'USAGE_RECORD_UNREADABLE')) throw error;
       // The cause names the vendor's paths or database.
-      const message = "The usage record can't be read now. Try again; the vendor's log has the reason.";
+      const message = 'The usage record can\'t be read right now. Try again; the reason is in the vendor\'s log.';
       throw new LicError('USAGE_RECORD_UNREADABLE', message, { retryable: true });
     }
   }
@@ -147,7 +147,7 @@ export class HostedReports {
     // With this share, the records of all reports that run fit at once.
     const shareBytes = copyBytesMax / processesMax;
     if (bytes > shareBytes) {
-      const message = `The usage record is larger than ${Math.floor(shareBytes / 1024 ** 2)} MiB, so hosted servers don't sum it up. Fetch it with \`lic report export\`, and run \`lic report\` on the files.`;
+      const message = `The usage record is larger than ${Math.floor(shareBytes / 1024 ** 2)} MiB, which is too large for a hosted server to summarize. Download it with \`lic report export\`, and run \`lic report\` on the files.`;
       throw new LicError('USAGE_RECORD_UNREADABLE', message);
     }
     mirror.bytes = bytes;

@@ -83,7 +83,7 @@ export class ReaderPool {
     signal.throwIfAborted();
     const { pendingMax, waitMsMax } = this.#limits;
     const pending = [...this.#slots, ...this.#waiting].filter((one) => one.user === user).length;
-    if (pending >= pendingMax) throw busy(`${pendingMax} reports are running or waiting already.`);
+    if (pending >= pendingMax) throw busy(`${pendingMax} reports are already running or queued.`);
     return new Promise((resolve, reject) => {
       const leave = (): void => {
         this.#waiting = this.#waiting.filter((other) => other !== waiter);
@@ -100,9 +100,9 @@ export class ReaderPool {
       };
       const waiter = { user, begin };
       const onAbort = (): void =>
-        fail(new LicError('NOT_READY', 'The report was cancelled. Ask again.', { retryable: true }));
+        fail(new LicError('NOT_READY', 'The report was cancelled. Try again.', { retryable: true }));
       const overdue = this.#runtime.setTimer(waitMsMax, () =>
-        fail(busy(`The report has waited ${waitMsMax / 1_000} s for other reports.`)),
+        fail(busy(`The report timed out after waiting ${waitMsMax / 1_000} s for other reports.`)),
       );
       signal.addEventListener('abort', onAbort);
       this.#waiting.push(waiter);

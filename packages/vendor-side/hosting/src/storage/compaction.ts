@@ -69,7 +69,7 @@ export class Compaction {
       for await (const chunk of machine.snapshot()) chunks.push(chunk);
     } catch (error) {
       this.#tail = undefined;
-      logger.warn('no snapshot could be taken, so the log keeps growing', { why: errorMessage(error) });
+      logger.warn('could not take a snapshot, so the log keeps growing', { why: errorMessage(error) });
       return;
     }
     this.#snapshotBytes = bytesOf(chunks);

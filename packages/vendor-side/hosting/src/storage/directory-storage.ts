@@ -47,7 +47,7 @@ async function lock({ fileSystem, root }: DirectoryParts): Promise<() => Promise
     return await lockDirectory(fileSystem, root, await currentProcess());
   } catch (cause) {
     if (!isLicError(cause, 'STORE_IN_USE')) throw cause;
-    const message = `Another hosting process uses ${root}. Stop it, or give this one its own directory.`;
+    const message = `Another hosting process is using ${root}. Stop it, or give this one its own directory.`;
     throw new LicError('STORE_IN_USE', message, { cause, details: { directory: root } });
   }
 }
@@ -57,7 +57,7 @@ async function noticeLoss({ fileSystem, root, runtime, logger, isRestored }: Dir
   if (state === undefined) return runtime.now();
   assertLive(root, state);
   if (state.lossNoticedAtMs !== undefined && !isRestored) return state.lossNoticedAtMs;
-  logger.warn('the directory is a copy or was restored, so new checkouts wait until older leases have ended', {
+  logger.warn('the directory is a copy or was restored, so new checkouts wait until older leases have expired', {
     directory: root,
   });
   return runtime.now();
@@ -134,7 +134,7 @@ class DirectoryStorage implements ExclusiveStorage {
     try {
       await renewAnchor(this.#parts, root, this.lossNoticedAtMs);
     } catch (error) {
-      logger.warn("a restore of a copy from this run may go unnoticed: the directory can't be written", {
+      logger.warn('the directory is not writable, so restoring a copy made during this run may go undetected', {
         why: errorMessage(error),
       });
     }

@@ -10,6 +10,6 @@ export function isStorageName(name: string): boolean {
 /** Returns the name. Throws `STORE_MISUSE` unless it passes {@link isStorageName}. */
 export function checkedName(name: string): string {
   if (isStorageName(name)) return name;
-  const rule = 'up to 64 lower-case letters, digits, dots and hyphens, beginning with a letter or digit';
-  throw new LicError('STORE_MISUSE', `${JSON.stringify(name)} is not a name in a storage: expected ${rule}.`);
+  const rule = 'up to 64 lowercase letters, digits, dots and hyphens, beginning with a letter or digit';
+  throw new LicError('STORE_MISUSE', `${JSON.stringify(name)} is not a valid storage name: expected ${rule}.`);
 }

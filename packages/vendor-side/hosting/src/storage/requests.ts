@@ -81,7 +81,7 @@ export function serveRequests(inbox: Inbox, parts: RequestServerParts): { close(
       if (letter !== undefined) await inbox.answer(letter.id, JSON.stringify(await answerTo(letter, handle)));
       isFailing = false;
     } catch (error) {
-      if (!isClosed && !isFailing) logger.warn("commands' requests can't be answered", { why: errorMessage(error) });
+      if (!isClosed && !isFailing) logger.warn('could not respond to requests from commands', { why: errorMessage(error) });
       isFailing = true;
     }
     if (!isClosed) timer = runtime.setTimer(serveEveryMs, () => void serve(), { keepAlive: false });
@@ -114,11 +114,11 @@ export async function sendRequest(
     const waitedMs = runtime.monotonic() - startMs;
     if ((!isServed || waitedMs > takeMsMax) && (!isPosted || (await mailbox.withdraw(letter)))) {
       if (!isServed) return undefined;
-      const message = `${mailbox.name} takes no request. It has ended, or works on another command's request.`;
+      const message = `${mailbox.name} did not accept the request. It has exited, or is busy with another command's request.`;
       throw new LicError('NOT_READY', message);
     }
     if (!isServed || waitedMs > answerMsMax)
-      throw new LicError('UNKNOWN', `${mailbox.name} has not answered. See its log, and repeat the command.`);
+      throw new LicError('UNKNOWN', `${mailbox.name} did not respond. Check its log, and rerun the command.`);
 
     isPosted ||= await mailbox.post(letter);
     await sleep(runtime, lookEveryMs);

@@ -91,7 +91,7 @@ export class SingleServerEngine<Result> implements Engine {
   }
 
   lossOfControl(): ReturnType<Engine['lossOfControl']> {
-    return { why: this.trouble ?? 'this server stops', isQuorumLost: false };
+    return { why: this.trouble ?? 'this server is stopping', isQuorumLost: false };
   }
 
   append(command: Uint8Array): boolean {
@@ -110,12 +110,12 @@ export class SingleServerEngine<Result> implements Engine {
   }
 
   transfer(): void {
-    queueMicrotask(() => this.#parts.events.onTransferFailed('a hosted server has no other server'));
+    queueMicrotask(() => this.#parts.events.onTransferFailed('a hosted server has no peers'));
   }
 
   changeMembers(members: readonly ConfiguredMember[]): string | null {
     const { context, events } = this.#parts;
-    if (!members.some(({ id, voter }) => voter && id === context.self.id)) return 'this server has to stay a voter';
+    if (!members.some(({ id, voter }) => voter && id === context.self.id)) return 'this server must remain a voter';
     this.members = members;
     queueMicrotask(() => events.onChange());
     return null;
@@ -244,7 +244,7 @@ export class SingleServerEngine<Result> implements Engine {
   #refuseFrom(index: number): void {
     this.#inFlight = [];
     this.#unsent = [];
-    const message = "The vendor's storage for hosted seats is full, so no seat can be taken or returned now.";
+    const message = 'The vendor\'s storage for hosted seats is full, so no seat can be taken or returned now.';
     const error = new LicError('BUSY', message, { retryable: true, details: { reason: 'STORE_FULL' } });
     this.#parts.events.onRefused?.(index, error);
     this.#advance();

@@ -86,7 +86,7 @@ it.each<[Restricted, string, string]>([
   ],
 ])('a missing role for %o', (what, command, page) => {
   const cause: Cause = { code: 'roleNeeded', what, needed: 'admin', name: 'ann', role: 'sales' };
-  const rest = ' needs the role admin, and ann has the role sales.';
+  const rest = ' requires the role admin, but ann has the role sales.';
   expect([inWords(cause, 'command'), inWords(cause, 'page')]).toEqual([command + rest, page + rest]);
 });
 
@@ -94,10 +94,10 @@ it("a refusal has the command's words as its message, and its cause as plain JSO
   const error = refusal({ code: 'addOnAfterEnd', until: '2027-01-10' });
   expect(error).toMatchObject({
     code: 'ORDER_INVALID',
-    message: 'The license ends on 2027-01-10 UTC, before the add-on. Add --renew TERM, or --for TERM.',
+    message: 'The license expires on 2027-01-10 UTC, before the add-on starts. Add --renew TERM, or --for TERM.',
   });
   const cause = JSON.parse(JSON.stringify(causeOf(error))) as Cause;
   expect(inWords(cause, 'page')).toBe(
-    'The license ends on 2027-01-10 UTC, before the add-on. Renew it first, or enter a “Term”.',
+    'The license expires on 2027-01-10 UTC, before the add-on starts. Renew it first, or enter a “Term”.',
   );
 });

@@ -8,7 +8,7 @@ export const fieldLabels = {
   hosted: 'Hosted seats',
   machines: 'Desktops',
   addMachines: 'Desktops to add',
-  reduceMachines: 'Desktops to take away',
+  reduceMachines: 'Desktops to remove',
   products: 'Quantities',
   add: 'Quantities',
   reduce: 'Quantities',

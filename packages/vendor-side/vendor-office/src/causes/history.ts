@@ -16,9 +16,9 @@ export const historyWordings = {
   adminSecretReplaced: { command: "replaced the administrator's secret", page: "New administrator's secret" },
   moveAccepted: {
     command: 'accepted the move out of hosted seats',
-    page: 'Acceptance of the move out of hosted seats',
+    page: 'Move out of hosted seats accepted',
   },
-  moveCalledOff: { command: 'called the move off', page: 'Call-off of the move' },
+  moveCalledOff: { command: 'cancelled the move', page: 'Move cancelled' },
   machineReleased: ({ id, name }: { id: string; name: string }) => ({
     command: `released: ${id}`,
     page: `Release of ${name}`,

@@ -13,41 +13,41 @@ export const noteWordings = {
   ) =>
     `${quantitiesText([[product, quantity]], reader)} ends on ${until}, because the other copy's renewal did not have it.`,
   orderInClone: ({ customer }: { customer: string }) => ({
-    text: `${customer} has a license key, and no service runs on this copy of the office. If one runs on another, order there,`,
+    text: `${customer} has a license key, and no service is running on this copy of the office. If one is running on another copy, place the order there,`,
     command: "so that the sale can't fork: set LIC_OFFICE to the URL of its --staff-listen.",
     page: "so that the sale can't fork.",
   }),
   productsDiffer: ({ difference }: { difference: Difference }) =>
     `${differenceText(difference)}. All its seats get the same terms.`,
   versionRises: ({ names }: { names: readonly string[] }) =>
-    `The version of ${quoted(names)} rises. Seats in use, named users and used units carry over if all servers run a lic newer than 0.3.0.`,
+    `The version of ${quoted(names)} increases. Seats in use, named users and used units carry over if all servers run a version of lic newer than 0.3.0.`,
   unitsKeepVersion: ({ feature, version, count }: { feature: string; version: string; count: number }) =>
-    `${count} units of "${feature}" stay at version ${version}, because they have a counter of their own.`,
+    `${count} units of "${feature}" stay at version ${version}, because they have their own counter.`,
   /** `lic sign` prints the same sentence, so `@lic/core` has its words. */
   refusedByOldReleases: ({ sentence }: { sentence: string }) => sentence,
   onlyForJavaScript: ({ terms }: { terms: readonly string[] }) =>
-    `Only products in JavaScript accept this file: the other clients need servers for ${terms.join(', ')}.`,
+    `Only JavaScript products accept this file: the other clients need servers for ${terms.join(', ')}.`,
   desktopsOnlyForJavaScript: ({ terms }: { terms: readonly string[] }) =>
-    `On desktops, only products in JavaScript support ${terms.join(', ')}. In any other client, the key takes a place, and the whole license is refused.`,
+    `On desktops, only JavaScript products support ${terms.join(', ')}. In any other client, the key uses an activation slot, but the whole license is rejected.`,
   tooLargeForHosting: ({ names, clientsMax }: { names: readonly string[]; clientsMax: number }) =>
-    `A hosted server has room for ${clientsMax} clients at a time, which is less than the seats of ${quoted(names)}. More clients need the customer's own servers.`,
+    `A hosted server allows ${clientsMax} clients at a time, which is fewer than the seats of ${quoted(names)}. For more clients, the customer needs its own servers.`,
   desktopsFall: (facts: { before: number; after: number; day?: string | undefined }) =>
     `The number of desktops falls from ${facts.before} to ${facts.after}${facts.day === undefined ? '' : ` on ${facts.day}`}.`,
   oneProcess: ({ names, isFirst }: { names: readonly string[]; isFirst: boolean }) => ({
-    text: `Only one process at a time can use ${quoted(names)}, so a second window is refused.`,
-    command: `To allow any number, for all users of the machine, put "localSeats: uncounted" into the catalog${isFirst ? '' : ' and add --update'}.`,
+    text: `Only one process at a time can use ${quoted(names)}, so a second window is denied.`,
+    command: `To allow any number, for all users of the machine, put "localSeats: uncounted" in the catalog${isFirst ? '' : ' and add --update'}.`,
     page: 'An admin can change that in the catalog.',
   }),
   permanentNeedsService: ({ days }: { days: number }) => ({
-    text: `The sale is permanent, but its desktops stop at most ${days} days after your service does.`,
+    text: `The sale is permanent, but its desktops stop working at most ${days} days after your service shuts down.`,
     command:
-      'Before you close the service, run it that long with "wholeTerm: true" under "activation" in the catalog. lic office file writes such a file for one machine.',
-    page: 'Before the service closes, an admin must give them files for the whole term.',
+      'Before you shut down the service, run it for that many days with "wholeTerm: true" under "activation" in the catalog. lic office file writes such a file for one machine.',
+    page: 'Before the service shuts down, an admin must give them files for the whole term.',
   }),
   productDiscontinued: ({ product }: { product: string }) =>
-    `The catalog no longer has ${product}. The customer keeps it as it was sold.`,
+    `The catalog no longer contains ${product}. The customer keeps it as it was sold.`,
   productChanged: ({ product }: { product: string }, reader: Reader) =>
-    `The catalog has changed ${product}. The customer keeps it as it was sold${reader === 'command' ? ', unless you add --update' : ''}.`,
+    `The catalog entry for ${product} has changed. The customer keeps it as it was sold${reader === 'command' ? ', unless you add --update' : ''}.`,
   addOnNotRenewed: ({ product, until }: { product: string; until: string }, reader: Reader) =>
-    `The added ${product} ends on ${until}, and ${reader === 'command' ? '--renew' : 'a renewal'} leaves it out.`,
+    `The added ${product} expires on ${until}, and ${reader === 'command' ? '--renew' : 'a renewal'} does not include it.`,
 } satisfies Wordings;

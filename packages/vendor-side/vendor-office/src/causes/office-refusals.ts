@@ -26,7 +26,7 @@ function restrictedText(what: Restricted, reader: Reader): string {
     case 'field':
       return isCommand ? `An order with ${optionOf(what.name)}` : 'This kind of order';
     case 'discontinuedProduct':
-      return `Selling ${what.name}, which the catalog no longer has,`;
+      return `Selling ${what.name}, which the catalog no longer contains,`;
     case 'unboundTrial':
       return `A trial of more than ${what.daysMax} days on any machine`;
     case 'undo':
@@ -41,10 +41,10 @@ export const officeRefusals = {
     return `${subject} can't be accepted:${[...new Set(lines)].map((line) => `\n  ${plain(line)}`).join('')}`;
   },
   roleNeeded: (facts: { what: Restricted; needed: string; name: string; role: string }, reader: Reader) =>
-    `${restrictedText(facts.what, reader)} needs the role ${facts.needed}, and ${facts.name} has the role ${facts.role}.`,
+    `${restrictedText(facts.what, reader)} requires the role ${facts.needed}, but ${facts.name} has the role ${facts.role}.`,
   unknownCustomer: ({ customer }: { customer: string }) => ({
     text: `No license was issued to ${plain(customer)}.`,
-    command: 'lic customers lists the customers.',
+    command: 'Run lic customers to list the customers.',
     page: 'Look under “Customers”.',
   }),
   similarCustomer: ({ customer, similar }: { customer: string; similar: string }) =>
@@ -52,14 +52,14 @@ export const officeRefusals = {
   referenceUsed: ({ reference, order }: { reference: string; order: RecordedOrder }, reader: Reader) => ({
     text: `The reference "${plain(reference)}" belongs to a different order: ${orderText(order, reader)}.`,
     command: 'Nothing was issued. Give this order its own reference.',
-    page: `Nothing was recorded. For a further order, enter a new ${field('reference')}.`,
+    page: `Nothing was recorded. For a separate order, enter a new ${field('reference')}.`,
   }),
   forked: ({ customer, orders }: { customer: string; orders: readonly RecordedOrder[] }, reader: Reader) =>
     [
-      `Copies of the office have issued to ${customer} independently, and no file has all of these orders:`,
+      `Copies of the office have issued licenses to ${customer} independently, and no file includes all of these orders:`,
       ...orders.map((order) => `  ${orderText(order, reader)}`),
       reader === 'command'
-        ? `Issue one that has them with: lic issue ${customer} --merge -k KEY`
+        ? `Issue one that includes them: lic issue ${customer} --merge -k KEY`
         : 'An admin must merge them, under “Waiting”.',
     ].join('\n'),
   noFile: ({ customer }: { customer: string }) => ({
@@ -67,11 +67,11 @@ export const officeRefusals = {
     page: `The office has no file for ${customer}, whose machines activate with a key.`,
   }),
   sameVendorKey: ({ customer, keyId }: { customer: string; keyId: string }) => ({
-    command: `--rekey needs a new vendor key, but key ${keyId} has signed the last file of ${customer}.`,
-    page: `The vendor key ${keyId} has signed the last file of ${customer} already.`,
+    command: `--rekey requires a new vendor key, but key ${keyId} signed the latest file for ${customer}.`,
+    page: `The vendor key ${keyId} already signed the latest file for ${customer}.`,
   }),
   otherVendorKey: ({ customer, keyId, lastKeyId }: { customer: string; keyId: string; lastKeyId: string }) => ({
-    text: `The last file of ${customer} was signed with key ${lastKeyId}, not with ${keyId}.`,
+    text: `The latest file for ${customer} was signed with key ${lastKeyId}, not with ${keyId}.`,
     command: "Use that key, or add --rekey once the customer's products and servers list the new one.",
     page: 'Ask an admin to give the service that key.',
   }),
@@ -82,11 +82,11 @@ export const officeRefusals = {
   }),
   seatHasNoKey: ({ customer }: { customer: string }) => ({
     text: `${customer} has a single seat and no key. With a key, its product must activate to get renewals,`,
-    command: 'and lic issue writes no more files. To give it one, add --yes.',
-    page: 'and the office writes no more files. To give it one, use “Give a key”.',
+    command: 'and lic issue no longer writes files. To give it one, add --yes.',
+    page: 'and the office no longer writes files. To give it one, use “Give a key”.',
   }),
   keyOfLostSecret: ({ customer }: { customer: string }) => ({
-    text: `The key of ${customer} still works, but was made with a lost secret.`,
+    text: `The key of ${customer} still works, but was derived from a lost secret.`,
     command: 'Use --replace.',
     page: 'Use “Replace the key”.',
   }),

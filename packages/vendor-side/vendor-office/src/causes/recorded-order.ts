@@ -1,4 +1,4 @@
-import { plain } from '@lic/interfaces';
+import { plain, plural } from '@lic/interfaces';
 import type { Reader } from './words.ts';
 
 /** What a recorded order has changed. */
@@ -40,7 +40,7 @@ const reasonNames: Readonly<Record<string, string>> = {
   reduce: 'Reduction',
   maintenance: 'Maintenance',
   machines: 'Change of desktops',
-  update: "Update to today's catalog",
+  update: 'Update to the current catalog',
   amend: 'Correction',
   undo: 'Undo',
   cancel: 'Cancellation',
@@ -84,7 +84,7 @@ function detailsOf({ seats, desktops, maintainedUntil, replaced, licensee }: Ord
   });
   if (desktops !== undefined) {
     const { before, after } = desktops;
-    const count = `${after} desktop${after === 1 ? '' : 's'}`;
+    const count = plural(after, 'desktop');
     const isChanged = before !== after;
     if (reader === 'page') details.push(isChanged && before !== undefined ? `${count} instead of ${before}` : count);
     else if (isChanged) details.push(count);

@@ -8,51 +8,51 @@ type Addressed = Pick<LicenseServer, 'name' | 'address'>;
 export const serverWordings = {
   noMachine: {
     command:
-      'A first license needs --request FILE, which the customer writes with lic request, or --host-id for a single seat. lic sell needs neither.',
-    page: 'The order names no machine for the license. Use “Sell”, which needs none.',
+      'A first license requires --request FILE, which the customer creates with lic request, or --host-id for a single seat. lic sell requires neither.',
+    page: 'The order does not specify a machine for the license. Use “Sell”, which does not need one.',
   },
   noHostId: ({ name }: { name: string }) => ({
-    text: `No request has a host id for the server ${name}.`,
-    command: 'Ask for one that has, or issue with --no-bind-hosts.',
-    page: 'Ask for one that has.',
+    text: `No request includes a host id for the server ${name}.`,
+    command: 'Ask for a request that includes one, or issue with --no-bind-hosts.',
+    page: 'Ask for a request that includes one.',
   }),
-  serverKeyTwice: 'The requests name the same server key twice. Each machine needs a request of its own.',
+  serverKeyTwice: 'The requests contain the same server key twice. Each machine needs its own request.',
   wrongServerCount: ({ count, counts }: { count: number; counts: readonly number[] }) =>
-    `The requests name ${count} servers, but a license has ${counts.join(' or ')} (serverCounts in the catalog).`,
+    `The requests list ${count} servers, but a license must have ${counts.join(' or ')} (serverCounts in the catalog).`,
   severalNewServers: ({ count }: { count: number }) => ({
-    text: `The request has ${count} new servers, but a running triad exchanges one at a time. Rehost each with its own request.`,
-    command: 'If no old server remains, name the new triad with --request instead.',
+    text: `The request lists ${count} new servers, but a running triad can replace only one at a time. Rehost each with its own request.`,
+    command: 'If no old server remains, specify the new triad with --request instead.',
     page: '',
   }),
   requestedServersLicensed: ({ customer, file }: { customer: string; file: string }) => ({
-    text: `Nothing needs to be issued: ${file}, the last file of ${customer}, names these machines already.`,
-    command: `With a license key, they fetch it when the customer repeats lic setup on each. To send it instead: lic customers ${customer} -o FILE`,
-    page: 'With a license key, they fetch it when the customer repeats the set-up on each. Otherwise send the latest file.',
+    text: `Nothing needs to be issued: ${file}, the latest file for ${customer}, already lists these machines.`,
+    command: `With a license key, they download it when the customer reruns lic setup on each machine. To send it instead: lic customers ${customer} -o FILE`,
+    page: 'With a license key, they download it when the customer reruns the setup on each machine. Otherwise send the latest file.',
   }),
   requestedServersUnlicensed: (facts: { customer: string; names: readonly string[]; isTriad: boolean }) => ({
-    text: `The license of ${facts.customer} does not name ${facts.names.join(' and ')} as requested.`,
+    text: `The license of ${facts.customer} does not list ${facts.names.join(' and ')} as requested.`,
     command: [
       'Replace one server at a time with --rehost FILE.',
-      ...(facts.isTriad ? ['If no old server remains, name all machines of the new triad with --request.'] : []),
-      `The requests of lic setup need no file: lic office orders ${facts.customer}`,
+      ...(facts.isTriad ? ['If no old server remains, specify all machines of the new triad with --request.'] : []),
+      `Requests from lic setup don't need a file: lic office orders ${facts.customer}`,
     ].join(' '),
-    page: 'An admin must replace the servers. Machines that have asked with the license key are under “Waiting”.',
+    page: 'An admin must replace the servers. Requests made with the license key are under “Waiting”.',
   }),
   noNewServer: {
     text: 'The request has no new server key, so it replaces no server.',
-    command: 'Leave out --replaces.',
+    command: 'Omit --replaces.',
     page: '',
   },
   sameServers: {
-    text: 'The license has the servers of this request already.',
-    command: 'They fetch the last file with lic setup, or you send it: lic customers NAME -o FILE',
+    text: 'The license already lists the servers in this request.',
+    command: 'They can download the latest file with lic setup, or you can send it: lic customers NAME -o FILE',
     page: '',
   },
   addedServer: 'The request adds a server, but a rehost can only replace one.',
   unclearReplacedServer: ({ servers }: { servers: readonly Addressed[] }) => {
     const list = servers.map(({ name, address }) => `${name} (${address})`).join(', ');
     return {
-      command: `Name the server that the new machine replaces with --replaces NAME: ${list}.`,
+      command: `Specify the server that the new machine replaces with --replaces NAME: ${list}.`,
       page: `The request does not say which server the new machine replaces: ${list}.`,
     };
   },
@@ -104,16 +104,16 @@ export const serverWordings = {
   machinesMissing: ({ names }: { names: readonly string[] }) =>
     `A new triad needs all of its machines, and these have not asked yet: ${names.join(', ')}.`,
   machinesExpected: ({ names }: { names: readonly string[] }) =>
-    `Expected too, but not asking yet: ${names.join(', ')}. Wait to decide once for all, or accept now, and decide on the rest when they ask.`,
+    `These machines are also expected, but have not sent a request yet: ${names.join(', ')}. Wait and decide on all of them together, or accept now and decide on the rest later.`,
   movePauses:
-    'After you accept, checkouts pause for at least six minutes, and running seats may end. Agree on a time with the customer.',
+    'After you accept, checkouts pause for at least six minutes, and seats in use may be lost. Agree on a time with the customer.',
   moveIsFinal:
-    'The service signs the new license once the first server has a backup of the hosted one. Until then the move can be called off, and there is no way back afterwards.',
-  moveWillClose: 'The hosted server closes at its next pull. The service signs once the first server has a backup.',
+    'The service signs the new license once the first server has a backup of the hosted one. Until then the move can be cancelled; afterwards it can\'t be undone.',
+  moveWillClose: 'The hosted server will close at its next pull. The service signs the new license once the first server has a backup.',
   moveHasClosed:
-    'The hosted server is closed, so nobody gets a seat. The service signs once the first server has a backup. Calling the move off opens the hosted server again.',
+    'The hosted server is closed, so no seats can be checked out. The service signs the new license once the first server has a backup. Cancelling the move reopens the hosted server.',
   moveMayBeSigned:
-    "The office was restored, and may have lost the license of this move. Call it off only if the customer's own servers have no license, or both would grant the seats.",
+    'The office was restored and may have lost the license for this move. Cancel the move only if the customer\'s own servers have no license; otherwise both would grant the seats.',
   moveRefused: ({ message }: { message: string }) => message,
   replacedServerPulls: (facts: {
     name: string;
@@ -125,23 +125,23 @@ export const serverWordings = {
   }) => {
     const advice =
       facts.mayBeNeeded === true
-        ? 'Its triad may still need it for a quorum, and gets no renewal until all new machines are admitted. Ask the customer to admit them as the set-up says, and to stop this one only after its successor has joined.'
+        ? 'Its triad may still need it for a quorum, and gets no renewal until all new machines are admitted. Ask the customer to admit them as the setup instructs, and to stop this one only after its replacement has joined.'
         : 'Ask the customer to stop it.';
-    return `The old machine of ${facts.name} (${facts.address}) was replaced on ${facts.replacedOn}, but still pulled on ${facts.pulledOn}. Its file serves ${untilText(facts.until)}. ${advice}`;
+    return `The old machine of ${facts.name} (${facts.address}) was replaced on ${facts.replacedOn}, but still pulled updates on ${facts.pulledOn}. Its file is valid ${untilText(facts.until)}. ${advice}`;
   },
 
   oldSeatRevoked: ({ from }: { from: string }) =>
-    `The old machine's file can't be recalled. Its license is in the list of revoked licenses from ${from} on.`,
+    `The old machine's file can't be recalled. Its license will be on the list of revoked licenses starting ${from}.`,
   requestOfOtherServers: {
-    text: 'The request names other servers than the license.',
+    text: 'The servers in the request differ from those in the license.',
     command: 'Only --rehost changes a server.',
-    page: 'This order changes no server.',
+    page: 'This order does not change any server.',
   },
   earlierFileNeeded: ({ file }: { file: string }) =>
-    `A triad exchanges one server at a time, so the customer must have loaded ${file} or a later file.`,
+    `A triad replaces one server at a time, so the customer must have loaded ${file} or a later file.`,
   oldServerRevoked: ({ name, from }: { name: string; from: string }) =>
-    `The old key of ${name} is in the list of revoked keys from ${from} on.`,
+    `The old key of ${name} will be on the list of revoked keys starting ${from}.`,
   singleServerReplaced:
-    'A single server is not exchanged while it runs: the customer starts the new one with this file.',
+    'A single server can\'t be replaced while it is running: the customer starts the new server with this file.',
   newVendorKey: "The customer's products and servers must list the new vendor key first.",
 } satisfies Wordings;

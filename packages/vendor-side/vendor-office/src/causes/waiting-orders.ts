@@ -75,16 +75,16 @@ export const waitingOrderWordings = {
     `maintenance of "${feature}": until ${after} instead of ${before}`,
 
   noSuchWaitingOrder: ({ customer, reference }: Named & { reference: string }) => ({
-    text: plain(`No order "${reference}" of ${customer} waits.`),
-    command: 'lic office orders lists those that do.',
-    page: 'Somebody may have decided it meanwhile.',
+    text: plain(`No order "${reference}" of ${customer} is waiting.`),
+    command: 'Run lic office orders to list the waiting orders.',
+    page: 'Someone else may have handled it already.',
   }),
   /** `sentences` are the order's new reasons in the command's words. */
   orderStillWaits: ({ isChanged, sentences }: { isChanged: boolean; sentences: readonly string[] }) => {
-    const text = `The order still waits, because ${isChanged ? 'its reasons have changed' : "it can't be recorded"}`;
+    const text = `The order is still waiting because ${isChanged ? 'its reasons have changed' : "it can't be recorded"}`;
     return {
       command: `${text}:${sentences.map((one) => `\n  ${one}`).join('')}`,
-      page: `${text}. Look at it again under “Waiting”.`,
+      page: `${text}. Review it again under “Waiting”.`,
     };
   },
 } satisfies Wordings;

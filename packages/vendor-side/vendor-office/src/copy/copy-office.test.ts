@@ -125,7 +125,7 @@ describe('a copy', () => {
     appendFileSync(shop.sample.journalPath(), '{"file":"vendor.key"}\n{"file":"office.secret"}\n');
     const target = await emptyStore(shop.sample);
     const { notes } = await copyOffice(office.store, target);
-    expect(notes.filter((note) => note.includes('was left out'))).toHaveLength(3);
+    expect(notes.filter((note) => note.includes('was skipped'))).toHaveLength(3);
     for (const name of ['vendor.key', 'licenses/old.txt', 'shop/spare', 'office.secret'])
       expect(await target.read(name)).toBeUndefined();
   });
@@ -174,7 +174,7 @@ describe('a directory as the target', () => {
     async function* items(): AsyncGenerator<StoredItem> {
       yield* [{ document: 'catalog.yaml', contents: Buffer.from('vendor: other') }, item];
     }
-    await expect(target.import(items())).rejects.toMatchObject(refusal('JOURNAL_INVALID', "can't name a file"));
+    await expect(target.import(items())).rejects.toMatchObject(refusal('JOURNAL_INVALID', "is not a valid file"));
     await expect(target.journal()).rejects.toMatchObject(refusal('OFFICE_MISSING'));
     // A killed process leaves its staged files.
     put(target.locate('.lic/incoming/licenses/stale.lic'), '');

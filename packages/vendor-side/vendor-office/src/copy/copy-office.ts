@@ -67,7 +67,7 @@ export async function copyOffice(
     if (!isComplete || !move) throw cause;
     throw new LicError(
       'OFFICE_CHANGED',
-      `The move was interrupted: ${errorMessage(cause)}\nIf ${source.name} still opens, empty ${target.name} and repeat the move. If it says OFFICE_MOVED, use ${target.name}, which is complete but counts as a restore.`,
+      `The move was interrupted: ${errorMessage(cause)}\nIf ${source.name} still opens, empty ${target.name} and rerun the move. If it reports OFFICE_MOVED, use ${target.name}, which is complete but is treated as a restore.`,
       { cause },
     );
   }
@@ -89,13 +89,13 @@ async function* inspected(items: AsyncIterable<StoredItem>, tally: Tally, { fing
       if (damage !== undefined && move) throw new LicError('JOURNAL_INVALID', `${damage} Nothing was moved.`);
       if (damage !== undefined) tally.notes.push(`${damage} The journal was copied as it is.`);
     } else if (item.document !== catalogName && isConfidential(Buffer.from(item.contents).toString(), fingerprint)) {
-      tally.notes.push(`${item.document} was left out, because it holds a private key or the office's secret.`);
+      tally.notes.push(`${item.document} was skipped because it contains a private key or the office's secret.`);
       continue;
     } else {
       tally.documents++;
       tally.hasSecret ||= item.document === fingerprintName;
       if (item.document.startsWith(`${folders.damaged}/`))
-        tally.notes.push(`The copy's ${item.document} has the bytes of a journal that is misplaced or not text.`);
+        tally.notes.push(`The copy's ${item.document} contains the raw bytes of a journal that is misplaced or not text.`);
     }
     yield item;
   }

@@ -105,7 +105,7 @@ export function planRevocation(revocation: Revocation, journal: Journal, at: str
   const history = journal.customers.get(customer);
   const files = history?.licenses ?? [];
   if (history === undefined || files.length === 0) throw unknownCustomer(customer);
-  if (licenses.length + serverKeys.length === 0) throw orderInvalid('Name a license or a server key to revoke.');
+  if (licenses.length + serverKeys.length === 0) throw orderInvalid('Specify a license or a server key to revoke.');
   const warnings = [describeFork(files) ?? []].flat();
   const current = headsOf(files).flatMap(({ ids }) => ids);
   const newestMachines = new Map(machinesOf(history).map((machine) => [machine.licenseId, machine]));
@@ -132,7 +132,7 @@ export function planRevocation(revocation: Revocation, journal: Journal, at: str
     const users = owners.filter((owner) => currentKeys(owner.licenses).includes(key));
     for (const user of users) warnings.push(`${key} is a current server of ${user.customer}.`);
     if (users.length === 0 && !revokedList(journal, dayOf(at)).serverKeys.includes(key))
-      warnings.push(`${key} was replaced recently: ${customer} may still use it, or have seats that it lent.`);
+      warnings.push(`${key} was replaced recently: ${customer} may still use it, or have seats borrowed from it.`);
   }
   const entry: RevocationEntry = { type: 'revocation', at, customer, licenses: [...new Set(ids)], keys: serverKeys };
   return { entry: reason === undefined ? entry : { ...entry, reason }, warnings };

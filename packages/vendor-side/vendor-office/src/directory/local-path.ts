@@ -42,8 +42,8 @@ export function looksRemote(text: string): boolean {
 export function mistakeInDirectory(text: string): string | undefined {
   const isBareSecret = !explicitPath.test(text) && !/[/\\]./.test(text) && looksLikeSecret(text);
   if (isBareSecret) return 'a secret';
-  if (looksUnexpanded(text)) return 'a variable that was not expanded';
-  return looksRemote(text) ? 'a place on another machine, or a connection string' : undefined;
+  if (looksUnexpanded(text)) return 'an unexpanded variable';
+  return looksRemote(text) ? 'a remote location or a connection string' : undefined;
 }
 
 /**
@@ -59,6 +59,6 @@ export function assertOfficePath(path: string): void {
 
   throw new LicError(
     'USAGE',
-    `The office's place looks like ${mistake}. An office must be a directory on this machine, or a database, whose URL begins with postgres://. For a directory of that name, write ./NAME.`,
+    `The office location looks like ${mistake}. An office must be a directory on this machine, or a database URL that begins with postgres://. For a directory of that name, write ./NAME.`,
   );
 }

@@ -232,7 +232,7 @@ export class OfficeDirectory extends OfficeStore {
     if (existsSync(join(this.path, catalogName))) return;
     throw new LicError(
       'OFFICE_MISSING',
-      `${this.path} is not a vendor's office: it has no ${catalogName}. Name the office with --office or LIC_OFFICE, or create one: lic office init --vendor NAME`,
+      `${this.path} is not a vendor's office: it has no ${catalogName}. Specify the office with --office or LIC_OFFICE, or create one: lic office init --vendor NAME`,
     );
   }
 
@@ -241,7 +241,7 @@ export class OfficeDirectory extends OfficeStore {
     if (this.#hasCustomerJournals()) return;
     throw new LicError(
       'ORDER_INVALID',
-      'License keys need a journal for each customer. Upgrade lic for all clerks, and run: lic office migrate',
+      'License keys require a journal for each customer. Upgrade lic for all clerks, and run: lic office migrate',
     );
   }
 

@@ -20,8 +20,8 @@ export function checkedSecretPath(text: string | undefined): string | undefined 
   if (existsSync(text)) return text;
 
   const advice = looksLikeSecret(text)
-    ? "not the secret's value. Write the value into a file, and name that. If lic 0.6.0 has created a file with the value as its name, that file has the office's secret"
-    : 'not a place on another machine, or a variable that was not expanded. For a file of that name, write ./NAME';
+    ? 'not the secret\'s value. Write the value to a file, and specify its path. If lic 0.6.0 created a file with the value as its name, that file contains the office\'s secret'
+    : 'not a remote location or an unexpanded variable. For a file of that name, write ./NAME';
   throw new LicError('USAGE', `--secret, LIC_OFFICE_SECRET and the option secret take the path of a file, ${advice}.`);
 }
 

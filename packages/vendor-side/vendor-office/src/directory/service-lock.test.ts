@@ -23,7 +23,7 @@ describe.skipIf(process.platform !== 'linux')('a process that was killed but not
     const textOf = (pid: number): string =>
       `${pid}\n${releasedBirthOf(pid)}\n${statSync(directory.path, { bigint: true }).ino}\n`;
     await directory.exclusively(async () => writeFileSync(path, textOf(service.pid)));
-    await expect(directory.serve()).rejects.toThrow(`Process ${service.pid} serves this office already`);
+    await expect(directory.serve()).rejects.toThrow(`Process ${service.pid} is already serving this office`);
     await service.kill();
     await directory.serve();
     expect(readFileSync(path, 'utf8')).toBe(textOf(process.pid));

@@ -50,7 +50,7 @@ export class ServiceLock {
     if (other === undefined) return;
     throw new LicError(
       'OFFICE_BUSY',
-      `Process ${other} serves this office already. Stop it first, or remove ${lockPath(this.#directory)} if it is another program.`,
+      `Process ${other} is already serving this office. Stop it first, or remove ${lockPath(this.#directory)} if that process is a different program.`,
     );
   }
 }

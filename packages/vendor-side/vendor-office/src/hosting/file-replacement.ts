@@ -49,7 +49,7 @@ export class FileReplacement {
     const { logger } = this.#context;
     const counts = { replaced: 0, left: 0 };
     const outdated = await this.#findOutdated(secret).catch((error: unknown) => {
-      logger.warn('the hosted sales could not be read to replace their files', { reason: errorMessage(error) });
+      logger.warn('could not read the hosted sales to replace their files', { reason: errorMessage(error) });
     });
     // A stop cuts the list short, and the vendor relies on the count in the log.
     if (outdated === undefined || this.#isClosed) return false;
@@ -61,7 +61,7 @@ export class FileReplacement {
         counts.replaced++;
       } catch (error) {
         counts.left++;
-        logger.warn("a hosted customer's file still names an old server key", {
+        logger.warn('a hosted customer\'s file still lists an old server key', {
           customer: sale.customer,
           reason: errorMessage(error),
         });

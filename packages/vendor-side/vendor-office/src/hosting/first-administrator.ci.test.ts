@@ -141,7 +141,7 @@ it("shows a viewer a pull's figures, and answers a pull whose figures can't be s
   await using office = await served();
   const { store } = office.sample.office;
   const viewer = await office.signIn('viewer');
-  expect((await viewer.open('/customer?customer=team')).text).toContain('has reported no use yet');
+  expect((await viewer.open('/customer?customer=team')).text).toContain('has not reported any usage yet');
   const atMs = store.runtime.now();
   const days = [{ day: dateOf(dayAt(atMs)), peak: 5, denials: 7 }];
   const figures = { atMs, features: [{ feature: 'compare', licensed: 5, inUse: 3, days }] };
@@ -159,7 +159,7 @@ it("shows a viewer a pull's figures, and answers a pull whose figures can't be s
   await office.pull({ figures: { atMs, features: [{ feature: 'compare', licensed: 1, inUse: 3, surplus, days }] } });
   await vi.waitFor(async () => {
     expect((await viewer.open('/customer?customer=team')).text).toContain(
-      'compare has exceeded its license since 2026-01-02 03:04 UTC, now by 2 seats.',
+      'compare has exceeded its license since 2026-01-02 03:04 UTC, currently by 2 seats.',
     );
   });
 });

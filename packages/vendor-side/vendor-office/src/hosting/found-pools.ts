@@ -61,7 +61,7 @@ async function recordLosses(context: ServiceContext, known: HostedSale, body: Ho
     },
     { customers: [customer] },
   );
-  logger.warn('a hosted pool has shown changes that the office had lost', { customer });
+  logger.warn('a hosted pool reported changes that the office had lost', { customer });
   const sale = await readSale(office.store, customer);
   return wasHosted(sale) ? sale : known;
 }

@@ -36,7 +36,7 @@ export async function issueHostedFile(
       if (sale.history.licenses.some(({ replaced }) => replaced?.some(({ key }) => key === publicKey)))
         throw new LicError(
           'CATALOG_INVALID',
-          `The hosting secret of generation ${generation} was replaced. Raise hosting.generation in the catalog again.`,
+          `The hosting secret of generation ${generation} was replaced. Increase hosting.generation in the catalog again.`,
         );
       await context.assertApproved(sale);
 
@@ -48,7 +48,7 @@ export async function issueHostedFile(
       const change = await changeFor({ ...planned, order }, state, { store, signer, confirmed: true });
       const afterwards = async (): Promise<void> => {
         await context.remember(customer);
-        logger.info('a hosted server has got its license', { customer, label, file: planned.entry.file });
+        logger.info('a hosted server received its license', { customer, label, file: planned.entry.file });
       };
       return { ...change, result: undefined, afterwards };
     },

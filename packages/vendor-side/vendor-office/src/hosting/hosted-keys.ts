@@ -58,9 +58,9 @@ export class HostedKeys {
     else if (!vendorKeys.includes(sale.head.keyId))
       throw new LicError(
         'NO_COMMON_VENDOR_KEY',
-        'The vendor has signed this license with a key that this product does not know. Update the product, or ask the vendor.',
+        'The vendor signed this license with a key that this product does not recognize. Update the product, or contact the vendor.',
       );
-    context.logger.info('a key for hosted seats is activated', { customer: sale.customer });
+    context.logger.info('a key for hosted seats was activated', { customer: sale.customer });
     return this.#recordOf(sale, accessId);
   }
 
@@ -174,7 +174,7 @@ function assertNotMoving(sale: HostedSale): void {
   if (openMoveOf(sale) === undefined) return;
   throw new LicError(
     'NEEDS_CLERK',
-    "The seats are being moved to your organization's own license servers, and your license key stays valid. Try again in ten minutes, and ask your administrator if this lasts.",
+    'The seats are being moved to your organization\'s own license servers, and your license key stays valid. Try again in ten minutes, and contact your administrator if the problem persists.',
   );
 }
 

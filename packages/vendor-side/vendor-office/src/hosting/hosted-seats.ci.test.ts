@@ -88,7 +88,7 @@ it('warns of more seats than a hosted server has clients', async () => {
   const cautionsOf = async (compare: number) =>
     (await office.sample.office.plan({ customer: 'acme', add: { compare } })).cautions;
   expect(await cautionsOf(19_995)).toBeUndefined();
-  expect(await cautionsOf(19_996)).toEqual([expect.stringContaining('has room for 20000 clients')]);
+  expect(await cautionsOf(19_996)).toEqual([expect.stringContaining('allows 20000 clients')]);
 });
 
 describe('a key for hosted seats', () => {
@@ -136,7 +136,7 @@ describe('a key for hosted seats', () => {
     const { body } = await office.ask('/v1/servers/sale', { key: office.key });
     expect(body.error).toEqual(wrongKind('no server to set up'));
     const request = JSON.stringify(requestOf(office.key, 'pc'));
-    expect((await office.postForm({ request })).body).toContain('hosted seats, which need a network');
+    expect((await office.postForm({ request })).body).toContain('hosted seats, which require network');
     expect((await office.postForm({ key: office.key })).body).toContain('The vendor hosts these seats');
 
     const desktopKey = await office.sell('solo');
@@ -179,7 +179,7 @@ describe('a key for hosted seats', () => {
     expect(running).not.toHaveProperty('lapse');
 
     office.sample.today = '2027-01-11';
-    const lapsed = { access: running.access, lapse: { reason: expect.stringContaining('ended on'), renewUrl } };
+    const lapsed = { access: running.access, lapse: { reason: expect.stringContaining('expired on'), renewUrl } };
     expect((await logIn()).body).toMatchObject(lapsed);
     expect((await refresh()).body).toMatchObject(lapsed);
     expect(codeOf(await office.redeem())).toBe('SALE_ENDED');
@@ -441,7 +441,7 @@ describe('a personal key', () => {
     for (const changed of [key.replace(secret, 'd'.repeat(64)), key.replace('-1x', '-2x')])
       expect(codeOf(await office.redeem(changed))).toBe('LICENSE_KEY_UNKNOWN');
     expect(codeOf(await office.redeem(key, { vendor: 'other' }))).toBe('LICENSE_KEY_UNKNOWN');
-    expect((await office.redeem(key.slice(0, 64))).body.error).toMatchObject(refusal('LICENSE_KEY_INVALID', 'cut off'));
+    expect((await office.redeem(key.slice(0, 64))).body.error).toMatchObject(refusal('LICENSE_KEY_INVALID', 'incomplete'));
 
     const refused = [
       await office.redeem(key, { forAdministration: true }),
@@ -449,9 +449,9 @@ describe('a personal key', () => {
       await office.ask('/v1/move/sale', { key }),
     ];
     for (const { body } of refused)
-      expect(body.error).toMatchObject(refusal('LICENSE_KEY_WRONG_KIND', 'only takes seats'));
+      expect(body.error).toMatchObject(refusal('LICENSE_KEY_WRONG_KIND', 'can only check out seats'));
     expect((await office.activate(key)).body.error.message).toContain('Update the product');
-    expect((await office.postForm({ key })).body).toContain('only takes seats');
+    expect((await office.postForm({ key })).body).toContain('can only check out seats');
     expect((await search(office.clerk, key)).matches).toMatchObject([{ customer: 'acme' }]);
     expect(hasLicenseKey(key)).toBe(true);
     expect(JSON.stringify(office.log)).not.toContain(secret);

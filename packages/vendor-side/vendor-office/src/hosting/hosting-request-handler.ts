@@ -60,7 +60,7 @@ export class HostingRequestHandler {
     if (secret !== undefined && this.recognizes(token)) return secret;
     throw new LicError(
       'UNAUTHORIZED',
-      "This is not the office's hosting secret, or its catalog has no hosting. Write the secret again with lic office hosting-secret.",
+      'This is not the office\'s hosting secret, or its catalog has no hosting section. Export the secret again with lic office hosting-secret.',
     );
   }
 
@@ -79,7 +79,7 @@ export class HostingRequestHandler {
     const { label, identity, knownFile, startId, isSecretCheck = false } = body;
     const { office, signers } = this.#context;
     if (identity !== (await hostedIdentityOf(secret, label)).publicKey)
-      throw new LicError('REQUEST_INVALID', 'The identity key is not that of this label.');
+      throw new LicError('REQUEST_INVALID', 'The identity key does not match this label.');
     const at = await reachedNow(office.store);
     const recorded = await noteLosses(this.#context, await this.#find(label), body);
     const found = isSecretCheck ? recorded : await this.#withFileFor(recorded, body, at);

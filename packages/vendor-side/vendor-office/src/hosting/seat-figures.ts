@@ -1,7 +1,7 @@
 // What hosting processes report about the use of a customer's seats. It names no user.
 import { isDeepStrictEqual } from 'node:util';
 import { type HostedFigures, hostedFiguresSchema } from '@lic/core/internal';
-import { errorMessage, type Logger } from '@lic/interfaces';
+import { errorMessage, type Logger, plural } from '@lic/interfaces';
 import * as z from 'zod';
 import { dayAt, dayOf } from '../input/calendar.ts';
 import { folders, parseJsonDocument, readJson } from '../store/documents.ts';
@@ -15,7 +15,7 @@ const clockLeadMsMax = 3_600_000;
 
 /** The Zod schema of a {@link SeatUse}. */
 export const seatUseSchema = z.object({
-  at: z.string().describe('When the figures were taken. Later pulls with the same figures leave it as it is.'),
+  at: z.string().describe('When the figures were collected. Not updated by later pulls that report the same figures.'),
   features: z.array(
     z.object({
       feature: z.string(),
@@ -24,9 +24,9 @@ export const seatUseSchema = z.object({
       surplus: z
         .object({ seats: z.int(), since: z.string() })
         .optional()
-        .describe('The seats in use above the count and the overdraft, and since when there are any.'),
-      peak: z.int().describe('The most seats in use at once in the last 30 days.'),
-      denials: z.int().describe('The denials of the last 30 days.'),
+        .describe('The number of seats in use beyond the count plus overdraft, and when the excess began.'),
+      peak: z.int().describe('Peak number of seats in use in the last 30 days.'),
+      denials: z.int().describe('Number of denials in the last 30 days.'),
     }),
   ),
 });
@@ -56,9 +56,9 @@ export async function readSeatUse(store: OfficeStore, label: string): Promise<Se
 export function surplusWarnings({ features }: SeatUse): string[] {
   return features.flatMap(({ feature, surplus }) => {
     if (surplus === undefined) return [];
-    const seats = surplus.seats === 1 ? '1 seat' : `${surplus.seats} seats`;
+    const seats = plural(surplus.seats, 'seat');
     const since = surplus.since.slice(0, 16).replace('T', ' ');
-    return `${feature} has exceeded its license since ${since} UTC, now by ${seats}. After a day, the newest surplus grants are revoked; borrows run out.`;
+    return `${feature} has exceeded its license since ${since} UTC, currently by ${seats}. After a day, the newest surplus grants are revoked; borrowed seats are left to expire.`;
   });
 }
 

@@ -43,7 +43,7 @@ export async function carryOutImport(
   { sales, problems }: ImportPlan,
   { by, onProgress }: ImportOptions = {},
 ): Promise<{ imported: number }> {
-  if (problems.length > 0) throw orderInvalid('Nothing was imported, because the file has faulty rows.');
+  if (problems.length > 0) throw orderInvalid('Nothing was imported, because the file has invalid rows.');
   const { store } = office;
   const secret = await Secret.load(office);
   const prepare = (sale: PlannedSale, at: string): Prepared => {
@@ -101,7 +101,7 @@ function unrecorded(batch: readonly Prepared[], { customers }: Journal): Prepare
     if (owner?.licenses[0]?.reference === importPrefix + sale.name) return false;
     throw new LicError(
       'OFFICE_CHANGED',
-      `Another sale has taken the name or the key of row ${sale.line} during the import. Run the import again for the remaining rows.`,
+      `Another sale took the name or the key of row ${sale.line} during the import. Run the import again for the remaining rows.`,
     );
   });
 }

@@ -51,7 +51,7 @@ function goodsDifferences(sale: ListedSale, held: Known, { catalog, today }: Com
   const products = new Set([...inFile, ...here].map(({ product }) => product));
   // An unknown name may be a key in the wrong column.
   const nameOf = (product: string): string =>
-    Object.hasOwn(catalog.products, product) ? product : 'a product that the catalog lacks';
+    Object.hasOwn(catalog.products, product) ? product : 'a product that is not in the catalog';
   return [...products].flatMap((product) =>
     difference(`Seats of ${nameOf(product)}`, seatsText(inFile, product), seatsText(here, product)),
   );
@@ -86,7 +86,7 @@ function adviceOn(sale: ListedSale, held: Known, { known, today, hasProblems }: 
   const isSubscriber = [sale, ...held.rows].some(({ subscription }) => subscription !== undefined);
   if (hasProblems || !isSameSale || isSubscriber) return [];
   const commands = catchUpOrders(sale, held, today).map((options) => issueCommand(held, options));
-  return commands.length === 0 ? [] : [`To give it the file's seats, run: ${commands.join(' && ')}`];
+  return commands.length === 0 ? [] : [`To apply the seats from the file, run: ${commands.join(' && ')}`];
 }
 
 function issueCommand({ customer, needsVendorKey }: Known, options: string): string {
@@ -140,7 +140,7 @@ export function warnOfExcluded(excluded: readonly ExcludedRow[], comparison: Com
     if (keptLines.has(held)) return `Row ${keptLines.get(held)} keeps that sale.`;
     if (!held.isAsImported) return changedHere;
     return hasProblems
-      ? "Solve the file's problems first."
+      ? 'Fix the problems in the file first.'
       : `If the whole sale should end, run: ${issueCommand(held, '--cancel')}`;
   };
 

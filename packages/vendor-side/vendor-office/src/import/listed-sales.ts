@@ -46,19 +46,19 @@ function checkRow(row: CustomerRow, findings: Findings): void {
   if (name === undefined || !textSchema.safeParse(importPrefix + name).success)
     findings.refuse(row, 'CUSTOMER_INVALID', "The customer's name is empty, too long, or not one line of text.");
   if (email !== undefined && !emailSchema.safeParse(email).success)
-    findings.refuse(row, 'EMAIL_INVALID', 'The cell does not have one e-mail address.');
+    findings.refuse(row, 'EMAIL_INVALID', 'The cell must contain exactly one e-mail address.');
 
   const fault = key === undefined ? undefined : faultOfOldKey(key);
-  if (fault === 'empty') findings.refuse(row, 'KEY_INVALID', 'The key has only dashes and spaces. Empty the cell.');
+  if (fault === 'empty') findings.refuse(row, 'KEY_INVALID', 'The key contains only dashes and spaces. Clear the cell.');
   if (fault === 'tooLong') {
-    const message = `The key has more than ${oldKeyBytesMax} bytes, so products can't send it. Empty the cell, and send the customer the new key.`;
+    const message = `The key is longer than ${oldKeyBytesMax} bytes, so products can't send it. Clear the cell, and send the customer the new key.`;
     findings.refuse(row, 'KEY_TOO_LONG', message);
   }
 
   if (subscription === undefined) return;
   if (!customerIdSchema.safeParse(subscription).success) {
     const message =
-      "A subscription's id has up to 64 letters and digits, with dots, hyphens or underscores between them.";
+      'A subscription ID must be at most 64 letters and digits, optionally separated by dots, hyphens or underscores.';
     findings.refuse(row, 'SUBSCRIPTION_INVALID', message);
   }
   if (row.until === null)
@@ -78,10 +78,10 @@ function saleOf(rows: readonly [CustomerRow, ...CustomerRow[]], findings: Findin
       findings.warn(
         row,
         'ROWS_DIFFER',
-        `The row joins the sale of row ${line} and shares its key, but has another licensee or address. The first counts.`,
+        `The row is merged into the sale in row ${line} and shares its key, but has a different licensee or address. The first row's values are used.`,
       );
     if ((row.subscription ?? subscription) !== subscription) {
-      const message = `The sale of row ${line} has another subscription. Give each subscription its own key or customer.`;
+      const message = `The sale in row ${line} has a different subscription. Give each subscription its own key or customer.`;
       findings.refuse(row, 'SUBSCRIPTION_INVALID', message);
     }
   }
@@ -97,7 +97,7 @@ function checkSharedKeys(sales: readonly ListedSale[], findings: Findings): void
   for (const [{ sale: first }, ...others] of groupsOf(keyed(sales), ({ key }) => key))
     for (const { sale } of others) {
       const difference = sale.name === first.name ? 'kind' : 'customer';
-      const message = `Row ${first.line} has the same key for another ${difference}, and a key opens one sale. Empty one of the cells, and send that customer the new key.`;
+      const message = `Row ${first.line} has the same key for a different ${difference}, but a key can belong to only one sale. Clear one of the cells, and send that customer the new key.`;
       findings.refuse(sale, 'KEY_SHARED', message);
     }
 }
@@ -106,7 +106,7 @@ function checkSharedSubscriptions(sales: readonly ListedSale[], findings: Findin
   const subscribers = sales.filter(({ subscription }) => subscription !== undefined);
   for (const [first, ...others] of groupsOf(subscribers, ({ subscription }) => subscription?.toLowerCase()))
     for (const sale of others) {
-      const message = `Row ${first.line} has the same subscription with another customer, key or kind, and an invoice renews one sale.`;
+      const message = `Row ${first.line} has the same subscription with a different customer, key or kind, but an invoice can renew only one sale.`;
       findings.refuse(sale, 'SUBSCRIPTION_SHARED', message);
     }
 }

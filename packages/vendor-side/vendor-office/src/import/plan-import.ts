@@ -82,7 +82,7 @@ export async function planImport(
   const fresh = listed.filter((sale) => !existing.has(sale));
   for (const sale of fresh) checkNewSale(sale, context);
   for (const sale of withGuessableKeys(listed)) {
-    const message = 'A stranger could guess this key. To be safe, empty the cell, and send the customer the new key.';
+    const message = 'This key is easy to guess. To be safe, clear the cell, and send the customer the new key.';
     if (!existing.has(sale)) findings.warn(sale, 'KEY_GUESSABLE', message);
   }
 
@@ -127,12 +127,12 @@ function withCatalogSpelling(row: CustomerRow, { products }: Catalog): CustomerR
 function checkNewSale(sale: ListedSale, { catalog, isRestored, findings }: Context): void {
   for (const row of sale.rows) {
     if (!Object.hasOwn(catalog.products, row.product)) {
-      const message = `The catalog lacks this product. It has ${Object.keys(catalog.products).join(', ')}. If the file has another name for one, add --map "product:OLD NAME=NAME".`;
+      const message = `This product is not in the catalog, which contains ${Object.keys(catalog.products).join(', ')}. If the file uses a different name for one of them, add --map "product:OLD NAME=NAME".`;
       findings.refuse(row, 'PRODUCT_UNKNOWN', message);
     }
     if (row.hasServers === true) {
       const message =
-        "This customer's servers have a license already, so a new sale would give it a second pool. Remove the row, or move the whole office with lic office copy --move.";
+        'This customer\'s servers already have a license, so a new sale would give it a second pool. Remove the row, or move the whole office with lic office copy --move.';
       findings.refuse(row, 'SERVERS_ISSUED', message);
     }
   }
@@ -141,17 +141,17 @@ function checkNewSale(sale: ListedSale, { catalog, isRestored, findings }: Conte
     const fact =
       lines.length === 1
         ? 'The row has no key.'
-        : `Rows ${lines.join(', ')} have one name and no key, so they count as one customer.`;
+        : `Rows ${lines.join(', ')} have the same name and no key, so they count as one customer.`;
     findings.warn(sale, 'KEY_ABSENT', `${fact} Send the customer the new key.`);
   }
   if (sale.kind === 'hosted') {
     const message =
-      "The key gives seats, but no console. Send the customer its administrator's secret, from: lic office admin-secret NAME";
+      'The key gives access to seats, but not to the console. Send the customer its administrator\'s secret, from: lic office admin-secret NAME';
     findings.warn(sale, 'NEEDS_ADMINISTRATOR', message);
   }
   if (sale.kind === 'servers' && isRestored) {
     const message =
-      'This office was restored or copied, and may have forgotten servers of this customer. Its service refuses lic setup until you run lic office approve after the import.';
+      'This office was restored or copied and may have no record of this customer\'s servers. Its service rejects lic setup until you run lic office approve after the import.';
     findings.warn(sale, 'NEEDS_APPROVAL', message);
   }
 }

@@ -59,22 +59,22 @@ function mainRows({ rows, subscription }: ListedSale): readonly CustomerRow[] {
 
 function checkOtherRow(row: CustomerRow, firstDay: Day, findings: Findings): void {
   if (lastDayOf(row) < firstDay)
-    findings.warn(row, 'ROW_ENDED', 'The row is left out, because it has expired and its sale has a later term.');
+    findings.warn(row, 'ROW_ENDED', 'The row is skipped because it has expired and its sale has a later term.');
   else if (row.subscription !== undefined)
     findings.refuse(
       row,
       'SUBSCRIPTION_INVALID',
-      'Another row of this subscription ends later, but a period has one last day.',
+      'Another row of this subscription ends later, but a period can have only one end date.',
     );
   else if (row.until !== null)
-    findings.warn(row, 'ROW_NOT_RENEWED', 'The row becomes an add-on with its own end, which renewals leave out.');
+    findings.warn(row, 'ROW_NOT_RENEWED', 'The row becomes an add-on with its own expiry date, and is not included in renewals.');
 }
 
 /** A file may list one purchase twice, or list a term beside its early renewal. */
 function warnOfSums(rows: readonly CustomerRow[], findings: Findings): void {
   for (const [first, ...more] of groupsOf(rows, ({ product }) => product))
     for (const row of more)
-      findings.warn(row, 'ROWS_ADD_UP', `Row ${first.line} has the same product in this sale, so their seats add up.`);
+      findings.warn(row, 'ROWS_ADD_UP', `Row ${first.line} has the same product in this sale, so their seats are added together.`);
 }
 
 function seatsIn(rows: readonly CustomerRow[]): number {
@@ -96,7 +96,7 @@ function desktopsIn(rows: readonly CustomerRow[], findings: Findings): number {
     const [first] = group;
     const odd = seatsIn(group) < machines ? first : group.find(({ until }) => until !== first.until);
     if (odd === undefined) continue;
-    const message = `A key gives all its ${machines} desktops the same products for the same time, but this row is for ${odd.seats}. Make the rows agree, or give this one another key.`;
+    const message = `A key gives all its ${machines} desktops the same products for the same term, but this row is for ${odd.seats}. Make the rows match, or give this one a different key.`;
     findings.refuse(odd, 'DESKTOPS_DIFFER', message);
   }
   return machines;

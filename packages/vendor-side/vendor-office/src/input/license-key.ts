@@ -50,16 +50,16 @@ export function parseLicenseKey(text: string): string {
   if (hasPersonalKey(text))
     throw new LicError(
       'LICENSE_KEY_WRONG_KIND',
-      "This is a personal key, which only takes seats. Enter it in the product, on a machine with a network. Everything else needs your organization's license key, which your administrator has.",
+      'This is a personal key, which can only check out seats. Enter it in the product, on a machine with network access. Everything else requires your organization\'s license key, which your administrator has.',
     );
   const { whole, candidates } = readTyped(text);
   const [key, other] = new Set(candidates.filter(isKey));
-  if (other !== undefined) throw invalid('The text has more than one license key. Enter only one.');
+  if (other !== undefined) throw invalid('The text contains more than one license key. Enter only one.');
   if (key !== undefined) return grouped(digitsOf(key));
   const [foreign] = /\W/u.exec(candidates[0] ?? whole) ?? [];
   if (foreign !== undefined)
-    throw invalid(`A license key usually has only Latin letters and the digits 0 to 9, but this one has "${foreign}".`);
-  if (candidates.length > 0) throw invalid('The license key has a typing error. Check each character.');
+    throw invalid(`A license key usually contains only Latin letters and the digits 0 to 9, but this one contains "${foreign}".`);
+  if (candidates.length > 0) throw invalid('The license key contains a typo. Check each character.');
   throw invalid(
     `A license key usually has ${randomChars + 1} letters and digits, but this one has ${whole.length}. Check each character.`,
   );

@@ -69,7 +69,7 @@ export const orderSchema = z.strictObject({
    * The term of maintenance for the permanent products of a first license or an add-on. In any other order, it extends
    * the existing maintenance by this term.
    */
-  maintenance: termSchema.refine((term) => term !== 'permanent', 'expected a term that ends, such as 1y').optional(),
+  maintenance: termSchema.refine((term) => term !== 'permanent', 'expected a limited term, such as 1y').optional(),
   /** The quantity of each product to take away, from `start` on. */
   reduce: quantities(1).optional(),
   /**

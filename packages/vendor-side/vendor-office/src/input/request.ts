@@ -20,7 +20,7 @@ export const hostIdSchema = z
       /^host:(?!$)(?:m[0-9a-f]{16}\.)?(?:p[0-9a-f]{16}\.)?(?:c[0-9a-f]{16}\.){0,4}(?:d[0-9a-f]{16}\.){0,4}$/.test(
         `${id}.`,
       ),
-    'expected a host id as "lic identity" prints it',
+    'expected a host id as printed by "lic identity"',
   );
 
 const { name, address, key } = licenseServerSchema.shape;
@@ -28,7 +28,7 @@ const { name, address, key } = licenseServerSchema.shape;
 /** A customer's request. It has facts about servers, and no terms. */
 export const requestSchema = z.strictObject({
   /** The version of the request's format. */
-  licRequest: z.literal(1, 'expected 1, as in a file that "lic request" has written'),
+  licRequest: z.literal(1, 'expected 1, as in a file written by "lic request"'),
   /** The servers to license, each with its address, identity key and, for host binding, its host id. */
   servers: z
     .array(z.strictObject({ name: name.optional(), address, key, hostId: hostIdSchema.optional() }))

@@ -14,7 +14,7 @@ it('takes back an earlier order, keeps later ones, and frees its reference', { t
     compare: '6 seats until 2027-01-10',
     export: '100 units until 2027-01-10',
   });
-  await expect(sample.issue({ undo: 'acme-0002' })).rejects.toThrow('was taken back already');
+  await expect(sample.issue({ undo: 'acme-0002' })).rejects.toThrow('has already');
   await expect(sample.issue(wrong)).rejects.toMatchObject(refusal('NOT_CONFIRMED', 'was taken back'));
   expect((await sample.issue({ ...wrong, add: { studio: 2 } })).plan).toBeDefined();
 });
@@ -24,7 +24,7 @@ it('takes back a renewal and a rehost, but no order that a later one builds on',
   await sample.first({ studio: 5 });
   await sample.issue({ add: { studio: 1 } });
   sample.load(await sample.issue({ renew: '10y', rehost: await machine(4, 'primary'), reference: 'PO-8' }));
-  await expect(sample.issue({ undo: 'acme-0002' })).rejects.toThrow('A later order builds on acme-0002');
+  await expect(sample.issue({ undo: 'acme-0002' })).rejects.toThrow('A later order depends on acme-0002');
   const corrected = await sample.issue({ undo: 'PO-8', renew: '1y', reference: 'PO-8' }, confirmed);
   expect(sample.load(corrected)).toEqual({ compare: '6 seats until 2028-01-10' });
   expect(corrected.entry.servers[0]?.key).toBe(machines[0].servers[0]?.key);

@@ -76,6 +76,6 @@ it('refuses an add-on to an ended subscription without permanent seats', async (
   await sample.first({ studio: 5 });
   sample.today = '2027-07-01';
   await expect(sample.issue({ add: { studio: 1 } })).rejects.toMatchObject(
-    refusal('ORDER_INVALID', 'The license ends on'),
+    refusal('ORDER_INVALID', 'The license expires on'),
   );
 });

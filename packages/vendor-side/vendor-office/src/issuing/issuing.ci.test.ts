@@ -78,7 +78,7 @@ describe('a renewal', () => {
     await using sample = await SampleOffice.make();
     await sample.first({ studio: 5, suite: 1 });
     const { plan } = await sample.issue({ add: { studio: 2 }, for: '3m' });
-    expect(plan?.notes).toEqual(['The added studio ends on 2026-04-10, and --renew leaves it out.']);
+    expect(plan?.notes).toEqual(['The added studio expires on 2026-04-10, and --renew does not include it.']);
     expect(sample.load(await sample.issue({ renew: '1y', products: { suite: 0 } }))).toEqual({
       compare: '7 seats until 2026-04-10, then 5 until 2028-01-10',
       suite: '1 seat until 2027-01-10',
@@ -183,7 +183,7 @@ describe('the catalog', () => {
     await sample.sell({ studio: [{ name: 'other', version: '1' }] });
     const renewal = await sample.issue({ renew: '1y', add: { studio: 1 } });
     expect(sample.load(renewal)).toMatchObject({ compare: '6 seats until 2028-01-10' });
-    expect(renewal.plan?.notes.join()).toMatch(/has changed studio.*no longer has suite/);
+    expect(renewal.plan?.notes.join()).toMatch(/entry for studio has changed.*no longer contains suite/);
     await expect(sample.issue({ update: true })).rejects.toMatchObject(
       refusal('NOT_CONFIRMED', '"compare" 12.0 has no seats instead of 6 from now on'),
     );
@@ -276,7 +276,7 @@ it('the vendor key changes only on request', async () => {
   sample.load(await sample.first({ studio: 5 }));
   const { privateKeyPem: signer, publicKey } = await ed25519Scheme.generate();
   await expect(sample.issue({ renew: '1y' }, { signer })).rejects.toMatchObject(refusal('ORDER_INVALID', '--rekey'));
-  await expect(sample.issue({ rekey: true })).rejects.toMatchObject(refusal('ORDER_INVALID', 'needs a new vendor key'));
+  await expect(sample.issue({ rekey: true })).rejects.toMatchObject(refusal('ORDER_INVALID', 'requires a new vendor key'));
   const file = await sample.issue({ rekey: true }, { signer });
   await verifyLicenses(file.text, publicKey);
   expect(sample.load(file)).toEqual({ compare: '5 seats until 2027-01-10' });
@@ -317,8 +317,8 @@ it('an order that makes no sense is refused, and nothing is recorded', async () 
   await sample.first({ studio: 5 });
   const newcomer = { customer: 'new', requests: machines, products: { studio: 1 }, for: '1y' };
   const orders: [Partial<Order>, string][] = [
-    [{}, 'Nothing would change'],
-    [{ products: { studio: 5 }, for: '1y' }, 'has a license already'],
+    [{}, 'This order changes'],
+    [{ products: { studio: 5 }, for: '1y' }, 'has a license'],
     [{ add: { constructor: 1 } }, 'no product "constructor"'],
     [{ add: { studio: 0 } }, 'add.studio'],
     [{ add: { studio: 1_000_000 } }, 'count'],
@@ -328,12 +328,12 @@ it('an order that makes no sense is refused, and nothing is recorded', async () 
     [{ renew: '1y', products: { studio: 0 } }, 'no products'],
     [{ reduce: { studio: 6 } }, 'has studio=5 on 2026-01-11'],
     [{ reduce: { studio: 5 } }, 'Nothing is left'],
-    [{ cancel: true, add: { studio: 1 } }, 'an order of its own'],
-    [{ add: { studio: 1 }, seats: 'permanent' }, '--seats needs'],
+    [{ cancel: true, add: { studio: 1 } }, 'be a separate order'],
+    [{ add: { studio: 1 }, seats: 'permanent' }, '--seats requires'],
     [{ update: true, seats: 'some' }, 'expected permanent, subscription'],
-    [{ update: true, seats: 'permanent' }, 'selects nothing'],
-    [{ renew: '1y', seats: '2027-01-10' }, 'takes no date'],
-    [{ renew: '1y', edition: 'catalog' }, '--edition needs'],
+    [{ update: true, seats: 'permanent' }, 'matches none'],
+    [{ renew: '1y', seats: '2027-01-10' }, 'does not accept a date'],
+    [{ renew: '1y', edition: 'catalog' }, '--edition requires'],
     [{ termsOf: 'suite' }, 'does not have'],
     [{ undo: 'PO-9' }, 'no file or reference "PO-9"'],
     [{ merge: true }, 'nothing to merge'],
@@ -343,8 +343,8 @@ it('an order that makes no sense is refused, and nothing is recorded', async () 
     [{ ...newcomer, trial: 30 }, 'has no servers'],
     [{ customer: 'nobody', renew: '1y' }, 'No license was issued'],
     [{ ...newcomer, customer: 'ACME' }, 'but there is acme'],
-    [{ ...newcomer, customer: '../up' }, 'name a directory'],
-    [{ ...newcomer, customer: 'nul' }, 'name a directory'],
+    [{ ...newcomer, customer: '../up' }, 'valid directory name'],
+    [{ ...newcomer, customer: 'nul' }, 'valid directory name'],
     [{ ...newcomer, start: '2020-01-01' }, 'in the past'],
     [{ ...newcomer, requests: machines.slice(1) }, '2 servers'],
     [{ ...newcomer, requests: [...machines.slice(1), ...machines.slice(2)] }, 'same server key twice'],

@@ -9,7 +9,7 @@ const [laptop, desktop] = [`host:m${'a'.repeat(16)}`, `host:m${'b'.repeat(16)}`]
 it('a single seat keeps its id when it is renewed, and leaves a revoked one behind when it moves', async () => {
   await using sample = await SampleOffice.make();
   await sample.issue({ hostId: laptop, products: { studio: 1 }, for: '1y' });
-  await expect(sample.issue({ renew: '1y', products: { studio: 2 } })).rejects.toThrow('one count and one end');
+  await expect(sample.issue({ renew: '1y', products: { studio: 2 } })).rejects.toThrow('one count and one expiry');
   const renewed = parseLicense((await sample.issue({ renew: '1y' })).text);
   const features = [{ ...compare, count: 1, expiresAt: '2028-01-10' }];
   expect([renewed.id, renewed.servers, renewed.hostId, renewed.features]).toEqual(['acme-0001', [], laptop, features]);
@@ -43,7 +43,7 @@ it('says when only products in JavaScript accept a file', async () => {
   const served = await sample.first({ graceful: 1 }, { customer: 'other' });
   expect(
     [seat, withOverdraft, served].map(({ plan }) => plan?.notes.filter((note) => note.includes('JavaScript'))),
-  ).toEqual([[], ['Only products in JavaScript accept this file: the other clients need servers for overdraft.'], []]);
+  ).toEqual([[], ['Only JavaScript products accept this file: the other clients need servers for overdraft.'], []]);
 });
 
 it('warns of such terms on desktops, and lets the order pass without a confirmation', { tags: 'slow' }, async () => {
@@ -51,7 +51,7 @@ it('warns of such terms on desktops, and lets the order pass without a confirmat
   const sale = { products: { graceful: 1 }, for: '1y', machines: 1 };
   const sell = async (customer: string, order: object) =>
     (await new Sales(sample.office).sell({ ...sale, customer, ...order })).plan?.cautions;
-  const cautions = [expect.stringContaining('only products in JavaScript support overdraft')];
+  const cautions = [expect.stringContaining('only JavaScript products support overdraft')];
   expect(await sell('desktops', {})).toEqual(cautions);
   expect(await sell('servers', { machines: undefined })).toBeUndefined();
   expect(await sell('plain', { products: { studio: 1 } })).toBeUndefined();

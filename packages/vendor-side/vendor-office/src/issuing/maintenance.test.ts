@@ -41,7 +41,7 @@ it("continues the catalog's fixed date, which comes back if the renewal is undon
   await sample.sell({ compare: [{ ...compare, supportedUntil: '2026-12-31' }] });
   await sample.first({ compare: 5 }, { for: 'permanent' });
   expect(await sample.office.customers({ endingBy: '2026-12-31' })).toHaveLength(1);
-  await expect(sample.issue({ renew: '2026-06-30' })).rejects.toThrow('extends no maintenance');
+  await expect(sample.issue({ renew: '2026-06-30' })).rejects.toThrow('does not extend any maintenance');
   expect(endsIn(await sample.issue({ renew: '1y' }))).toEqual({ compare: '2027-12-31' });
   await expect(sample.issue({ startOver: true, products: { compare: 6 }, for: 'permanent' })).rejects.toThrow(
     'had maintenance',

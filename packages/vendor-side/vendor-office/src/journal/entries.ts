@@ -6,19 +6,19 @@ export const customerIdSchema = z
   .string()
   .regex(
     /^(?!(?:con|prn|aux|nul|com\d|lpt\d)(?:\.|$))[a-z0-9](?:[\w.-]{0,62}[a-z0-9])?$/i,
-    'expected up to 64 letters and digits, with dots, hyphens or underscores between them, that can name a directory',
+    'expected up to 64 letters and digits, with dots, hyphens or underscores between them, that form a valid directory name',
   );
 
 const dateSchema = z.iso.date();
 
 /** The time of an entry: an instant in UTC. */
-const at = z.string().regex(/^\d{4}-\d\d-\d\dT[\d:.]+Z$/, 'expected an instant in UTC such as 2026-12-31T12:00:00Z');
+const at = z.string().regex(/^\d{4}-\d\d-\d\dT[\d:.]+Z$/, 'expected a timestamp in UTC such as 2026-12-31T12:00:00Z');
 
 /** Who made a change: a member of the staff, a user of the operating system, or `shop`. Absent up to 0.5.0. */
 const by = z.string().optional();
 
 /** A path below the office directory, with forward slashes. */
-const file = z.string().regex(/^\w[\w.-]*(?:\/\w[\w.-]*)*$/, 'expected a path below the office, with forward slashes');
+const file = z.string().regex(/^\w[\w.-]*(?:\/\w[\w.-]*)*$/, 'expected a path inside the office directory, with forward slashes');
 
 export { file as entryFileSchema };
 
@@ -60,7 +60,7 @@ const stockSchema = z.object({
 /** The instant from which a shop bills a period, or at which it has ended periods. */
 export const billedAtSchema = z.iso.datetime({
   offset: true,
-  error: 'expected an instant such as 2027-12-31T12:00:00Z',
+  error: 'expected a timestamp such as 2027-12-31T12:00:00Z',
 });
 
 /** A part of a subscription that the shop changes by itself. Without the shop's `id`, its product identifies it. */

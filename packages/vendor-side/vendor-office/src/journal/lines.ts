@@ -32,7 +32,7 @@ let compiledSchema: typeof journalEntrySchema | undefined;
 /** The entry, or what is wrong with the line. */
 function parseEntry(line: string): JournalEntry | string {
   if (conflictMarker.test(line))
-    return 'is the marker of a merge conflict. Keep the lines of both sides, and remove the markers';
+    return 'is a merge conflict marker. Keep the lines of both sides, and remove the markers';
   let value: unknown;
   try {
     value = JSON.parse(line);

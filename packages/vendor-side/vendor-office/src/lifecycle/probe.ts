@@ -31,7 +31,7 @@ export class Probe {
       () => undefined,
       (error: unknown) => error,
     );
-    const concluded = this.#within(timeoutMs, passed, new Error(`No answer within ${timeoutMs / 1_000} s.`)).then(
+    const concluded = this.#within(timeoutMs, passed, new Error(`No response within ${timeoutMs / 1_000} s.`)).then(
       (error) => {
         this.#dueAtMs = this.#runtime.monotonic() + restMs;
         conclude(error);

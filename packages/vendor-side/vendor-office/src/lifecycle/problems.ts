@@ -5,17 +5,17 @@ import type { Journal } from '../journal/journal.ts';
 /** What each kind of problem means, for the log and for clerks. */
 export const problemTexts = {
   store: "the office's store can't be read",
-  merging: 'git is in the middle of a merge or rebase in the office',
+  merging: 'git is in the middle of a merge or rebase in the office directory',
   catalog: 'the catalog is invalid',
   secret: "the office's secret can't be read",
-  signer: 'a signer does not sign',
+  signer: 'a signer is failing to sign',
   unwritable: "the office can't record changes",
-  standby: "the database's commits wait for a synchronous stand-by that is missing",
-  behind: 'the database lacks changes that this service has seen, or is an old primary',
-  primaries: 'several hosts of the database answer as a primary',
+  standby: 'the database\'s commits are waiting for a synchronous standby that is not connected',
+  behind: 'the database is missing changes that this service has already seen, or is an old primary',
+  primaries: 'several database hosts claim to be the primary',
   clock: "this service's clock differs from the database's",
   damaged: 'a journal or a waiting order is damaged',
-  forked: 'a sale is forked, and needs lic issue --merge',
+  forked: 'a sale has forked and needs lic issue --merge',
   restored: 'the office was restored: new machines of older sales need lic office approve',
 } as const;
 
@@ -66,7 +66,7 @@ export class Problems {
 
   /** Ends a problem, if there is one. */
   clear(kind: Problem['kind'], subject = ''): void {
-    if (this.#open.delete(`${kind} ${subject}`)) this.#logger.info('a problem has ended', { kind, subject });
+    if (this.#open.delete(`${kind} ${subject}`)) this.#logger.info('a problem was resolved', { kind, subject });
   }
 
   /** The problems of one kind or of all, oldest first. */

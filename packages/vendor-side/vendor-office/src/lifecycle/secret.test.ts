@@ -70,5 +70,5 @@ it.each(['missing', 'empty'])('logs once that a service has created the secret, 
   await (await Activations.open(office, options)).close();
   await (await Activations.open(office, options)).close();
 
-  expect(warn.mock.calls).toEqual([[expect.stringContaining("has created the office's secret"), { path }]]);
+  expect(warn.mock.calls).toEqual([[expect.stringContaining("created the office's secret"), { path }]]);
 });

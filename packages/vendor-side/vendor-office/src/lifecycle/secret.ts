@@ -48,7 +48,7 @@ export class Secret {
     if (secret.#fingerprint === fingerprint) return secret;
     throw new LicError(
       'OFFICE_SECRET_MISSING',
-      `${shownSecretPath(path)} is missing, or is not the secret that ${fingerprintName} names. Neither git nor a database has it: copy it from your backup, or from the office that made the first sale.`,
+      `${shownSecretPath(path)} is missing, or does not match the fingerprint in ${fingerprintName}. The secret is not stored in git or in a database. Copy it from your backup, or from the office that made the first sale.`,
     );
   }
 
@@ -61,7 +61,7 @@ export class Secret {
     if (!/^[\da-f]{64}$/.test(text))
       throw new LicError(
         'OFFICE_SECRET_MISSING',
-        `${shownSecretPath(path)} is not an office's secret. Name another file, or remove it.`,
+        `${shownSecretPath(path)} is not an office's secret. Specify a different file, or remove this one.`,
       );
     await store.write(fingerprintName, `${new Secret(text).#fingerprint}\n`);
   }
@@ -149,7 +149,7 @@ function secretPathOf({ store, secretPath }: Office): string {
   if (secretPath !== undefined) return secretPath;
   throw new LicError(
     'OFFICE_SECRET_MISSING',
-    `${store.name} does not hold the office's secret. Name its file with --secret or LIC_OFFICE_SECRET.`,
+    `${store.name} does not contain the office's secret. Specify its file with --secret or LIC_OFFICE_SECRET.`,
   );
 }
 

@@ -119,7 +119,7 @@ async function secretIfPresent(office: Office): Promise<Secret | undefined> {
 }
 
 function keyInWords({ isOldKey, isReplaced }: KeyOwner): string {
-  const kind = isOldKey ? 'key of the former system' : 'license key';
+  const kind = isOldKey ? 'key from the previous system' : 'license key';
   return isReplaced ? `replaced ${kind}` : kind;
 }
 

@@ -103,14 +103,14 @@ export class Office {
     const office = new Office(path, options);
     if (typeof path !== 'string') {
       if (await path.read(catalogName).catch(() => undefined))
-        throw new LicError('USAGE', `${path.locate(catalogName)} exists already.`);
+        throw new LicError('USAGE', `${path.locate(catalogName)} already exists.`);
       await path.import(Readable.from([{ document: catalogName, contents: Buffer.from(text) }]));
       return office;
     }
     await mkdir(path, { recursive: true });
     const catalog = join(path, catalogName);
     await writeFile(catalog, text, { flag: 'wx' }).catch((error: unknown) => {
-      throw errorCode(error) === 'EEXIST' ? new LicError('USAGE', `${catalog} exists already.`) : error;
+      throw errorCode(error) === 'EEXIST' ? new LicError('USAGE', `${catalog} already exists.`) : error;
     });
     await appendFile(join(path, '.gitignore'), ignoreRules);
     // An office that has only lost its catalog keeps its format.

@@ -71,7 +71,7 @@ export async function readIssued(
     const text = await store.readFile(file);
     return { text, licenses: new Map(splitLicenses(text).map((one) => [parseLicense(one), one])) };
   } catch (cause) {
-    const problem = `The journal names ${file}, which can't be read. Restore it from version control`;
+    const problem = `The journal refers to ${file}, which can't be read. Restore it from version control`;
     throw new LicError('JOURNAL_INVALID', `${problem}: ${errorMessage(cause)}`, { cause });
   }
 }
@@ -90,7 +90,7 @@ export async function changeFor(
     const entry = { ...unsigned, keyId: '', signed: [] };
     return { entries: [...otherEntries, entry], result: { text: '', path: '', entry, plan } };
   }
-  if (signer === undefined) throw orderInvalid(`The next file of ${order.customer} needs the vendor's key.`);
+  if (signer === undefined) throw orderInvalid(`The vendor's key is required to sign the next file for ${order.customer}.`);
   const keyId = keyIdOf(signer.publicKey);
   checkKey(order, keyId, lastKeyId);
   checkConfirmed(plan, options.confirmed);
@@ -128,7 +128,7 @@ export function planChanged(): LicError {
 /** The error for warnings that nobody has confirmed. */
 export function notConfirmed(warnings: readonly string[], concerns?: IssuePlan['concerns']): LicError {
   const lines = warnings.map((warning) => `\n  ${warning}`).join('');
-  return new LicError('NOT_CONFIRMED', `Nothing was recorded, because this needs confirmation:${lines}`, {
+  return new LicError('NOT_CONFIRMED', `Nothing was recorded because this order requires confirmation:${lines}`, {
     details: { warnings, ...(concerns !== undefined && { concerns }) },
   });
 }

@@ -23,7 +23,7 @@ it('grace follows only the paid end, and never lengthens a file', async () => {
   expect(record).toMatchObject({ urgentAtMs: Date.parse('2027-01-11'), fileEndsAtMs: Date.parse('2027-01-25') });
   expect(await fileOn(shop, '2027-01-24')).toBe('1 until 2027-01-10+14');
   shop.sample.today = '2027-01-25';
-  await expect(shop.refresh(record)).rejects.toMatchObject(refusal('SALE_ENDED', 'ended on 2027-01-10 UTC'));
+  await expect(shop.refresh(record)).rejects.toMatchObject(refusal('SALE_ENDED', 'expired on 2027-01-10 UTC'));
   await shop.order({ renew: '1y' });
   expect(await shop.refresh(record)).toMatchObject({
     licenseId: record.licenseId,
@@ -53,7 +53,7 @@ it('an add-on that ends does not end the file', async () => {
 it('a sale that starts later activates once a file reaches its start', async () => {
   await using shop = await salesOffice({ start: '2026-03-01' });
   await expect(shop.activate('early')).rejects.toMatchObject(
-    refusal('NEEDS_CLERK', 'starts on 2026-03-01 UTC. Activate it from 2026-01-31 UTC on'),
+    refusal('NEEDS_CLERK', 'starts on 2026-03-01 UTC. Activate it on or after 2026-01-31 UTC'),
   );
   shop.sample.today = '2026-01-31';
   expect(featuresIn(await shop.activate('pc'))).toMatchObject([

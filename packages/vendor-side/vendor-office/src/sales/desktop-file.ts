@@ -39,11 +39,11 @@ export function desktopFile(
     .flatMap((one) => (firstDayOf(one, today) <= lastDay ? endingBy(one, lastDay) : []));
   const changes = entries.flatMap((one) => [firstDayOf(one, today), dayOf(one.expiresAt) + 1]);
   const nextChange = Math.min(...changes.filter((day) => day > today));
-  if (entries.length === 0) throw new LicError('SALE_ENDED', 'The license has ended. Ask the vendor to renew it.');
+  if (entries.length === 0) throw new LicError('SALE_ENDED', 'The license has expired. Ask the vendor to renew it.');
   if (features.length === 0)
     throw new LicError(
       'NEEDS_CLERK',
-      `The license starts on ${dateOf(nextChange)} UTC. Activate it from ${dateOf(nextChange - lastDay + today)} UTC on, or ask the vendor for an earlier start.`,
+      `The license starts on ${dateOf(nextChange)} UTC. Activate it on or after ${dateOf(nextChange - lastDay + today)} UTC, or ask the vendor for an earlier start.`,
     );
   const cutShort = features.filter((one) => graceEndOf(one) < lastDayIn(pools.get(poolOf(one)) ?? []));
   const fileEndsAtMs = (Math.min(lastDayIn(features), ...cutShort.map(graceEndOf)) + 1) * dayMs;

@@ -48,7 +48,7 @@ export class Desktops {
       if (sale.head.sale?.vendor !== request.vendor) throw unknownKey();
       assertRunning(sale, places.at);
       if (isOffline && !rules.offline)
-        throw new LicError('NEEDS_CLERK', 'The vendor has not allowed activation without a network. Ask the vendor.');
+        throw new LicError('NEEDS_CLERK', 'The vendor does not allow offline activation. Contact the vendor.');
       const known = places.find(request);
       if (known === undefined) await this.#context.assertApproved(sale);
       const machine = known ?? places.admit(request, this.#context.office.store.randomHex(6));
@@ -58,7 +58,7 @@ export class Desktops {
       decide,
       answer: async (places, machine) => [await this.#sign(places, machine, request.vendorKeys), machine] as const,
     });
-    this.#context.logger.info('a machine is activated', {
+    this.#context.logger.info('a machine was activated', {
       customer,
       machine: id,
       name,
@@ -95,7 +95,7 @@ export class Desktops {
   release(key: string, machineId: string): Promise<string> {
     const decide = (places: Places): void => {
       const machine = places.byId(machineId);
-      if (machine === undefined) throw new LicError('REQUEST_INVALID', 'The license key has no such machine.');
+      if (machine === undefined) throw new LicError('REQUEST_INVALID', 'No such machine is activated with this license key.');
       releaseOwn(places, machine);
     };
     return this.#change(key, { decide, answer: ({ sale }) => sale.customer });

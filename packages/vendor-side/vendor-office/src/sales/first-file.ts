@@ -35,7 +35,7 @@ export async function issueFirstFile(
     const sale = await context.lockedSaleOf(journal, key, 'servers');
     const { licenses } = sale.history;
     if (licenses.some(({ servers }) => servers.length > 0))
-      throw new LicError('NO_PLACES', 'The license key has its servers already. Ask the vendor to replace one.');
+      throw new LicError('NO_PLACES', 'Servers are already registered for this license key. Ask the vendor to replace one.');
     const at = await reachedNow(office.store);
     assertRunning(sale, at);
     await context.assertApproved(sale);
@@ -53,11 +53,11 @@ export async function issueFirstFile(
       if (!isLicError(cause, 'NOT_CONFIRMED')) throw cause;
       // The warnings may name other customers.
       const message =
-        'The vendor has to confirm these servers, for example because one is in another license. Send the vendor the files of lic request.';
+        'The vendor must confirm these servers, for example because one is in another license. Send the vendor the files created by lic request.';
       throw new LicError('NEEDS_CLERK', message, { cause });
     });
     await context.remember(customer);
-    context.logger.info('a key has got its servers', { customer, file: issued.entry.file });
+    context.logger.info('servers were registered for a key', { customer, file: issued.entry.file });
     return { ...issued, vendorKey: signer.publicKey, isFirstEver };
   };
   // The locks of the identity keys keep two new sales from both finding a server free.

@@ -13,7 +13,7 @@ it('says that the desktops of a permanent sale need the service, unless they get
   await using shop = await salesOffice({}, { days: 20 });
   const notesOf = async (order: object) =>
     (await shop.sample.office.plan({ customer: 'new', sale: true, products: { compare: 1 }, ...order })).notes.join();
-  expect(await notesOf({ ...permanent, machines: 1 })).toMatch(/20 days after your service does.*wholeTerm/);
+  expect(await notesOf({ ...permanent, machines: 1 })).toMatch(/20 days after your service shuts down.*wholeTerm/);
   for (const order of [permanent, { for: '1y', machines: 1 }]) expect(await notesOf(order)).not.toContain('wholeTerm');
   await shop.sample.sell(products, closing);
   expect(await notesOf({ ...permanent, machines: 1 })).not.toContain('wholeTerm');
@@ -59,13 +59,13 @@ it.each([
 ])("a new office's share lets %d machines move %d times", async (machines, moves) => {
   await using shop = await salesOffice({ machines }, parseCatalog(exampleCatalog('acme'), 'new').activation);
   for (let at = 0; at < machines + moves; at++) await shop.service.deactivate(await shop.activate(`pc${at}`));
-  await expect(shop.activate('more')).rejects.toMatchObject(refusal('NO_PLACES', "can't move again"));
+  await expect(shop.activate('more')).rejects.toMatchObject(refusal('NO_PLACES', "can't be moved again"));
 });
 
 it("names the customers' page when all places are taken, and keeps a name's joiner", async () => {
   await using shop = await salesOffice();
   await shop.activate('علی\u200cرضا');
-  await expect(shop.activate('new')).rejects.toThrow(/علی\u200cرضا.*support can tell you\.$/);
+  await expect(shop.activate('new')).rejects.toThrow(/علی\u200cرضا.*support for its address\)\.$/);
   await shop.sample.sell(products, { page: { url: 'https://example.com/keys' } });
   await expect(shop.activate('new')).rejects.toThrow(/ at https:\/\/example\.com\/keys$/);
 });

@@ -3,23 +3,23 @@ import { hostIdSchema } from '../input/request.ts';
 
 // Requests may have further fields, so that a newer product works with an older service.
 
-const token = z.string().min(1).max(1024).describe("Identifies this machine's place.");
+const token = z.string().min(1).max(1024).describe('Identifies this machine\'s activation slot.');
 const vendorKeys = z.array(z.string().max(128)).min(1).max(64).describe('The ids of the keys that the product trusts.');
 
 /** The Zod schema of an {@link ActivateRequest}. */
 export const activateRequestSchema = z.object({
   licActivation: z.literal(1),
   vendor: z.string().max(256),
-  key: z.string().max(200).describe('The license key, as the user has typed it.'),
+  key: z.string().max(200).describe('The license key, as entered by the user.'),
   hostId: hostIdSchema,
-  cardsVary: z.boolean().optional().describe('The host id has only the network cards that are up.'),
+  cardsVary: z.boolean().optional().describe('The host id includes only network interfaces that are up.'),
   name: z.string().max(1024).describe("The machine's host name."),
   vendorKeys,
 });
 
 /** What a refresh says about its machine. A malformed field counts as absent, so that it costs nobody a license. */
 export const hostReportSchema = z.object({
-  hostId: hostIdSchema.optional().catch(undefined).describe("The machine's present host id. It is never signed."),
+  hostId: hostIdSchema.optional().catch(undefined).describe('The machine\'s current host id. It is never signed.'),
   cardsVary: activateRequestSchema.shape.cardsVary.catch(undefined),
 });
 
@@ -38,8 +38,8 @@ export const activationRecordSchema = z.object({
   licensee: z.string(),
   issuedAtMs: z.int(),
   token,
-  paidUntilMs: z.int().optional().describe('The end of what was paid for, without grace. Absent: permanent.'),
-  fileEndsAtMs: z.int().optional().describe('When the file stops working unless it is refreshed. Absent: never.'),
+  paidUntilMs: z.int().optional().describe('The end of the paid term, excluding the grace period. Absent if permanent.'),
+  fileEndsAtMs: z.int().optional().describe('When the file stops working unless it is refreshed. Absent if it never expires.'),
   refreshAtMs: z.int(),
   urgentAtMs: z.int(),
 });
@@ -50,11 +50,11 @@ export const saleSchema = z.object({
   licensee: z.string(),
   vendor: z.string(),
   kind: z.enum(['desktops', 'servers', 'hosted']),
-  label: z.string().optional().describe("Names a hosted server in its process's storage and in its addresses."),
+  label: z.string().optional().describe('Identifies a hosted server in its process\'s storage and in its addresses.'),
   products: z.string(),
-  paidUntil: z.iso.date().nullable().describe('The last day that was paid for. Null: permanent or cancelled.'),
+  paidUntil: z.iso.date().nullable().describe('The last paid day. Null if permanent or cancelled.'),
   hasEnded: z.boolean().describe('The sale has expired, or was cancelled or revoked.'),
-  needsApproval: z.boolean().describe('New machines wait for a clerk, because the office was restored.'),
+  needsApproval: z.boolean().describe('New machines require staff approval because the office was restored.'),
   servers: z.array(
     z.object({ rank: z.int(), name: z.string(), address: z.string(), key: z.string(), hostId: z.string().optional() }),
   ),
@@ -66,10 +66,10 @@ export const saleSchema = z.object({
       hostId: z.string(),
       licenseId: z.string(),
       activatedAt: z.string(),
-      isOffline: z.boolean().describe('The machine has a file for the whole term, so only a clerk releases it.'),
+      isOffline: z.boolean().describe('The machine has a file for the whole term, so only staff can release it.'),
       isReleased: z.boolean(),
-      usedBy: z.int().optional().describe('At least this many machines have used the place. Absent unless several.'),
-      heldUntil: z.iso.date().nullable().optional().describe("The last day of a released machine's file. Null: none."),
+      usedBy: z.int().optional().describe('The minimum number of machines that have used this activation slot. Present only if more than one.'),
+      heldUntil: z.iso.date().nullable().optional().describe('The last day on which a released machine\'s file is valid. Null if it never expires.'),
     }),
   ),
 });

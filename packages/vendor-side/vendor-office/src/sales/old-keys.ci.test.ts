@@ -68,13 +68,13 @@ describe.for(Object.entries(oldKeys))('an old key that %s', ([, oldKey]) => {
     expect((await office.postForm({ request })).body).toContain('The license is ready');
     expect((await office.activate(oldKey, 'third')).body.error.code).toBe('NO_PLACES');
     const release = (await office.sales.sale('acme')).machines.find(({ name }) => name === 'pc')?.id ?? '';
-    expect((await office.postForm({ key: oldKey, release })).body).toContain('The machine is released');
-    expect(await office.found(oldKey)).toEqual(['acme: key of the former system']);
+    expect((await office.postForm({ key: oldKey, release })).body).toContain('The machine was released');
+    expect(await office.found(oldKey)).toEqual(['acme: key from the previous system']);
 
     await office.sales.key('acme', { replace: true });
     for (const key of [oldKey, office.ownKey])
       expect((await office.redeem(key)).error).toMatchObject(refusal('LICENSE_KEY_UNKNOWN', 'replaced'));
-    expect(await office.found(oldKey)).toEqual(['acme: replaced key of the former system']);
+    expect(await office.found(oldKey)).toEqual(['acme: replaced key from the previous system']);
     office.expectNoTrace();
   });
 
@@ -108,7 +108,7 @@ it('sets up one triad with a mix of both keys, and asks for a replacement with t
   office.expectNoTrace();
   expect(await post('register', plainKey.toLowerCase(), 3)).toHaveProperty('issued');
   expect((await post('register', plainKey, 4)).error.code).toBe('NEEDS_CLERK');
-  expect((await post('replace', plainKey, 4)).message).toContain('with the vendor');
+  expect((await post('replace', plainKey, 4)).message).toContain('Waiting for the vendor');
   expect((await office.redeem(plainKey)).error.code).toBe('LICENSE_KEY_WRONG_KIND');
   office.expectNoTrace();
 });
@@ -120,10 +120,10 @@ it("reads another lic office's key as that office did, and prefers the exact old
   expect(await office.redeem(`PRO-${ofOtherOffice}`)).toMatchObject({ licensee: 'bolt' });
 });
 
-it('still explains a typing error', async () => {
+it('still explains a typo', async () => {
   await using office = await officeWith(plainKey, { machines: 1 });
   const mistakes = [
-    [`U${office.ownKey.slice(1)}`, 'typing error'],
+    [`U${office.ownKey.slice(1)}`, 'typo'],
     [office.ownKey.slice(1), 'this one has 24'],
     [plainKey.replace('7', '8'), 'Check each character'],
   ] as const;
@@ -143,7 +143,7 @@ it('does not tell an address over its rate limit that a guess is right', async (
 it('hides no other match behind an old key, and searches without the secret', async () => {
   await using office = await officeWith('4711', { machines: 1 });
   await office.sell('4711');
-  expect(await office.found('4711')).toEqual(['acme: key of the former system', '4711: name']);
+  expect(await office.found('4711')).toEqual(['acme: key from the previous system', '4711: name']);
   const { directory } = office.sample;
   const clone = checkedOffice(directory.path, { runtime: office.clerk.store.runtime, secret: directory.at('missing') });
   expect(await office.found('4711', clone)).toEqual(['4711: name']);

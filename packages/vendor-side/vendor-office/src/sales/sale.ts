@@ -95,9 +95,9 @@ export function paidUntil({ holdings }: LicenseEntry): string | null {
 export function whyEnded({ head, history }: SaleState, at: string): string | undefined {
   if (head.holdings.length === 0) return 'The license was cancelled.';
   if (history.revocations.some(({ licenses }) => licenses.some((id) => head.ids.includes(id))))
-    return 'The license was revoked. Ask the vendor.';
+    return 'The license was revoked. Contact the vendor.';
   return dayOf(head.lastDay) < dayOf(at)
-    ? `The license ended on ${paidUntil(head)} UTC. Ask the vendor to renew it.`
+    ? `The license expired on ${paidUntil(head)} UTC. Ask the vendor to renew it.`
     : undefined;
 }
 

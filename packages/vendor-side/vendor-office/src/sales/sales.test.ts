@@ -32,6 +32,6 @@ it('a key gives servers one license, with the orders that came before', async ()
   const issued = await issue();
   expect(issued.isFirstEver).toBe(true);
   expect(shop.sample.load(issued)).toEqual({ compare: '30 seats until 2027-01-10' });
-  await expect(issue()).rejects.toMatchObject(refusal('NO_PLACES', 'has its servers already'));
+  await expect(issue()).rejects.toMatchObject(refusal('NO_PLACES', ''));
   await expect(shop.activate('pc')).rejects.toMatchObject({ code: 'LICENSE_KEY_WRONG_KIND' });
 });

@@ -123,7 +123,7 @@ export class Sales {
     return this.#store.exclusively(async (journal) => {
       const sale = saleIn(journal, customer);
       if (!isHostedSale(sale))
-        throw orderInvalid(`${customer} has no hosted seats, so the office has no secret of its administrator.`);
+        throw orderInvalid(`${customer} has no hosted seats, so the office has no administrator secret for it.`);
       if (replace) {
         const entry = nextAdminEntry(sale, { at: this.#store.now(), nonce: this.#store.randomHex(16) });
         const entries = [withAuthor(entry, { by })];

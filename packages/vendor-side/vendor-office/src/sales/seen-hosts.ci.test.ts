@@ -112,9 +112,9 @@ it("shows a shared place on the staff's page until it is released", async () => 
     runCall(name, input, { office: office.sample.office, clerk, order: () => expect.unreachable() });
   const visit = { clerk, call, fields: { customer: 'acme' }, may: () => true } as unknown as Visit;
   const page = async (view: typeof waiting): Promise<string> => String(await html`${(await view(visit)).body}`);
-  expect(await page(waiting)).toContain('At least 2 machines have used the place of image');
+  expect(await page(waiting)).toContain('At least 2 machines have used the activation slot of image');
   expect(await page(customerView)).toContain('used by at least 2 machines');
   await office.sales.release('acme', 'image');
-  expect(await page(waiting)).toContain('Nothing waits');
+  expect(await page(waiting)).toContain('Nothing is waiting');
   expect(await page(customerView)).not.toContain('used by');
 });

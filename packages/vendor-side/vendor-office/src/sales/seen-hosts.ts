@@ -68,7 +68,7 @@ export class HostRecorder {
     void this.#queue
       .run(() => this.#record(machine, `host:${facts.join('.')}`))
       .catch((error: unknown) =>
-        this.#logger.warn('a host id is not recorded', { customer: machine.customer, reason: errorMessage(error) }),
+        this.#logger.warn('could not record a host id', { customer: machine.customer, reason: errorMessage(error) }),
       )
       .finally(() => this.#pending--);
   }

@@ -25,7 +25,7 @@ export class SigningQueue {
     const untilMs = this.#runtime.monotonic() + turnMsMax;
     const inTime = (task: () => Promise<Result>) => (): Promise<Result> => {
       if (this.#runtime.monotonic() <= untilMs) return task();
-      throw new LicError('BUSY', 'This license has too many refreshes at once. Try again shortly.', {
+      throw new LicError('BUSY', 'Too many simultaneous refreshes for this license. Try again shortly.', {
         retryable: true,
       });
     };

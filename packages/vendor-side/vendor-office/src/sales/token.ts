@@ -51,6 +51,6 @@ export function claimOf(token: string, secret: Secret): Claim {
 export function unknownToken(): LicError {
   return new LicError(
     'LICENSE_KEY_UNKNOWN',
-    'The vendor does not know this activation. Activate again with the license key, or ask the vendor.',
+    'The vendor does not recognize this activation. Activate again with the license key, or contact the vendor.',
   );
 }

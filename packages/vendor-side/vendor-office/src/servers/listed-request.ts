@@ -6,11 +6,11 @@ const serverSchema = z.object({ address: z.string(), key: z.string(), hostId: z.
 export const serverRequestSchema = z.object({
   at: z.string(),
   customer: z.string(),
-  reference: z.string().describe('It changes with the servers and the warnings.'),
+  reference: z.string().describe('Changes when the servers or the warnings change.'),
   summary: z.string(),
-  servers: z.array(serverSchema).describe('The machines that ask, with their identity keys.'),
-  missing: z.array(z.string()).optional().describe('The addresses of the machines that are expected to ask too.'),
-  isBlocked: z.boolean().optional().describe("Whether it can't be accepted before those have asked."),
+  servers: z.array(serverSchema).describe('The requesting machines, with their identity keys.'),
+  missing: z.array(z.string()).optional().describe('The addresses of the machines that are also expected to send a request.'),
+  isBlocked: z.boolean().optional().describe('Whether the request can\'t be accepted until the missing machines have sent theirs.'),
   move: z
     .enum(['waiting', 'accepted'])
     .optional()
@@ -19,7 +19,7 @@ export const serverRequestSchema = z.object({
   causes: z
     .array(z.looseObject({ code: z.string() }))
     .optional()
-    .describe('The reasons as values with a code.'),
+    .describe('The reasons as structured values, each with a code.'),
 });
 
 /** A request for other servers, as a clerk sees it. */

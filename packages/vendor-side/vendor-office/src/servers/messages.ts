@@ -13,7 +13,7 @@ const proved = {
 
 export const registrationSchema = z
   .strictObject({
-    licSetup: z.literal(1, 'expected 1, as in a file that "lic setup" has written'),
+    licSetup: z.literal(1, 'expected 1, as in a file written by "lic setup"'),
     key,
     servers: addresses.refine((all) => new Set(all.map(endpointOf)).size === all.length, 'expected each server once'),
     rank: z.int().min(1),
@@ -34,8 +34,8 @@ const serverListSchema = z.array(z.object({ address: z.string(), key: z.string()
 
 export const issuedSchema = z.object({
   customer: customerIdSchema,
-  license: z.string().describe("the customer's last file"),
-  vendorKey: z.string().describe('the public key that has signed it'),
+  license: z.string().describe('the customer\'s latest file'),
+  vendorKey: z.string().describe('the public key that signed it'),
   isFirst: z.boolean().describe('whether the customer has never had another license'),
 });
 
@@ -51,7 +51,7 @@ export const serverCalls = {
       isIssued: z.boolean(),
       servers: addresses.describe('the servers of the license, or else of the latest registration'),
       identities: z.array(z.string()).optional().describe("the identity keys of the license's servers, by rank"),
-      moveId: z.string().optional().describe('the move by which the sale has left hosted seats, if it has'),
+      moveId: z.string().optional().describe('the move by which the sale left hosted seats, if any'),
     }),
   },
   register: {
@@ -62,7 +62,7 @@ export const serverCalls = {
   },
   replace: {
     path: '/v1/servers/replace',
-    summary: 'Ask to replace the server of a rank, or a single server by three, and get the license once it is issued',
+    summary: 'Request a replacement for the server of a given rank, or three servers in place of a single one, and get the license once it is issued',
     body: registrationSchema,
     answer: z.object({
       message: z.string(),
@@ -79,12 +79,12 @@ export const serverCalls = {
       awaited: z
         .array(z.string())
         .optional()
-        .describe('the addresses of the other machines that have asked, or are expected to, and are not accepted yet'),
+        .describe('the addresses of the other machines that have sent a request, or are expected to, and are not yet accepted'),
     }),
   },
   pull: {
     path: '/v1/servers/pull',
-    summary: "Get the last file of a server's customer",
+    summary: 'Get the latest file for a server\'s customer',
     body: z.strictObject({
       vendor: z.string().max(200),
       customer: customerIdSchema,
@@ -99,7 +99,7 @@ export const serverCalls = {
       ...proved,
     }),
     answer: z.object({
-      license: z.string().describe('the last file that names the server'),
+      license: z.string().describe('the latest file that lists the server'),
       next: z
         .string()
         .optional()
@@ -108,12 +108,12 @@ export const serverCalls = {
         ),
       replaced: z
         .object({
-          at: z.string().describe('when the vendor has issued the first file without this server'),
-          isSecondPool: z.boolean().describe('whether the last file has none of the servers in force'),
-          servers: serverListSchema.describe('the servers of the last file'),
+          at: z.string().describe('when the vendor issued the first file without this server'),
+          isSecondPool: z.boolean().describe('whether the latest file lists none of the servers in the active license'),
+          servers: serverListSchema.describe('the servers in the latest file'),
         })
         .optional()
-        .describe('with inForce, if the last file no longer names the server'),
+        .describe('with inForce, if the latest file no longer lists the server'),
     }),
   },
 } as const;
@@ -147,5 +147,5 @@ export async function withProof<Call extends ProvedCall>(
 /** Throws `REQUEST_INVALID` unless the body's identity key has signed it. */
 export async function checkProof(call: ProvedCall, { proof, ...body }: ServerBody<ProvedCall>): Promise<void> {
   if (await ed25519Scheme.verify(body.identity, signedBytes(call, body), Buffer.from(proof, 'base64url'))) return;
-  throw new LicError('REQUEST_INVALID', 'The request was changed, or was not signed with its identity key.');
+  throw new LicError('REQUEST_INVALID', 'The request was modified, or was not signed with its identity key.');
 }

@@ -37,7 +37,7 @@ export const moveCalls = {
     answer: serverCalls.sale.answer.extend({
       customer: customerIdSchema,
       label: z.string(),
-      checksLedgerVersion: z.boolean().optional().describe('whether `move` takes `ledgerVersionMax`'),
+      checksLedgerVersion: z.boolean().optional().describe('whether `move` accepts `ledgerVersionMax`'),
       trial: z
         .object({ addresses: z.array(z.string()), access, vendorKeys: z.array(z.string()) })
         .optional()
@@ -48,22 +48,22 @@ export const moveCalls = {
     path: '/v1/move/register',
     summary: 'Register a server that takes over hosted seats, report its backup, and get the license once it is signed',
     body: registrationSchema.safeExtend({
-      backupOf: moveId.optional().describe('from rank 1: the move of which it has verified and stored a backup'),
-      ledgerVersionMax: z.int().min(1).optional().describe('the highest that this machine knows; default: 12'),
+      backupOf: moveId.optional().describe('sent by rank 1: the move for which it has verified and stored a backup'),
+      ledgerVersionMax: z.int().min(1).optional().describe('the highest ledger version that this machine supports; default: 12'),
       admin,
     }),
     answer: z.object({
       state: z.enum(['registering', 'waiting', 'accepted', 'signed']),
-      message: z.string().describe('what the move waits for'),
-      moveId: moveId.optional().describe('from the state accepted on'),
+      message: z.string().describe('what the move is waiting for'),
+      moveId: moveId.optional().describe('present once the move is accepted'),
       hosted: z
         .object({
           addresses: z.array(z.string()),
           access: access.describe('valid only for this move'),
           serverKey: z.string().describe("the hosted server's identity key"),
-          ledgerVersionMax: z.int().optional().describe('the highest that all new servers know, for the backup'),
-          license: z.string().describe("the hosted server's last file"),
-          vendorKey: z.string().describe('the public key that has signed it'),
+          ledgerVersionMax: z.int().optional().describe('the highest ledger version that all new servers support, used for the backup'),
+          license: z.string().describe('the hosted server\'s latest file'),
+          vendorKey: z.string().describe('the public key that signed it'),
         })
         .optional()
         .describe('in the state accepted: how rank 1 reaches the hosted server'),
@@ -72,7 +72,7 @@ export const moveCalls = {
   },
   callOff: {
     path: '/v1/move/call-off',
-    summary: 'Call off a move whose license is not signed yet',
+    summary: 'Cancel a move whose license is not signed yet',
     body: z.strictObject({ key, atMs: z.int(), admin }),
     answer: z.object({ message: z.string(), wasMoving: z.boolean() }),
   },
@@ -134,7 +134,7 @@ export async function callOffBody(
 export async function signerOfMove(body: MoveBody<'move'>): Promise<string | undefined> {
   const { admin: signed, proof: signature, ...fields } = body;
   if (!(await verify('move', fields, { key: fields.identity, proof: signature })))
-    throw new LicError('REQUEST_INVALID', 'The request was changed, or was not signed with its identity key.');
+    throw new LicError('REQUEST_INVALID', 'The request was modified, or was not signed with its identity key.');
   return signed !== undefined && (await verify('move-admin', fields, signed)) ? signed.key : undefined;
 }
 

@@ -10,7 +10,7 @@ import { serverCalls, withProof } from './messages.ts';
 
 const single = [1];
 const triad = [1, 2, 3];
-const withVendor = { message: expect.stringContaining('The request is with the vendor') };
+const withVendor = { message: expect.stringContaining('The request was sent') };
 const address = (n: number): string => `tls://lic${n}.example.com:7411`;
 const identityOf = (n: number) => keyPairOf(`machine ${n}`);
 

@@ -23,10 +23,10 @@ export const pullAgeMsMax = 3_600_000;
 /** The document that names a customer's first file ever, whose servers may open without waiting. */
 const firstFileMark = (customer: string): string => `${folders.firstFiles}/${customer.toLowerCase()}`;
 
-const saleEnded = () => new LicError('SALE_ENDED', 'This sale has expired, or was cancelled. Ask the vendor.');
+const saleEnded = () => new LicError('SALE_ENDED', 'This sale has expired, or was cancelled. Contact the vendor.');
 
 const notNamed = () =>
-  new LicError('NEEDS_CLERK', "The vendor's latest license does not name this server. Ask the vendor.");
+  new LicError('NEEDS_CLERK', 'The vendor\'s latest license does not name this server. Contact the vendor.');
 
 const listOf = ({ servers }: LicenseEntry) => servers.map(({ address, key }) => ({ address, key }));
 
@@ -34,7 +34,7 @@ const waitingFor = (missing: readonly string[]): string =>
   `This server is registered. Waiting for ${missing.join(', ')}.`;
 
 const withVendor =
-  'The request is with the vendor. Waiting until the vendor accepts it. You can interrupt and repeat this command.';
+  'The request was sent. Waiting for the vendor to accept it. You can interrupt this command and rerun it later.';
 
 /** Answers the requests of `lic setup` and `lic license pull`. */
 export class ServerRequestHandler {
@@ -102,7 +102,7 @@ export class ServerRequestHandler {
       return undefined;
     }
     if (isGrowth ? !(await office.catalog()).serverCounts.includes(wanted) : wanted !== servers.length)
-      throw new LicError('REQUEST_INVALID', `This license can't go from ${servers.length} to ${wanted} servers.`);
+      throw new LicError('REQUEST_INVALID', `This license can't change from ${servers.length} to ${wanted} servers.`);
     const missing = await new ServerRequests(office).enter(sale, body);
     return missing.length > 0 ? waitingFor(missing) : withVendor;
   }
@@ -113,17 +113,17 @@ export class ServerRequestHandler {
     if (!entry.servers.some(({ key }) => key === identity))
       throw new LicError(
         'NEEDS_CLERK',
-        "This key's license was issued for other machines, and a key never moves a license. To replace a server, ask the vendor, and send this machine's request: lic request --identity DIRECTORY --address tls://HOST:7411",
+        'This key\'s license was issued for other machines, and a key can\'t be used to move a license. To replace a server, contact the vendor and send this machine\'s request: lic request --identity DIRECTORY --address tls://HOST:7411',
       );
     await this.#assertNotTakenOver(await readSale(this.#store, customer), identity);
     const signer = this.#signerOf(entry);
     if (signer === undefined)
-      throw new LicError('NEEDS_CLERK', 'The service lacks the vendor key of this license. Ask the vendor for both.');
+      throw new LicError('NEEDS_CLERK', 'The service does not have the vendor key for this license. Ask the vendor for the license and the key.');
     // The lock waits for the change that has issued the file, which writes the mark last.
     const mark = await this.#store.exclusively(() => this.#store.read(firstFileMark(customer)), customer);
     const isFirst = mark?.toString() === entry.file;
     const issued = { customer, license: text, vendorKey: signer.publicKey, isFirst };
-    return { message: `The license for ${entry.licensee} is issued.`, issued };
+    return { message: `The license for ${entry.licensee} has been issued.`, issued };
   }
 
   /**
@@ -136,7 +136,7 @@ export class ServerRequestHandler {
     const { office, sales, problems } = this.#activations;
     await checkProof('pull', body);
     if (Math.abs(body.atMs - this.#store.runtime.now()) > pullAgeMsMax)
-      throw new LicError('REQUEST_INVALID', "This machine's clock is more than an hour from the vendor's.");
+      throw new LicError('REQUEST_INVALID', 'This machine\'s clock differs from the vendor\'s by more than an hour.');
     problems.noteForks(await this.#store.journal({ customers: [body.customer] }));
     const sale = await sales.sale(body.customer).catch((error: unknown) => {
       if (!isLicError(error, 'UNKNOWN_CUSTOMER') && !isLicError(error, 'ORDER_INVALID')) throw error;
@@ -189,7 +189,7 @@ export class ServerRequestHandler {
     if (formerSales(journal, customer, [identity]).some((other) => hasTakenOver(other, lapses, today)))
       throw new LicError(
         'NEEDS_CLERK',
-        'This server got the license of another key while this one had expired. Use that key, or ask the vendor.',
+        'This server received a license from a different key while this key was expired. Use that key, or contact the vendor.',
       );
   }
 
@@ -217,7 +217,7 @@ export class ServerRequestHandler {
     if (!serverCounts.includes(body.servers.length))
       throw new LicError(
         'REQUEST_INVALID',
-        `This vendor's licenses have ${serverCounts.join(' or ')} servers, not ${body.servers.length}. Name them with --servers.`,
+        `This vendor's licenses have ${serverCounts.join(' or ')} servers, not ${body.servers.length}. Specify them with --servers.`,
       );
     const file = await this.#fileOf(body.key);
     const before = await file.read();
@@ -233,7 +233,7 @@ export class ServerRequestHandler {
     const requests = new ServerRequests(this.#activations.office);
     const declined = await requests.enter(await readSale(this.#store, customer), body, present);
     if (declined.length > 0) return waitingFor(declined);
-    return `The vendor has to confirm these servers, for example because their earlier license has not expired. ${withVendor}`;
+    return `The vendor must confirm these servers, for example because their earlier license has not expired. ${withVendor}`;
   }
 
   async #issue(key: string, machines: readonly Registration[]): Promise<'issued' | 'unconfirmed'> {

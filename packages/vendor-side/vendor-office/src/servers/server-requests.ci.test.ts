@@ -38,7 +38,7 @@ async function licensed(...first: number[]) {
 
 it('keeps a request until an admin accepts it, and leaves the answer of a registration as it was', async () => {
   await using office = await licensed(1, 2, 3);
-  expect((await office.post('replace', 4, [1, 4, 3])).message).toContain('with the vendor');
+  expect((await office.post('replace', 4, [1, 4, 3])).message).toContain('Waiting for the vendor');
   const [request] = await office.listed();
   expect(request).toMatchObject({
     summary: expect.stringContaining('secondary-1'),

@@ -66,7 +66,7 @@ export class ServerRequests {
     const others = before.filter(({ identity }) => identity !== own.identity);
     if (before.some((one) => one.isDeclined === true && !others.includes(one))) {
       await this.#write(sale, others);
-      throw new LicError('NEEDS_CLERK', 'The vendor has declined this request. Ask the vendor before you repeat it.');
+      throw new LicError('NEEDS_CLERK', 'The vendor declined this request. Contact the vendor before you try again.');
     }
     const at = this.#office.store.now();
     let all = before;
@@ -139,7 +139,7 @@ export class ServerRequests {
     if (found?.request.reference === reference) return { ...found, sale };
     throw new LicError(
       'OFFICE_CHANGED',
-      `This request of ${customer} has changed since it was listed, or was decided. Nothing was done. List the requests again.`,
+      `This request from ${customer} has changed or been decided since it was listed. Nothing was changed. List the requests again.`,
     );
   }
 
@@ -262,7 +262,7 @@ function newTriadOf({ customer, head }: SaleState, { machines, missing }: Wanted
     return { orders, summary: `${count} servers replace the single server at ${single.address}` };
   return {
     orders,
-    summary: `${count === 1 ? 'a server asks' : `${count} servers ask`} for the first license of this sale`,
+    summary: `${count === 1 ? 'a server requests' : `${count} servers request`} the first license of this sale`,
   };
 }
 

@@ -239,7 +239,7 @@ it('notes that the file of a moved single server still serves, and shows its pul
 it('answers an order that has only requests', async () => {
   await using office = await licensed(1, 2, 3);
   const issue = (...list: number[]) => office.sample.issue({ requests: list.map(requestOf) }, { confirmed: true });
-  await expect(issue(1, 2, 3)).rejects.toMatchObject(refusal('ORDER_INVALID', 'names these machines already'));
+  await expect(issue(1, 2, 3)).rejects.toMatchObject(refusal('ORDER_INVALID', 'already lists these machines'));
   await expect(issue(1, 4, 5)).rejects.toMatchObject(refusal('ORDER_INVALID', 'one server at a time with --rehost'));
   const { text, plan } = await issue(4, 5, 6);
   expect([serversIn(text), plan?.after]).toEqual([[4, 5, 6], plan?.before]);

@@ -37,7 +37,7 @@ export class Admission {
     const network = networkOf(address);
     if (this.#rates.take(address))
       return this.#open.admit(network, () => this.#scheduler.run(network, () => {}).then(request));
-    throw new LicError('BUSY', 'This address has sent too many requests. Try again shortly.', { retryable: true });
+    throw new LicError('BUSY', 'Too many requests from this address. Try again shortly.', { retryable: true });
   }
 }
 

@@ -20,7 +20,7 @@ export function parseJson(body: Uint8Array | string): unknown {
   try {
     return JSON.parse(typeof body === 'string' ? body : decodeText(body, 'The request').text);
   } catch {
-    throw new LicError('REQUEST_INVALID', 'The request is not JSON, or is cut off.');
+    throw new LicError('REQUEST_INVALID', 'The request is not JSON, or is truncated.');
   }
 }
 

@@ -79,9 +79,9 @@ it('logs activations and refusals without keys or tokens, and a flood hides no o
   await served.activate(key, 'second');
   await served.refresh(`${token}x`);
   expect(served.log.filter(({ code }) => code !== 'NOT_FOUND')).toMatchObject([
-    { message: 'a machine is activated', customer: 'acme', name: 'pc', licenseId },
-    { message: 'a request is refused', code: 'NO_PLACES', customer: 'acme', path: '/v1/activate' },
-    { message: 'a request is refused', code: 'LICENSE_KEY_UNKNOWN', path: '/v1/refresh' },
+    { message: 'a machine was activated', customer: 'acme', name: 'pc', licenseId },
+    { message: 'a request was rejected', code: 'NO_PLACES', customer: 'acme', path: '/v1/activate' },
+    { message: 'a request was rejected', code: 'LICENSE_KEY_UNKNOWN', path: '/v1/refresh' },
   ]);
   expect(served.log).toHaveLength(203);
   await served.world.run({ forMs: 1_000 });

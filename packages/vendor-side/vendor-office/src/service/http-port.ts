@@ -68,7 +68,7 @@ export class HttpPort {
   /** Answers one request. It is the `onRequest` of a transport's listener. */
   readonly handle: HttpHandler = (exchange) => {
     const answered = this.#answer(exchange).catch((error: unknown) => {
-      this.#options.logger.error('an answer could not be sent', { err: error });
+      this.#options.logger.error('could not send a response', { err: error });
       exchange.abort();
     });
     this.#inFlight.set(exchange, answered);
@@ -109,10 +109,10 @@ export class HttpPort {
   }
 
   async #route(call: Call, path: string, methods: readonly string[]): Promise<Response> {
-    if (methods.length === 0) throw new LicError('NOT_FOUND', 'There is no such path: /openapi.json lists all.');
+    if (methods.length === 0) throw new LicError('NOT_FOUND', 'No such path. See /openapi.json for all paths.');
     // Node leaves out the body of an answer to HEAD.
     const method = call.exchange.method === 'HEAD' ? 'GET' : call.exchange.method;
-    if (!methods.includes(method)) throw new LicError('METHOD_NOT_ALLOWED', `This path takes ${methods.join(' or ')}.`);
+    if (!methods.includes(method)) throw new LicError('METHOD_NOT_ALLOWED', `This path accepts only ${methods.join(' or ')}.`);
     return this.#app.fetch(new Request(`http://lic${path}`, { method }), call);
   }
 

@@ -35,16 +35,16 @@ export class RequestMetrics {
       samples: () => [...this.#byLabels.values()].map((series) => [series[field], ...series.labels]),
     });
     const families = [
-      sums('lic_office_requests_total', 'Answers, by path and error code.', 'count'),
-      sums('lic_office_request_seconds_total', 'The time until those answers.', 'seconds'),
+      sums('lic_office_requests_total', 'Responses, by path and error code.', 'count'),
+      sums('lic_office_request_seconds_total', 'Response time.', 'seconds'),
       single(
         'lic_office_waiting_orders',
-        'Orders, invoices and requests for servers that wait for a clerk.',
+        'Orders, invoices and server requests waiting for staff review.',
         () => waitingOrders,
       ),
       {
         name: 'lic_office_problems',
-        help: 'What does not work or waits for a clerk, by kind.',
+        help: 'Current problems and items waiting for staff, by kind.',
         labels: ['kind'],
         samples: () =>
           Object.keys(problemTexts).map((kind) => [problems.filter((one) => one.kind === kind).length, kind]),
@@ -60,7 +60,7 @@ export function healthRoute(activations: Activations): Route {
   return {
     method: 'get',
     path: '/health',
-    summary: 'Check that the service can refresh, and list what does not work',
+    summary: 'Check that the service can refresh licenses, and list any problems',
     answer: z.object({ ok: z.literal(true), problems: z.array(z.string()).optional() }),
     async respond(_exchange, refuse) {
       const found = await activations.check();
@@ -70,7 +70,7 @@ export function healthRoute(activations: Activations): Route {
       );
       if (canRefresh(found, activations.signers))
         return Response.json({ ok: true, ...(problems.length > 0 && { problems }) });
-      const [code, message] = ['ACTIVATION_UNAVAILABLE', "The service can't refresh licenses. Its log says why."];
+      const [code, message] = ['ACTIVATION_UNAVAILABLE', 'The service can\'t refresh licenses. See its log for details.'];
       refuse?.(new LicError(code, message));
       return Response.json({ error: { code, message }, problems }, { status: 503 });
     },
@@ -92,7 +92,7 @@ export function metricsRoute(
     path: '/metrics',
     summary: 'Read the metrics for Prometheus',
     async respond(exchange) {
-      if (!mayRead(exchange)) throw new LicError('FORBIDDEN', 'The metrics are for the addresses of --metrics-from.');
+      if (!mayRead(exchange)) throw new LicError('FORBIDDEN', 'Metrics are available only to the addresses in --metrics-from.');
       const problems = await activations.check();
       // A store that can't be read may also hang.
       const canCount = !problems.some(({ kind }) => kind === 'store' || kind === 'behind');

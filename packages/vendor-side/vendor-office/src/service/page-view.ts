@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { plain } from '@lic/interfaces';
+import { plain, pluralForm } from '@lic/interfaces';
 import { html, raw } from 'hono/html';
 import { dateOf, dayOf } from '../input/calendar.ts';
 import type { Catalog } from '../input/catalog.ts';
@@ -77,9 +77,9 @@ function link(address: string, text: string) {
 function overview({ key = '', sale }: PageState, catalog: Catalog | undefined) {
   const takesRequests = sale?.kind === 'desktops' ? catalog?.activation.offline === true : sale?.kind !== 'hosted';
   const writer = sale?.kind === 'servers' ? html`<code>lic setup</code>` : 'the machine';
-  const requestForm = html`<h2>A machine without a network</h2>
+  const requestForm = html`<h2>Offline activation</h2>
   <form method="post" enctype="multipart/form-data">
-    <label>Choose the request file that ${writer} has written <input type="file" name="file"></label>
+    <label>Choose the request file created by ${writer} <input type="file" name="file"></label>
     <label>Or paste its text <textarea name="request" rows="4" autocomplete="off" spellcheck="false"></textarea></label>
     <button>Get the license</button>
   </form>`;
@@ -93,7 +93,7 @@ function overview({ key = '', sale }: PageState, catalog: Catalog | undefined) {
 
 function releaseQuestion(question: NonNullable<PageState['question']>, key: string) {
   const { id, name, heldUntil, earlyMoves, held, blockedUntil } = question;
-  const moves = `Your license allows ${earlyMoves} at a time, and ${held} ${held === 1 ? 'is' : 'are'} in use now.`;
+  const moves = `Your license allows ${earlyMoves} at a time, and ${held} ${pluralForm(held, 'is', 'are')} in use now.`;
   return html`<h2>Release ${plain(name)}?</h2>
   <p>The product stops working on that machine by ${heldUntil} UTC, unless you activate it there again.</p>
   ${earlyMoves > 0 && html`<p>Until then, the release uses up one move to another machine. ${moves}</p>`}
@@ -105,7 +105,7 @@ function releaseQuestion(question: NonNullable<PageState['question']>, key: stri
 }
 
 function successorText(blockedUntil: string | undefined): string {
-  if (blockedUntil === undefined) return 'You can activate another machine at once.';
+  if (blockedUntil === undefined) return 'You can activate another machine immediately.';
   if (blockedUntil === forever) return "You can't activate another machine without the vendor's help.";
   return `You can't activate another machine before ${dateOf(dayOf(blockedUntil) + 1)} UTC.`;
 }
@@ -122,7 +122,7 @@ function saleSection(sale: Sale, key: string, renew: string | undefined) {
   const renewal = renew !== undefined && (hasEnded || paidUntil !== null) && link(renew, 'Renew your license');
   return html`<h2>${plain(sale.licensee)}</h2>
   ${!hasEnded && html`<ul>${products}</ul>`}
-  <p>${hasEnded ? 'This license has ended.' : term} ${renewal}</p>
+  <p>${hasEnded ? 'This license has expired.' : term} ${renewal}</p>
   ${machinesOf(sale, key)}`;
 }
 
@@ -136,7 +136,7 @@ function machinesOf(sale: Sale, key: string) {
 function serverList({ servers }: Sale) {
   if (servers.length === 0) return html`<p>No servers are set up yet. Run <code>lic setup</code> with this key.</p>`;
   const items = servers.map(({ address }) => html`<li>${plain(address)}</li>`);
-  return html`<ol>${items}</ol><p>To replace a server, ask the vendor.</p>`;
+  return html`<ol>${items}</ol><p>To replace a server, contact the vendor.</p>`;
 }
 
 function machineTable({ machines, places }: Sale, key: string) {
@@ -154,7 +154,7 @@ function machineTable({ machines, places }: Sale, key: string) {
 
 function statusOf({ id, name, isOffline, isReleased, heldUntil }: Sale['machines'][number]) {
   if (isReleased)
-    return typeof heldUntil === 'string' ? `Released. The product stops there by ${heldUntil} UTC.` : 'Released.';
-  if (isOffline) return 'In use, also without a network. Only the vendor can release it.';
+    return typeof heldUntil === 'string' ? `Released. The product stops working on that machine by ${heldUntil} UTC.` : 'Released.';
+  if (isOffline) return 'In use, activated for offline use. Only the vendor can release it.';
   return html`In use <button name="ask" value="${id}" aria-label="Release ${plain(name)}">Release</button>`;
 }

@@ -40,7 +40,7 @@ export async function answerForm(exchange: HttpExchange, context: PageContext): 
 async function manageMachines(form: FormData, activations: Activations): Promise<PageState> {
   const key = textIn(form, 'key');
   if (form.has('release'))
-    return { sale: await activations.release(key, textIn(form, 'release')), notice: 'The machine is released.' };
+    return { sale: await activations.release(key, textIn(form, 'release')), notice: 'The machine was released.' };
   const sale = await activations.find(key);
   if (!form.has('ask')) return { sale };
   const { office } = activations;
@@ -54,7 +54,7 @@ async function readForm(exchange: HttpExchange): Promise<FormData> {
   const headers = { 'content-type': exchange.headers['content-type'] ?? '' };
   // oxlint-disable-next-line typescript/no-deprecated -- Its fault is that it buffers, and this body is limited.
   return new Response(await readBody(exchange), { headers }).formData().catch(() => {
-    throw new LicError('REQUEST_INVALID', 'The request is not a form of this page.');
+    throw new LicError('REQUEST_INVALID', 'The request did not come from a form on this page.');
   });
 }
 
@@ -67,7 +67,7 @@ async function requestIn(form: FormData): Promise<unknown> {
   const [file, text] = [form.get('file'), textIn(form, 'request')];
   if (file instanceof Blob && file.size > 0)
     return pastedRequest(decodeText(new Uint8Array(await file.arrayBuffer()), 'The request').text);
-  if (text === '') throw new LicError('REQUEST_INVALID', "Choose the request's file, or paste its text.");
+  if (text === '') throw new LicError('REQUEST_INVALID', 'Choose the request file, or paste its text.');
   return pastedRequest(text);
 }
 
@@ -78,6 +78,6 @@ async function exchangeRequest(request: unknown, { activations, handler }: PageC
     return { notice: answer.message, ...(answer.issued !== undefined && { download }) };
   }
   const { license, licenseId } = await activations.activateOffline(checkBody(activateRequestSchema, request));
-  const notice = 'The license is ready. Take the file to the machine, and install it in the product.';
+  const notice = 'The license is ready. Copy the file to the machine, and install it in the product.';
   return { notice, download: { name: `${licenseId}.lic`, text: license } };
 }

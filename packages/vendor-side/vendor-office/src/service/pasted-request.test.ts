@@ -26,7 +26,7 @@ describe.each([
   });
 
   it('is refused with advice if it is cut off, or is one of several', () => {
-    expect(() => pastedRequest(text.slice(0, -5))).toThrow('attached file');
+    expect(() => pastedRequest(text.slice(0, -5))).toThrow('attachment');
     expect(() => pastedRequest(text + text.replace('ABCDE', 'EDCBA'))).toThrow('one at a time');
   });
 });

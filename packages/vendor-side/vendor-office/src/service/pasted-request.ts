@@ -24,8 +24,8 @@ export function pastedRequest(text: string): unknown {
   throw new LicError(
     'REQUEST_INVALID',
     requests.length > 0
-      ? 'The text has several requests. Enter one at a time.'
-      : 'The text has no complete request, which begins with { and ends with }. A mail program may have cut or changed it. Send the request as an attached file, and choose that file here.',
+      ? 'The text contains several requests. Enter one at a time.'
+      : 'The text does not contain a complete request, which begins with { and ends with }. An e-mail program may have truncated or changed it. Send the request as an attachment, and choose that file here.',
   );
 }
 

@@ -50,11 +50,11 @@ export function refusalOf(error: unknown, logger: Logger, request?: RefusedReque
   const status = isLicError(error) ? statuses[error.code] : undefined;
   if (isLicError(error) && status !== undefined) {
     // The message may quote the request.
-    logger.info('a request is refused', fields);
+    logger.info('a request was rejected', fields);
     return { status, code: error.code, message: error.message };
   }
-  logger.error('a request could not be answered', { ...fields, err: error });
-  const message = "The vendor's service has a problem, which its log describes. Try again later.";
+  logger.error('could not respond to a request', { ...fields, err: error });
+  const message = 'The vendor\'s service encountered a problem; details are in its log. Try again later.';
   return { status: 503, code: 'ACTIVATION_UNAVAILABLE', message };
 }
 

@@ -137,7 +137,7 @@ export function shopRoute(shop: Shop, logger: Logger): Route {
       const reason = isLicError(error, 'REQUEST_INVALID')
         ? error.message.replaceAll(/"[^\n]*@[^\n]*/g, '…')
         : undefined;
-      logger.warn('an order is refused', { ...orderNames.safeParse(body).data, code: errorCode(error), reason });
+      logger.warn('an order was rejected', { ...orderNames.safeParse(body).data, code: errorCode(error), reason });
       throw error;
     }
   };
@@ -154,7 +154,7 @@ export function invoiceRoutes(shop: Shop, invoices: UnusableInvoices, logger: Lo
   };
   const withdrawal = {
     path: '/v1/invoices/withdraw',
-    summary: "Withdraw an invoice's report",
+    summary: 'Withdraw an invoice report',
     body: invoiceNamesSchema,
     answer: z.object({}),
   };
@@ -179,7 +179,7 @@ function forShop(shop: Shop, route: Route): Route {
     caller: 'shop',
     async respond(exchange) {
       if (await shop.isToken(bearerToken(exchange))) return route.respond(exchange);
-      throw new LicError('UNAUTHORIZED', 'Send the token of lic office shop-token as "Authorization: Bearer TOKEN".');
+      throw new LicError('UNAUTHORIZED', 'Send the token from lic office shop-token as "Authorization: Bearer TOKEN".');
     },
   };
 }

@@ -66,7 +66,7 @@ export class StaffPort extends HttpPort {
     const { isChange }: Declaration = staffCalls[name];
     const { customer, reference, name: member } = input as Readonly<Record<string, unknown>>;
     if (isChange)
-      this.#logger.info('a clerk has made a call', { call: name, by: clerk.name, customer, reference, member });
+      this.#logger.info('a staff member made an API call', { call: name, by: clerk.name, customer, reference, member });
     return result;
   }
 
@@ -74,15 +74,15 @@ export class StaffPort extends HttpPort {
   async #guard<Result>(exchange: HttpExchange, attempt: () => Promise<Result>): Promise<Result> {
     const { address, isEncrypted } = exchange;
     if (!isEncrypted && !isLoopback(address))
-      throw new LicError('FORBIDDEN', "The staff's port needs HTTPS. A proxy says so with X-Forwarded-Proto: https.");
+      throw new LicError('FORBIDDEN', 'The staff port requires HTTPS. A proxy must send X-Forwarded-Proto: https.');
     await this.#activations.recordRestore();
     try {
       return await attempt();
     } catch (error) {
       if (!isLicError(error, 'UNAUTHORIZED')) throw error;
       if (!this.#failures.take(address))
-        throw new LicError('BUSY', 'This token is not valid, and too many requests had a wrong one.');
-      this.#logger.warn("a clerk's token was refused", { address });
+        throw new LicError('BUSY', 'This token is not valid, and there have been too many requests with invalid tokens.');
+      this.#logger.warn('a staff token was rejected', { address });
       throw error;
     }
   }
@@ -92,7 +92,7 @@ export class StaffPort extends HttpPort {
 function staffRefusalOf(error: unknown, logger: Logger, request: RefusedRequest): Refusal {
   if (!isLicError(error)) return refusalOf(error, logger);
   const { code, message, details } = error;
-  if (code === 'FORBIDDEN') logger.warn("a clerk's call was refused", { ...request, reason: message });
+  if (code === 'FORBIDDEN') logger.warn('a staff API call was rejected', { ...request, reason: message });
   if (!faults.test(code)) return { status: statuses[code] ?? 422, code, message, details };
   const hidden = refusalOf(error, logger);
   return code === 'SIGNER_FAILED' ? { ...hidden, code } : { status: 503, code, message, details };

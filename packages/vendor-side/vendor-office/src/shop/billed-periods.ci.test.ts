@@ -123,7 +123,7 @@ it('refuses items without `at`, that do not add up, or that are too many', async
   await using office = await openShop();
   const many = Array.from({ length: itemsMax + 1 }, () => ({ product: 'compare', quantity: 1 }));
   for (const [order, text] of [
-    [{ ...item('a', '08:00', 'x', 5), at: undefined }, 'at: expected an instant'],
+    [{ ...item('a', '08:00', 'x', 5), at: undefined }, 'at: expected a timestamp'],
     [{ ...item('a', '08:00', 'x', 5), products: { compare: 4 } }, 'add up'],
     [billed('a', '08:00', many.length, { items: many }), `${itemsMax} items`],
   ] as const)

@@ -1,4 +1,5 @@
 // What clerks are told about imported subscribers, on the list of invoices. All functions are pure.
+import { plural } from '@lic/interfaces';
 import { dayOf } from '../input/calendar.ts';
 import { covers, type Grant, grantOf, itemsOf } from '../issuing/subscription/items.ts';
 import { eventsIn, paidPeriods, type Recorded } from '../issuing/subscription/paid-periods.ts';
@@ -12,12 +13,12 @@ import { featuresIn } from './shop-periods.ts';
 /** The words for each kind of report, on the staff's page and in the command. */
 export const importReportWords = {
   importRefunded: {
-    title: 'Money has gone back for a payment from before the import',
+    title: 'A payment made before the import was refunded',
     advice:
-      'The office has changed nothing. If the key should stop, cancel the customer, which ends later periods too.',
+      'The office made no changes. If the key should stop working, cancel the customer; this also ends later periods.',
   },
   importReduced: {
-    title: 'The shop bills less than was imported',
+    title: 'The shop is billing for less than was imported',
     advice: 'The period is recorded as billed. If the customer should keep more, raise the quantity in the shop.',
   },
 } as const;
@@ -48,5 +49,5 @@ export function reductionOfImport(order: Recorded, customer: ShopCustomer): stri
 
 function inWords({ products, machines }: Grant): string {
   if (machines === 0) return Array.from(products, ([product, quantity]) => `${product}=${quantity}`).join(' and ');
-  return `${[...products.keys()].join(' and ')} on ${machines} ${machines === 1 ? 'desktop' : 'desktops'}`;
+  return `${[...products.keys()].join(' and ')} on ${plural(machines, 'desktop')}`;
 }

@@ -87,7 +87,7 @@ it.each([
 it('logs a refused order with its names, and without an e-mail address', async () => {
   await using office = await served();
   await office.post({ ...sale, for: 'ann@example.com' });
-  const refused = { message: 'an order is refused', customer: 'acme', reference: 's', code: 'REQUEST_INVALID' };
+  const refused = { message: 'an order was rejected', customer: 'acme', reference: 's', code: 'REQUEST_INVALID' };
   expect(office.log).toContainEqual(expect.objectContaining({ ...refused, reason: expect.stringContaining('for') }));
   expect(JSON.stringify(office.log)).not.toContain('ann@');
 });

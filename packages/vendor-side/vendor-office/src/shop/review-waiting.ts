@@ -21,10 +21,10 @@ export const reviewedOrderSchema = waitingSchema.extend({
   losses: z
     .array(causeSchema)
     .optional()
-    .describe('What accepting the order would take away today. Absent if that is unknown.'),
-  isBlocked: z.boolean().optional().describe("The order can't be accepted as things are."),
+    .describe('What accepting the order would remove today. Absent if unknown.'),
+  isBlocked: z.boolean().optional().describe('The order can\'t be accepted in the current state.'),
   isNewCustomer: z.boolean().optional().describe('The office has no such customer yet.'),
-  doubt: doubtSchema.optional().describe('Whom a new subscription names, and the customers whom it may continue.'),
+  doubt: doubtSchema.optional().describe('The buyer named in a new subscription, and the existing customers that it may continue.'),
 });
 
 /** A waiting order as a clerk sees it. */

@@ -22,7 +22,7 @@ function optional<Schema extends z.ZodType>(schema: Schema) {
     .optional();
 }
 
-export const reference = z.string().regex(/^[!-~]{1,100}$/, 'expected 1 to 100 characters of ASCII, without spaces');
+export const reference = z.string().regex(/^[!-~]{1,100}$/, 'expected 1 to 100 ASCII characters, without spaces');
 const date = z.iso.date('expected a date such as 2027-12-31');
 const quantity = (least: number) => z.int().min(least).max(licenseLimits.countMax);
 const products = (least: number) =>
@@ -76,7 +76,7 @@ export const shopOrderSchema = z.discriminatedUnion('type', [
     .refine(({ from, until }) => from <= until, { path: ['until'], error: 'expected a day that is not before from' })
     .refine((period) => period.items === undefined || period.at !== undefined, {
       path: ['at'],
-      error: 'expected an instant, since the period has items',
+      error: 'expected a timestamp, since the period has items',
     })
     .refine(itemsAddUp, {
       path: ['items'],
@@ -113,11 +113,11 @@ export const shopAnswerSchema = z.object({
   state: z.enum(['recorded', 'waiting', 'ignored']),
   key: z.string().optional(),
   ...adminAccessFields,
-  continues: z.string().optional().describe('The earlier customer whom the subscription continues, with the same key.'),
+  continues: z.string().optional().describe('The earlier customer that the subscription continues, with the same key.'),
   problem: z
     .literal('itemsDiffer')
     .optional()
-    .describe("The period waits, because one key can't hold its items beside the subscription's others."),
+    .describe('The period is waiting because one key can\'t cover its items together with the subscription\'s other items.'),
 });
 
 /** An event of a shop: a sale, a renewal to a date, an add-on, a paid period, an early end, or the refund of one of these. */

@@ -31,7 +31,7 @@ export const invoiceReportSchema = invoiceNamesSchema.extend({
   refund: z
     .strictObject({ paidAt: billedAtSchema })
     .optional()
-    .describe('Says that money has gone back for an invoice. It is ignored unless that was paid before the import.'),
+    .describe('Indicates that an invoice was refunded. Ignored unless the invoice was paid before the import.'),
 });
 
 export const unusableInvoiceSchema = z.object({
@@ -39,11 +39,11 @@ export const unusableInvoiceSchema = z.object({
   customer: customerIdSchema,
   reference: z.string(),
   licensee: z.string().optional(),
-  reason: z.string().describe("The shop's own words, from its last report. For `importReduced`, the office's."),
+  reason: z.string().describe('The reason given in the shop\'s last report. For `importReduced`, the office supplies the reason.'),
   kind: z
     .enum(['importRefunded', 'importReduced'])
     .optional()
-    .describe('Present if an imported subscriber has got money back, or is billed for less than was imported.'),
+    .describe('Present if an imported subscriber was refunded, or is billed for less than was imported.'),
 });
 
 /** A paid invoice that a shop could not turn into an order, or that does not fit an import. */
@@ -129,7 +129,7 @@ export class UnusableInvoices {
     return this.#store.exclusively(async () => {
       const stored = await readJson(this.#store, waitingFile(invoice), unusableInvoiceSchema);
       if (stored === undefined && (await this.#countLimited()) >= unusableInvoicesMax)
-        throw new LicError('BUSY', `${unusableInvoicesMax} invoices wait for a clerk already.`, { retryable: true });
+        throw new LicError('BUSY', `${unusableInvoicesMax} invoices are already waiting for staff review.`, { retryable: true });
       await writeJson(this.#store, waitingFile(invoice), { at: stored?.at ?? this.#store.now(), ...invoice });
     });
   }

@@ -12,19 +12,19 @@ import { waitingCard } from './waiting.ts';
 
 /** What the view says after a change. Its URL has only the name, so a link can't put words on the page. */
 const outcomes = new Map([
-  ['sale', 'The sale is recorded. Send the key to the customer.'],
-  ['order', 'The order is recorded. The machines get it with their key.'],
-  ['file', 'The order is recorded. Servers from a key pull it; any other customer needs the latest file.'],
-  ['hosted', 'The order is recorded. The hosted server gets it within ten minutes.'],
-  ['cancel', 'The license is cancelled. Files that were already sent work until they end.'],
-  ['release', 'The machine is released.'],
-  ['replace-key', 'The key is replaced. Show the new one, and send it to the customer.'],
+  ['sale', 'The sale was recorded. Send the key to the customer.'],
+  ['order', 'The order was recorded. The machines will download it with their key.'],
+  ['file', 'The order was recorded. Servers set up with a key will download it; otherwise, send the customer the latest file.'],
+  ['hosted', 'The order was recorded. The hosted server will receive it within ten minutes.'],
+  ['cancel', 'The license was cancelled. Files that were already sent work until they expire.'],
+  ['release', 'The machine was released.'],
+  ['replace-key', 'The key was replaced. Show the new one, and send it to the customer.'],
   [
     'replace-secret',
-    "The administrator's secret is replaced. Show the new one, and send it only to the administrator.",
+    'The administrator\'s secret was replaced. Show the new one, and send it only to the administrator.',
   ],
-  ['email', 'The e-mail address is saved.'],
-  ['erase', 'The e-mail address is erased.'],
+  ['email', 'The e-mail address was saved.'],
+  ['erase', 'The e-mail address was erased.'],
 ]);
 
 /** Shows a customer. `secrets` has the license key, if the clerk has asked for it. */
@@ -33,9 +33,9 @@ export async function customerView(visit: Visit, secrets?: CallResult<'key'>): P
   const shown = await visit.call('customer', { customer });
   const { record, sale, replacedServers = [] } = shown;
 
-  const waitingPart = record.isHosted === true ? 'changes of the hosted seats' : 'new machines';
+  const waitingPart = record.isHosted === true ? 'changes to the hosted seats' : 'new machines';
   const outcome = record.isHosted === true && ['order', 'file', 'cancel'].includes(done) ? 'hosted' : done;
-  const waits = html`<a href="waiting">See what waits.</a>`;
+  const waits = html`<a href="waiting">See what is waiting.</a>`;
   const servers = record.servers.map(({ rank, name, address }) => [rank, name, address]);
   return {
     title: record.licensee,
@@ -46,7 +46,7 @@ export async function customerView(visit: Visit, secrets?: CallResult<'key'>): P
       secrets !== undefined && secretNotices(secrets),
       record.forkCause !== undefined && notice('warning', [inWords(record.forkCause, 'page'), '\n', waits]),
       sale?.needsApproval &&
-        notice('warning', [`The office was restored, so ${waitingPart} need an approval. `, waits]),
+        notice('warning', [`The office was restored, so ${waitingPart} need approval. `, waits]),
       replacedServers.map((server) => notice('warning', inWords({ code: 'replacedServerPulls', ...server }, 'page'))),
       await waitingCard(visit),
       html`<div class="columns">${holdings(shown)}${support(shown, visit)}</div>`,
@@ -65,7 +65,7 @@ function secretNotices({ key, adminSecret, consoleUrl }: CallResult<'key'>): Con
     html`The administrator's secret is <b><code>${adminSecret}</code></b>\n`,
     "Send it only to the customer's administrator, who ",
     consoleUrl === undefined
-      ? html`opens the console with <code>${consoleCommand}</code>, where URL is that of your service.`
+      ? html`opens the console with <code>${consoleCommand}</code>, where URL is the address of your service.`
       : html`signs in with it at <code>${consoleUrl}</code>`,
   ];
   return [keyNotice, notice('good', lines)];
@@ -142,7 +142,7 @@ function machines({ customer, machines: all, places }: Sale, { may }: Visit): Co
     id,
     day(activatedAt),
     isReleased
-      ? [badge('released'), html`<small>Its file may work ${heldUntil ? `until ${heldUntil}` : 'permanently'}.</small>`]
+      ? [badge('released'), html`<small>Its file may keep working ${heldUntil ? `until ${heldUntil}` : 'permanently'}.</small>`]
       : [
           badge('active'),
           isOffline && [' ', badge('offline')],

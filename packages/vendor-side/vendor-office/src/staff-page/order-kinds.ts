@@ -11,7 +11,7 @@ export interface Input {
   readonly attributes?: Content;
 }
 
-const term = 'Such as 1y, 18m, 90d or a last day';
+const term = 'For example 1y, 18m, 90d or an end date';
 const count = html`type="number" min="1"`;
 
 /** The inputs of the forms. Each has the name of its field in the order. */
@@ -21,16 +21,16 @@ export const inputs = {
   email: { hint: 'Optional: only for finding the customer', attributes: html`inputmode="email" autocomplete="off"` },
   for: { hint: `${term}, or permanent` },
   renew: { hint: term },
-  machines: { hint: 'How many may activate', attributes: count },
-  addMachines: { hint: 'They count from today.', attributes: count },
-  reduceMachines: { hint: 'They end today.', attributes: count },
+  machines: { hint: 'How many desktops can be activated', attributes: count },
+  addMachines: { hint: 'Added as of today.', attributes: count },
+  reduceMachines: { hint: 'Removed as of today.', attributes: count },
   reference: { hint: 'Your order number, if there is one', attributes: html`autocomplete="off"` },
   note: { hint: 'Optional: for the history' },
-  start: { hint: 'If it is not today', attributes: html`type="date"` },
+  start: { hint: 'If not today', attributes: html`type="date"` },
   maintenance: { hint: 'For permanent products, such as 1y' },
-  seats: { hint: 'permanent, subscription, rented, all, or their last day' },
-  edition: { hint: 'catalog, or sold: as the customer has bought it' },
-  termsOf: { hint: 'The product that decides if two share a feature' },
+  seats: { hint: 'permanent, subscription, rented, all, or their end date' },
+  edition: { hint: 'catalog, or sold: as the customer bought it' },
+  termsOf: { hint: 'The product whose terms apply if two products share a feature' },
 } satisfies Partial<Record<keyof typeof fieldLabels, Input>>;
 
 export type InputName = keyof typeof inputs;
@@ -51,7 +51,7 @@ interface Kind {
 const kinds: Readonly<Record<string, Kind>> = {
   sell: {
     title: 'Sell',
-    help: 'With a number of desktops, each of them gets all products. Without one, the key is for floating seats.',
+    help: 'If you enter a number of desktops, each desktop gets all products. Otherwise, the key is for floating seats.',
     quantities: 'products',
     desktops: 'machines',
     usual: ['customer', 'licensee', 'email', 'for'],
@@ -60,14 +60,14 @@ const kinds: Readonly<Record<string, Kind>> = {
   },
   renew: {
     title: 'Renew',
-    help: 'Enter only the quantities that change in the new period. 0 ends a product.',
+    help: 'Enter only the quantities that change in the new period. Enter 0 to drop a product.',
     quantities: 'products',
     usual: ['renew'],
     rare: ['start', 'maintenance', 'seats', 'termsOf'],
   },
   add: {
     title: 'Add',
-    help: 'Enter how many to add. Without a term, added products end with the license.',
+    help: 'Enter how many to add. Without a term, added products expire with the license.',
     quantities: 'add',
     desktops: 'addMachines',
     usual: ['for'],
@@ -75,15 +75,15 @@ const kinds: Readonly<Record<string, Kind>> = {
   },
   reduce: {
     title: 'Reduce',
-    help: 'Enter how many to take away.',
+    help: 'Enter how many to remove.',
     quantities: 'reduce',
     desktops: 'reduceMachines',
     usual: ['start'],
     rare: ['seats', 'termsOf'],
   },
   rename: { title: 'Correct the name', help: 'The key and the products stay as they are.', usual: ['licensee'] },
-  undo: { title: 'Undo', help: 'This takes back the following order. The history keeps it.' },
-  cancel: { title: 'Cancel', help: 'This takes away all that the customer has.', fixed: { cancel: true } },
+  undo: { title: 'Undo', help: 'This undoes the following order. It remains in the history.' },
+  cancel: { title: 'Cancel', help: 'This removes everything the customer has.', fixed: { cancel: true } },
   merge: { title: 'Merge', help: 'This combines the orders of all copies.', fixed: { merge: true } },
 };
 

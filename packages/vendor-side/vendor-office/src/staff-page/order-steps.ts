@@ -27,7 +27,7 @@ async function preview({ call, fields, refusal }: Visit): Promise<View> {
   const { title } = kindOf(fields);
   const { issued } = await call('find', order);
   if (issued !== undefined) {
-    const text = html`This order was recorded on ${day(issued.entry.at)}, and is not recorded again. `;
+    const text = html`This order was already recorded on ${day(issued.entry.at)} and will not be recorded again. `;
     return { title, body: notice('info', [text, customerLink(customer, 'Show the customer.')]) };
   }
 

@@ -25,7 +25,7 @@ function messageOf({ code, message, details = {} }: PortRefusal): string {
   const { cause, concerns } = details;
   if (cause !== undefined) return inWords(cause, 'page');
   if (concerns !== undefined)
-    return ['Nothing was recorded, because this needs confirmation:', ...concerns.map(concernText)].join('\n');
-  if (setupFaults.includes(code)) return "The service can't use the office. Its log tells an admin why.";
+    return ['Nothing was recorded because this order requires confirmation:', ...concerns.map(concernText)].join('\n');
+  if (setupFaults.includes(code)) return 'The service can\'t use the office. Its log has the details for an admin.';
   return message;
 }

@@ -5,7 +5,7 @@ import type { Content } from './visit.ts';
 
 /** The card that shows whether a hosted customer needs more seats. */
 export function seatUseCard(use: SeatUse | undefined): Content {
-  if (use === undefined) return card('Seats', html`<p>The hosted server has reported no use yet.</p>`);
+  if (use === undefined) return card('Seats', html`<p>The hosted server has not reported any usage yet.</p>`);
   const rows = use.features.map(({ feature, licensed, inUse, peak, denials }) => [
     feature,
     licensed === 0 ? String(inUse) : `${inUse} of ${licensed}`,

@@ -66,7 +66,7 @@ export class Sessions {
       new Staff(this.#store).identify(pastedSecret(token)),
     );
     const cookie = await this.#cookie.write(exchange, sessionKind, { name, tokenHash: sha256Hex(pastedSecret(token)) });
-    this.#options.logger.info('a clerk has signed in', { by: name, role, address: exchange.address });
+    this.#options.logger.info('a staff member signed in', { by: name, role, address: exchange.address });
     return redirect('./', cookie);
   }
 
@@ -91,7 +91,7 @@ export class Sessions {
     const { name, role, subject } = await this.#options.guard(exchange, () => provider.finish(exchange));
     const restoreId = (await new Restores(this.#store).notice())?.id;
     const cookie = await this.#cookie.write(exchange, sessionKind, { name, role, digest: provider.digest, restoreId });
-    this.#options.logger.info('a clerk has signed in', { by: name, role, subject, address: exchange.address });
+    this.#options.logger.info('a staff member signed in', { by: name, role, subject, address: exchange.address });
     return redirect('../', cookie);
   }
 

@@ -37,7 +37,7 @@ it('adds desktops once, also if the form is repeated or a second clerk adds as m
   const ofBob = await preview(bob, { kind: 'add', formId: 'page-b', addMachines: '2' });
   expect(ofAnn.text).toContain('Desktops 10 12');
   await Promise.all([confirm(ann, ofAnn), confirm(ann, ofAnn)]);
-  expect((await ann.open(ofAnn.target)).text).toContain('is not recorded again');
+  expect((await ann.open(ofAnn.target)).text).toContain('will not be recorded again');
   expect(await office.desktops()).toBe(12);
 
   const changed = await confirm(bob, ofBob);
@@ -106,7 +106,7 @@ it('puts no license key into a URL, not even encrypted or with a typing error', 
   const states = new ViewStates(office.sample.office);
   await sellWithOldKey(office.sample.office, { customer: 'moved', ...year }, 'KQXM-DPLW');
   const searches = [
-    { text: 'kqxm dplw', shown: /moved.*key of the former system/ },
+    { text: 'kqxm dplw', shown: /moved.*key from the previous system/ },
     { text: key, shown: /solo.*license key/ },
     { text: `Key: ${key.toLowerCase().replaceAll('-', ' ')}, thanks`, shown: /solo.*license key/ },
     { text: key.slice(0, -1), shown: /No customer matches/ },

@@ -138,7 +138,7 @@ export class StaffPage {
       const fields = isPost ? await this.#readForm(exchange) : fieldsOf(exchange.target.replace(/^[^?]*/, ''));
       const clerk = await sessions.clerkOf(exchange);
       if (clerk === undefined)
-        return this.#signInForm(isPost ? { status: 401, message: 'Your session has ended. Nothing was done.' } : {});
+        return this.#signInForm(isPost ? { status: 401, message: 'Your session has expired. Nothing was changed.' } : {});
       const visit: Visit = {
         clerk,
         fields,
@@ -152,7 +152,7 @@ export class StaffPage {
         .then(handle)
         .catch((error: unknown): View => {
           const { status, message } = visit.refuse(error);
-          return { title: 'That did not work', body: notice('critical', message), status };
+          return { title: 'The request failed', body: notice('critical', message), status };
         });
       return answer instanceof Response ? answer : render(answer, visit);
     });
@@ -175,7 +175,7 @@ export class StaffPage {
     const body = html`${message && notice('critical', message)}<section>
       ${this.#options.sessions.hasProvider && html`<div class="row"><a class="button primary" href="${root}sign-in/start">Sign in with your company's account</a></div>`}
       <form method="post" action="${root}sign-in" class="stack">
-        <label>Token<input type="password" name="token" required><small>An admin makes one with <code>lic office staff add</code>.</small></label>
+        <label>Token<input type="password" name="token" required><small>An admin can create one with <code>lic office staff add</code>.</small></label>
         <div class="row"><button class="primary">Sign in</button></div>
       </form></section>`;
     return render({ title: 'Sign in to the office', body, status });

@@ -17,7 +17,7 @@ export const supportForms: Readonly<Record<string, Handler>> = {
       await visit.call('key', { customer, confirmed: true });
       return visit.show('/key', { fields: { customer } });
     }
-    const text = `${customer} has a single seat. With a key, its product must activate to get renewals, and the office writes no more files.`;
+    const text = `${customer} has a single seat. With a key, its product must activate to get renewals, and the office no longer writes files.`;
     return question('Give a key', text, { fields: { customer }, back: urlOf('customer', { customer }) });
   },
 
@@ -26,9 +26,9 @@ export const supportForms: Readonly<Record<string, Handler>> = {
       const { record } = await call('customer', { customer });
       const effect =
         record.isHosted === true
-          ? 'Its connections close, and every machine needs the new key.'
-          : 'The machines that it has activated keep their licenses.';
-      const text = `The present key of ${customer} will stop working. ${effect}`;
+          ? 'Its connections will be closed, and every machine needs the new key.'
+          : 'Machines activated with it keep their licenses.';
+      const text = `The current key of ${customer} will stop working. ${effect}`;
       return question('Replace the key', text, { fields: { customer }, back: urlOf('customer', { customer }) });
     }
     await call('replaceKey', { customer });
@@ -37,7 +37,7 @@ export const supportForms: Readonly<Record<string, Handler>> = {
 
   async '/replace-secret'({ call, fields: { customer = '', confirmed } }) {
     if (confirmed === undefined) {
-      const text = `The present secret of the first administrator of ${customer} will stop working within ten minutes. The license key and the other administrators stay. Make sure that the request comes from the customer's administrator, since every user knows the key.`;
+      const text = `The current secret of the first administrator of ${customer} will stop working within ten minutes. The license key and the other administrators are unchanged. Make sure that the request comes from the customer's administrator, since every user knows the key.`;
       return question("Replace the administrator's secret", text, {
         fields: { customer },
         back: urlOf('customer', { customer }),
@@ -53,7 +53,7 @@ export const supportForms: Readonly<Record<string, Handler>> = {
     if (confirmed === undefined) {
       const [found, back] = [await active(), urlOf('customer', { customer })];
       if (found === undefined) return redirect(back);
-      const text = `Another machine of ${customer} can then activate instead of ${found.name}. While the file of this one still works, that counts as an early move.`;
+      const text = `Another machine of ${customer} can then activate instead of ${found.name}. As long as this machine's file is still valid, the release counts as an early move.`;
       return question('Release the machine', text, { fields: { customer, machine }, back });
     }
     await call('release', { customer, machine }).catch(async (error: unknown) => {

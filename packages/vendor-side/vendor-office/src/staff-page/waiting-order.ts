@@ -1,3 +1,4 @@
+import { plural } from '@lic/interfaces';
 import { html } from 'hono/html';
 import { inWords } from '../causes/cause.ts';
 import { quantitiesText } from '../causes/words.ts';
@@ -20,8 +21,8 @@ export function waitingOrderText({ order, reasons, causes, doubt, losses }: Revi
 }
 
 function lossText(losses: NonNullable<ReviewedOrder['losses']>): Content {
-  if (losses.length === 0) return 'Accepting takes nothing away.';
-  return [html`<b>Accepting takes away:</b>`, losses.map((loss) => `\n${inWords(loss, 'page')}`)];
+  if (losses.length === 0) return 'Accepting removes nothing.';
+  return [html`<b>Accepting removes:</b>`, losses.map((loss) => `\n${inWords(loss, 'page')}`)];
 }
 
 function headingOf(order: ShopOrder): string {
@@ -53,7 +54,7 @@ function goodsText({
 }: Omit<Extract<ShopOrder, { type: 'renewal' }>, 'type' | 'until'>): string {
   const goods = quantitiesText(Object.entries(products), 'page');
   if (machines === undefined) return goods;
-  const desktops = `${machines} desktop${machines === 1 ? '' : 's'}`;
+  const desktops = plural(machines, 'desktop');
   return goods === '' ? desktops : `${goods} on ${desktops}`;
 }
 

@@ -33,13 +33,13 @@ it("shows in a customer's view what waits and what it would take away, and decid
   );
   const { text, hidden } = await office.browser.open(`/customer?customer=${customer}`);
   expect(text).toContain('End of the subscription on 2026-03-31');
-  expect(text).toContain('Accepting takes away: compare: none instead of 20, from 2026-04-01 until 2026-12-31');
+  expect(text).toContain('Accepting removes: compare: none instead of 20, from 2026-04-01 until 2026-12-31');
   expect(text).not.toContain('Refund of s');
 
   const decided = await office.browser.open('/accept', { ...hidden, customer, reference: 'gone' });
   expect(decided.target).toBe('/customer?customer=acme&decided=recorded');
-  expect(decided.text).toContain('The order is recorded.');
-  expect(decided.text).not.toContain('Accepting takes');
+  expect(decided.text).toContain('The order was recorded.');
+  expect(decided.text).not.toContain('Accepting removes');
 });
 
 it("describes waiting orders in a clerk's words, also those that 0.6.0 has stored", async () => {
@@ -93,7 +93,7 @@ it('does not call the smaller renewal of an imported subscriber unusable', async
   await shop.post({ type: 'subscription', customer: 'sub_1', reference: 'in_1', ...july });
 
   const { text } = await browser.open('/waiting');
-  expect(text).toMatch(/bills less than was imported.*compare on 2 desktops/);
+  expect(text).toMatch(/is billing for less than was imported.*compare on 2 desktops/);
   expect(text).not.toContain('when its order arrives');
   const asked = await browser.open('/dismiss-invoice', { customer: 'sub_1', reference: 'import-reduced' });
   expect(asked.text).toContain('raise the quantity');

@@ -10,16 +10,16 @@ import type { Content, Fields, Handler, View, Visit } from './visit.ts';
 import { waitingOrderText } from './waiting-order.ts';
 
 const outcomes = new Map([
-  ['recorded', "The order is recorded. If it is a sale, the customer's view has the key."],
-  ['continued', 'The subscription continues this customer, whose key works again. Send nothing.'],
-  ['separate', 'The customer is recorded. Send the buyer its key, because the shop has not got it.'],
-  ['waiting', 'The order still waits.'],
-  ['ignored', 'The order is ignored.'],
-  ['dismissed', 'The invoice is dismissed.'],
-  ['issued', 'The file is issued, and the new machines fetch it. The customer does the rest.'],
-  ['moving', 'The move is accepted. The hosted server closes, and the new machines do the rest.'],
-  ['calledOff', 'The move is called off. The hosted server opens again within ten minutes.'],
-  ['declined', 'The request is declined.'],
+  ['recorded', 'The order was recorded. If it is a sale, the key is on the customer\'s page.'],
+  ['continued', 'The subscription continues this customer, whose key works again. You don\'t need to send anything.'],
+  ['separate', 'The customer was recorded. Send the key to the buyer, because the shop did not receive it.'],
+  ['waiting', 'The order is still waiting.'],
+  ['ignored', 'The order will be ignored.'],
+  ['dismissed', 'The invoice was dismissed.'],
+  ['issued', 'The file was issued, and the new machines will download it. The customer does the rest.'],
+  ['moving', 'The move was accepted. The hosted server will close, and the new machines will do the rest.'],
+  ['calledOff', 'The move was cancelled. The hosted server will reopen within ten minutes.'],
+  ['declined', 'The request was declined.'],
   ['approved', 'New machines can activate again.'],
 ]);
 
@@ -43,7 +43,7 @@ export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit
     ...approvals.map(({ customer, licensee }) => [
       customerLink(customer, licensee),
       badge('approval', 'warning'),
-      'The office was restored, and may have lost some machines or orders. New machines and changes of hosted seats wait.',
+      'The office was restored, and may have lost some machines or orders. New machines and changes to hosted seats need approval.',
       may('approve') && button('Approve', 'approve', { customer, subject: customer }),
     ]),
     ...forks.map(({ customer, cause }) => [
@@ -57,7 +57,7 @@ export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit
     ...sharedPlaces.map(({ customer, licensee, machine, name, usedBy }) => [
       customerLink(customer, licensee),
       badge('shared place', 'warning'),
-      `At least ${usedBy} machines have used the place of ${name}, as the clones of an image do. A virtual machine with new hardware also looks like that.`,
+      `At least ${usedBy} machines have used the activation slot of ${name}, which is typical of cloned images. A virtual machine whose hardware changed looks the same.`,
       may('release') && button('Release', 'release', { customer, machine, subject: name }),
     ]),
   ];
@@ -69,9 +69,9 @@ export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit
     body: [
       outcomes.has(done) && notice('good', outcomes.get(done)),
       damaged.map((message) => notice('critical', message)),
-      isRestorePending && notice('warning', 'The office was restored. New machines of older sales need an approval.'),
-      more > 0 && notice('info', `Up to ${more} more appear once these are decided.`),
-      card('Decisions', table(['Customer', 'Kind', 'Why', 'Action'], rows) || html`<p>Nothing waits for a clerk.</p>`),
+      isRestorePending && notice('warning', 'The office was restored. New machines on older sales need approval.'),
+      more > 0 && notice('info', `Up to ${more} more will appear once these are decided.`),
+      card('Decisions', table(['Customer', 'Kind', 'Why', 'Action'], rows) || html`<p>Nothing is waiting for review.</p>`),
     ],
   };
 }
@@ -108,7 +108,7 @@ function invoiceText({ kind, reference, reason }: UnusableInvoice): Content {
   if (kind === undefined)
     return [
       html`<b>The buyer has paid, but the shop can't use the invoice</b><small>Reference: ${reference}</small>`,
-      `The shop says: ${reason}\nThe invoice stops waiting when its order arrives.`,
+      `Reason from the shop: ${reason}\nThe invoice leaves this list when its order arrives.`,
     ];
   const { title, advice } = importReportWords[kind];
   return [html`<b>${title}</b><small>Reference: ${reference}</small>`, `${reason}\n${advice}`];
@@ -131,7 +131,7 @@ function requestCells(request: ServerRequest, may: Visit['may'], origin: Fields 
   const machines = servers.map(({ address, key }) => html`${address} has the identity key <code>${key}</code>\n`);
   const buttons =
     move === 'accepted'
-      ? button('Call off', 'call-off-move', fields)
+      ? button('Cancel move', 'call-off-move', fields)
       : [!isBlocked && button('Accept', 'accept-servers', fields), button('Decline', 'decline-servers', fields)];
   return [
     [badge(move === undefined ? 'servers' : 'move out', 'warning'), html`<small>since ${day(at)}</small>`],
@@ -184,7 +184,7 @@ export const waitingForms: Readonly<Record<string, Handler>> = {
         ? `The subscription ${customer} gets a key of its own, which you then send to the buyer.`
         : `All orders of the subscription ${customer} go to ${as}, which keeps its key, data and servers.`;
       const title = isNew ? 'Make a new customer' : `Continue ${as}`;
-      return question(title, `${effect} You can't undo that.`, { fields: choice, back: 'waiting' });
+      return question(title, `${effect} This can't be undone.`, { fields: choice, back: 'waiting' });
     }
     const { state } = await call('acceptOrder', choice);
     const done = isNew ? 'separate' : 'continued';
@@ -193,7 +193,7 @@ export const waitingForms: Readonly<Record<string, Handler>> = {
 
   async '/dismiss'({ call, fields }) {
     const { customer = '', reference = '', origin, confirmed } = fields;
-    const text = `The office will ignore the order ${reference} of ${customer}, also if the shop repeats it.`;
+    const text = `The office will ignore the order ${reference} of ${customer}, even if the shop resends it.`;
     if (confirmed === undefined)
       return question('Dismiss the order', text, { fields: { customer, reference, origin }, back: originOf(fields) });
     const { state } = await call('dismissOrder', { customer, reference });
@@ -207,8 +207,8 @@ export const waitingForms: Readonly<Record<string, Handler>> = {
       const kind = invoices.find((one) => one.reference === reference)?.kind;
       const text =
         kind === undefined
-          ? `The buyer has got nothing for the invoice ${reference} of ${customer}, and the shop may stop trying. Dismiss it once you have refunded it, or licensed the buyer in another way.`
-          : `This only takes ${reference} of ${customer} off the list. ${importReportWords[kind].advice}`;
+          ? `The buyer has received nothing for the invoice ${reference} of ${customer}, and the shop may stop retrying. Dismiss it once you have refunded it, or licensed the buyer in another way.`
+          : `This only removes ${reference} of ${customer} from the list. ${importReportWords[kind].advice}`;
       return question('Dismiss the invoice', text, { fields: { customer, reference, origin }, back: originOf(fields) });
     }
     await call('dismissInvoice', { customer, reference });
@@ -223,9 +223,9 @@ export const waitingForms: Readonly<Record<string, Handler>> = {
 
   async '/call-off-move'({ call, fields }) {
     const { customer = '', reference = '', origin, confirmed } = fields;
-    const text = `The seats of ${customer} stay hosted. To move later, its machines must ask again.`;
+    const text = `The seats of ${customer} stay hosted. To move later, its machines must send a new request.`;
     if (confirmed === undefined)
-      return question('Call off the move', text, { fields: { customer, reference, origin }, back: originOf(fields) });
+      return question('Cancel the move', text, { fields: { customer, reference, origin }, back: originOf(fields) });
     await call('declineServers', { customer, reference });
     return redirect(originOf(fields, 'calledOff'));
   },

@@ -118,7 +118,7 @@ it('leaves to an admin each order that changes servers, also indirectly', async 
     return body.error === undefined ? 'issued' : `${body.error.code} ${body.error.message}`;
   };
   const isForbidden = async (fields: Partial<Order>, why: string): Promise<void> =>
-    expect(await order('sales', fields)).toMatch(new RegExp(`^FORBIDDEN .*${why}.* needs the role admin`));
+    expect(await order('sales', fields)).toMatch(new RegExp(`^FORBIDDEN .*${why}.* requires the role admin`));
   const isIssued = async (fields: Partial<Order>, member: Role = 'sales'): Promise<void> =>
     expect(await order(member, fields)).toBe('issued');
 
@@ -138,7 +138,7 @@ it('leaves to an admin each order that changes servers, also indirectly', async 
   await isIssued({ undo: 'more' });
 
   await office.sample.sell({ studio: products.studio });
-  await isForbidden({ add: { compare: 1 } }, 'catalog no longer has');
+  await isForbidden({ add: { compare: 1 } }, 'catalog no longer contains');
   await isIssued({ renew: '1y' });
   await office.sample.sell(products);
   const { entry } = await office.local('lastFile', { customer: 'acme' });
@@ -205,7 +205,7 @@ it("signs with the customer's key, with the first one for a rekey, and hides a s
   expect((await issue({ rekey: true, confirmed: true })).entry.keyId).toBe(keyIdOf(next.publicKey));
   const sign = () => Promise.reject(new LicError('SIGNER_FAILED', 'hsm --pin 1234 has failed.'));
   await office.start({ signers: [{ publicKey: next.publicKey, sign }] });
-  expect((await issue({ add: { compare: 1 } })).error).toEqual(refusal('SIGNER_FAILED', 'its log describes'));
+  expect((await issue({ add: { compare: 1 } })).error).toEqual(refusal('SIGNER_FAILED', 'its log'));
 });
 
 it('serves each route on one port only, and describes each call', async () => {

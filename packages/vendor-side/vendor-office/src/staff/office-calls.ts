@@ -43,8 +43,8 @@ export const officeCalls = {
     isChange: true,
     input: z.strictObject({
       text: z.string(),
-      source: z.string().default('text').describe("The text's name in messages."),
-      base: z.string().optional().describe('The text that was edited. If the catalog differs from it, it is kept.'),
+      source: z.string().default('text').describe('The name used for the text in error messages.'),
+      base: z.string().optional().describe('The original text that was edited. If the current catalog differs from it, the catalog is not replaced.'),
     }),
     // As a string in JSON, each of the two texts may take twice its size.
     bodyBytesMax: 4 * catalogBytesMax + fieldsBytesMax,
@@ -61,11 +61,11 @@ export const officeCalls = {
     },
   }),
   shopToken: call({
-    summary: "Generate the shop's token, which replaces the last one",
+    summary: 'Generate the shop\'s token, which replaces the previous one',
     role: 'admin',
     isChange: true,
     input: z.strictObject({
-      mayReduce: z.boolean().optional().describe('Whether reductions, ends and refunds of periods need no clerk.'),
+      mayReduce: z.boolean().optional().describe('Whether reductions, terminations and refunds of periods are applied without staff review.'),
     }),
     answer: z.object({ token: z.string(), warnings: z.array(z.string()) }),
     run: ({ mayReduce = false }, context) =>
@@ -76,7 +76,7 @@ export const officeCalls = {
       })),
   }),
   hostingSecret: call({
-    summary: 'Get the secret of the hosting processes, in the generation that the catalog names',
+    summary: 'Get the secret of the hosting processes, in the generation that the catalog specifies',
     role: 'admin',
     isChange: true,
     input: z.strictObject({}),
@@ -107,7 +107,7 @@ export const officeCalls = {
       expires: z
         .union([z.int().min(1).max(tokenDays.max), z.iso.date()], `expected 1 to ${tokenDays.max} days, or a date`)
         .default(tokenDays.usual)
-        .describe("The token's last day, or the days until then."),
+        .describe('The token\'s expiry date, or the number of days until it expires.'),
     }),
     answer: memberSchema.omit({ state: true }).extend({ token: z.string() }),
     run({ name, role, expires }, context) {
@@ -115,7 +115,7 @@ export const officeCalls = {
       const today = dayOf(store.now());
       const days = typeof expires === 'number' ? expires : dayOf(expires) - today;
       if (days < 0 || days > tokenDays.max)
-        throw new LicError('INVALID_ARGUMENT', `A token's last day must be within the next ${tokenDays.max} days.`);
+        throw new LicError('INVALID_ARGUMENT', `A token's expiry date must be within the next ${tokenDays.max} days.`);
       const member = { name, role, expires: dateOf(today + days) };
       return logged(context, `added ${name} as ${role} until ${member.expires}`, async () => ({
         ...member,
@@ -124,7 +124,7 @@ export const officeCalls = {
     },
   }),
   removeStaff: call({
-    summary: 'Remove a member, whose token stops working at once',
+    summary: 'Remove a member, whose token stops working immediately',
     role: 'admin',
     isChange: true,
     input: z.strictObject({ name: memberNameSchema }),
@@ -133,7 +133,7 @@ export const officeCalls = {
       logged(context, `removed ${name}`, () => new Staff(context.office.store).remove(name).then(() => ({}))),
   }),
   changes: call({
-    summary: "List the last changes that no customer's history has",
+    summary: 'List recent changes that are not part of any customer\'s history',
     role: 'admin',
     input: z.strictObject({ last: z.int().min(1).default(100) }),
     answer: z.object({ changes: z.array(changeSchema) }),
@@ -148,7 +148,7 @@ function graceWarnings({ products }: Catalog): string[] {
   );
   if (names.length === 0) return [];
   return [
-    `A subscriber's servers expire between the last paid day and their next pull, because these products have features without grace: ${names.join(', ')}. Give those features graceDays in the catalog, such as 7.`,
+    `A subscriber's servers expire between the last paid day and their next pull, because these products have features without a grace period: ${names.join(', ')}. Give those features graceDays in the catalog, such as 7.`,
   ];
 }
 

@@ -21,7 +21,7 @@ export const memberNameSchema = z
   )
   .refine(
     (name) => name.toLowerCase() !== shopAuthor,
-    `expected another name than ${shopAuthor}, which marks the shop's orders`,
+    `expected a name other than ${shopAuthor}, which marks the shop's orders`,
   );
 
 const storedSchema = z.object({
@@ -75,7 +75,7 @@ export class Staff {
   /** Removes a member. The caller holds the office's lock. Throws `INVALID_ARGUMENT` if there is none. */
   async remove(name: string): Promise<void> {
     if ((await this.#store.read(documentOf(name))) === undefined)
-      throw new LicError('INVALID_ARGUMENT', `The staff has no member ${plain(name)}. See lic office staff list.`);
+      throw new LicError('INVALID_ARGUMENT', `There is no staff member ${plain(name)}. See lic office staff list.`);
     await this.#store.restoreWatch.advance();
     await this.#store.write(documentOf(name), undefined);
   }
@@ -99,11 +99,11 @@ export class Staff {
   async identifyByHash(member: string | undefined, hash: string): Promise<Clerk> {
     const { data: named } = memberNameSchema.safeParse(member);
     const stored = named === undefined ? undefined : await readJson(this.#store, documentOf(named), storedSchema);
-    if (stored?.hash !== hash) throw unauthorized('The office does not know this token.');
+    if (stored?.hash !== hash) throw unauthorized('The office does not recognize this token.');
     const { name, role, expires, state } = await this.#memberOf(stored);
     if (state === 'active') return { name, role };
     throw unauthorized(
-      state === 'expired' ? `The token's last day was ${expires}.` : 'A restore of the office has ended all tokens.',
+      state === 'expired' ? `The token expired after ${expires}.` : 'All tokens were invalidated when the office was restored.',
     );
   }
 
@@ -115,5 +115,5 @@ export class Staff {
 }
 
 function unauthorized(why: string): LicError {
-  return new LicError('UNAUTHORIZED', `${why} An admin makes a new one with lic office staff add.`);
+  return new LicError('UNAUTHORIZED', `${why} An admin can create a new one with lic office staff add.`);
 }

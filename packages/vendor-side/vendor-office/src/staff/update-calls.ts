@@ -29,7 +29,7 @@ const plannedSchema = z.object({
 /** The calls that give all holders of a product its current edition. Each customer gets an ordinary order. */
 export const updateCalls = {
   outdated: call({
-    summary: 'List the customers who have an older edition of a product; trials and expired seats are left out',
+    summary: 'List the customers who have an older edition of a product; trials and expired seats are excluded',
     role: 'viewer',
     input: scopeSchema,
     answer: z.object({ customers: z.array(z.string()), damaged: z.array(z.string()) }),
@@ -112,5 +112,5 @@ function changeOf({ before, after }: IssuePlan): string {
   const [was, is] = [namesOf(before), namesOf(after)];
   const [gained, lost] = [is.filter((one) => !was.includes(one)), was.filter((one) => !is.includes(one))];
   if (lost.length > 0) return `${gained.join(', ') || 'nothing'} instead of ${lost.join(', ')}`;
-  return gained.length > 0 ? `also ${gained.join(', ')}` : "the same features with today's terms";
+  return gained.length > 0 ? `also ${gained.join(', ')}` : 'the same features with the current terms';
 }

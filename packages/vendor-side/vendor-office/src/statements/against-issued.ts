@@ -46,7 +46,7 @@ function* ownFindings(statement: Statement, { files, nowMs }: Issued): Generator
   }
   for (const { code, times } of incidents)
     yield code === 'OTHER_INSTANCE'
-      ? { code: 'SECOND_INSTANCE', message: `The servers met another instance of their license in ${month}.` }
+      ? { code: 'SECOND_INSTANCE', message: `The servers detected another instance of their license in ${month}.` }
       : { code: 'INCIDENT', message: `The servers recorded ${code} ${times === 1 ? 'once' : `${times} times`}.` };
   if (Date.parse(signedAt) > nowMs + dayMs)
     yield { code: 'CLOCK_AHEAD', message: `The statement was signed at ${minuteText(signedAt)}, in the future.` };
@@ -57,10 +57,10 @@ function* licenseFindings({ licenses, key }: Statement, { files, detours, revoke
   for (const { hash, ids } of licenses) {
     const unknown = ids.filter((id) => !known.has(id));
     if (unknown.length > 0) {
-      const message = `The servers used ${listed(unknown)}, which this office has not issued to the customer.`;
+      const message = `The servers used ${listed(unknown)}, which this office did not issue to the customer.`;
       yield { code: 'UNKNOWN_LICENSE', message };
     } else if (!wasIssued(ids, hash, files) && !detours.some((detour) => hashOf(ids, detour) === hash))
-      yield { code: 'UNKNOWN_LICENSE', message: `The servers used ${listed(ids)} with other terms than were issued.` };
+      yield { code: 'UNKNOWN_LICENSE', message: `The servers used ${listed(ids)} with terms that differ from those issued.` };
   }
   const used = [...new Set(licenses.flatMap(({ ids }) => ids))].filter((id) => revoked.licenses.includes(id));
   if (used.length > 0) yield { code: 'REVOKED', message: `The servers used ${listed(used)}, which is revoked.` };
@@ -106,7 +106,7 @@ function* useFindings({ month, seats, units, licenses }: Statement, { files }: I
   for (const row of [...seats, ...units]) {
     const pool = poolKey(row.feature, row.version);
     const limit = current.get(pool) ?? loaded.get(pool) ?? 0;
-    const [use, what] = 'peak' in row ? [row.peak, 'seats were in use at once'] : [row.used, 'units were used'];
+    const [use, what] = 'peak' in row ? [row.peak, 'seats were in use simultaneously'] : [row.used, 'units were used'];
     if (use <= limit) continue;
     const message = `${row.feature} ${row.version}: ${use} ${what}, but at most ${limit} are licensed, with overdraft.`;
     yield { code: 'BEYOND_LICENSE', message };

@@ -81,7 +81,7 @@ async function scopeOf({ key, licenses }: Statement, store: OfficeStore): Promis
 }
 
 function recoveryText({ at, lastUseAt }: Statement['recoveryLog'][number]): string {
-  const lost = lastUseAt === null ? 'Use before it' : `Use between ${minuteText(lastUseAt)} and then`;
+  const lost = lastUseAt === null ? 'Earlier usage' : `Usage between ${minuteText(lastUseAt)} and then`;
   return `The servers were recovered at ${minuteText(at)}. ${lost} may be missing.`;
 }
 
@@ -95,8 +95,8 @@ function signerOf({ key, licenses }: Statement, journal: Journal): CustomerHisto
   throw new LicError(
     'UNKNOWN_CUSTOMER',
     owners.length === 0
-      ? `No license of this office names the server that signed the statement (${key}). Nothing was filed.`
-      : `The server that signed the statement belongs to ${owners.map((one) => one.customer).join(' and ')}, and its licenses don't say to which. Nothing was filed.`,
+      ? `No license from this office lists the server that signed the statement (${key}). Nothing was filed.`
+      : `The server that signed the statement belongs to ${owners.map((one) => one.customer).join(' and ')}, and its licenses don't identify which one. Nothing was filed.`,
   );
 }
 
@@ -104,7 +104,7 @@ async function readFiled(store: OfficeStore, { file }: StatementEntry): Promise<
   try {
     return await readStatement(await store.readFile(file), 'It');
   } catch (cause) {
-    const problem = `The journal names ${file}, which can't be read. Restore it from version control`;
+    const problem = `The journal refers to ${file}, which can't be read. Restore it from version control`;
     throw new LicError('JOURNAL_INVALID', `${problem}: ${errorMessage(cause)}`, { cause });
   }
 }

@@ -80,7 +80,7 @@ export type StoredItem =
 export function officeMoved(store: string, target: string): LicError {
   return new LicError(
     'OFFICE_MOVED',
-    `The office has moved from ${store} to ${plain(target)}. Name the new place with --office or LIC_OFFICE.`,
+    `The office has moved from ${store} to ${plain(target)}. Specify the new location with --office or LIC_OFFICE.`,
   );
 }
 
@@ -88,7 +88,7 @@ export function officeMoved(store: string, target: string): LicError {
 export function targetNotEmpty(store: string, found: string): LicError {
   return new LicError(
     'USAGE',
-    `A copy needs an empty target, but ${store} has ${found}. Name another target, or empty this one if it has only an interrupted copy, or an office that has moved away.`,
+    `A copy requires an empty target, but ${store} contains ${found}. Specify a different target, or empty this one if it contains only an interrupted copy or an office that has been moved.`,
   );
 }
 

@@ -55,7 +55,7 @@ export function byColumn(option: string, pairs: readonly string[] = []): ByColum
     const column = columns.find((name) => pair.toLowerCase().startsWith(`${name}=`));
     if (column === undefined)
       throw usageError(`${option} must begin with a column and "=". The columns are ${columns.join(', ')}.`);
-    if (column in texts) throw usageError(`${option} names the column ${column} twice.`);
+    if (column in texts) throw usageError(`${option} specifies the column ${column} twice.`);
     texts[column] = pair
       .slice(column.length + 1)
       .trim()
@@ -77,7 +77,7 @@ export function valueMapsOf(entries: readonly string[] = []): ValueMaps {
       throw usageError(`--map must have the form COLUMN:OLD=NEW. The columns are ${columns.join(', ')}.`);
     const map = maps[column] ?? new Map<string, string>();
     const value = old.trim().toLowerCase();
-    if (map.has(value)) throw usageError(`--map names a value of the column ${column} twice.`);
+    if (map.has(value)) throw usageError(`--map specifies a value of the column ${column} twice.`);
     maps[column] = map.set(value, replacement.trim());
   }
   return maps;
@@ -105,11 +105,11 @@ export function layoutOf(rows: readonly Row[], subject: string, options: ColumnO
   const indexes = new Map<Column, number>();
   for (const column of present) {
     const [index, second] = indexesOf(column, header, headings);
-    if (second !== undefined) throw refusal(subject, `two of its headings stand for ${column}. Rename one of them`);
+    if (second !== undefined) throw refusal(subject, `two of its headings map to ${column}. Rename one of them`);
     indexes.set(column, index!);
   }
   const exposed = present.find((column) => column !== 'key' && indexes.get(column) === indexes.get('key'));
-  if (exposed !== undefined) throw refusal(subject, `keys are secret, so their column can't also be ${exposed}`);
+  if (exposed !== undefined) throw refusal(subject, `keys are secret, so their column can't also be used for ${exposed}`);
   return { header, indexes };
 }
 
@@ -123,7 +123,7 @@ function indexesOf(column: Column, { cells }: Row, headings: ByColumn<string>): 
 }
 
 function adviceOn(missing: readonly Column[]): string {
-  const advice = `Name each heading, as in --column ${missing[0]}="HEADING", or give all rows a value with --default COLUMN=VALUE`;
+  const advice = `Specify each heading, as in --column ${missing[0]}="HEADING", or give all rows a value with --default COLUMN=VALUE`;
   return missing.includes('key') ? `${advice}. Use --default key= if the customers have no keys` : advice;
 }
 

@@ -73,7 +73,7 @@ it.each([
   ['no rows', header],
   ['no heading for customer', `${line},subscription`],
   ['--default key=', file.replace('key', 'code')],
-  ['two of its headings stand for key', file.replace('email', 'Key')],
+  ['two of its headings map to key', file.replace('email', 'Key')],
 ])('refuses a file with "%s"', (why, content) => {
   expect(() => read(content)).toThrow(why);
   expect(() => read(content)).not.toThrow(key);
@@ -120,7 +120,7 @@ it.each([
 it.each([
   ['02/01/2027', undefined, 'either order. Add --date-order'],
   ['12/31/2027', 'dmy', 'contradict'],
-  ['31.04.2027', 'dmy', 'no day'],
+  ['31.04.2027', 'dmy', 'not a valid date'],
   ['31.12.27', 'dmy', 'two digits'],
   ['1970-01-01', undefined, '"never"'],
   ['12/31/1969 16:00', undefined, '"never"'],
@@ -163,7 +163,7 @@ it.each(['AB12CD34 EF56AB78 CD90EF12', 'q83vEjRWeJq8/3vASNFZ4mrze'])('reads %s a
 it.each(['b,KE', 'b,KEY2,5\n', 'b,KEY2,5,', 'b,KEY2,5,2027-12-3'])('refuses the last row %j as cut off', (last) => {
   const defaults = { product: 'studio', kind: 'hosted', seats: '1', until: 'permanent' };
   const { problems } = read(`customer,key,seats,until\na,KEY1,5,2027-12-31\n${last}`, { defaults });
-  expect(problems).toMatchObject([{ line: 3, message: expect.stringContaining('cut off') }]);
+  expect(problems).toMatchObject([{ line: 3, message: expect.stringContaining('truncated') }]);
 });
 
 it('reads NULL as an empty cell', () => {

@@ -16,7 +16,7 @@ const zeroDate = /^(?:0|-1|0000-00-00.*|0001-01-01.*)$/;
 const lastZeroDay = '1970-01-01';
 const mayMeanNever = {
   problem:
-    'it is a zero date such as 1970-01-01, which often means "never". If so, add --map "until:VALUE=permanent" with the text of the cell',
+    'it is a zero date such as 1970-01-01, which often means "never". If so, add --map "until:VALUE=permanent" with the text of the cell as VALUE',
 };
 const expected = 'expected a date such as 2027-12-31, or permanent';
 
@@ -27,7 +27,7 @@ export function readLastDay(cell: string, order: DateOrder | undefined): LastDay
   if (zeroDate.test(cell)) return mayMeanNever;
   const [, seconds] = unixTime.exec(cell) ?? [];
   if (seconds !== undefined) return readDay(new Date(Number(seconds) * 1000).toISOString());
-  if (shortYear.test(cell)) return { problem: 'its year has only two digits. Save the dates with four' };
+  if (shortYear.test(cell)) return { problem: 'its year has only two digits. Save the dates with four-digit years' };
   const text = cell.replace(/^(2\d{3})(\d\d)(\d\d)$/, '$1-$2-$3').replaceAll(/[年月日]/g, ' ');
   if (/^\d+(?:[.,]\d+)?$/.test(text)) return { problem: `it is a number: ${expected}` };
   return yearLast.test(text) ? readInOrder(text, order) : readDay(text);
@@ -48,7 +48,7 @@ function readInOrder(text: string, order: DateOrder | undefined): LastDay {
 
 function readDay(text: string): LastDay {
   const iso = readDate(text).iso ?? readDate(withEnglishMonth(text)).iso;
-  if (iso === undefined) return { problem: `it is no day of the calendar: ${expected}` };
+  if (iso === undefined) return { problem: `it is not a valid date: ${expected}` };
   if (iso.slice(0, 10) <= lastZeroDay) return mayMeanNever;
   // Databases write the year 9999 for "never".
   return { day: iso.startsWith('9999') ? null : iso.slice(0, 10) };

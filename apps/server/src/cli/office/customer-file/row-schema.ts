@@ -29,7 +29,7 @@ function hasSeveralKeys(cell: string): boolean {
 
 const key = optional.refine(
   (cell) => cell === undefined || !hasSeveralKeys(cell),
-  'it seems to have several keys. Give each its own row. If it is one key, remove its spaces, line breaks and dashes',
+  'it seems to contain several keys. Give each its own row. If it is one key, remove its spaces, line breaks and dashes',
 );
 
 /** `25.00` is a formatted 25, but `25.000` is 25 000 in many countries. */

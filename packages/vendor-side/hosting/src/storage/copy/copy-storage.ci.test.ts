@@ -117,7 +117,7 @@ it('notices a target that returns other bytes, and leaves the source in use', as
   const faulty = altered(target, (place) => ({
     add: (items) => place.add(items.map((item) => (item.kind === 'usage' ? { ...item, bytes: bytesOf('?') } : item))),
   }));
-  await expect(move(at(source), faulty)).rejects.toThrow('does not return the data of the customer a');
+  await expect(move(at(source), faulty)).rejects.toThrow('for the customer a');
   expect(await serve(source)).toMatchObject({ lossNoticedAtMs: createdAtMs });
 });
 
@@ -142,5 +142,5 @@ it('overwrites nothing', async () => {
   await writeFile(join(other, 'notes'), 'mine');
   await expect(backUp(at(source), at(other))).rejects.toMatchObject({ code: 'STORE_NOT_EMPTY' });
   await expect(backUp(at(source), at(join(source, 'inside')))).rejects.toThrow('is inside');
-  await expect(backUp(at(`${source}-typo`), at(other))).rejects.toThrow('has no hosted seats');
+  await expect(backUp(at(`${source}-typo`), at(other))).rejects.toThrow('contains no hosted seats');
 });

@@ -44,7 +44,7 @@ export async function copyStorage(
   { runtime, isMove }: CopyOptions,
 ): Promise<CopiedStorage> {
   if (`${target.name}${sep}`.startsWith(`${source.name}${sep}`))
-    throw new LicError('STORE_MISUSE', `${target.name} is the source, or is inside it. Name another target.`);
+    throw new LicError('STORE_MISUSE', `${target.name} is the source, or is inside it. Specify a different target.`);
   const found = await source.read(async ({ state }) => state);
   if (isMove && found?.kind === 'retired') {
     const contents = await target.read((place) => contentsIfUnfinished(place, found.copy, target.name));
@@ -81,7 +81,7 @@ async function move(source: StoragePlace, target: StoragePlace, begun: CopyRecor
     return await finish(target, copy, contents);
   } catch (cause) {
     if (!mayBeRetired) throw cause;
-    const message = `The move was interrupted, and neither place may be usable until you repeat it: ${errorMessage(cause)}`;
+    const message = `The move was interrupted, and both locations may be unusable until you rerun it: ${errorMessage(cause)}`;
     throw new LicError('STORE_INCOMPLETE', message, { cause });
   }
 }
@@ -89,10 +89,10 @@ async function move(source: StoragePlace, target: StoragePlace, begun: CopyRecor
 async function assertReplaceable(place: ReadPlace, { from, to }: CopyRecord): Promise<void> {
   const { state } = place;
   if (state?.kind === 'live' && (await place.hasCustomers()))
-    throw new LicError('STORE_NOT_EMPTY', `${to} has hosted seats. Name an empty place: a copy overwrites nothing.`);
+    throw new LicError('STORE_NOT_EMPTY', `${to} already contains hosted seats. Specify an empty target; a copy never overwrites data.`);
   // The source of that move may be retired already, and then nothing else can be served.
   if (state?.kind === 'unfinished' && state.copy.isMove && state.copy.from !== from)
-    throw new LicError('STORE_NOT_EMPTY', `${to} has an unfinished move from ${state.copy.from}. Repeat that move.`);
+    throw new LicError('STORE_NOT_EMPTY', `${to} has an unfinished move from ${state.copy.from}. Rerun that move.`);
 }
 
 async function fill(from: ReadPlace, to: LockedPlace, copy: CopyRecord): Promise<Contents> {
@@ -117,7 +117,7 @@ async function fill(from: ReadPlace, to: LockedPlace, copy: CopyRecord): Promise
   const [different] = written.differencesFrom(await checksumsOf(to));
   if (different !== undefined) {
     const whose = different === null ? 'the processes' : `the customer ${different}`;
-    throw new LicError('STORE_FAILED', `${copy.to} does not return the data of ${whose} as it was written.`);
+    throw new LicError('STORE_FAILED', `The data read back from ${copy.to} for ${whose} differs from what was written.`);
   }
   return { customers: written.countCustomers(), damaged: damaged.sort() };
 }

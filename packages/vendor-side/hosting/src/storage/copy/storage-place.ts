@@ -70,7 +70,7 @@ export type StoredItem =
 
 /** The error for whoever tries to use the source of a move. */
 export function movedAway(name: string, movedTo: string): LicError {
-  return new LicError('STORE_MOVED', `The hosted seats in ${name} were moved to ${movedTo}. Use that place.`, {
+  return new LicError('STORE_MOVED', `The hosted seats in ${name} were moved to ${movedTo}. Use that location.`, {
     details: { movedTo },
   });
 }
@@ -79,7 +79,7 @@ export function movedAway(name: string, movedTo: string): LicError {
 export function notLive(name: string, { kind, copy }: Exclude<PlaceState, { readonly kind: 'live' }>): LicError {
   if (kind === 'retired') return movedAway(name, copy.to);
   const what = copy.isMove ? 'move' : 'copy';
-  const message = `${name} has an unfinished ${what} from ${copy.from}. Repeat that lic hosting copy, unless it still runs.`;
+  const message = `${name} has an unfinished ${what} from ${copy.from}. Rerun that lic hosting copy command, unless it is still running.`;
   return new LicError('STORE_INCOMPLETE', message);
 }
 
@@ -89,6 +89,6 @@ export function assertLive(
   state: PlaceState | undefined,
 ): asserts state is Extract<PlaceState, { readonly kind: 'live' }> {
   if (state === undefined)
-    throw new LicError('STORE_MISUSE', `${name} has no hosted seats. Name the --data of lic hosting serve.`);
+    throw new LicError('STORE_MISUSE', `${name} contains no hosted seats. Specify the --data location of lic hosting serve.`);
   if (state.kind !== 'live') throw notLive(name, state);
 }

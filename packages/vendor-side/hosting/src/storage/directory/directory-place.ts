@@ -52,7 +52,7 @@ export function directoryPlace(path: string, runtime: Runtime): StoragePlace {
 async function assertNotForeign(root: string): Promise<void> {
   const names = (await unlessMissing(readdir(root))) ?? [];
   if (names.includes(basename(layoutOf(root).state)) || names.every((name) => harmlessName.test(name))) return;
-  throw new LicError('STORE_NOT_EMPTY', `${root} has other files. Name a new or an empty directory.`);
+  throw new LicError('STORE_NOT_EMPTY', `${root} contains other files. Specify a new or empty directory.`);
 }
 
 async function lock(fileSystem: FileSystem, root: string): Promise<() => Promise<void>> {
@@ -60,7 +60,7 @@ async function lock(fileSystem: FileSystem, root: string): Promise<() => Promise
     return await lockDirectory(fileSystem, root, await currentProcess());
   } catch (cause) {
     if (!isLicError(cause, 'STORE_IN_USE')) throw cause;
-    throw new LicError('STORE_IN_USE', `A hosting process or another copy uses ${root}. Stop it first.`, { cause });
+    throw new LicError('STORE_IN_USE', `A hosting process or another copy is using ${root}. Stop it first.`, { cause });
   }
 }
 

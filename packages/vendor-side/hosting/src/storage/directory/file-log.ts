@@ -85,7 +85,7 @@ export class FileLog implements CustomerLog {
   #recordOfWhole({ record, damageOffset }: LogFile): Uint8Array {
     if (record !== undefined && damageOffset === null) return record.slice();
     const { path, label } = this.#place;
-    const message = `${path} is damaged at byte ${damageOffset}. \`lic hosting recover ${label}\` keeps its readable part.`;
+    const message = `${path} is damaged at byte ${damageOffset}. Run \`lic hosting recover ${label}\` to keep its readable part.`;
     throw new LicError('STORE_FAILED', message, { details: { file: path, offset: damageOffset, label } });
   }
 

@@ -96,7 +96,7 @@ export class Confirmer {
       if (ledgerVersion > ledgerVersionMax)
         throw new LicError(
           'STORE_VERSION',
-          `The customers in ${store.name} use ledger version ${ledgerVersion}, and this lic knows only ${ledgerVersionMax}. Upgrade lic.`,
+          `The customers in ${store.name} use ledger version ${ledgerVersion}, but this version of lic supports only up to ${ledgerVersionMax}. Upgrade lic.`,
         );
     } catch (error) {
       this.stop();
@@ -155,11 +155,11 @@ export class Confirmer {
       // The other processes may have lost nothing that they could notice.
       if (this.#hasFoundLoss && !this.#state.hasLostCommits) await store.reportLoss(this.#state.epoch);
       await this.#raiseLedgerVersion();
-      if (this.#isFailing) logger.info('the storage takes writes again', { storage: store.name });
+      if (this.#isFailing) logger.info('the storage is accepting writes again', { storage: store.name });
       this.#isFailing = false;
     } catch (error) {
       if (!this.#isFailing && !this.#isStopped)
-        logger.error('the storage takes no writes', { storage: store.name, why: errorMessage(error) });
+        logger.error('the storage is not accepting writes', { storage: store.name, why: errorMessage(error) });
       this.#isFailing = true;
       // The next write may reach another primary than the one that has answered their reads.
       for (const answer of this.#readers) answer(false);
@@ -192,14 +192,14 @@ export class Confirmer {
     this.#answeredAtMs = answeredAtMs;
     this.#giveUp?.cancel();
     this.#giveUp = runtime.setTimer(sharedLimits.giveUpAfterMs, () => {
-      logger.error('the storage has confirmed no write for too long, so all servers stop until it does');
+      logger.error('the storage has not confirmed a write for too long, so all servers are stopped until it does');
       tenures.giveUpAll();
     });
 
     this.clock.compareWith({ storeMs: nowMs, sentAtMs: this.#sentAtMs, answeredAtMs });
     const aheadMs = Math.round(this.clock.differenceMs);
     if (aheadMs !== 0 && !this.#wasClockWrong)
-      logger.error("this machine's clock differs from the database's, so it takes no further customer", { aheadMs });
+      logger.error('this machine\'s clock differs from the database\'s, so this process will not take on more customers', { aheadMs });
     this.#wasClockWrong = aheadMs !== 0;
   }
 
@@ -214,7 +214,7 @@ export class Confirmer {
       return;
     }
     if (!wasLossKnown)
-      logger.error('the database has lost commits, so nothing is granted until a process is started with --restored', {
+      logger.error('the database has lost commits, so no seats are granted until a process is started with --restored', {
         customer,
       });
     tenures.endAll();
@@ -226,9 +226,9 @@ export class Confirmer {
     // Store epochs only grow, so an earlier one is from a backup that was made before the last restore.
     this.#hasFoundLoss = epoch < this.#state.epoch;
     if (hasLostCommits || this.#hasFoundLoss)
-      logger.error('the database has lost commits, so nothing is granted until a process is started with --restored');
+      logger.error('the database has lost commits, so no seats are granted until a process is started with --restored');
     else if (this.#state.epoch !== 0)
-      logger.warn('the database was restored, so new checkouts wait until older leases have ended');
+      logger.warn('the database was restored, so new checkouts wait until older leases have expired');
     tenures.endAll();
     // Restored rows may name this process as their owner. They become orphans only if that id falls silent.
     if (this.#state.epoch !== 0) this.#processId = newProcessId(runtime);

@@ -253,12 +253,12 @@ class SharedStorage implements HostingStorage, Sharing {
     const { label, token, lastIndex } = writer.mark;
     const loaded = await this.#batches.load.add(label);
     if (loaded?.token === token && loaded.lastIndex >= lastIndex) return loaded;
-    throw new LicError('STORE_IN_USE', `Another process has taken the customer ${label}.`, { retryable: true });
+    throw new LicError('STORE_IN_USE', `Another process has taken over the customer ${label}.`, { retryable: true });
   }
 
   #giveUp(writer: TenureWriter, error: unknown): undefined {
     if (writer.hasEnded) return;
-    this.#options.logger.warn('the process gives a customer up', {
+    this.#options.logger.warn('the process is releasing a customer', {
       customer: writer.mark.label,
       why: errorMessage(error),
     });
@@ -269,7 +269,7 @@ class SharedStorage implements HostingStorage, Sharing {
   #noteSpread(label: string): void {
     const { runtime, logger } = this.#options;
     this.#spreadAtMs = runtime.monotonic();
-    logger.warn('a balancer spreads one customer over several processes; let it hash by the TLS name', {
+    logger.warn('a load balancer is spreading one customer across several processes; configure it to hash on the TLS server name', {
       customer: label,
     });
   }

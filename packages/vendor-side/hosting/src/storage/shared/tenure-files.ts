@@ -97,7 +97,7 @@ export class TenureFiles implements FileSystem {
     const { label } = this.#writer.mark;
     const part = await this.#writer.unlessEnded(() => this.#store.readFile(label, name, { position, length }));
     // The reader would take a short answer, as from a deposed primary, for the end of the file, and cut the record there.
-    if (part.length < length) throw new LicError('EIO', `The storage has returned too little of ${name}.`);
+    if (part.length < length) throw new LicError('EIO', `The storage returned incomplete data for ${name}.`);
     into.set(part);
     const rest = unsent.subarray(0, into.length - length);
     into.set(rest, length);
@@ -106,7 +106,7 @@ export class TenureFiles implements FileSystem {
 
   async #append(file: StoredFile, bytes: Uint8Array, position: number): Promise<number> {
     if (position !== file.storedBytes + file.unsent.length)
-      throw new LicError('EIO', `${file.name} can be written only at its end.`);
+      throw new LicError('EIO', `${file.name} is append-only.`);
     file.unsent = Buffer.concat([file.unsent, bytes]);
     try {
       if (file.unsent.length >= unsentBytesMax) await this.#flush(file);

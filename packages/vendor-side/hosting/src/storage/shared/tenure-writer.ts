@@ -122,7 +122,7 @@ export class TenureWriter {
 
   #endError(): LicError {
     const { label } = this.#parts;
-    return new LicError('STORE_IN_USE', `This process no longer has the customer ${label}.`, {
+    return new LicError('STORE_IN_USE', `This process no longer owns the customer ${label}.`, {
       retryable: true,
       details: { label },
     });

@@ -110,7 +110,7 @@ function documentCases(makeWorld: () => Promise<StorageWorld>): void {
 
   it.each(['', '..', 'a/b', 'A', 'a'.repeat(65)])('refuses the name "%s"', async (name) => {
     const { storage } = await makeWorld();
-    expect(() => storage.customer(name)).toThrow('is not a name');
+    expect(() => storage.customer(name)).toThrow('is not a valid');
     await expect(storage.write(name, bytesOf(''))).rejects.toMatchObject({ code: 'STORE_MISUSE' });
   });
 

@@ -70,7 +70,7 @@ export async function noteRefusal(
     await moves.callOff(sale, ending);
     const reason =
       ending.isOutdated === true ? "a new server's lic is too old" : 'its signer is no admin of the customer';
-    logger.warn(`a move is called off, because ${reason}`, { customer });
+    logger.warn(`a move was cancelled because ${reason}`, { customer });
   }, customer);
   const sale = await readSale(office.store, customer);
   return wasHosted(sale) ? sale : known;

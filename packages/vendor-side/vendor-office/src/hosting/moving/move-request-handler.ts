@@ -23,10 +23,10 @@ import { Moves, moveOrderOf, moveSigned } from './moves.ts';
 import { readAdminTest, readReport } from './present-admins.ts';
 
 const withVendor =
-  'The request is with the vendor. Waiting until the vendor accepts it. You can interrupt and repeat this command.';
+  'The request was sent. Waiting for the vendor to accept it. You can interrupt this command and rerun it later.';
 
 const tooOld =
-  'is too old for seats that have had personal keys, or require them. The seats stay hosted. Upgrade lic on all new servers, and repeat this command there.';
+  'is too old for seats that have had personal keys, or require them. The seats stay hosted. Upgrade lic on all new servers, and rerun this command there.';
 
 /** Answers the requests with which `lic setup` moves a hosted customer out. move-messages.ts has their order. */
 export class MoveRequestHandler {
@@ -106,7 +106,7 @@ export class MoveRequestHandler {
     const { customer } = await this.#find(body.key);
     const adminKey = await signerOfCallOff(body);
     if (Math.abs(body.atMs - this.#store.runtime.now()) > pullAgeMsMax)
-      throw new LicError('REQUEST_INVALID', "This machine's clock is more than an hour from the vendor's.");
+      throw new LicError('REQUEST_INVALID', 'This machine\'s clock differs from the vendor\'s by more than an hour.');
     const wasMoving = await this.#store.exclusively(async (journal) => {
       const sale = movable(await this.#context.lockedSaleOf(journal, body.key, undefined));
       if (signedMoveOf(sale) !== undefined) throw moveSigned();
@@ -116,8 +116,8 @@ export class MoveRequestHandler {
       return this.#moves.callOff(sale, { by: 'customer' });
     }, customer);
     if (!wasMoving) return { wasMoving, message: 'No move is pending. The seats stay hosted.' };
-    this.#context.logger.info('a move is called off by the customer', { customer });
-    return { wasMoving, message: 'The move is called off. The seats stay hosted.' };
+    this.#context.logger.info('a move was cancelled by the customer', { customer });
+    return { wasMoving, message: 'The move was cancelled. The seats stay hosted.' };
   }
 
   /** Runs under the customer's lock. Undefined once the license is signed. */
@@ -139,8 +139,8 @@ export class MoveRequestHandler {
       return undefined;
     }
     const message = hasBackup
-      ? 'The backup is reported. Waiting until the hosted server reports that it is closed.'
-      : 'The vendor has accepted the move. Waiting until the first server has a backup of the hosted one.';
+      ? 'The backup was reported. Waiting for the hosted server to confirm that it is closed.'
+      : 'The vendor has accepted the move. Waiting for the first server to back up the hosted server.';
     const hosted = await this.#wayToHosted(sale, open, versionKnownBy([body, ...acceptedMachines(document, open)]));
     return { state: 'accepted', message, moveId: open.id, hosted };
   }
@@ -223,7 +223,7 @@ export class MoveRequestHandler {
   #signerOf({ head }: HostedSale): LicenseSigner {
     const signer = this.#context.signers.find(({ publicKey }) => keyIdOf(publicKey) === head.keyId);
     if (signer !== undefined) return signer;
-    throw new LicError('NEEDS_CLERK', 'The service lacks the vendor key of this license. Ask the vendor.');
+    throw new LicError('NEEDS_CLERK', 'The service does not have the vendor key for this license. Contact the vendor.');
   }
 
   async #assertAdministrator(sale: HostedSale, adminKey: string | undefined): Promise<void> {
@@ -232,8 +232,8 @@ export class MoveRequestHandler {
     throw new LicError(
       'FORBIDDEN',
       adminKey === undefined
-        ? 'Every user knows the license key, so a move of hosted seats also needs the secret of an administrator with the role admin.'
-        : "This is not the present secret of an administrator with the role admin, as far as the hosted server has reported them. If that administrator is new, repeat the command in a minute. The vendor can replace the first administrator's secret.",
+        ? 'Every user knows the license key, so moving hosted seats also requires the secret of an administrator with the admin role.'
+        : 'This is not the current secret of an administrator with the admin role, according to the hosted server\'s last report. If that administrator is new, rerun the command in a minute. The vendor can replace the first administrator\'s secret.',
     );
   }
 
@@ -245,7 +245,7 @@ export class MoveRequestHandler {
     if (serverCounts.includes(count)) return;
     throw new LicError(
       'REQUEST_INVALID',
-      `This vendor's licenses have ${serverCounts.join(' or ')} servers, not ${count}. Name them with --servers.`,
+      `This vendor's licenses have ${serverCounts.join(' or ')} servers, not ${count}. Specify them with --servers.`,
     );
   }
 
@@ -270,29 +270,29 @@ function assertAccepted({ servers }: MoveEntry, body: MoveBody<'move'>): void {
   if (own?.key === body.identity && endpointOf(own.address) === endpointOf(addressOf(body))) return;
   throw new LicError(
     'NEEDS_CLERK',
-    `The vendor has accepted a move to ${servers.map(({ address }) => address).join(', ')}, and this machine, with its identity key and rank, is none of them. To move to other machines, call that move off first.`,
+    `The vendor has accepted a move to ${servers.map(({ address }) => address).join(', ')}, but this machine's identity key and rank match none of those servers. To move to other machines, cancel that move first.`,
   );
 }
 
 function calledOff({ by, isSignerRemoved, isOutdated }: Ending): LicError {
   if (isOutdated === true)
-    return new LicError('NEEDS_CLERK', `This move is called off, because a new server's lic ${tooOld}`);
+    return new LicError('NEEDS_CLERK', `This move was cancelled because a new server's lic ${tooOld}`);
   if (isSignerRemoved === true)
     return new LicError(
       'NEEDS_CLERK',
-      'This move is called off, because an administrator who has asked for it no longer has the role admin. The seats stay hosted. To start again, repeat this command on each machine, with the secret of a present admin.',
+      'This move was cancelled because an administrator who requested it no longer has the admin role. The seats stay hosted. To start again, rerun this command on each machine with the secret of a current admin.',
     );
   return new LicError(
     'NEEDS_CLERK',
     by === 'vendor'
-      ? 'The vendor has declined this move, or called it off. The seats stay hosted. Ask the vendor before you repeat it.'
-      : 'Your administrator has called off this move. The seats stay hosted. To start again, repeat this command on each machine.',
+      ? 'The vendor declined or cancelled this move. The seats stay hosted. Contact the vendor before you try again.'
+      : 'Your administrator cancelled this move. The seats stay hosted. To start again, rerun this command on each machine.',
   );
 }
 
 function lostInRestore(): LicError {
   return new LicError(
     'NEEDS_CLERK',
-    "The vendor's records were restored from a backup, and may lack the license of this move. Ask the vendor.",
+    'The vendor\'s records were restored from a backup and may be missing the license for this move. Contact the vendor.',
   );
 }

@@ -35,7 +35,7 @@ export async function listServerRequests(office: Office, customer?: string): Pro
 export function moveSigned(): LicError {
   return new LicError(
     'MOVE_SIGNED',
-    "The license for the new servers is signed, so the move can't be called off, and the hosted server stays closed. Repeat lic setup on each new machine to finish it.",
+    'The license for the new servers is already signed, so the move can\'t be cancelled, and the hosted server stays closed. Rerun lic setup on each new machine to finish it.',
   );
 }
 
@@ -151,7 +151,7 @@ export class Moves {
     }
     throw new LicError(
       'OFFICE_CHANGED',
-      `This request of ${customer} has changed since it was listed, or was decided. Nothing was done. List the requests again.`,
+      `This request from ${customer} has changed or been decided since it was listed. Nothing was changed. List the requests again.`,
     );
   }
 
@@ -194,7 +194,7 @@ export class Moves {
     const { closed } = await readMove(this.#store, sale);
     const causes: Cause[] = [{ code: closed?.moveId === id ? 'moveHasClosed' : 'moveWillClose' }];
     if (await this.mayBeSigned(sale, open)) causes.push({ code: 'moveMayBeSigned' });
-    const summary = 'the move of the hosted seats is accepted, and not signed yet';
+    const summary = 'the move of the hosted seats is accepted but not yet signed';
     return { at, customer, reference, summary, servers, move: 'accepted', ...reasonsOf(causes) };
   }
 

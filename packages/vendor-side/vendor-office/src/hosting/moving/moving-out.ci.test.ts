@@ -133,8 +133,8 @@ describe('a move out of hosted seats', () => {
     expect(await office.ask(1, { backupOf: 'early' })).toEqual({ state: 'waiting', message: expect.any(String) });
     expect(await office.pull()).toEqual(before);
     expect((await office.listed())?.reasons).toEqual([
-      expect.stringContaining('checkouts pause for at least six minutes, and running seats may end'),
-      expect.stringContaining('can be called off'),
+      expect.stringContaining('checkouts pause for at least six minutes, and seats in use may be lost'),
+      expect.stringContaining('can be cancelled'),
     ]);
 
     const decision = await office.decision();
@@ -147,7 +147,7 @@ describe('a move out of hosted seats', () => {
     expect(closing.revision).toBeGreaterThan(before.revision);
     expect(hosted.access.id).not.toBe(record.access.id);
     expect(hosted.access.secret).toBe(accessSecretOf(await office.hostingSecret(), hosted.access.id));
-    expect((await office.ask(1, { server: stranger })).error).toMatchObject(refusal('NEEDS_CLERK', 'none of them'));
+    expect((await office.ask(1, { server: stranger })).error).toMatchObject(refusal('NEEDS_CLERK', 'none of those servers'));
 
     await office.start();
     office.attempt++;
@@ -331,11 +331,11 @@ describe('a move out of hosted seats', () => {
     const waiting = await page.open('/waiting');
     expect(waiting.text).toContain('checkouts pause for at least six minutes');
     const accepted = await page.open('/accept-servers', waiting.hidden);
-    expect(accepted.text).toMatch(/The move is accepted.*Call off/);
+    expect(accepted.text).toMatch(/The move was accepted.*Cancel move/);
     const question = await page.open('/call-off-move', accepted.hidden);
     const calledOff = await page.open('/call-off-move', { ...question.hidden, confirmed: 'yes' });
-    expect(calledOff.text).toMatch(/is called off.*Nothing waits/);
-    expect((await page.open('/customer?customer=acme')).text).toMatch(/Call-off of the move.*Acceptance of the move/);
+    expect(calledOff.text).toMatch(/was cancelled.*Nothing is waiting/);
+    expect((await page.open('/customer?customer=acme')).text).toMatch(/Move cancelled.*Move/);
   });
 });
 
@@ -381,7 +381,7 @@ describe("a customer's admins", () => {
     const restore = await office.backUp(copy);
     expect(await office.pull({ refusedMove: 'another' })).toHaveProperty('move');
     expect((await office.pull({ refusedMove })).accessIds).toEqual([access.id]);
-    expect((await office.ask(2)).error).toMatchObject(refusal('NEEDS_CLERK', 'no longer has the role admin'));
+    expect((await office.ask(2)).error).toMatchObject(refusal('NEEDS_CLERK', 'no longer has the admin'));
 
     await restore();
     const answer = await office.pull({ refusedMove });

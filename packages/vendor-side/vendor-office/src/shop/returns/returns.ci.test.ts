@@ -194,7 +194,7 @@ it('completes a choice that was interrupted, and allows no other one', async () 
 
 it.each([
   ['acme', 'whose key works again', ['acme']],
-  ['sub_2', 'Send the buyer its key', ['acme', 'sub_2']],
+  ['sub_2', 'Send the key', ['acme', 'sub_2']],
 ])("lets a clerk choose %s on the staff's page", async (as, outcome, names) => {
   await using served = await officeAfter(old, deletion, renamed);
   await served.start();
