@@ -232,7 +232,7 @@ describe.skipIf(needsChromium !== '')(`the staff's page${needsChromium}`, { time
     await press('Confirm');
     expect(await press('Undo dana-0003')).toContain('30 desktops instead of 10');
     expect(await press('Preview')).toContain('falls from 30 to 10');
-    expect(await press('Confirm despite the warnings')).toMatch(/each of 10 desktops.*Undo of dana-0003.*taken back/s);
+    expect(await press('Confirm despite the warnings')).toMatch(/each of 10 desktops.*Undo of dana-0003.*undone/s);
 
     await served.activate(key, 21);
     for (const text of ['Dana Example <dana@example.com>', key]) {

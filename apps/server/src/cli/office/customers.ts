@@ -182,7 +182,7 @@ function printHistory({ history, actions = [] }: CustomerRecord): void {
       .sort((a, b) => Date.parse(a.at) - Date.parse(b.at))
       .flatMap(({ at, by = '-', name = '-', reference = '-', text, note, isTakenBack }) => {
         const [first, ...more] = [...text.split('; '), ...(note === undefined ? [] : [`note: ${note}`])];
-        const what = plain(`${isTakenBack === true ? '(taken back) ' : ''}${first}`);
+        const what = plain(`${isTakenBack === true ? '(undone) ' : ''}${first}`);
         const row = [at.slice(0, 10), ...author(by), name, plain(reference), what];
         return [row, ...more.map((line) => ['', ...author(''), '', '', plain(`  ${line}`)])];
       }),

@@ -14,7 +14,8 @@ import { type CauseIn, quoted, type Reader, wordsIn } from './words.ts';
 /**
  * The words for each code. To add a cause, add its wording to one of these tables: its type follows from that.
  *
- * The command's words are released, since scripts and stored waiting orders have them.
+ * Never change the command's words for a warning, or for the reason of a waiting order: plans' digests and the
+ * references of server requests are hashes of them, and stored waiting orders are compared with them.
  */
 export const wordings = {
   ...officeRefusals,

@@ -4,14 +4,14 @@ import { quantitiesText, quoted, type Reader, type Wordings } from './words.ts';
 
 /** The notes and cautions of a plan, which need no confirmation. */
 export const noteWordings = {
-  takesBack: ({ order }: { order: RecordedOrder }, reader: Reader) => `This takes back ${orderText(order, reader)}.`,
+  takesBack: ({ order }: { order: RecordedOrder }, reader: Reader) => `This undoes ${orderText(order, reader)}.`,
   mergedOnce: ({ order }: { order: RecordedOrder }, reader: Reader) =>
     `${orderText(order, reader)} was issued in both copies, and counts once.`,
   notRenewedInCopy: (
     { product, quantity, until }: { product: string; quantity: number; until: string | undefined },
     reader: Reader,
   ) =>
-    `${quantitiesText([[product, quantity]], reader)} ends on ${until}, because the other copy's renewal did not have it.`,
+    `${quantitiesText([[product, quantity]], reader)} expires on ${until}, because the other copy's renewal did not include it.`,
   orderInClone: ({ customer }: { customer: string }) => ({
     text: `${customer} has a license key, and no service is running on this copy of the office. If one is running on another copy, place the order there,`,
     command: "so that the sale can't fork: set LIC_OFFICE to the URL of its --staff-listen.",

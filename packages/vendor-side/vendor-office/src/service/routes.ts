@@ -62,14 +62,14 @@ export function productRoutes(activations: Activations): Route[] {
       return record ?? activations.activate(checkBody(activateRequestSchema, body));
     }),
     post(
-      { path: '/v1/refresh', summary: "Get a machine's next record", body: tokenRequestSchema, answer },
+      { path: '/v1/refresh', summary: "Refresh a machine's activation record", body: tokenRequestSchema, answer },
       async (body) => {
         const claim = await hosted.claimOf(body.token);
         return claim === undefined ? activations.refresh(body) : hosted.refresh(claim, body);
       },
     ),
     post(
-      { path: '/v1/deactivate', summary: "Release a machine's place", body: deactivateRequestSchema, answer: released },
+      { path: '/v1/deactivate', summary: "Release a machine's activation slot", body: deactivateRequestSchema, answer: released },
       async (body) => {
         // Hosted seats have no place that could be released.
         const isHosted = (await hosted.claimOf(body.token)) !== undefined;

@@ -24,7 +24,7 @@ export function history(record: CustomerRecord, visit: Visit): Content {
     return [
       day(at),
       by,
-      [isTakenBack && [badge('taken back'), ' '], itemText(item), note && html`<small>${note}</small>`],
+      [isTakenBack && [badge('undone'), ' '], itemText(item), note && html`<small>${note}</small>`],
       reference,
       name,
       undoLink(item, record, visit),

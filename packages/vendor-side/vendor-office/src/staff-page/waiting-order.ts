@@ -62,5 +62,5 @@ function termText(term: string): string {
   if (term === 'permanent') return 'permanently';
   if (term.includes('-')) return `until ${term}`;
   const count = Number.parseInt(term, 10);
-  return `for ${count} ${termUnits[term.slice(-1)]}${count === 1 ? '' : 's'}`;
+  return `for ${plural(count, termUnits[term.slice(-1)] ?? 'day')}`;
 }

@@ -56,7 +56,7 @@ export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit
     ]),
     ...sharedPlaces.map(({ customer, licensee, machine, name, usedBy }) => [
       customerLink(customer, licensee),
-      badge('shared place', 'warning'),
+      badge('shared activation slot', 'warning'),
       `At least ${usedBy} machines have used the activation slot of ${name}, which is typical of cloned images. A virtual machine whose hardware changed looks the same.`,
       may('release') && button('Release', 'release', { customer, machine, subject: name }),
     ]),
