@@ -24,7 +24,7 @@ async function setUpOffice(stage: GuideStage): Promise<void> {
   await stage.run('office', 'setup');
   const catalog = stage.block('catalog').replace('*.seats.example.com:443', hostingAddress);
   await writeFile(stage.folder.at('office/catalog.yaml'), stage.local(catalog));
-  await leaveRunning(stage, 'office', stage.block('service'), "Serving license activation");
+  await leaveRunning(stage, 'office', stage.block('service'), 'Serving license activation');
 }
 
 /** Runs a block in the office after the given lines, and compares its output with the page. */

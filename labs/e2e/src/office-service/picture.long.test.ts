@@ -11,7 +11,7 @@ it.skipIf(needsChromium !== '')(`what the office's demo prints leads to a custom
   await using demo = new LicProcess('office', 'serve', '--demo');
   await using browser = await launchChromium();
   const printed = async (text: string): Promise<string> => (await demo.line(text)).replace(/.* /, '');
-  await using tab = await StaffTab.open(browser, await printed("staff URL is"), {
+  await using tab = await StaffTab.open(browser, await printed('staff URL is'), {
     viewport: { width: 1280, height: 684 },
   });
   await tab.press('Sign in', { Token: await printed('lic-staff-sales-') });

@@ -35,7 +35,7 @@ describe.skipIf(needsChromium !== '')(`the staff's page${needsChromium}`, { time
     clerk = { office, clerk: { name: 'olga', role: 'admin' }, order: (...args) => office.issue(...args) };
     await served.sell('old');
     const service = await served.start('--staff-listen', '127.0.0.1:0', '--restored');
-    const staffUrl = (await service.line("staff URL")).replace(/.* /, '');
+    const staffUrl = (await service.line('staff URL')).replace(/.* /, '');
     // The vendor's proxy serves the page below a path.
     const proxy = await listen((incoming, outgoing) => {
       const { method, headers, url: path = '' } = incoming;

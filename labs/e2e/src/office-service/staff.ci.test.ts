@@ -6,7 +6,7 @@ it('answers a clerk on a port of its own, and stops with both ports', async () =
   await using served = await ServedOffice.make();
   const { stdout: token } = await served.lic('office staff add ann --role sales');
   const service = await served.start('--staff-listen', '127.0.0.1:0');
-  const staffUrl = (await service.line("staff URL")).replace(/.* /, '');
+  const staffUrl = (await service.line('staff URL')).replace(/.* /, '');
   const sell = (url: string) =>
     runLic('sell solo --product studio=1 --for 1y --machines 1 --json'.split(' '), {
       LIC_OFFICE: url,

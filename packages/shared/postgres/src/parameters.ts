@@ -54,12 +54,12 @@ export function withVariables(inUrl: Parameters, env: Environment): Parameters {
 
   // A service file overrides the variables, and may be the only place that asks for TLS.
   if (env['PGSERVICE'] && inUrl.sslmode === undefined) {
-    throw unsupported('PGSERVICE', 'Put the service\'s settings, with its sslmode, in the database URL');
+    throw unsupported('PGSERVICE', "Put the service's settings, with its sslmode, in the database URL");
   }
   if (env['PGGSSENCMODE'] === 'require') throw unsupported('PGGSSENCMODE=require', 'Use sslmode=verify-full');
   if (env['PGSSLCERTMODE'] === 'require') throw unsupported('PGSSLCERTMODE=require', 'Use sslmode=verify-full');
   if (env['PGREQUIREPEER'] && parameters.host?.split(',').some(isSocket)) {
-    throw unsupported('PGREQUIREPEER', 'Make the socket directory writable only by the server\'s user');
+    throw unsupported('PGREQUIREPEER', "Make the socket directory writable only by the server's user");
   }
   return parameters;
 }

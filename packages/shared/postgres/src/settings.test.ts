@@ -42,7 +42,9 @@ it('reads the limit of connections from pool_max_conns', () => {
 });
 
 it.each(['2', '1001', '4.5', '-5', '1e2', '0x10', 'many'])('refuses pool_max_conns=%s', (value) => {
-  expect(() => settingsOf(`postgres://db/lic?pool_max_conns=${value}`, {})).toThrow('pool_max_conns between 3 and 1000');
+  expect(() => settingsOf(`postgres://db/lic?pool_max_conns=${value}`, {})).toThrow(
+    'pool_max_conns between 3 and 1000',
+  );
 });
 
 it.each([

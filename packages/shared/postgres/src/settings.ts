@@ -101,6 +101,7 @@ function sessionSettingsOf({ application_name = 'lic', options }: Parameters): R
 
 function connectionsMaxOf({ pool_max_conns: text = '21' }: Parameters): number {
   const count = Number(text);
-  if (!/^\d+$/.test(text) || count < 3 || count > 1000) throw invalidUrl('requires a pool_max_conns between 3 and 1000');
+  if (!/^\d+$/.test(text) || count < 3 || count > 1000)
+    throw invalidUrl('requires a pool_max_conns between 3 and 1000');
   return count;
 }

@@ -76,10 +76,7 @@ function unknownParameter(text: string, earlier: readonly string[]): LicError {
   if (name === undefined || earlier.some((one) => /password=/i.test(one)))
     return invalidUrl(`has an unsupported parameter: ${position}`);
   const advice = /ssl|tls/i.test(name) ? 'Remove it, and enable TLS with sslmode' : 'Remove it, or correct its name';
-  return new LicError(
-    'USAGE',
-    `The database URL has an unsupported parameter: ${name}, ${position}. ${advice}.`,
-  );
+  return new LicError('USAGE', `The database URL has an unsupported parameter: ${name}, ${position}. ${advice}.`);
 }
 
 function decode(value: string): string {

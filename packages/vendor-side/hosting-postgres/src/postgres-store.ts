@@ -81,5 +81,7 @@ async function prepareTables(database: Database, logger: Logger): Promise<void> 
   await database.guard();
   if (!(await areTablesWhole(database))) throw tablesIncomplete(database.name);
   if (await declareRestoreOfCopy(database))
-    logger.warn('the database is a copy or was restored, so every customer\'s server starts in recovery', { storage: database.name });
+    logger.warn("the database is a copy or was restored, so every customer's server starts in recovery", {
+      storage: database.name,
+    });
 }

@@ -5,7 +5,10 @@ import { describe, expect, it } from 'vitest';
 import { open, start, warningsInto } from './testing/sample-store.ts';
 
 const waits = `select pid from pg_stat_activity where wait_event = 'SyncRep'`;
-const missing = { code: 'STORE_FAILED', message: expect.stringContaining('a synchronous standby that is not connected') };
+const missing = {
+  code: 'STORE_FAILED',
+  message: expect.stringContaining('a synchronous standby that is not connected'),
+};
 const append = (index: number) => ({ kind: 'append', entries: entriesAt(index, 'x') }) as const;
 
 describe.skipIf(whyNoPostgres !== undefined)(`a stand-by (${whyNoPostgres ?? 'real servers'})`, () => {

@@ -28,12 +28,12 @@ interface TimeOptions extends ConfirmedOptions {
 const timeVerbs = { show: 'time', accept: 'timeAccept', reset: 'timeReset' } as const;
 
 const recoveryConsequences = [
-  'The customer\'s connections will be closed, and its log will be truncated at the point of damage.',
+  "The customer's connections will be closed, and its log will be truncated at the point of damage.",
   'Grants, borrows, used units, and policy or administrator changes after that point will be lost.',
   'New checkouts of each feature will wait for its longest reclaim timeout, because clients may still be using lost grants.',
 ];
 const erasureConsequences = [
-  'The customer\'s log, documents and usage record will be permanently deleted.',
+  "The customer's log, documents and usage record will be permanently deleted.",
   'This is allowed only if the office reports that the sale has ended, or if the pool is unknown to the office and you have closed it.',
   'If the customer renews, it starts without its policy, borrows and used units. Existing backups still contain the data.',
 ];
@@ -122,8 +122,10 @@ export async function time(action: 'accept' | 'reset' | undefined, options: Time
 
 function checkLabel(label: string): void {
   if (labelSchema.safeParse(label).success) return;
-  const where = 'You can find the label in the process\'s log, or with lic customers NAME or lic hosting unknown.';
-  throw usageError(`${plain(label)} is not a valid customer label. A label has 20 lowercase letters and digits. ${where}`);
+  const where = "You can find the label in the process's log, or with lic customers NAME or lic hosting unknown.";
+  throw usageError(
+    `${plain(label)} is not a valid customer label. A label has 20 lowercase letters and digits. ${where}`,
+  );
 }
 
 function printUnconfirmed(consequences: readonly string[], { json }: StorageOptions): number {

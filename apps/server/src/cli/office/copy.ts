@@ -39,7 +39,7 @@ function* adviceOn({ hasSecret, isRestore }: CopiedOffice, source: OfficeStore, 
   const secret = source.secretPath ?? 'FILE';
   yield hasSecret
     ? `The copy contains neither the vendor's key nor the office's secret. Specify the secret with --secret ${secret}.`
-    : 'The copy does not contain the vendor\'s key. The office has no secret yet; use --secret FILE to choose where it is created.';
+    : "The copy does not contain the vendor's key. The office has no secret yet; use --secret FILE to choose where it is created.";
   yield isRestore
     ? 'The copy is treated as a restore: new machines on existing sales must wait for lic office approve, and existing staff tokens are invalid.'
     : `The copy is not treated as a restore${isMoved ? '' : ', because the office has neither license keys nor staff'}.`;

@@ -27,7 +27,9 @@ export async function exportCustomers({ out, withKeys = false, ...options }: Exp
   print('The file contains license keys, so keep it private and out of git.');
   const keyless = rows.filter(({ key }) => key === undefined);
   if (keyless.length > 0)
-    printError(`Warning: The key column is empty for ${customersIn(keyless)} whose key does not exist or was derived from a lost secret.`);
+    printError(
+      `Warning: The key column is empty for ${customersIn(keyless)} whose key does not exist or was derived from a lost secret.`,
+    );
   return 0;
 }
 

@@ -19,7 +19,7 @@ export async function hostingSecret({ out, ...options }: SecretOptions & { reado
   print(
     plain(`Wrote the hosting secret of generation ${generation} to ${out}. Pass it to lic hosting serve --secret.`),
   );
-  print('It can\'t sign licenses, but it gives access to all customers\' hosted seats, so keep it private.');
+  print("It can't sign licenses, but it gives access to all customers' hosted seats, so keep it private.");
   return 0;
 }
 

@@ -1,5 +1,5 @@
-import { plural } from '@lic/interfaces';
 import type { RowChoice } from '@lic/http-api/internal';
+import { plural } from '@lic/interfaces';
 import { carryOutImport, type ImportPlan, planImport, type RowProblem } from '@lic/vendor/internal';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { readBytes, subjectOf } from '../../files/read-file.ts';

@@ -58,7 +58,7 @@ export async function issue(customer: string, options: IssueOptions): Promise<nu
   const planned = await api.call('plan', order);
   const isSigned = planned.plan.sale === undefined;
   if (isSigned && key === undefined && !api.isRemote && dryRun !== true)
-    throw usageError('Specify the vendor\'s key with -k FILE, or use --dry-run.');
+    throw usageError("Specify the vendor's key with -k FILE, or use --dry-run.");
   if (!isSigned && out !== undefined) throw usageError(`${customer} activates with a key, so there is no file for -o.`);
   const issued = await carryOut(planned, options, async (confirmed) =>
     api.call(
@@ -114,7 +114,9 @@ async function deliver(issued: IssuedFile, options: IssueOptions, api: StaffApi)
   if (json === true)
     print(JSON.stringify({ ok: true, ...plan, file: entry.file, path, ids: entry.ids, repeated: plan === undefined }));
   else if (plan === undefined)
-    print(`An order with this reference was already issued at ${entry.at}, as ${path || entry.file}. Nothing new was issued.`);
+    print(
+      `An order with this reference was already issued at ${entry.at}, as ${path || entry.file}. Nothing new was issued.`,
+    );
   else if (entry.isHosted === true)
     print(`Recorded ${entry.file}. You don't need to send anything: the hosted server receives it within ten minutes.`);
   else if (plan.after.length === 0 && entry.sale !== undefined)
@@ -125,7 +127,8 @@ async function deliver(issued: IssuedFile, options: IssueOptions, api: StaffApi)
     print(
       `Recorded ${entry.file}. ${entry.sale.machines === undefined ? 'The servers download it with lic setup' : 'Each machine downloads it at its next refresh'}.`,
     );
-  else if (entry.servers.length === 0) print(`Issued ${where}. No server is needed: the product reads the file directly.`);
+  else if (entry.servers.length === 0)
+    print(`Issued ${where}. No server is needed: the product reads the file directly.`);
   else {
     const isForNewServers =
       ((entry.number === 1 ||
@@ -140,8 +143,12 @@ async function deliver(issued: IssuedFile, options: IssueOptions, api: StaffApi)
     if (isForNewServers || options.rehost !== undefined || !(await hasServersByKey(entry.customer, api)))
       print(`Issued ${where}. The customer runs: ${next} FILE`);
     else {
-      print(`Issued ${where}. You don't need to send it: servers that pull updates download it within a day, or within an hour if a license is about to expire.`);
-      print('If the file removes anything or has a different signing key, the customer\'s administrator must confirm it.');
+      print(
+        `Issued ${where}. You don't need to send it: servers that pull updates download it within a day, or within an hour if a license is about to expire.`,
+      );
+      print(
+        "If the file removes anything or has a different signing key, the customer's administrator must confirm it.",
+      );
       print(`To get it now, the customer runs on a server: sudo lic license pull (offline: ${next} FILE)`);
     }
   }

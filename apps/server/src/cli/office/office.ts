@@ -33,7 +33,9 @@ export async function migrate({ office }: OfficeOptions): Promise<number> {
   const opened = await openOffice({ office });
   await using _ = opened.store;
   if (await opened.migrate()) {
-    print(`Each customer now has a journal in ${join(office, 'journals')}. lic 0.4.0 and earlier can't open this office.`);
+    print(
+      `Each customer now has a journal in ${join(office, 'journals')}. lic 0.4.0 and earlier can't open this office.`,
+    );
     print('Commit it with the new files: git add --all && git commit');
   } else print('Each customer already has a journal. Nothing was changed.');
   return 0;

@@ -35,6 +35,6 @@ export function requestIn(text: string, source: string): LicenseRequest {
   const invalid = (why: string) => new LicError('REQUEST_INVALID', `The request ${plain(source)} ${why}`);
   if (servers.length === 0) throw invalid('is neither a file from lic request nor the output of lic identity.');
   if (!servers.every((server) => 'address' in server))
-    throw invalid('is missing a server\'s address. Add this line below its key: address tls://HOST:7411');
+    throw invalid("is missing a server's address. Add this line below its key: address tls://HOST:7411");
   return parseRequest(JSON.stringify({ licRequest: 1, servers }), source);
 }

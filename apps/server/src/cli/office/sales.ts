@@ -31,7 +31,8 @@ export async function sell(customer: string, options: SellOptions): Promise<numb
     print(JSON.stringify({ ok: true, customer, ...secrets, ...plan, repeated: plan === undefined }));
     return 0;
   }
-  if (plan === undefined) print(`A sale with this reference was already recorded at ${entry.at}. Nothing new was recorded.`);
+  if (plan === undefined)
+    print(`A sale with this reference was already recorded at ${entry.at}. Nothing new was recorded.`);
   print(`License key: ${sold.key}`);
   print(nextStepAfter(order));
   printAdminAccess(sold);
@@ -93,7 +94,9 @@ export async function adminSecret(customer: string, options: Omit<KeyOptions, 'y
   print(json === true ? JSON.stringify({ ok: true, customer, ...access }) : `${access.adminSecret}`);
   if (json !== true) printError(consoleLine(access.consoleUrl));
   if (replace === true)
-    printError('The old secret stops working within ten minutes. The license key and the other administrators are unchanged.');
+    printError(
+      'The old secret stops working within ten minutes. The license key and the other administrators are unchanged.',
+    );
   return 0;
 }
 
@@ -120,7 +123,9 @@ export async function release(customer: string, machine: string, { office }: Off
     `Its file may keep working ${held.heldUntil ? `until ${held.heldUntil}` : 'permanently'}, and the release counts as an early move.`,
   );
   if (held.isOffline)
-    print(`To make later releases of your product reject it: lic office revoke ${customer} --license ${held.licenseId}`);
+    print(
+      `To make later releases of your product reject it: lic office revoke ${customer} --license ${held.licenseId}`,
+    );
   return 0;
 }
 
@@ -150,6 +155,8 @@ export async function approve(
   if (all === (customer !== undefined)) throw usageError('Specify either one customer or --all.');
   await using api = await openStaffApi({ office });
   await (customer === undefined ? api.call('approveAll', {}) : api.call('approve', { customer }));
-  print(`New machines of ${customer ?? 'all customers'} can now activate with a service that runs on this copy of the office.`);
+  print(
+    `New machines of ${customer ?? 'all customers'} can now activate with a service that runs on this copy of the office.`,
+  );
   return 0;
 }

@@ -20,7 +20,7 @@ it('serves a demo with what it prints, ignores the real office, and leaves nothi
   vi.stubEnv('LIC_OFFICE_SECRET', temporary.at('real.secret'));
   await using demo = new LicProcess('office', 'serve', '--demo');
   const printed = async (text: string): Promise<string> => (await demo.line(text)).replace(/.* /, '');
-  const [url, staffUrl] = [await printed('Serving'), await printed("staff URL is")];
+  const [url, staffUrl] = [await printed('Serving'), await printed('staff URL is')];
   expect([url, staffUrl].map((one) => new URL(one).hostname)).toEqual(['127.0.0.1', '127.0.0.1']);
   const form = { 'content-type': 'application/x-www-form-urlencoded', 'sec-fetch-site': 'same-origin' };
   const signIn = (token: string, headers = {}) =>

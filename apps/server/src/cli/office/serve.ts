@@ -61,7 +61,7 @@ async function serveOffice(
   demo?: { readonly access: DemoAccess; readonly interrupted: ReturnType<typeof untilInterrupted> },
 ): Promise<number> {
   assertNotService(options.office, 'serve');
-  if (options.key === undefined) throw usageError('Specify the vendor\'s key with -k, or try the service with --demo.');
+  if (options.key === undefined) throw usageError("Specify the vendor's key with -k, or try the service with --demo.");
   const signIn = await readStaffSignIn(options);
   const tls = new RenewableTls(await readTls(options));
   const hasTls = tls.listen !== undefined;
@@ -155,7 +155,8 @@ function addressOf(
 }
 
 async function signersOf({ key: keys = [], signer: commands = [] }: ServeOptions): Promise<LicenseSigner[]> {
-  if (commands.length > keys.length) throw usageError('Each --signer requires its public key in -k, in the same order.');
+  if (commands.length > keys.length)
+    throw usageError('Each --signer requires its public key in -k, in the same order.');
   const signers: LicenseSigner[] = [];
   for (const [at, key] of keys.entries()) signers.push(await signerOf({ key, signer: commands[at] }, signerMsMax));
   return signers;

@@ -12,9 +12,7 @@ it('lic office orders says what accepting an order would take away', async () =>
   await shop.post({ type: 'subscription', ...names, ...period });
   await shop.post({ type: 'end', ...names, reference: 'end', at: '2020-01-02T00:00:00Z', until: '2099-03-31' });
   const { stdout } = await lic('office', 'orders', '--office', directory.path);
-  expect(stdout).toContain(
-    '  Accepting removes:\n    studio: none instead of 5, from 2099-04-01 until 2099-12-31\n',
-  );
+  expect(stdout).toContain('  Accepting removes:\n    studio: none instead of 5, from 2099-04-01 until 2099-12-31\n');
 });
 
 it('lic office orders lists and dismisses an unusable invoice, and accepts none', async () => {
@@ -23,7 +21,9 @@ it('lic office orders lists and dismisses an unusable invoice, and accepts none'
   const report = { at: store.now(), customer: 'web', reference: 'in_1', licensee: 'Web Ltd', reason: 'No price.' };
   await store.write(`shop/invoices/web+${sha256Hex('web in_1').slice(0, 16)}.json`, JSON.stringify(report));
   const orders = (...args: string[]) => lic('office', 'orders', ...args, '--office', directory.path);
-  expect((await orders()).stdout).toMatch(/^web in_1: a paid invoice of Web Ltd .*\n {2}Reason from the shop: No price\.\n/);
+  expect((await orders()).stdout).toMatch(
+    /^web in_1: a paid invoice of Web Ltd .*\n {2}Reason from the shop: No price\.\n/,
+  );
   expect((await orders('web', '--accept', 'in_1')).stderr).toContain('nothing to accept');
   expect((await orders('web', '--dismiss', 'in_1')).stdout).toBe('The invoice was dismissed.\n');
   expect((await orders()).stdout).toBe('No orders are waiting.\n');

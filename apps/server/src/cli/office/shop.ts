@@ -48,7 +48,7 @@ export async function orders(customer: string | undefined, options: OrdersOption
     for (const message of damaged) printError(plain(`Warning: ${message}`));
     return damaged.length === 0 ? 0 : 1;
   }
-  if (customer === undefined) throw usageError('--accept and --dismiss require the customer\'s name.');
+  if (customer === undefined) throw usageError("--accept and --dismiss require the customer's name.");
   const listed = await api.call('orders', { customer });
   const isOrder = listed.waiting.some((one) => one.order.reference === reference);
   if (!isOrder && listed.invoices?.some((one) => one.reference === reference)) {
@@ -68,11 +68,16 @@ export async function orders(customer: string | undefined, options: OrdersOption
     );
     if (json) print(JSON.stringify({ ok: true, file, files, isMove }));
     else if (isMove === true)
-      print(`The move was accepted. The hosted server will close, and the service will issue ${file} once the server has been backed up.`);
+      print(
+        `The move was accepted. The hosted server will close, and the service will issue ${file} once the server has been backed up.`,
+      );
     else if (isCallOff === true) print('The move was cancelled. The hosted server will reopen within ten minutes.');
     else if (file === undefined) print('The request was declined.');
     else if (files === undefined) print(`Issued ${file}. You don't need to send it: the machines download it.`);
-    else print(`Issued ${files.join(' and ')}, one for each server. You don't need to send them: the machines download them in order.`);
+    else
+      print(
+        `Issued ${files.join(' and ')}, one for each server. You don't need to send them: the machines download them in order.`,
+      );
     return 0;
   }
   const as = options.new === true ? customer : options.continue;
@@ -84,7 +89,9 @@ export async function orders(customer: string | undefined, options: OrdersOption
   if (!json) printAdminAccess(answer);
   if (!json && answer.continues !== undefined) {
     const next =
-      answer.state === 'waiting' ? `To see why the order is waiting: lic office orders ${answer.continues}` : 'You don\'t need to send anything.';
+      answer.state === 'waiting'
+        ? `To see why the order is waiting: lic office orders ${answer.continues}`
+        : "You don't need to send anything.";
     print(`${customer} continues ${answer.continues}, which keeps its key. ${next}`);
   }
   return 0;

@@ -11,7 +11,6 @@ const shownMax = 10;
 /** Each of these findings needs a decision about one customer, so their lists are never shortened. */
 const shownInFull = new Set(['SALE_DIFFERS', 'KEY_STILL_WORKS']);
 
-
 /** Prints what an import would do. The problems come last, where they stay on the screen. */
 export function showImport(plan: ImportPlan, { ignoredColumns, exclusions }: CustomerFile): void {
   if (plan.problems.length === 0) showSales(plan);

@@ -91,7 +91,7 @@ async function localApi(options: SecretOptions): Promise<StaffApi> {
 function remoteApi({ office, key, signer }: StaffApiOptions): StaffApi {
   const url = checkedVendorUrl(office.trim());
   if ((key ?? signer) !== undefined)
-    throw usageError('The office\'s service signs with its own keys. Omit -k and --signer.');
+    throw usageError("The office's service signs with its own keys. Omit -k and --signer.");
   const token = pastedSecret(process.env['LIC_OFFICE_TOKEN'] ?? '');
   if (!/^[!-~]+$/.test(token))
     throw usageError("Set LIC_OFFICE_TOKEN to your token for the office's service, from lic office staff add.");

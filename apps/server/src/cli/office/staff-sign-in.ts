@@ -58,7 +58,9 @@ function rolesOf(grants: readonly string[]): StaffSignInOptions['roles'] {
   for (const grant of grants) {
     const [, role = '', value = ''] = /^(\w+)=(.+)$/.exec(grant) ?? [];
     if (!Object.hasOwn(values, role))
-      throw usageError(`--sign-in-role must be ROLE=VALUE, where ROLE is one of ${roles.join(', ')}, not ${plain(grant)}.`);
+      throw usageError(
+        `--sign-in-role must be ROLE=VALUE, where ROLE is one of ${roles.join(', ')}, not ${plain(grant)}.`,
+      );
     values[role]?.push(value);
   }
   return values;

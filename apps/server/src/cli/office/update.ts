@@ -32,7 +32,7 @@ export async function update(product: string, options: UpdateOptions): Promise<n
   const chosen = plans.filter(({ warnings }) => despiteWarnings || warnings.length === 0);
   const isSigned = chosen.some((one) => one.isSigned);
   if (isSigned && key === undefined && !api.isRemote)
-    throw usageError('Some customers get a new file. Specify the vendor\'s key with -k FILE, or use --dry-run.');
+    throw usageError("Some customers get a new file. Specify the vendor's key with -k FILE, or use --dry-run.");
   if (chosen.length > 0 && !yes && !(await isConfirmed(chosen.length))) {
     printError('Nothing was updated. To update without a prompt, add --yes.');
     return 2;
@@ -46,11 +46,11 @@ export async function update(product: string, options: UpdateOptions): Promise<n
       'Servers that pull updates download their files within a day, or with lic license pull. To send one: lic customers NAME -o FILE',
     );
   const skipped = plans.length - chosen.length;
-  if (skipped > 0) printError(`Skipped ${plural(skipped, 'customer')} with warnings. To include them, add --despite-warnings.`);
+  if (skipped > 0)
+    printError(`Skipped ${plural(skipped, 'customer')} with warnings. To include them, add --despite-warnings.`);
   if (hasFailed || updated.length < chosen.length) return 1;
   return skipped > 0 ? 2 : 0;
 }
-
 
 /** Makes a call for each batch, and prints the failures. */
 async function inBatches<Item, Result>(

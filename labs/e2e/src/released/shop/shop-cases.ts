@@ -54,7 +54,9 @@ export function testShopSample(serve: () => Promise<ServedSample>): void {
     const { keys, staffTokens } = sample.answers;
     expect(await sample.refresh()).toMatchObject({ license: expect.stringContaining('"compare"') });
     expect(await sample.activate(keys.sub_desktops, 'second')).toMatchObject({ error: { code: 'NEEDS_CLERK' } });
-    expect((await sample.asMember(staffTokens.admin, 'customers')).stderr).toContain('All tokens were invalidated when the office');
+    expect((await sample.asMember(staffTokens.admin, 'customers')).stderr).toContain(
+      'All tokens were invalidated when the office',
+    );
   });
 
   it("activates as many machines as a subscription's current period has", slow, async () => {

@@ -68,7 +68,10 @@ export class CustomerRules implements Pick<ServerHost, 'refusalOf' | 'delayAfter
     if (room === undefined || !('opening' in message) || message.opening === undefined) return undefined;
     // A repeated first request has its session already.
     if (ledger().session(message.session) !== undefined || room.admitsSession()) return undefined;
-    return { code: 'BUSY', message: `Hosted seats allow at most ${room.clientsMax} clients at a time. Close some clients.` };
+    return {
+      code: 'BUSY',
+      message: `Hosted seats allow at most ${room.clientsMax} clients at a time. Close some clients.`,
+    };
   }
 
   /** No request that this lets through changes a seat or a used unit, so the backup has all that any client was told. */
@@ -132,7 +135,7 @@ function refusalOfVerb(admin: AdminMessage): Refusal {
 
 function problemOfPolicy(document: PolicyDocument): string | undefined {
   const { policyRulesMax, policyPatternsMax } = customerLimits;
-  if (Object.keys(document.directoryGroups ?? {}).length > 0) return 'can\'t use groups from a directory';
+  if (Object.keys(document.directoryGroups ?? {}).length > 0) return "can't use groups from a directory";
   if (document.rules.length > policyRulesMax) return `may have at most ${policyRulesMax} rules`;
   if (patternCount(document) > policyPatternsMax) return `may have at most ${policyPatternsMax} different patterns`;
   return undefined;

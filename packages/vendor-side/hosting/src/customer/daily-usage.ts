@@ -61,7 +61,7 @@ export class DailyUsage {
       for (const name of await usageNames(usage))
         if (readUsageFileName(name)?.day === date) today.bytes += await usageFileBytes(usage, name);
     } catch (error) {
-      logger.warn('could not measure today\'s usage files', { why: errorMessage(error) });
+      logger.warn("could not measure today's usage files", { why: errorMessage(error) });
     }
   }
 
@@ -84,7 +84,7 @@ export class DailyUsage {
     const { logger, onSlowed } = this.#parts;
     const today = this.#today();
     if (today.slowed === undefined)
-      logger.warn('a customer\'s usage record has exceeded its daily limit, so its requests are throttled', {
+      logger.warn("a customer's usage record has exceeded its daily limit, so its requests are throttled", {
         bytes: today.bytes,
         limitBytes: this.#limitBytes,
       });

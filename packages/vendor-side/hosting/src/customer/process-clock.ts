@@ -108,7 +108,9 @@ export class ProcessClock {
     const { runtime, logger } = this.#options;
     const leapMs = this.pendingLeapMs;
     if (leapMs !== null && !this.#isLeapLogged)
-      logger.warn('license time would jump forward; waiting until the clock has been stable for ten minutes', { leapMs });
+      logger.warn('license time would jump forward; waiting until the clock has been stable for ten minutes', {
+        leapMs,
+      });
     this.#isLeapLogged = leapMs !== null;
     this.#timer = runtime.setTimer(markEveryMs, () => void this.#keepMark(), { keepAlive: false });
     return this.#storeOrWarn();

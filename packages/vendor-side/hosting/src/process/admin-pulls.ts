@@ -23,7 +23,10 @@ export function withAdmins(sendPull: SendPull, parts: AdminPullsParts): SendPull
     if (answer.move === undefined || (await areSignersPresent(body.label, answer, parts))) return answer;
 
     const refusedMove = answer.move.id;
-    parts.logger.warn('a move was rejected because its signer is not an admin', { customer: body.label, move: refusedMove });
+    parts.logger.warn('a move was rejected because its signer is not an admin', {
+      customer: body.label,
+      move: refusedMove,
+    });
     // This answer stands even if it still has the move: a restored office may have signed that already.
     return sendPull({ ...body, admins, refusedMove }, signal);
   };

@@ -25,7 +25,7 @@ interface Visitor {
 }
 
 const needsSecret = (): Promise<never> =>
-  Promise.reject(new LicError('UNAUTHORIZED', 'An administrator\'s secret is required to view hosted seats.'));
+  Promise.reject(new LicError('UNAUTHORIZED', "An administrator's secret is required to view hosted seats."));
 
 /** What a caller without a secret gets. It is the same for every label, and needs neither the storage nor the office. */
 const anonymous: ApiAccess = {

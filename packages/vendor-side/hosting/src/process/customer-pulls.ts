@@ -81,7 +81,9 @@ export class CustomerPulls {
     const bytes = await storage.read(recordName);
     const stored = bytes && decodeRecord(bytes);
     if (bytes !== undefined && stored === undefined)
-      logger.error('the stored response from the office is damaged, so the customer\'s server can\'t start without the office');
+      logger.error(
+        "the stored response from the office is damaged, so the customer's server can't start without the office",
+      );
 
     const isCopiedClaim = stored?.start !== undefined && stored.start.lossNoticedAtMs !== lossNoticedAtMs;
     const isIntact = stored !== undefined && !isCopiedClaim;
@@ -251,7 +253,7 @@ export class CustomerPulls {
       );
     } catch (error) {
       counts.failures.add('storage', 1);
-      logger.error('could not store the office\'s response', { err: error });
+      logger.error("could not store the office's response", { err: error });
       return;
     }
     this.#isCurrent = true;

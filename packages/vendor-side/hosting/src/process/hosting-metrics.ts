@@ -50,9 +50,13 @@ function countedBy(
 
 export const hostingFamilies: readonly Family<HostingFigures>[] = [
   single('lic_hosting_awake_customers', 'Customers whose server is running.', ({ awake }) => awake),
-  single('lic_hosting_open_connections', 'Connections to customers\' servers.', ({ connections }) => connections),
+  single('lic_hosting_open_connections', "Connections to customers' servers.", ({ connections }) => connections),
   single('lic_hosting_sessions', 'Sessions on running servers.', ({ sessions }) => sessions),
-  single('lic_hosting_wake_ups_total', 'Number of times a customer\'s server was started.', ({ counts }) => counts.wakeUps),
+  single(
+    'lic_hosting_wake_ups_total',
+    "Number of times a customer's server was started.",
+    ({ counts }) => counts.wakeUps,
+  ),
   single(
     'lic_hosting_depositions_total',
     'Servers that were stopped because another process took over the customer, or the database did not confirm that none had.',
@@ -60,7 +64,7 @@ export const hostingFamilies: readonly Family<HostingFigures>[] = [
   ),
   single(
     'lic_hosting_slowed_requests_total',
-    'Requests that were delayed because their customer\'s usage record exceeded its daily limit.',
+    "Requests that were delayed because their customer's usage record exceeded its daily limit.",
     ({ counts }) => counts.slowedRequests,
   ),
   countedBy('connections', {

@@ -62,7 +62,10 @@ export async function maintain(
 ): Promise<Salvage | ProcessTime | PoolPage | null> {
   const request = requestSchema.safeParse(input).data;
   if (request === undefined)
-    throw new LicError('BAD_COMMAND', 'The hosting process does not support this request. Use the same version of lic.');
+    throw new LicError(
+      'BAD_COMMAND',
+      'The hosting process does not support this request. Use the same version of lic.',
+    );
   switch (request.verb) {
     case 'recover':
       await requireLog(parts.storage, request.label);
@@ -142,7 +145,7 @@ async function recover({ customerOf, clock, logger }: MaintenanceParts, label: s
 
 async function time(parts: MaintenanceParts, { verb, label }: TimeRequest): Promise<ProcessTime> {
   const { runtime, clock, logger, customerOf } = parts;
-  if (verb === 'timeReset') logger.warn('the vendor is setting back customers\' license time', { customer: label });
+  if (verb === 'timeReset') logger.warn("the vendor is setting back customers' license time", { customer: label });
   const outcome = verb === 'timeReset' ? await reset(parts, label) : { corrected: [], failed: [] };
   const answer =
     label === undefined

@@ -92,7 +92,11 @@ export class OfficeLink {
       }
       this.#isFailing = true;
       counts.pulls.add('failed', 1);
-      logger.warn('a pull from the office failed', { customer: body.label, code: errorCode(error), reason: errorMessage(error) });
+      logger.warn('a pull from the office failed', {
+        customer: body.label,
+        code: errorCode(error),
+        reason: errorMessage(error),
+      });
       return undefined;
     } finally {
       this.#inFlightByKind.add(kind, -1);

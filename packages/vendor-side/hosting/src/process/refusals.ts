@@ -9,7 +9,8 @@ const refusals = {
   },
   connections: {
     code: 'TOO_MANY_CONNECTIONS',
-    message: 'Your hosted seats are not accepting more connections right now. Contact your administrator if the problem persists.',
+    message:
+      'Your hosted seats are not accepting more connections right now. Contact your administrator if the problem persists.',
   },
   office: {
     code: 'NOT_READY',
@@ -25,7 +26,8 @@ const refusals = {
   },
   unready: {
     code: 'NOT_READY',
-    message: 'The vendor\'s hosting service can\'t start the server for your seats right now. Contact the vendor if the problem persists.',
+    message:
+      "The vendor's hosting service can't start the server for your seats right now. Contact the vendor if the problem persists.",
   },
   stopping: { code: 'NOT_READY', message: 'The server for your hosted seats is stopping. Try again shortly.' },
 } as const satisfies Record<string, { readonly code: ErrorCode; readonly message: string }>;

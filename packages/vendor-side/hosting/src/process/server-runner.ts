@@ -62,7 +62,7 @@ const startRefusalTexts: Record<StartRefusal, string> = {
   office:
     'Its license file is missing or belongs to another generation of the hosting secret, or its data was restored, and the office has not responded since.',
   access: 'Its sale has ended and it has no server that can start, or it has moved to its own servers.',
-  failed: 'Its server can\'t start. See the process\'s log for details.',
+  failed: "Its server can't start. See the process's log for details.",
   stopping: 'The process is stopping.',
 };
 
@@ -88,7 +88,10 @@ export class ServerRunner {
     const refusal = opened && (await this.start(opened, { kind: 'vendor' }));
     if (refusal !== undefined && refusal !== 'failed') throw this.#notTaken(refusal);
     if (this.#running === undefined)
-      throw new LicError('NOT_READY', `The server of ${this.#owner.label} can't start. See the process's log for details.`);
+      throw new LicError(
+        'NOT_READY',
+        `The server of ${this.#owner.label} can't start. See the process's log for details.`,
+      );
     return this.#running.server;
   }
 
@@ -288,8 +291,12 @@ export class ServerRunner {
 
   #notTaken(refusal: StartRefusal): LicError {
     const why = startRefusalTexts[refusal];
-    return new LicError('NOT_READY', `The process can't take over the customer ${this.#owner.label} right now. ${why}`, {
-      retryable: true,
-    });
+    return new LicError(
+      'NOT_READY',
+      `The process can't take over the customer ${this.#owner.label} right now. ${why}`,
+      {
+        retryable: true,
+      },
+    );
   }
 }

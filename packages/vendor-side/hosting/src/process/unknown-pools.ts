@@ -75,11 +75,17 @@ export async function listPools(parts: PoolParts, after: string | undefined): Pr
 export async function closePool(parts: PoolParts, label: string): Promise<void> {
   const { office, reason } = await askOffice(parts, label, await requireSale(parts.storage, label));
   if (office === 'unanswered')
-    throw new LicError('NOT_READY', `Nothing was closed, because the office did not return a status for ${label}. ${reason}`);
+    throw new LicError(
+      'NOT_READY',
+      `Nothing was closed, because the office did not return a status for ${label}. ${reason}`,
+    );
   if (office !== 'unknown') {
     const approval = office === 'waiting' ? ', and then run lic office approve NAME' : '';
     const advice = `To end its seats, run lic issue NAME --cancel${approval}.`;
-    throw new LicError('SALE_KNOWN', `Nothing was closed, because the office has a sale on record for ${label}. ${advice}`);
+    throw new LicError(
+      'SALE_KNOWN',
+      `Nothing was closed, because the office has a sale on record for ${label}. ${advice}`,
+    );
   }
   await parts.customerOf(label).close();
   parts.logger.warn('the vendor closed a pool', { customer: label });

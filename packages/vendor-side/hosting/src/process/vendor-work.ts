@@ -44,7 +44,9 @@ export class VendorWork {
     try {
       await this.#parts.runner.withTenure((tenure) => tenure.release(false));
     } catch (error) {
-      this.#parts.logger.debug('a customer whose sale has ended remains orphaned for now', { why: errorMessage(error) });
+      this.#parts.logger.debug('a customer whose sale has ended remains orphaned for now', {
+        why: errorMessage(error),
+      });
     }
   }
 
@@ -87,7 +89,7 @@ export class VendorWork {
 
   async #requirePulls(): Promise<CustomerPulls> {
     const opened = await this.#parts.open();
-    if (opened === undefined) throw new LicError('NOT_READY', 'The customer\'s record can\'t be read right now.');
+    if (opened === undefined) throw new LicError('NOT_READY', "The customer's record can't be read right now.");
     return opened.pulls;
   }
 

@@ -81,7 +81,8 @@ export function serveRequests(inbox: Inbox, parts: RequestServerParts): { close(
       if (letter !== undefined) await inbox.answer(letter.id, JSON.stringify(await answerTo(letter, handle)));
       isFailing = false;
     } catch (error) {
-      if (!isClosed && !isFailing) logger.warn('could not respond to requests from commands', { why: errorMessage(error) });
+      if (!isClosed && !isFailing)
+        logger.warn('could not respond to requests from commands', { why: errorMessage(error) });
       isFailing = true;
     }
     if (!isClosed) timer = runtime.setTimer(serveEveryMs, () => void serve(), { keepAlive: false });

@@ -9,18 +9,18 @@ type Named = {
 
 /** A conflict between options that the page does not have. */
 function conflict(command: string): Words {
-  return { command, page: 'The parts of this order can\'t be combined.' };
+  return { command, page: "The parts of this order can't be combined." };
 }
 
 /** Why the steps of an order don't fit each other, or the customer. */
 export const orderRefusals = {
-  trialWithMaintenance: 'A trial can\'t include maintenance.',
+  trialWithMaintenance: "A trial can't include maintenance.",
   periodNotAlone: 'A period requires a reference and must be a separate order.',
   periodBeforeSale: 'A subscription begins with the sale of a paid period.',
   onlyWithoutUpdate: conflict('--only requires --update.'),
   undoWithMerge: conflict('Use --merge first, and then --undo.'),
   replacesWithoutRehost: conflict('--replaces requires --rehost.'),
-  startOverWithChange: conflict('--start-over can\'t be combined with --renew, --add or --reduce.'),
+  startOverWithChange: conflict("--start-over can't be combined with --renew, --add or --reduce."),
   cancelNotAlone: conflict('--cancel removes everything the customer has, so it must be a separate order.'),
   severalMachineCounts: conflict('An order can have only one of machines, addMachines and reduceMachines.'),
   editionWithoutProducts: {
@@ -85,7 +85,7 @@ export const orderRefusals = {
     page: 'Use “Sell again”.',
   }),
   licenseEnded: { text: 'The license has expired.', command: 'Add --renew TERM.', page: 'Renew it first.' },
-  subscriptionEnded: 'The license has expired. It continues with the shop\'s next period.',
+  subscriptionEnded: "The license has expired. It continues with the shop's next period.",
   saleToCustomer: ({ customer }: Named) => ({
     text: `${customer} is already a customer.`,
     command: `Order more with lic issue ${customer}, show the key with lic office key ${customer}, or sell under another name.`,
@@ -101,11 +101,12 @@ export const orderRefusals = {
   keyWithOwnMachine: ({ customer }: Named) =>
     conflict(`${customer} activates with a key, so the order can't include --host-id, --trial, --rehost or --rekey.`),
   desktopsWithServers: conflict(
-    'A sale for desktops has no servers, so the order can\'t include --request, --bind-hosts or --supersedes.',
+    "A sale for desktops has no servers, so the order can't include --request, --bind-hosts or --supersedes.",
   ),
   hostedWithMachines: ({ customer }: Named) => ({
     text: `The seats of ${customer} are hosted, and the service decides where they run.`,
-    command: 'The order can\'t include --machines, --request, --rehost, --host-id, --trial, --bind-hosts or --supersedes.',
+    command:
+      "The order can't include --machines, --request, --rehost, --host-id, --trial, --bind-hosts or --supersedes.",
     page: `Leave ${field('machines')} empty.`,
   }),
   noMoveIn: ({ customer }: Named) => ({
@@ -117,11 +118,11 @@ export const orderRefusals = {
   hostingNotSetUp:
     'The catalog has no addresses for hosted seats. Add a line such as: hosting: { addresses: ["tls://seats.example.com:7443"] }',
   seatWithServers: conflict(
-    'A trial or a single seat has no servers, so the order can\'t include --request, --rehost, --bind-hosts or --supersedes. Specify its machine with --host-id.',
+    "A trial or a single seat has no servers, so the order can't include --request, --rehost, --bind-hosts or --supersedes. Specify its machine with --host-id.",
   ),
 
   undoOfPlace: {
-    text: 'That order determined where the license runs, so it can\'t be undone.',
+    text: "That order determined where the license runs, so it can't be undone.",
     command: 'Use --cancel or --rehost.',
     page: 'Use “Cancel”.',
   },

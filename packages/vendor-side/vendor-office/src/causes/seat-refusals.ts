@@ -93,7 +93,7 @@ export const seatRefusals = {
   productsConflict: ({ difference }: { difference: Difference }) => ({
     text: `${differenceText(difference)}, so they can't be combined.`,
     command: 'Make them match in the catalog, and add --update.',
-    page: 'An admin must make them match in the catalog, and update the customer\'s products.',
+    page: "An admin must make them match in the catalog, and update the customer's products.",
   }),
   localCountChanges: ({ feature }: { feature: string }) => ({
     text: `A license without servers can have only one count and one expiry date for "${feature}". Change the quantity starting today,`,

@@ -108,12 +108,13 @@ export const serverWordings = {
   movePauses:
     'After you accept, checkouts pause for at least six minutes, and seats in use may be lost. Agree on a time with the customer.',
   moveIsFinal:
-    'The service signs the new license once the first server has a backup of the hosted one. Until then the move can be cancelled; afterwards it can\'t be undone.',
-  moveWillClose: 'The hosted server will close at its next pull. The service signs the new license once the first server has a backup.',
+    "The service signs the new license once the first server has a backup of the hosted one. Until then the move can be cancelled; afterwards it can't be undone.",
+  moveWillClose:
+    'The hosted server will close at its next pull. The service signs the new license once the first server has a backup.',
   moveHasClosed:
     'The hosted server is closed, so no seats can be checked out. The service signs the new license once the first server has a backup. Cancelling the move reopens the hosted server.',
   moveMayBeSigned:
-    'The office was restored and may have lost the license for this move. Cancel the move only if the customer\'s own servers have no license; otherwise both would grant the seats.',
+    "The office was restored and may have lost the license for this move. Cancel the move only if the customer's own servers have no license; otherwise both would grant the seats.",
   moveRefused: ({ message }: { message: string }) => message,
   replacedServerPulls: (facts: {
     name: string;
@@ -140,8 +141,8 @@ export const serverWordings = {
   earlierFileNeeded: ({ file }: { file: string }) =>
     `A triad replaces one server at a time, so the customer must have loaded ${file} or a later file.`,
   oldServerRevoked: ({ name, from }: { name: string; from: string }) =>
-    `The old key of ${name} will be on the list of revoked keys starting ${from}.`,
+    `The old key of ${name} is in the list of revoked keys from ${from} on.`,
   singleServerReplaced:
-    'A single server can\'t be replaced while it is running: the customer starts the new server with this file.',
+    'A single server is not exchanged while it runs: the customer starts the new one with this file.',
   newVendorKey: "The customer's products and servers must list the new vendor key first.",
 } satisfies Wordings;

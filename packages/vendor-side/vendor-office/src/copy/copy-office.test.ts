@@ -153,7 +153,7 @@ describe('a directory as the target', () => {
     const [source, target] = [sample.office.store, await emptyStore(sample)];
     symlinkSync(sample.directory.path, `${target.path}-link`, 'junction');
     const moved = copyOffice(source, new OfficeDirectory(`${target.path}-link`), { move: true });
-    await expect(moved).rejects.toMatchObject(refusal('USAGE', 'has an office'));
+    await expect(moved).rejects.toMatchObject(refusal('USAGE', 'contains an office'));
     const file = new OfficeDirectory(source.locate('catalog.yaml'));
     await expect(copyOffice(source, file)).rejects.toMatchObject(refusal('USAGE', 'is not a directory'));
     // An earlier office's state would make the copy count as an original.
@@ -174,7 +174,7 @@ describe('a directory as the target', () => {
     async function* items(): AsyncGenerator<StoredItem> {
       yield* [{ document: 'catalog.yaml', contents: Buffer.from('vendor: other') }, item];
     }
-    await expect(target.import(items())).rejects.toMatchObject(refusal('JOURNAL_INVALID', "is not a valid file"));
+    await expect(target.import(items())).rejects.toMatchObject(refusal('JOURNAL_INVALID', 'is not a valid file'));
     await expect(target.journal()).rejects.toMatchObject(refusal('OFFICE_MISSING'));
     // A killed process leaves its staged files.
     put(target.locate('.lic/incoming/licenses/stale.lic'), '');
@@ -213,7 +213,7 @@ describe('a move', () => {
       async () => copyOffice(source, await emptyStore(shop.sample)),
     ];
     for (const call of calls) await expect(call()).rejects.toMatchObject(closed);
-    await expect(copyOffice(target, source, { move: true })).rejects.toMatchObject(refusal('USAGE', 'moved away'));
+    await expect(copyOffice(target, source, { move: true })).rejects.toMatchObject(refusal('USAGE', 'has been moved'));
     const service = await serve(target, shop.sample);
     await service.activate(requestOf(shop.key, 'two'));
     await expect(service.activate(requestOf(shop.key, 'three'))).rejects.toMatchObject(refusal('NO_PLACES'));

@@ -95,7 +95,9 @@ async function* inspected(items: AsyncIterable<StoredItem>, tally: Tally, { fing
       tally.documents++;
       tally.hasSecret ||= item.document === fingerprintName;
       if (item.document.startsWith(`${folders.damaged}/`))
-        tally.notes.push(`The copy's ${item.document} contains the raw bytes of a journal that is misplaced or not text.`);
+        tally.notes.push(
+          `The copy's ${item.document} contains the raw bytes of a journal that is misplaced or not text.`,
+        );
     }
     yield item;
   }

@@ -59,7 +59,10 @@ function fileOf(item: StoredItem): string {
   const name = 'document' in item ? item.document : item.journal;
   const file = 'journal' in item ? journalNamed(name) : isDocumentName(name) || isEntryFile(name) ? name : undefined;
   if (file !== undefined) return file;
-  throw new LicError('JOURNAL_INVALID', `The source contains "${plain(name)}", which is not a valid file name in an office.`);
+  throw new LicError(
+    'JOURNAL_INVALID',
+    `The source contains "${plain(name)}", which is not a valid file name in an office.`,
+  );
 }
 
 /** Linux syncs a whole file system in one call, which Node lacks. Without that, each file is synced. */

@@ -20,7 +20,7 @@ export function checkedSecretPath(text: string | undefined): string | undefined 
   if (existsSync(text)) return text;
 
   const advice = looksLikeSecret(text)
-    ? 'not the secret\'s value. Write the value to a file, and specify its path. If lic 0.6.0 created a file with the value as its name, that file contains the office\'s secret'
+    ? "not the secret's value. Write the value to a file, and specify its path. If lic 0.6.0 created a file with the value as its name, that file contains the office's secret"
     : 'not a remote location or an unexpanded variable. For a file of that name, write ./NAME';
   throw new LicError('USAGE', `--secret, LIC_OFFICE_SECRET and the option secret take the path of a file, ${advice}.`);
 }

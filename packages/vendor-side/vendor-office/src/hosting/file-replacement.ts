@@ -61,7 +61,7 @@ export class FileReplacement {
         counts.replaced++;
       } catch (error) {
         counts.left++;
-        logger.warn('a hosted customer\'s file still lists an old server key', {
+        logger.warn("a hosted customer's file still lists an old server key", {
           customer: sale.customer,
           reason: errorMessage(error),
         });

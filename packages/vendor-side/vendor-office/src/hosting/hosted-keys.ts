@@ -174,7 +174,7 @@ function assertNotMoving(sale: HostedSale): void {
   if (openMoveOf(sale) === undefined) return;
   throw new LicError(
     'NEEDS_CLERK',
-    'The seats are being moved to your organization\'s own license servers, and your license key stays valid. Try again in ten minutes, and contact your administrator if the problem persists.',
+    "The seats are being moved to your organization's own license servers, and your license key stays valid. Try again in ten minutes, and contact your administrator if the problem persists.",
   );
 }
 

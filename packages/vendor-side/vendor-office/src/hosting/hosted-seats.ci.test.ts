@@ -441,7 +441,9 @@ describe('a personal key', () => {
     for (const changed of [key.replace(secret, 'd'.repeat(64)), key.replace('-1x', '-2x')])
       expect(codeOf(await office.redeem(changed))).toBe('LICENSE_KEY_UNKNOWN');
     expect(codeOf(await office.redeem(key, { vendor: 'other' }))).toBe('LICENSE_KEY_UNKNOWN');
-    expect((await office.redeem(key.slice(0, 64))).body.error).toMatchObject(refusal('LICENSE_KEY_INVALID', 'incomplete'));
+    expect((await office.redeem(key.slice(0, 64))).body.error).toMatchObject(
+      refusal('LICENSE_KEY_INVALID', 'incomplete'),
+    );
 
     const refused = [
       await office.redeem(key, { forAdministration: true }),

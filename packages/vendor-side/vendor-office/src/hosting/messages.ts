@@ -5,11 +5,16 @@ const forAdministration = z
   .boolean()
   .optional()
   .catch(undefined)
-  .describe('The caller does not check out a seat, so it receives the hosted-seats record even after the sale has ended.');
+  .describe(
+    'The caller does not check out a seat, so it receives the hosted-seats record even after the sale has ended.',
+  );
 
 /** The body of `/v1/activate`. Only a key for desktops needs the machine's host id and name. */
 export const keyRequestSchema = activateRequestSchema.partial({ hostId: true, name: true }).extend({
-  hosted: z.boolean().optional().describe('The product supports hosted seats. If not set, hostId and name are required.'),
+  hosted: z
+    .boolean()
+    .optional()
+    .describe('The product supports hosted seats. If not set, hostId and name are required.'),
   forAdministration,
 });
 
@@ -22,12 +27,17 @@ export const hostedRecordSchema = z.object({
   licenseId: z.string().describe('Identifies the activation. It stays the same when the key is replaced.'),
   ...activationRecordSchema.pick({ licensee: true, issuedAtMs: true, paidUntilMs: true, refreshAtMs: true }).shape,
   token: z.string().describe('Used to refresh the record until the key is replaced.'),
-  addresses: z.array(z.string()).describe('The addresses of the customer\'s server.'),
-  access: z.object({ id: z.string(), secret: z.string() }).optional().describe('The credential that a client proves in its hello message.'),
+  addresses: z.array(z.string()).describe("The addresses of the customer's server."),
+  access: z
+    .object({ id: z.string(), secret: z.string() })
+    .optional()
+    .describe('The credential that a client proves in its hello message.'),
   lapse: z
     .object({ reason: z.string(), renewUrl: z.string().optional() })
     .optional()
-    .describe('Why the sale has ended, and where to renew. Only a request with forAdministration receives such a record.'),
+    .describe(
+      'Why the sale has ended, and where to renew. Only a request with forAdministration receives such a record.',
+    ),
 });
 
 export type KeyRequest = z.infer<typeof keyRequestSchema>;
@@ -39,6 +49,8 @@ export const adminAccessFields = {
   adminSecret: z
     .string()
     .optional()
-    .describe('Hosted seats: the secret of the customer\'s first administrator. Do not share it with the customer\'s users.'),
+    .describe(
+      "Hosted seats: the secret of the customer's first administrator. Do not share it with the customer's users.",
+    ),
   consoleUrl: z.string().optional().describe("Hosted seats whose address has a *: the customer's console."),
 };

@@ -27,7 +27,7 @@ export async function saleOfPersonalKey(context: ServiceContext, text: string, v
   if (key === undefined)
     throw new LicError(
       'LICENSE_KEY_INVALID',
-      'This personal key is incomplete or contains a typo. Paste the whole key. If the product\'s input field is too short, contact the vendor.',
+      "This personal key is incomplete or contains a typo. Paste the whole key. If the product's input field is too short, contact the vendor.",
     );
   const { label, secret, check } = key;
   const publicKey = await personalPublicKeyOf(secret);
@@ -49,6 +49,6 @@ export async function saleOfPersonalKey(context: ServiceContext, text: string, v
 function unknownPersonalKey(): LicError {
   return new LicError(
     'LICENSE_KEY_UNKNOWN',
-    'This personal key contains a typo or is for another vendor\'s product. Paste it again, or ask your administrator for a new one.',
+    "This personal key contains a typo or is for another vendor's product. Paste it again, or ask your administrator for a new one.",
   );
 }

@@ -49,7 +49,8 @@ function checkRow(row: CustomerRow, findings: Findings): void {
     findings.refuse(row, 'EMAIL_INVALID', 'The cell must contain exactly one e-mail address.');
 
   const fault = key === undefined ? undefined : faultOfOldKey(key);
-  if (fault === 'empty') findings.refuse(row, 'KEY_INVALID', 'The key contains only dashes and spaces. Clear the cell.');
+  if (fault === 'empty')
+    findings.refuse(row, 'KEY_INVALID', 'The key contains only dashes and spaces. Clear the cell.');
   if (fault === 'tooLong') {
     const message = `The key is longer than ${oldKeyBytesMax} bytes, so products can't send it. Clear the cell, and send the customer the new key.`;
     findings.refuse(row, 'KEY_TOO_LONG', message);

@@ -132,7 +132,7 @@ function checkNewSale(sale: ListedSale, { catalog, isRestored, findings }: Conte
     }
     if (row.hasServers === true) {
       const message =
-        'This customer\'s servers already have a license, so a new sale would give it a second pool. Remove the row, or move the whole office with lic office copy --move.';
+        "This customer's servers already have a license, so a new sale would give it a second pool. Remove the row, or move the whole office with lic office copy --move.";
       findings.refuse(row, 'SERVERS_ISSUED', message);
     }
   }
@@ -146,12 +146,12 @@ function checkNewSale(sale: ListedSale, { catalog, isRestored, findings }: Conte
   }
   if (sale.kind === 'hosted') {
     const message =
-      'The key gives access to seats, but not to the console. Send the customer its administrator\'s secret, from: lic office admin-secret NAME';
+      "The key gives access to seats, but not to the console. Send the customer its administrator's secret, from: lic office admin-secret NAME";
     findings.warn(sale, 'NEEDS_ADMINISTRATOR', message);
   }
   if (sale.kind === 'servers' && isRestored) {
     const message =
-      'This office was restored or copied and may have no record of this customer\'s servers. Its service rejects lic setup until you run lic office approve after the import.';
+      "This office was restored or copied and may have no record of this customer's servers. Its service rejects lic setup until you run lic office approve after the import.";
     findings.warn(sale, 'NEEDS_APPROVAL', message);
   }
 }

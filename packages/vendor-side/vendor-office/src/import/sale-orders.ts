@@ -67,14 +67,22 @@ function checkOtherRow(row: CustomerRow, firstDay: Day, findings: Findings): voi
       'Another row of this subscription ends later, but a period can have only one end date.',
     );
   else if (row.until !== null)
-    findings.warn(row, 'ROW_NOT_RENEWED', 'The row becomes an add-on with its own expiry date, and is not included in renewals.');
+    findings.warn(
+      row,
+      'ROW_NOT_RENEWED',
+      'The row becomes an add-on with its own expiry date, and is not included in renewals.',
+    );
 }
 
 /** A file may list one purchase twice, or list a term beside its early renewal. */
 function warnOfSums(rows: readonly CustomerRow[], findings: Findings): void {
   for (const [first, ...more] of groupsOf(rows, ({ product }) => product))
     for (const row of more)
-      findings.warn(row, 'ROWS_ADD_UP', `Row ${first.line} has the same product in this sale, so their seats are added together.`);
+      findings.warn(
+        row,
+        'ROWS_ADD_UP',
+        `Row ${first.line} has the same product in this sale, so their seats are added together.`,
+      );
 }
 
 function seatsIn(rows: readonly CustomerRow[]): number {

@@ -58,7 +58,7 @@ const hostingAddressSchema = z
   )
   .refine(
     (text) => labelOfTlsName(text.replace(/^tls:\/\/|:\d+$/g, '')) === undefined,
-    'expected a host that does not begin with exactly 20 letters and digits, since that would be mistaken for a customer\'s label',
+    "expected a host that does not begin with exactly 20 letters and digits, since that would be mistaken for a customer's label",
   );
 
 /** The fewest early moves that a share of the machines gives. */

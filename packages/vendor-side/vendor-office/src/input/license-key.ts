@@ -50,7 +50,7 @@ export function parseLicenseKey(text: string): string {
   if (hasPersonalKey(text))
     throw new LicError(
       'LICENSE_KEY_WRONG_KIND',
-      'This is a personal key, which can only check out seats. Enter it in the product, on a machine with network access. Everything else requires your organization\'s license key, which your administrator has.',
+      "This is a personal key, which can only check out seats. Enter it in the product, on a machine with network access. Everything else requires your organization's license key, which your administrator has.",
     );
   const { whole, candidates } = readTyped(text);
   const [key, other] = new Set(candidates.filter(isKey));
@@ -58,7 +58,9 @@ export function parseLicenseKey(text: string): string {
   if (key !== undefined) return grouped(digitsOf(key));
   const [foreign] = /\W/u.exec(candidates[0] ?? whole) ?? [];
   if (foreign !== undefined)
-    throw invalid(`A license key usually contains only Latin letters and the digits 0 to 9, but this one contains "${foreign}".`);
+    throw invalid(
+      `A license key usually contains only Latin letters and the digits 0 to 9, but this one contains "${foreign}".`,
+    );
   if (candidates.length > 0) throw invalid('The license key contains a typo. Check each character.');
   throw invalid(
     `A license key usually has ${randomChars + 1} letters and digits, but this one has ${whole.length}. Check each character.`,

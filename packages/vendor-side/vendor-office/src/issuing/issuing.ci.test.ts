@@ -276,7 +276,9 @@ it('the vendor key changes only on request', async () => {
   sample.load(await sample.first({ studio: 5 }));
   const { privateKeyPem: signer, publicKey } = await ed25519Scheme.generate();
   await expect(sample.issue({ renew: '1y' }, { signer })).rejects.toMatchObject(refusal('ORDER_INVALID', '--rekey'));
-  await expect(sample.issue({ rekey: true })).rejects.toMatchObject(refusal('ORDER_INVALID', 'requires a new vendor key'));
+  await expect(sample.issue({ rekey: true })).rejects.toMatchObject(
+    refusal('ORDER_INVALID', 'requires a new vendor key'),
+  );
   const file = await sample.issue({ rekey: true }, { signer });
   await verifyLicenses(file.text, publicKey);
   expect(sample.load(file)).toEqual({ compare: '5 seats until 2027-01-10' });

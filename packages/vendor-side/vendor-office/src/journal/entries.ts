@@ -18,7 +18,9 @@ const at = z.string().regex(/^\d{4}-\d\d-\d\dT[\d:.]+Z$/, 'expected a timestamp 
 const by = z.string().optional();
 
 /** A path below the office directory, with forward slashes. */
-const file = z.string().regex(/^\w[\w.-]*(?:\/\w[\w.-]*)*$/, 'expected a path inside the office directory, with forward slashes');
+const file = z
+  .string()
+  .regex(/^\w[\w.-]*(?:\/\w[\w.-]*)*$/, 'expected a path inside the office directory, with forward slashes');
 
 export { file as entryFileSchema };
 

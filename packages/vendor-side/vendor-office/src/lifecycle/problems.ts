@@ -10,7 +10,7 @@ export const problemTexts = {
   secret: "the office's secret can't be read",
   signer: 'a signer is failing to sign',
   unwritable: "the office can't record changes",
-  standby: 'the database\'s commits are waiting for a synchronous standby that is not connected',
+  standby: "the database's commits are waiting for a synchronous standby that is not connected",
   behind: 'the database is missing changes that this service has already seen, or is an old primary',
   primaries: 'several database hosts claim to be the primary',
   clock: "this service's clock differs from the database's",

@@ -58,7 +58,7 @@ export class Startup {
     const path = this.#awaitedSecretPath;
     if (path === undefined || lacksSecret(path)) return;
     this.#awaitedSecretPath = undefined;
-    const message = 'the service created the office\'s secret, from which all license keys are derived; back it up';
+    const message = "the service created the office's secret, from which all license keys are derived; back it up";
     this.#logger.warn(message, { path: shownSecretPath(resolve(path)) });
   }
 

@@ -90,7 +90,8 @@ export async function changeFor(
     const entry = { ...unsigned, keyId: '', signed: [] };
     return { entries: [...otherEntries, entry], result: { text: '', path: '', entry, plan } };
   }
-  if (signer === undefined) throw orderInvalid(`The vendor's key is required to sign the next file for ${order.customer}.`);
+  if (signer === undefined)
+    throw orderInvalid(`Signing the next file for ${order.customer} requires the vendor's key.`);
   const keyId = keyIdOf(signer.publicKey);
   checkKey(order, keyId, lastKeyId);
   checkConfirmed(plan, options.confirmed);

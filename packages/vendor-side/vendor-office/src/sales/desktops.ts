@@ -95,7 +95,8 @@ export class Desktops {
   release(key: string, machineId: string): Promise<string> {
     const decide = (places: Places): void => {
       const machine = places.byId(machineId);
-      if (machine === undefined) throw new LicError('REQUEST_INVALID', 'No such machine is activated with this license key.');
+      if (machine === undefined)
+        throw new LicError('REQUEST_INVALID', 'No such machine is activated with this license key.');
       releaseOwn(places, machine);
     };
     return this.#change(key, { decide, answer: ({ sale }) => sale.customer });

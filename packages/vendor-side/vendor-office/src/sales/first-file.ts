@@ -35,7 +35,10 @@ export async function issueFirstFile(
     const sale = await context.lockedSaleOf(journal, key, 'servers');
     const { licenses } = sale.history;
     if (licenses.some(({ servers }) => servers.length > 0))
-      throw new LicError('NO_PLACES', 'Servers are already registered for this license key. Ask the vendor to replace one.');
+      throw new LicError(
+        'NO_PLACES',
+        'Servers are already registered for this license key. Ask the vendor to replace one.',
+      );
     const at = await reachedNow(office.store);
     assertRunning(sale, at);
     await context.assertApproved(sale);

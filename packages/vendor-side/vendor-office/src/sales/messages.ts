@@ -3,7 +3,7 @@ import { hostIdSchema } from '../input/request.ts';
 
 // Requests may have further fields, so that a newer product works with an older service.
 
-const token = z.string().min(1).max(1024).describe('Identifies this machine\'s activation slot.');
+const token = z.string().min(1).max(1024).describe("Identifies this machine's activation slot.");
 const vendorKeys = z.array(z.string().max(128)).min(1).max(64).describe('The ids of the keys that the product trusts.');
 
 /** The Zod schema of an {@link ActivateRequest}. */
@@ -19,7 +19,7 @@ export const activateRequestSchema = z.object({
 
 /** What a refresh says about its machine. A malformed field counts as absent, so that it costs nobody a license. */
 export const hostReportSchema = z.object({
-  hostId: hostIdSchema.optional().catch(undefined).describe('The machine\'s current host id. It is never signed.'),
+  hostId: hostIdSchema.optional().catch(undefined).describe("The machine's current host id. It is never signed."),
   cardsVary: activateRequestSchema.shape.cardsVary.catch(undefined),
 });
 
@@ -38,8 +38,14 @@ export const activationRecordSchema = z.object({
   licensee: z.string(),
   issuedAtMs: z.int(),
   token,
-  paidUntilMs: z.int().optional().describe('The end of the paid term, excluding the grace period. Absent if permanent.'),
-  fileEndsAtMs: z.int().optional().describe('When the file stops working unless it is refreshed. Absent if it never expires.'),
+  paidUntilMs: z
+    .int()
+    .optional()
+    .describe('The end of the paid term, excluding the grace period. Absent if permanent.'),
+  fileEndsAtMs: z
+    .int()
+    .optional()
+    .describe('When the file stops working unless it is refreshed. Absent if it never expires.'),
   refreshAtMs: z.int(),
   urgentAtMs: z.int(),
 });
@@ -50,7 +56,7 @@ export const saleSchema = z.object({
   licensee: z.string(),
   vendor: z.string(),
   kind: z.enum(['desktops', 'servers', 'hosted']),
-  label: z.string().optional().describe('Identifies a hosted server in its process\'s storage and in its addresses.'),
+  label: z.string().optional().describe("Identifies a hosted server in its process's storage and in its addresses."),
   products: z.string(),
   paidUntil: z.iso.date().nullable().describe('The last paid day. Null if permanent or cancelled.'),
   hasEnded: z.boolean().describe('The sale has expired, or was cancelled or revoked.'),
@@ -68,8 +74,15 @@ export const saleSchema = z.object({
       activatedAt: z.string(),
       isOffline: z.boolean().describe('The machine has a file for the whole term, so only staff can release it.'),
       isReleased: z.boolean(),
-      usedBy: z.int().optional().describe('The minimum number of machines that have used this activation slot. Present only if more than one.'),
-      heldUntil: z.iso.date().nullable().optional().describe('The last day on which a released machine\'s file is valid. Null if it never expires.'),
+      usedBy: z
+        .int()
+        .optional()
+        .describe('The minimum number of machines that have used this activation slot. Present only if more than one.'),
+      heldUntil: z.iso
+        .date()
+        .nullable()
+        .optional()
+        .describe("The last day on which a released machine's file is valid. Null if it never expires."),
     }),
   ),
 });

@@ -204,7 +204,7 @@ export class Places {
     const revocation = revocations.find((one) => one.licenses.includes(machine.licenseId));
     if (revocation === undefined) return machine;
     if (!isGrantedAgain(revocation, this.sale.history))
-      throw new LicError('SALE_ENDED', 'This machine\'s license was revoked. Contact the vendor.');
+      throw new LicError('SALE_ENDED', "This machine's license was revoked. Contact the vendor.");
     return this.unrevoked(this.#add({ ...machine, licenseId: licenseIdOf(customer, machine.licenseId) }));
   }
 
@@ -283,7 +283,7 @@ export class Places {
         .slice(0, 5)
         .map(({ name }) => name)
         .join(', ')}${active.length > 5 ? ', and others' : ''}`;
-      const page = this.rules.pageUrl ?? 'the vendor\'s license page (ask the vendor\'s support for its address).';
+      const page = this.rules.pageUrl ?? "the vendor's license page (ask the vendor's support for its address).";
       const advice = active.every((one) => this.isOffline(one))
         ? 'Ask the vendor to release a machine.'
         : `Deactivate a machine from within the product, or release one with your key at ${page}`;
@@ -329,7 +329,9 @@ export class Places {
     const until = this.#blockedUntil(hostId);
     if (until === undefined) return;
     const advice =
-      until === forever ? 'Ask the vendor for an activation slot.' : `An activation slot becomes free on ${dateOf(dayOf(until) + 1)} (UTC).`;
+      until === forever
+        ? 'Ask the vendor for an activation slot.'
+        : `An activation slot becomes free on ${dateOf(dayOf(until) + 1)} (UTC).`;
     throw new LicError(
       'NO_PLACES',
       `The license can't be moved again while the license files on released machines are still valid. ${advice}`,

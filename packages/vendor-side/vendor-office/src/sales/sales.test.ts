@@ -11,7 +11,7 @@ it('a key gives a desktop a short file, which is refreshed and moves to another 
     hostId: first.hostId,
   });
   expect(featuresIn(first)).toEqual([{ name: 'merge', version: '1', count: 1, overdraft: 2, expiresAt: '2026-02-09' }]);
-  await expect(shop.activate('new')).rejects.toMatchObject(refusal('NO_PLACES', 'allows: old.'));
+  await expect(shop.activate('new')).rejects.toMatchObject(refusal('NO_PLACES', 'maximum number of machines: old.'));
   shop.sample.today = '2026-03-01';
   expect(await shop.refresh(first)).toMatchObject({
     licenseId: first.licenseId,

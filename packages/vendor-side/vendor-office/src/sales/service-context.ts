@@ -43,7 +43,10 @@ export class ServiceContext {
   /** Throws `NEEDS_CLERK` while a fork or a restore keeps new machines out. */
   async assertApproved(sale: SaleState): Promise<void> {
     if (headsOf(sale.history.licenses).length > 1)
-      throw new LicError('NEEDS_CLERK', 'The vendor has to merge two orders for this license first. Contact the vendor.');
+      throw new LicError(
+        'NEEDS_CLERK',
+        'The vendor has to merge two orders for this license first. Contact the vendor.',
+      );
     if (await this.restores.needsApproval(sale))
       throw new LicError(
         'NEEDS_CLERK',
@@ -126,10 +129,13 @@ function adviceFor(actual: Sale['kind'] | undefined, expected: Sale['kind']): st
   if (actual === 'servers') return 'This license key is for license servers. An administrator uses it with lic setup.';
   if (actual === 'desktops') return 'This license key is for desktops. Enter it in the product.';
   return expected === 'servers'
-    ? 'This license key is for hosted seats, so there is no server to set up. Enter it in the product. To move the seats to your own servers, run lic setup from a version newer than 0.6.0, with network access and your first administrator\'s secret.'
+    ? "This license key is for hosted seats, so there is no server to set up. Enter it in the product. To move the seats to your own servers, run lic setup from a version newer than 0.6.0, with network access and your first administrator's secret."
     : 'This license key is for hosted seats, which this version of the product does not support. Update the product.';
 }
 
 export function unknownKey(): LicError {
-  return new LicError('LICENSE_KEY_UNKNOWN', 'The vendor does not recognize this license key. It may have been replaced.');
+  return new LicError(
+    'LICENSE_KEY_UNKNOWN',
+    'The vendor does not recognize this license key. It may have been replaced.',
+  );
 }

@@ -9,8 +9,14 @@ export const serverRequestSchema = z.object({
   reference: z.string().describe('Changes when the servers or the warnings change.'),
   summary: z.string(),
   servers: z.array(serverSchema).describe('The requesting machines, with their identity keys.'),
-  missing: z.array(z.string()).optional().describe('The addresses of the machines that are also expected to send a request.'),
-  isBlocked: z.boolean().optional().describe('Whether the request can\'t be accepted until the missing machines have sent theirs.'),
+  missing: z
+    .array(z.string())
+    .optional()
+    .describe('The addresses of the machines that are also expected to send a request.'),
+  isBlocked: z
+    .boolean()
+    .optional()
+    .describe("Whether the request can't be accepted until the missing machines have sent theirs."),
   move: z
     .enum(['waiting', 'accepted'])
     .optional()

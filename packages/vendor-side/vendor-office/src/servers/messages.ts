@@ -34,7 +34,7 @@ const serverListSchema = z.array(z.object({ address: z.string(), key: z.string()
 
 export const issuedSchema = z.object({
   customer: customerIdSchema,
-  license: z.string().describe('the customer\'s latest file'),
+  license: z.string().describe("the customer's latest file"),
   vendorKey: z.string().describe('the public key that signed it'),
   isFirst: z.boolean().describe('whether the customer has never had another license'),
 });
@@ -62,7 +62,8 @@ export const serverCalls = {
   },
   replace: {
     path: '/v1/servers/replace',
-    summary: 'Request a replacement for the server of a given rank, or three servers in place of a single one, and get the license once it is issued',
+    summary:
+      'Request a replacement for the server of a given rank, or three servers in place of a single one, and get the license once it is issued',
     body: registrationSchema,
     answer: z.object({
       message: z.string(),
@@ -79,12 +80,14 @@ export const serverCalls = {
       awaited: z
         .array(z.string())
         .optional()
-        .describe('the addresses of the other machines that have sent a request, or are expected to, and are not yet accepted'),
+        .describe(
+          'the addresses of the other machines that have sent a request, or are expected to, and are not yet accepted',
+        ),
     }),
   },
   pull: {
     path: '/v1/servers/pull',
-    summary: 'Get the latest file for a server\'s customer',
+    summary: "Get the latest file for a server's customer",
     body: z.strictObject({
       vendor: z.string().max(200),
       customer: customerIdSchema,

@@ -49,7 +49,11 @@ export const moveCalls = {
     summary: 'Register a server that takes over hosted seats, report its backup, and get the license once it is signed',
     body: registrationSchema.safeExtend({
       backupOf: moveId.optional().describe('sent by rank 1: the move for which it has verified and stored a backup'),
-      ledgerVersionMax: z.int().min(1).optional().describe('the highest ledger version that this machine supports; default: 12'),
+      ledgerVersionMax: z
+        .int()
+        .min(1)
+        .optional()
+        .describe('the highest ledger version that this machine supports; default: 12'),
       admin,
     }),
     answer: z.object({
@@ -61,8 +65,11 @@ export const moveCalls = {
           addresses: z.array(z.string()),
           access: access.describe('valid only for this move'),
           serverKey: z.string().describe("the hosted server's identity key"),
-          ledgerVersionMax: z.int().optional().describe('the highest ledger version that all new servers support, used for the backup'),
-          license: z.string().describe('the hosted server\'s latest file'),
+          ledgerVersionMax: z
+            .int()
+            .optional()
+            .describe('the highest ledger version that all new servers support, used for the backup'),
+          license: z.string().describe("the hosted server's latest file"),
           vendorKey: z.string().describe('the public key that signed it'),
         })
         .optional()

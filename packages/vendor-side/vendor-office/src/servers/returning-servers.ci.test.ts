@@ -177,7 +177,7 @@ it('keeps the file of a late payment for the old sale from a server that has a n
   await office.register(await office.comeBack('2026-03-01'), 1);
   office.sample.today = '2026-03-02';
   await change(office, period('2026-02-11', '2026-04-10'));
-  const refused = { error: refusal('NEEDS_CLERK', 'another key') };
+  const refused = { error: refusal('NEEDS_CLERK', 'a different key') };
   expect(await office.pull('old')).toMatchObject(refused);
   expect(await office.register(office.oldKey, 1)).toMatchObject(refused);
   expect(await office.pull('new')).toHaveProperty('license');

@@ -59,7 +59,7 @@ it('issues one license at the last registration, with the ranks of the list', as
   expect(licensesIn({ text: issued?.license ?? '' })[0]?.servers).toMatchObject(
     triad.map((address, n) => ({ rank: n + 1, address, key: identities[n]?.publicKey })),
   );
-  await expect(office.register(3, { rank: 1 })).rejects.toMatchObject(refusal('NEEDS_CLERK', 'ask the vendor'));
+  await expect(office.register(3, { rank: 1 })).rejects.toMatchObject(refusal('NEEDS_CLERK', 'contact the vendor'));
   await office.sample.issue({ renew: '1y' });
   expect((await office.register(0)).issued?.isFirst).toBe(false);
 });

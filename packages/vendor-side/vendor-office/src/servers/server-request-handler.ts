@@ -26,7 +26,7 @@ const firstFileMark = (customer: string): string => `${folders.firstFiles}/${cus
 const saleEnded = () => new LicError('SALE_ENDED', 'This sale has expired, or was cancelled. Contact the vendor.');
 
 const notNamed = () =>
-  new LicError('NEEDS_CLERK', 'The vendor\'s latest license does not name this server. Contact the vendor.');
+  new LicError('NEEDS_CLERK', "The vendor's latest license does not name this server. Contact the vendor.");
 
 const listOf = ({ servers }: LicenseEntry) => servers.map(({ address, key }) => ({ address, key }));
 
@@ -113,12 +113,15 @@ export class ServerRequestHandler {
     if (!entry.servers.some(({ key }) => key === identity))
       throw new LicError(
         'NEEDS_CLERK',
-        'This key\'s license was issued for other machines, and a key can\'t be used to move a license. To replace a server, contact the vendor and send this machine\'s request: lic request --identity DIRECTORY --address tls://HOST:7411',
+        "This key's license was issued for other machines, and a key can't be used to move a license. To replace a server, contact the vendor and send this machine's request: lic request --identity DIRECTORY --address tls://HOST:7411",
       );
     await this.#assertNotTakenOver(await readSale(this.#store, customer), identity);
     const signer = this.#signerOf(entry);
     if (signer === undefined)
-      throw new LicError('NEEDS_CLERK', 'The service does not have the vendor key for this license. Ask the vendor for the license and the key.');
+      throw new LicError(
+        'NEEDS_CLERK',
+        'The service does not have the vendor key for this license. Ask the vendor for the license and the key.',
+      );
     // The lock waits for the change that has issued the file, which writes the mark last.
     const mark = await this.#store.exclusively(() => this.#store.read(firstFileMark(customer)), customer);
     const isFirst = mark?.toString() === entry.file;
@@ -136,7 +139,7 @@ export class ServerRequestHandler {
     const { office, sales, problems } = this.#activations;
     await checkProof('pull', body);
     if (Math.abs(body.atMs - this.#store.runtime.now()) > pullAgeMsMax)
-      throw new LicError('REQUEST_INVALID', 'This machine\'s clock differs from the vendor\'s by more than an hour.');
+      throw new LicError('REQUEST_INVALID', "This machine's clock differs from the vendor's by more than an hour.");
     problems.noteForks(await this.#store.journal({ customers: [body.customer] }));
     const sale = await sales.sale(body.customer).catch((error: unknown) => {
       if (!isLicError(error, 'UNKNOWN_CUSTOMER') && !isLicError(error, 'ORDER_INVALID')) throw error;

@@ -112,7 +112,8 @@ export class HttpPort {
     if (methods.length === 0) throw new LicError('NOT_FOUND', 'No such path. See /openapi.json for all paths.');
     // Node leaves out the body of an answer to HEAD.
     const method = call.exchange.method === 'HEAD' ? 'GET' : call.exchange.method;
-    if (!methods.includes(method)) throw new LicError('METHOD_NOT_ALLOWED', `This path accepts only ${methods.join(' or ')}.`);
+    if (!methods.includes(method))
+      throw new LicError('METHOD_NOT_ALLOWED', `This path accepts only ${methods.join(' or ')}.`);
     return this.#app.fetch(new Request(`http://lic${path}`, { method }), call);
   }
 

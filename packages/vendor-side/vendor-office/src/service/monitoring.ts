@@ -70,7 +70,10 @@ export function healthRoute(activations: Activations): Route {
       );
       if (canRefresh(found, activations.signers))
         return Response.json({ ok: true, ...(problems.length > 0 && { problems }) });
-      const [code, message] = ['ACTIVATION_UNAVAILABLE', 'The service can\'t refresh licenses. See its log for details.'];
+      const [code, message] = [
+        'ACTIVATION_UNAVAILABLE',
+        "The service can't refresh licenses. See its log for details.",
+      ];
       refuse?.(new LicError(code, message));
       return Response.json({ error: { code, message }, problems }, { status: 503 });
     },
@@ -92,7 +95,8 @@ export function metricsRoute(
     path: '/metrics',
     summary: 'Read the metrics for Prometheus',
     async respond(exchange) {
-      if (!mayRead(exchange)) throw new LicError('FORBIDDEN', 'Metrics are available only to the addresses in --metrics-from.');
+      if (!mayRead(exchange))
+        throw new LicError('FORBIDDEN', 'Metrics are available only to the addresses in --metrics-from.');
       const problems = await activations.check();
       // A store that can't be read may also hang.
       const canCount = !problems.some(({ kind }) => kind === 'store' || kind === 'behind');

@@ -7,7 +7,11 @@ import type { Route } from './routes.ts';
 /** The OpenAPI 3.1 document of these routes. */
 export function openApiOf(routes: readonly Route[], version: string): object {
   const codes = Object.entries(statuses).map(([code, status]) => `${status} ${code}`);
-  const info = { title: "lic: the vendor's service", version, description: 'Future versions may add fields to responses.' };
+  const info = {
+    title: "lic: the vendor's service",
+    version,
+    description: 'Future versions may add fields to responses.',
+  };
   // A relative URL stays right if a proxy serves the document below a path.
   return openApiDocument({ info, servers: [{ url: '.' }] }, routes.map(operationOf), {
     securitySchemes: {
@@ -26,7 +30,7 @@ export function staffOpenApiOf(version: string): object {
     return { method: 'post', path: pathOfCall(name as CallName), summary, ...request, output: answer };
   });
   const error = refusalSchema.shape.error.extend({ details: z.looseObject({}).optional() });
-  const description = 'The command\'s error: 401, 403, 409, 413, 422, 429, or 503 if the problem is in the office.';
+  const description = "The command's error: 401, 403, 409, 413, 422, 429, or 503 if the problem is in the office.";
   return openApiDocument({ info, servers: [{ url: '.' }] }, operations, {
     securitySchemes: { staff: { type: 'http', scheme: 'bearer', description: 'From lic office staff add.' } },
     responses: { Refused: { description, content: contentOf(z.object({ error })) } },

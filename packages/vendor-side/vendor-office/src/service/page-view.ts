@@ -154,7 +154,9 @@ function machineTable({ machines, places }: Sale, key: string) {
 
 function statusOf({ id, name, isOffline, isReleased, heldUntil }: Sale['machines'][number]) {
   if (isReleased)
-    return typeof heldUntil === 'string' ? `Released. The product stops working on that machine by ${heldUntil} UTC.` : 'Released.';
+    return typeof heldUntil === 'string'
+      ? `Released. The product stops working on that machine by ${heldUntil} UTC.`
+      : 'Released.';
   if (isOffline) return 'In use, activated for offline use. Only the vendor can release it.';
   return html`In use <button name="ask" value="${id}" aria-label="Release ${plain(name)}">Release</button>`;
 }

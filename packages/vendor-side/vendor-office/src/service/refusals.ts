@@ -54,7 +54,7 @@ export function refusalOf(error: unknown, logger: Logger, request?: RefusedReque
     return { status, code: error.code, message: error.message };
   }
   logger.error('could not respond to a request', { ...fields, err: error });
-  const message = 'The vendor\'s service encountered a problem; details are in its log. Try again later.';
+  const message = "The vendor's service encountered a problem; details are in its log. Try again later.";
   return { status: 503, code: 'ACTIVATION_UNAVAILABLE', message };
 }
 

@@ -69,7 +69,12 @@ export function productRoutes(activations: Activations): Route[] {
       },
     ),
     post(
-      { path: '/v1/deactivate', summary: "Release a machine's activation slot", body: deactivateRequestSchema, answer: released },
+      {
+        path: '/v1/deactivate',
+        summary: "Release a machine's activation slot",
+        body: deactivateRequestSchema,
+        answer: released,
+      },
       async (body) => {
         // Hosted seats have no place that could be released.
         const isHosted = (await hosted.claimOf(body.token)) !== undefined;

@@ -81,7 +81,10 @@ export class StaffPort extends HttpPort {
     } catch (error) {
       if (!isLicError(error, 'UNAUTHORIZED')) throw error;
       if (!this.#failures.take(address))
-        throw new LicError('BUSY', 'This token is not valid, and there have been too many requests with invalid tokens.');
+        throw new LicError(
+          'BUSY',
+          'This token is not valid, and there have been too many requests with invalid tokens.',
+        );
       this.#logger.warn('a staff token was rejected', { address });
       throw error;
     }

@@ -18,13 +18,12 @@ const doubtSchema = z.object({
 
 export const reviewedOrderSchema = waitingSchema.extend({
   digest: z.string(),
-  losses: z
-    .array(causeSchema)
-    .optional()
-    .describe('What accepting the order would remove today. Absent if unknown.'),
-  isBlocked: z.boolean().optional().describe('The order can\'t be accepted in the current state.'),
+  losses: z.array(causeSchema).optional().describe('What accepting the order would remove today. Absent if unknown.'),
+  isBlocked: z.boolean().optional().describe("The order can't be accepted in the current state."),
   isNewCustomer: z.boolean().optional().describe('The office has no such customer yet.'),
-  doubt: doubtSchema.optional().describe('The buyer named in a new subscription, and the existing customers that it may continue.'),
+  doubt: doubtSchema
+    .optional()
+    .describe('The buyer named in a new subscription, and the existing customers that it may continue.'),
 });
 
 /** A waiting order as a clerk sees it. */

@@ -91,7 +91,9 @@ export class ShopFiles {
   add(order: ShopOrder, causes: readonly Cause[]): Promise<void> {
     return this.#store.exclusively(async () => {
       if ((await this.count()) >= waitingOrdersMax)
-        throw new LicError('BUSY', `${waitingOrdersMax} orders are already waiting for staff review.`, { retryable: true });
+        throw new LicError('BUSY', `${waitingOrdersMax} orders are already waiting for staff review.`, {
+          retryable: true,
+        });
       await this.#save({ at: new Date(this.#store.runtime.now()).toISOString(), order }, causes);
     });
   }

@@ -117,7 +117,9 @@ export const shopAnswerSchema = z.object({
   problem: z
     .literal('itemsDiffer')
     .optional()
-    .describe('The period is waiting because one key can\'t cover its items together with the subscription\'s other items.'),
+    .describe(
+      "The period is waiting because one key can't cover its items together with the subscription's other items.",
+    ),
 });
 
 /** An event of a shop: a sale, a renewal to a date, an add-on, a paid period, an early end, or the refund of one of these. */

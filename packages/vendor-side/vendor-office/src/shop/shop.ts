@@ -140,7 +140,10 @@ export class Shop {
     const result = await this.#change<(Outcome | Detour) & { stored: WaitingOrder }>(customer, async (state) => {
       const named = waitingNamed(state.waiting, customer, reference);
       if (shown !== undefined && shown !== digestOfWaiting(named))
-        throw new LicError('OFFICE_CHANGED', 'The order\'s reasons have changed since they were shown. It is still waiting.');
+        throw new LicError(
+          'OFFICE_CHANGED',
+          "The order's reasons have changed since they were shown. It is still waiting.",
+        );
       const isSeparate = chosen === customer;
       if (chosen !== undefined) {
         await this.#returns.choose(named.order, state, chosen);

@@ -39,7 +39,9 @@ export const unusableInvoiceSchema = z.object({
   customer: customerIdSchema,
   reference: z.string(),
   licensee: z.string().optional(),
-  reason: z.string().describe('The reason given in the shop\'s last report. For `importReduced`, the office supplies the reason.'),
+  reason: z
+    .string()
+    .describe("The reason given in the shop's last report. For `importReduced`, the office supplies the reason."),
   kind: z
     .enum(['importRefunded', 'importReduced'])
     .optional()
@@ -129,7 +131,9 @@ export class UnusableInvoices {
     return this.#store.exclusively(async () => {
       const stored = await readJson(this.#store, waitingFile(invoice), unusableInvoiceSchema);
       if (stored === undefined && (await this.#countLimited()) >= unusableInvoicesMax)
-        throw new LicError('BUSY', `${unusableInvoicesMax} invoices are already waiting for staff review.`, { retryable: true });
+        throw new LicError('BUSY', `${unusableInvoicesMax} invoices are already waiting for staff review.`, {
+          retryable: true,
+        });
       await writeJson(this.#store, waitingFile(invoice), { at: stored?.at ?? this.#store.now(), ...invoice });
     });
   }

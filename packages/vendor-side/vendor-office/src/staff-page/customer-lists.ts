@@ -25,7 +25,8 @@ export async function find(visit: Visit): Promise<View> {
   const { text = '' } = visit.fields;
   const { matches, isCut } = await resultOf(text, visit);
   const rows = matches.map((one) => [named(one), badge(one.state), day(one.until), one.matched]);
-  const found = table(['Customer', 'State', 'Until', 'Found by'], rows) || html`<p>No customer matches this search.</p>`;
+  const found =
+    table(['Customer', 'State', 'Until', 'Found by'], rows) || html`<p>No customer matches this search.</p>`;
   const more = isCut && notice('info', 'More customers match. Use a more specific search.');
   return { title: 'Find', searched: text, body: [more, card('Customers', found)] };
 }

@@ -14,14 +14,17 @@ import { waitingCard } from './waiting.ts';
 const outcomes = new Map([
   ['sale', 'The sale was recorded. Send the key to the customer.'],
   ['order', 'The order was recorded. The machines will download it with their key.'],
-  ['file', 'The order was recorded. Servers set up with a key will download it; otherwise, send the customer the latest file.'],
+  [
+    'file',
+    'The order was recorded. Servers set up with a key will download it; otherwise, send the customer the latest file.',
+  ],
   ['hosted', 'The order was recorded. The hosted server will receive it within ten minutes.'],
   ['cancel', 'The license was cancelled. Files that were already sent work until they expire.'],
   ['release', 'The machine was released.'],
   ['replace-key', 'The key was replaced. Show the new one, and send it to the customer.'],
   [
     'replace-secret',
-    'The administrator\'s secret was replaced. Show the new one, and send it only to the administrator.',
+    "The administrator's secret was replaced. Show the new one, and send it only to the administrator.",
   ],
   ['email', 'The e-mail address was saved.'],
   ['erase', 'The e-mail address was erased.'],
@@ -45,8 +48,7 @@ export async function customerView(visit: Visit, secrets?: CallResult<'key'>): P
       outcomes.has(outcome) && notice('good', outcomes.get(outcome)),
       secrets !== undefined && secretNotices(secrets),
       record.forkCause !== undefined && notice('warning', [inWords(record.forkCause, 'page'), '\n', waits]),
-      sale?.needsApproval &&
-        notice('warning', [`The office was restored, so ${waitingPart} need approval. `, waits]),
+      sale?.needsApproval && notice('warning', [`The office was restored, so ${waitingPart} need approval. `, waits]),
       replacedServers.map((server) => notice('warning', inWords({ code: 'replacedServerPulls', ...server }, 'page'))),
       await waitingCard(visit),
       html`<div class="columns">${holdings(shown)}${support(shown, visit)}</div>`,
@@ -142,7 +144,10 @@ function machines({ customer, machines: all, places }: Sale, { may }: Visit): Co
     id,
     day(activatedAt),
     isReleased
-      ? [badge('released'), html`<small>Its file may keep working ${heldUntil ? `until ${heldUntil}` : 'permanently'}.</small>`]
+      ? [
+          badge('released'),
+          html`<small>Its file may keep working ${heldUntil ? `until ${heldUntil}` : 'permanently'}.</small>`,
+        ]
       : [
           badge('active'),
           isOffline && [' ', badge('offline')],

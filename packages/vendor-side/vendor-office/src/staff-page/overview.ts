@@ -17,9 +17,10 @@ const [axisY, barHeightMax] = [140, 120];
 
 /** The page's words for the problems whose messages name a command. */
 const problemTexts: Partial<Record<Problem['kind'], string>> = {
-  forked: 'Copies of the office have issued licenses to this customer independently. An admin must merge them under “Waiting”.',
+  forked:
+    'Copies of the office have issued licenses to this customer independently. An admin must merge them under “Waiting”.',
   restored: 'The office was restored. New machines on older sales need approval under “Waiting”.',
-  secret: 'The office\'s secret can\'t be read. The service\'s log has the details for an admin.',
+  secret: "The office's secret can't be read. The service's log has the details for an admin.",
 };
 
 /** The first view: what waits, the service's problems, the last weeks, what expires, and who has not paid. */
@@ -34,7 +35,10 @@ export async function overview({ call }: Visit): Promise<View> {
       notice('warning', [subject && `${subject}: `, problemTexts[kind] ?? message]),
     ),
     card('Sales and activations by week', chart(weeks)),
-    card('Expiring within 90 days', customers(expiring, expiringCount) || html`<p>No licenses are about to expire.</p>`),
+    card(
+      'Expiring within 90 days',
+      customers(expiring, expiringCount) || html`<p>No licenses are about to expire.</p>`,
+    ),
     overdueCount > 0 && card('Subscribers whose payment is overdue', customers(overdue, overdueCount)),
   ];
   return { title: 'Overview', body };
@@ -46,9 +50,7 @@ function waitingNotice({ orders, invoices, serverRequests }: CallResult<'waiting
     [invoices, 'paid invoice', 'paid invoices'],
     [serverRequests, 'request for servers', 'requests for servers'],
   ] as const;
-  const parts = kinds
-    .filter(([count]) => count > 0)
-    .map(([count, one, many]) => plural(count, one, many));
+  const parts = kinds.filter(([count]) => count > 0).map(([count, one, many]) => plural(count, one, many));
   return notice('warning', html`Waiting for a clerk: ${parts.join(', ')}. <a href="waiting">See what is waiting.</a>`);
 }
 

@@ -59,7 +59,10 @@ export class ProviderSignIn {
     const query = exchange.target.replace(/^[^?]*\??/, '');
     const pending = await this.#cookie.read(exchange, pendingKind);
     if (pending === undefined || pending.state !== new URLSearchParams(query).get('state'))
-      throw new LicError('UNAUTHORIZED', `This sign-in has expired, or was started elsewhere. Start again at ${pageUrl}`);
+      throw new LicError(
+        'UNAUTHORIZED',
+        `This sign-in has expired, or was started elsewhere. Start again at ${pageUrl}`,
+      );
     const token = await provider
       .finishRedirect(pending.nonce, { uri: this.#uri, query, verifier: pending.verifier })
       .catch((cause: unknown) => {

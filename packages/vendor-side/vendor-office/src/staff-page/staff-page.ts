@@ -138,7 +138,9 @@ export class StaffPage {
       const fields = isPost ? await this.#readForm(exchange) : fieldsOf(exchange.target.replace(/^[^?]*/, ''));
       const clerk = await sessions.clerkOf(exchange);
       if (clerk === undefined)
-        return this.#signInForm(isPost ? { status: 401, message: 'Your session has expired. Nothing was changed.' } : {});
+        return this.#signInForm(
+          isPost ? { status: 401, message: 'Your session has expired. Nothing was changed.' } : {},
+        );
       const visit: Visit = {
         clerk,
         fields,

@@ -10,8 +10,8 @@ import type { Content, Fields, Handler, View, Visit } from './visit.ts';
 import { waitingOrderText } from './waiting-order.ts';
 
 const outcomes = new Map([
-  ['recorded', 'The order was recorded. If it is a sale, the key is on the customer\'s page.'],
-  ['continued', 'The subscription continues this customer, whose key works again. You don\'t need to send anything.'],
+  ['recorded', "The order was recorded. If it is a sale, the key is on the customer's page."],
+  ['continued', "The subscription continues this customer, whose key works again. You don't need to send anything."],
   ['separate', 'The customer was recorded. Send the key to the buyer, because the shop did not receive it.'],
   ['waiting', 'The order is still waiting.'],
   ['ignored', 'The order will be ignored.'],
@@ -71,7 +71,10 @@ export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit
       damaged.map((message) => notice('critical', message)),
       isRestorePending && notice('warning', 'The office was restored. New machines on older sales need approval.'),
       more > 0 && notice('info', `Up to ${more} more will appear once these are decided.`),
-      card('Decisions', table(['Customer', 'Kind', 'Why', 'Action'], rows) || html`<p>Nothing is waiting for review.</p>`),
+      card(
+        'Decisions',
+        table(['Customer', 'Kind', 'Why', 'Action'], rows) || html`<p>Nothing is waiting for review.</p>`,
+      ),
     ],
   };
 }

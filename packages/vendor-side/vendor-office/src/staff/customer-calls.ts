@@ -56,7 +56,10 @@ export const customerCalls = {
       changes: possibleChangesSchema.describe('What a clerk can renew or reduce.'),
       email: z.string().optional(),
       seatUse: seatUseSchema.optional().describe('The use of hosted seats, once a process has reported it.'),
-      replacedServers: z.array(pullingServerSchema).optional().describe('The replaced servers that still pull updates.'),
+      replacedServers: z
+        .array(pullingServerSchema)
+        .optional()
+        .describe('The replaced servers that still pull updates.'),
     }),
     async run({ customer }, { office }) {
       const record = await office.customer(customer);
@@ -95,14 +98,14 @@ export const customerCalls = {
       }, customer),
   }),
   revoked: call({
-    summary: 'List what a product\'s next release should reject',
+    summary: "List what a product's next release should reject",
     role: 'viewer',
     input: z.strictObject({}),
     answer: z.object({ licenses: z.array(z.string()), serverKeys: z.array(z.string()) }),
     run: (_, { office }) => office.revoked(),
   }),
   lastFile: call({
-    summary: 'Get a customer\'s latest license file',
+    summary: "Get a customer's latest license file",
     role: 'support',
     input: named,
     answer: objectOfType('IssuedFile'),
@@ -110,7 +113,7 @@ export const customerCalls = {
   }),
   key: call({
     ...keyCall,
-    summary: 'Show a customer\'s license key, creating one if there is none',
+    summary: "Show a customer's license key, creating one if there is none",
     run: (input, context) => licenseKey(input, context, { replace: false }),
   }),
   replaceKey: call({
@@ -131,7 +134,7 @@ export const customerCalls = {
       new Sales(office).adminSecret(customer, { replace: true, by: clerk.name }),
   }),
   release: call({
-    summary: 'Release a desktop\'s activation slot, by its name or id',
+    summary: "Release a desktop's activation slot, by its name or id",
     role: 'support',
     isChange: true,
     input: named.extend({ machine: z.string() }),
@@ -147,7 +150,7 @@ export const customerCalls = {
     input: named.extend({ machine: z.string() }),
     answer: z.object({ license: z.string(), licenseId: z.string(), keyId: z.string(), until: z.iso.date().nullable() }),
     async run(input, { office, clerk, signer }) {
-      if (signer === undefined) throw new LicError('USAGE', 'Specify the vendor\'s key with -k FILE.');
+      if (signer === undefined) throw new LicError('USAGE', "Specify the vendor's key with -k FILE.");
       return await office.store.exclusively(async () => {
         const { license, licenseId, keyId, fileUntil, fileEndsAtMs } = await wholeTermFile(office, input, signer);
         await logChange(office.store, { by: clerk.name, text: `signed ${licenseId} for the whole term` });

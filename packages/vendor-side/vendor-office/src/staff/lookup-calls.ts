@@ -45,7 +45,9 @@ export const lookupCalls = {
   customerPage: call({
     summary: `List all customers by name, ${customersPerPage} per page`,
     role: 'viewer',
-    input: z.strictObject({ page: z.int().min(1).default(1).describe('A page number past the end returns the last page.') }),
+    input: z.strictObject({
+      page: z.int().min(1).default(1).describe('A page number past the end returns the last page.'),
+    }),
     answer: z.object({ customers: z.array(objectOfType('Customer')), count: z.int(), page: z.int(), pages: z.int() }),
     async run(input, { office: { store } }) {
       const { summaries, today } = await snapshotOf(store);
@@ -72,7 +74,9 @@ export const lookupCalls = {
       isRestorePending: z.boolean(),
       forks: z.array(z.object({ customer: z.string(), fork: z.string(), cause: z.looseObject({ code: z.string() }) })),
       forksCount: z.int(),
-      sharedPlaces: z.array(sharedPlace).describe('Occupied activation slots that at least `usedBy` machines have used.'),
+      sharedPlaces: z
+        .array(sharedPlace)
+        .describe('Occupied activation slots that at least `usedBy` machines have used.'),
       sharedPlacesCount: z.int(),
       damaged: z.array(z.string()),
       damagedCount: z.int(),
@@ -111,7 +115,7 @@ export const lookupCalls = {
     },
   }),
   waitingCount: call({
-    summary: 'Count the shop\'s orders, the invoices and the requests for servers that are waiting for staff review',
+    summary: "Count the shop's orders, the invoices and the requests for servers that are waiting for staff review",
     role: 'viewer',
     input: z.strictObject({}),
     answer: z.object({ orders: z.int(), invoices: z.int(), serverRequests: z.int(), total: z.int() }),
@@ -137,7 +141,9 @@ export const lookupCalls = {
       const unpaid = overdueAmong(summaries, today);
       // A signer's error may quote its PIN, so only the log has it.
       const shown = ((await problems?.()) ?? []).map((one) =>
-        one.kind === 'signer' ? { ...one, message: 'This signer is failing to sign. See the service\'s log for details.' } : one,
+        one.kind === 'signer'
+          ? { ...one, message: "This signer is failing to sign. See the service's log for details." }
+          : one,
       );
       return {
         expiring: await customersOf(due.slice(0, listedMax), store, today),

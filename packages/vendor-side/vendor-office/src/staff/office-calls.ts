@@ -44,7 +44,12 @@ export const officeCalls = {
     input: z.strictObject({
       text: z.string(),
       source: z.string().default('text').describe('The name used for the text in error messages.'),
-      base: z.string().optional().describe('The original text that was edited. If the current catalog differs from it, the catalog is not replaced.'),
+      base: z
+        .string()
+        .optional()
+        .describe(
+          'The original text that was edited. If the current catalog differs from it, the catalog is not replaced.',
+        ),
     }),
     // As a string in JSON, each of the two texts may take twice its size.
     bodyBytesMax: 4 * catalogBytesMax + fieldsBytesMax,
@@ -61,11 +66,14 @@ export const officeCalls = {
     },
   }),
   shopToken: call({
-    summary: 'Generate the shop\'s token, which replaces the previous one',
+    summary: "Generate the shop's token, which replaces the previous one",
     role: 'admin',
     isChange: true,
     input: z.strictObject({
-      mayReduce: z.boolean().optional().describe('Whether reductions, terminations and refunds of periods are applied without staff review.'),
+      mayReduce: z
+        .boolean()
+        .optional()
+        .describe('Whether reductions, terminations and refunds of periods are applied without staff review.'),
     }),
     answer: z.object({ token: z.string(), warnings: z.array(z.string()) }),
     run: ({ mayReduce = false }, context) =>
@@ -107,7 +115,7 @@ export const officeCalls = {
       expires: z
         .union([z.int().min(1).max(tokenDays.max), z.iso.date()], `expected 1 to ${tokenDays.max} days, or a date`)
         .default(tokenDays.usual)
-        .describe('The token\'s expiry date, or the number of days until it expires.'),
+        .describe("The token's expiry date, or the number of days until it expires."),
     }),
     answer: memberSchema.omit({ state: true }).extend({ token: z.string() }),
     run({ name, role, expires }, context) {
@@ -133,7 +141,7 @@ export const officeCalls = {
       logged(context, `removed ${name}`, () => new Staff(context.office.store).remove(name).then(() => ({}))),
   }),
   changes: call({
-    summary: 'List recent changes that are not part of any customer\'s history',
+    summary: "List recent changes that are not part of any customer's history",
     role: 'admin',
     input: z.strictObject({ last: z.int().min(1).default(100) }),
     answer: z.object({ changes: z.array(changeSchema) }),

@@ -78,7 +78,7 @@ export const orderCalls = {
     run: ({ confirmed, ...order }, context) => new Sales(context.office).sell(order, optionsFor(context, confirmed)),
   }),
   orders: call({
-    summary: 'List the shop\'s orders, the invoices and the requests for servers that are waiting for staff review',
+    summary: "List the shop's orders, the invoices and the requests for servers that are waiting for staff review",
     role: 'viewer',
     input: z.strictObject({ customer: z.string().optional() }),
     answer: z.object({
@@ -107,7 +107,12 @@ export const orderCalls = {
     input: z.strictObject({
       ...waitingName,
       digest: digestSchema.optional(),
-      as: z.string().optional().describe('If it is unclear which customer the order is for: the customer to continue, or the order\'s own customer to create a new one.'),
+      as: z
+        .string()
+        .optional()
+        .describe(
+          "If it is unclear which customer the order is for: the customer to continue, or the order's own customer to create a new one.",
+        ),
     }),
     answer: shopAnswerSchema,
     run: ({ customer, reference, digest, as }, context) =>
@@ -131,7 +136,7 @@ export const orderCalls = {
       }, customer),
   }),
   dismissInvoice: call({
-    summary: 'Remove an invoice that the shop can\'t use from the list; a later order for it still counts',
+    summary: "Remove an invoice that the shop can't use from the list; a later order for it still counts",
     role: 'sales',
     isChange: true,
     input: z.strictObject(waitingName),
@@ -165,7 +170,8 @@ export const orderCalls = {
     },
   }),
   declineServers: call({
-    summary: 'Decline a request for servers, or cancel a move that is not signed; the machines then report the decision',
+    summary:
+      'Decline a request for servers, or cancel a move that is not signed; the machines then report the decision',
     role: 'admin',
     isChange: true,
     input: z.strictObject(waitingName),

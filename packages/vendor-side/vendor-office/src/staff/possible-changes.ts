@@ -7,7 +7,9 @@ import { standingOrders } from '../journal/forks.ts';
 import type { SaleState } from '../sales/sale.ts';
 
 export const possibleChangesSchema = z.object({
-  isSubscriber: z.boolean().describe('The shop\'s periods determine the number of desktops and the term of their products.'),
+  isSubscriber: z
+    .boolean()
+    .describe("The shop's periods determine the number of desktops and the term of their products."),
   canRenew: z.boolean(),
   reducibleProducts: z.array(z.string()),
 });

@@ -103,7 +103,9 @@ export class Staff {
     const { name, role, expires, state } = await this.#memberOf(stored);
     if (state === 'active') return { name, role };
     throw unauthorized(
-      state === 'expired' ? `The token expired after ${expires}.` : 'All tokens were invalidated when the office was restored.',
+      state === 'expired'
+        ? `The token expired after ${expires}.`
+        : 'All tokens were invalidated when the office was restored.',
     );
   }
 

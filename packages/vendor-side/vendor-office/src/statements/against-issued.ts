@@ -60,7 +60,10 @@ function* licenseFindings({ licenses, key }: Statement, { files, detours, revoke
       const message = `The servers used ${listed(unknown)}, which this office did not issue to the customer.`;
       yield { code: 'UNKNOWN_LICENSE', message };
     } else if (!wasIssued(ids, hash, files) && !detours.some((detour) => hashOf(ids, detour) === hash))
-      yield { code: 'UNKNOWN_LICENSE', message: `The servers used ${listed(ids)} with terms that differ from those issued.` };
+      yield {
+        code: 'UNKNOWN_LICENSE',
+        message: `The servers used ${listed(ids)} with terms that differ from those issued.`,
+      };
   }
   const used = [...new Set(licenses.flatMap(({ ids }) => ids))].filter((id) => revoked.licenses.includes(id));
   if (used.length > 0) yield { code: 'REVOKED', message: `The servers used ${listed(used)}, which is revoked.` };

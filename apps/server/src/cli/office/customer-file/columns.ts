@@ -109,7 +109,8 @@ export function layoutOf(rows: readonly Row[], subject: string, options: ColumnO
     indexes.set(column, index!);
   }
   const exposed = present.find((column) => column !== 'key' && indexes.get(column) === indexes.get('key'));
-  if (exposed !== undefined) throw refusal(subject, `keys are secret, so their column can't also be used for ${exposed}`);
+  if (exposed !== undefined)
+    throw refusal(subject, `keys are secret, so their column can't also be used for ${exposed}`);
   return { header, indexes };
 }
 

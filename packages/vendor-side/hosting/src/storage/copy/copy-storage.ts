@@ -89,7 +89,10 @@ async function move(source: StoragePlace, target: StoragePlace, begun: CopyRecor
 async function assertReplaceable(place: ReadPlace, { from, to }: CopyRecord): Promise<void> {
   const { state } = place;
   if (state?.kind === 'live' && (await place.hasCustomers()))
-    throw new LicError('STORE_NOT_EMPTY', `${to} already contains hosted seats. Specify an empty target; a copy never overwrites data.`);
+    throw new LicError(
+      'STORE_NOT_EMPTY',
+      `${to} already contains hosted seats. Specify an empty target; a copy never overwrites data.`,
+    );
   // The source of that move may be retired already, and then nothing else can be served.
   if (state?.kind === 'unfinished' && state.copy.isMove && state.copy.from !== from)
     throw new LicError('STORE_NOT_EMPTY', `${to} has an unfinished move from ${state.copy.from}. Rerun that move.`);
@@ -117,7 +120,10 @@ async function fill(from: ReadPlace, to: LockedPlace, copy: CopyRecord): Promise
   const [different] = written.differencesFrom(await checksumsOf(to));
   if (different !== undefined) {
     const whose = different === null ? 'the processes' : `the customer ${different}`;
-    throw new LicError('STORE_FAILED', `The data read back from ${copy.to} for ${whose} differs from what was written.`);
+    throw new LicError(
+      'STORE_FAILED',
+      `The data read back from ${copy.to} for ${whose} differs from what was written.`,
+    );
   }
   return { customers: written.countCustomers(), damaged: damaged.sort() };
 }

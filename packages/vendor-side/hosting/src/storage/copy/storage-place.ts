@@ -89,6 +89,9 @@ export function assertLive(
   state: PlaceState | undefined,
 ): asserts state is Extract<PlaceState, { readonly kind: 'live' }> {
   if (state === undefined)
-    throw new LicError('STORE_MISUSE', `${name} contains no hosted seats. Specify the --data location of lic hosting serve.`);
+    throw new LicError(
+      'STORE_MISUSE',
+      `${name} contains no hosted seats. Specify the --data location of lic hosting serve.`,
+    );
   if (state.kind !== 'live') throw notLive(name, state);
 }

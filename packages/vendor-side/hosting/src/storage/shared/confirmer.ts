@@ -199,7 +199,10 @@ export class Confirmer {
     this.clock.compareWith({ storeMs: nowMs, sentAtMs: this.#sentAtMs, answeredAtMs });
     const aheadMs = Math.round(this.clock.differenceMs);
     if (aheadMs !== 0 && !this.#wasClockWrong)
-      logger.error('this machine\'s clock differs from the database\'s, so this process will not take on more customers', { aheadMs });
+      logger.error(
+        "this machine's clock differs from the database's, so this process will not take on more customers",
+        { aheadMs },
+      );
     this.#wasClockWrong = aheadMs !== 0;
   }
 
@@ -214,9 +217,12 @@ export class Confirmer {
       return;
     }
     if (!wasLossKnown)
-      logger.error('the database has lost commits, so no seats are granted until a process is started with --restored', {
-        customer,
-      });
+      logger.error(
+        'the database has lost commits, so no seats are granted until a process is started with --restored',
+        {
+          customer,
+        },
+      );
     tenures.endAll();
   }
 

@@ -269,9 +269,12 @@ class SharedStorage implements HostingStorage, Sharing {
   #noteSpread(label: string): void {
     const { runtime, logger } = this.#options;
     this.#spreadAtMs = runtime.monotonic();
-    logger.warn('a load balancer is spreading one customer across several processes; configure it to hash on the TLS server name', {
-      customer: label,
-    });
+    logger.warn(
+      'a load balancer is spreading one customer across several processes; configure it to hash on the TLS server name',
+      {
+        customer: label,
+      },
+    );
   }
 
   async #update(key: DocumentKey, change: DocumentChange): Promise<void> {

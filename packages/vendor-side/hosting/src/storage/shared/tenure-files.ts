@@ -105,8 +105,7 @@ export class TenureFiles implements FileSystem {
   }
 
   async #append(file: StoredFile, bytes: Uint8Array, position: number): Promise<number> {
-    if (position !== file.storedBytes + file.unsent.length)
-      throw new LicError('EIO', `${file.name} is append-only.`);
+    if (position !== file.storedBytes + file.unsent.length) throw new LicError('EIO', `${file.name} is append-only.`);
     file.unsent = Buffer.concat([file.unsent, bytes]);
     try {
       if (file.unsent.length >= unsentBytesMax) await this.#flush(file);

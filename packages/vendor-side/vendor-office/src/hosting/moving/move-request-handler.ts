@@ -106,7 +106,7 @@ export class MoveRequestHandler {
     const { customer } = await this.#find(body.key);
     const adminKey = await signerOfCallOff(body);
     if (Math.abs(body.atMs - this.#store.runtime.now()) > pullAgeMsMax)
-      throw new LicError('REQUEST_INVALID', 'This machine\'s clock differs from the vendor\'s by more than an hour.');
+      throw new LicError('REQUEST_INVALID', "This machine's clock differs from the vendor's by more than an hour.");
     const wasMoving = await this.#store.exclusively(async (journal) => {
       const sale = movable(await this.#context.lockedSaleOf(journal, body.key, undefined));
       if (signedMoveOf(sale) !== undefined) throw moveSigned();
@@ -233,7 +233,7 @@ export class MoveRequestHandler {
       'FORBIDDEN',
       adminKey === undefined
         ? 'Every user knows the license key, so moving hosted seats also requires the secret of an administrator with the admin role.'
-        : 'This is not the current secret of an administrator with the admin role, according to the hosted server\'s last report. If that administrator is new, rerun the command in a minute. The vendor can replace the first administrator\'s secret.',
+        : "This is not the current secret of an administrator with the admin role, according to the hosted server's last report. If that administrator is new, rerun the command in a minute. The vendor can replace the first administrator's secret.",
     );
   }
 
@@ -293,6 +293,6 @@ function calledOff({ by, isSignerRemoved, isOutdated }: Ending): LicError {
 function lostInRestore(): LicError {
   return new LicError(
     'NEEDS_CLERK',
-    'The vendor\'s records were restored from a backup and may be missing the license for this move. Contact the vendor.',
+    "The vendor's records were restored from a backup and may be missing the license for this move. Contact the vendor.",
   );
 }

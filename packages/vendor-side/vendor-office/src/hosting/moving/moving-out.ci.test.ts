@@ -147,7 +147,9 @@ describe('a move out of hosted seats', () => {
     expect(closing.revision).toBeGreaterThan(before.revision);
     expect(hosted.access.id).not.toBe(record.access.id);
     expect(hosted.access.secret).toBe(accessSecretOf(await office.hostingSecret(), hosted.access.id));
-    expect((await office.ask(1, { server: stranger })).error).toMatchObject(refusal('NEEDS_CLERK', 'none of those servers'));
+    expect((await office.ask(1, { server: stranger })).error).toMatchObject(
+      refusal('NEEDS_CLERK', 'none of those servers'),
+    );
 
     await office.start();
     office.attempt++;
