@@ -71,7 +71,7 @@ function slowCases(): void {
     await cluster.startLoop();
     await cluster.until(
       'all wait',
-      async () => cluster.loop.lines.filter((line) => line.includes('waits for')).length >= 200,
+      async () => cluster.loop.lines.filter((line) => line.includes('waiting for')).length >= 200,
     );
     const prologs = (await cluster.run('pgrep', '-f', cluster.files.at('lic-prolog'))).split('\n');
     const sleeps = (await cluster.run('pgrep', '-P', prologs.join())).split('\n');

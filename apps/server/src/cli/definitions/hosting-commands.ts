@@ -64,7 +64,7 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
   onStorage('reopen', 'serve a closed pool again')
     .argument('<label>', "the pool's label, from lic hosting unknown")
     .action(runs(loadMaintenance, 'reopen'));
-  onStorage('erase', 'remove the log, documents and usage record of an expired sale or a closed pool')
+  onStorage('erase', 'remove the log, documents and usage record of a terminated sale or a closed pool')
     .argument('<label>', "the customer's label, from lic customers NAME or lic hosting unknown")
     .option('--yes', 'confirm the erasure; otherwise only a preview is shown')
     .action(runs(loadMaintenance, 'erase'));
