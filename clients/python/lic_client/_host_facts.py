@@ -34,7 +34,7 @@ def known_host_id(facts: Message) -> str:
         raise LicenseError("HOST_ID_UNKNOWN", f"This machine's host id is unknown, because {facts['unreadable']}.")
     if found := host_id_of(facts):
         return found
-    advice = "Give it a machine id (systemd-machine-id-setup), or ask for a license without host id."
+    advice = "Give it a machine id (systemd-machine-id-setup), or request a license without a host id."
     raise LicenseError("HOST_ID_UNKNOWN", f"This machine has no host id. {advice}")
 
 

@@ -109,7 +109,7 @@ def _parsed(text: str, first_line: int) -> Message:
         except json.JSONDecodeError as error:
             why = f"its JSON is broken in line {first_line + error.lineno - 1}"
             if error.doc.startswith("\n", error.pos):
-                why += "; where a mail program has wrapped the line, join it to the next"
+                why += "; if an email client wrapped the line, join it to the next"
     raise LicenseError("LICENSE_INVALID", why)
 
 

@@ -50,9 +50,9 @@ def verify_token(text: str, trust: Trust) -> Token:
     except LicenseError as error:
         raise unusable(error.code, error.message) from None
     if fields["server"] not in license.server_keys:
-        raise unusable("BORROW_SIGNATURE", "its license does not name the server that has signed it")
+        raise unusable("BORROW_SIGNATURE", "its license does not list the server that signed it")
     if not _is_signed(fields):
-        raise unusable("BORROW_SIGNATURE", "it was changed after the server had signed it")
+        raise unusable("BORROW_SIGNATURE", "it was modified after it was signed")
     return Token(text, fields, license)
 
 
@@ -60,7 +60,7 @@ def check_token(token: Token, trust: Trust, host: str, request: Message, now_ms:
     """Whether the token may serve a request on this host. It does not check whether the borrow has expired."""
     fields = token.fields
     if not token.is_for(host):
-        message = f"The borrow is for host {fields['host']}, and this is {host}. Use it there, or return it."
+        message = f"The borrow is for host {fields['host']}, not {host}. Use it there, or return it."
         raise LicenseError("BORROW_OTHER_HOST", message)
     if why := trust.revocation(token.license, fields["server"]):
         raise LicenseError("LICENSE_REVOKED", f"The borrow cannot be used: {why}. Ask the vendor for a new license.")

@@ -65,7 +65,7 @@ it('swapped public and private keys are reported as such', async () => {
   await lic('keygen', '-o', directory.at('v'), '--passphrase');
   const { code, stderr } = await sign('vendor.pub');
   expect([code, stderr]).toEqual([2, expect.stringMatching(/^lic: .* is a public key\./)]);
-  expect((await sign('vendor.key', '--signer', 'true')).stderr).toContain('keep that secret');
+  expect((await sign('vendor.key', '--signer', 'true')).stderr).toContain('keep it secret');
   expect(await sign('vendor.pub', '--signer', '')).toMatchObject({ code: 2 });
 });
 

@@ -64,9 +64,9 @@ static bool read_token(struct token *token, const struct json *object, const str
   token->license = verify_licenses(json_list(object, "licenses"), trust, &cause);
   if (token->license == NULL) return refuse(error, cause.code, cause.message);
   if (!license_names_server(token->license, json_text(object, "server"))) {
-    return refuse(error, "BORROW_SIGNATURE", "its license does not name the server that has signed it");
+    return refuse(error, "BORROW_SIGNATURE", "its license does not list the server that signed it");
   }
-  if (!is_signed(object)) return refuse(error, "BORROW_SIGNATURE", "it was changed after the server had signed it");
+  if (!is_signed(object)) return refuse(error, "BORROW_SIGNATURE", "it was modified after it was signed");
   text_copy(token->id, sizeof token->id, json_text(object, "borrow"));
   text_copy(token->host, sizeof token->host, json_text(object, "host"));
   text_copy(token->server_key, sizeof token->server_key, json_text(object, "server"));
@@ -109,7 +109,7 @@ bool token_check(const struct token *token, const struct token_check *check, str
                  lic_error *error) {
   if (!token_is_for_host(token, check->host)) {
     return fail(error, "BORROW_OTHER_HOST",
-                "The borrow is for host %s, and this is %s. Use it there, or return it and borrow again.", token->host,
+                "The borrow is for host %s, not %s. Use it there, or return it and borrow again.", token->host,
                 check->host);
   }
   lic_error cause;

@@ -13,5 +13,5 @@ bool machine_host_id(char id[LIC_HOST_ID_SIZE], lic_error *error) {
   }
 #endif
   host_facts_free(&facts);
-  return id[0] != '\0' || fail(error, "HOST_ID_UNKNOWN", "%s, or ask for a license without host id.", why);
+  return id[0] != '\0' || fail(error, "HOST_ID_UNKNOWN", "%s, or request a license without a host id.", why);
 }

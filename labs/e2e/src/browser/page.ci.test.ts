@@ -88,7 +88,7 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
   it('fails at once on a plain http page, where it cannot verify servers', async () => {
     const page = await browser.newPage();
     await page.goto(served.url.replace('127.0.0.1', 'product.test'));
-    expect(await failureIn(page)).toContain('expected Web Crypto, which is available only in pages loaded over https');
+    expect(await failureIn(page)).toContain('expected Web Crypto, which is only available on HTTPS pages');
     await page.close();
   });
 

@@ -37,7 +37,7 @@ describe.skipIf(needsChromium !== '')(`overview, license, groups and audit${need
 
   it('show all terms, and the members of a group with what they hold', async () => {
     await using tab = await signedIn('license');
-    expect(await textOf(tab.row('Terms of the features', 'cad'))).toMatch(/at most 7 d.*1 more may be taken/s);
+    expect(await textOf(tab.row('Terms of the features', 'cad'))).toMatch(/at most 7 d.*1 more may be used/s);
     await tab.page.getByRole('textbox', { name: 'Filter by feature or license' }).fill('mesh');
     await tab.row('Terms of the features', 'cad').waitFor({ state: 'detached' });
     await tab.row('Terms of the features', 'mesh').waitFor();

@@ -37,6 +37,6 @@ it('keeps its leader while it applies or refuses the largest policies beside che
   };
 
   for (const text of valid) expect(await apply(text)).toMatchObject({ code: 0, stderr: '' });
-  for (const text of invalid) expect((await apply(text)).stderr).toContain('The policy is refused.');
+  for (const text of invalid) expect((await apply(text)).stderr).toContain('The policy is invalid.');
   expect((await triad.agreed()).term).toBe(term);
 }, 180_000);

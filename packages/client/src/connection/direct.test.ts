@@ -47,7 +47,7 @@ test('refuses an invalid vendor key at once', async () => {
   await expect(connectTo(served.addresses[0] as string, { transports, vendorKey: 'vendor.pub' })).rejects.toMatchObject(
     {
       code: 'INVALID_ARGUMENT',
-      message: expect.stringContaining('pass the text in it'),
+      message: expect.stringContaining('pass the contents'),
       details: { argument: 'vendorKey' },
     },
   );

@@ -103,15 +103,15 @@ export const verifyBorrowToken = async (
     licenses.push(inForce.includes(license) ? parseLicense(license) : await verifyLicense(license, vendorPublicKey));
   const { id, servers } = combineLicenses(licenses);
   if (!servers.some(({ key }) => key === token.server))
-    throw refusal('BORROW_SIGNATURE', `license ${id} does not name the server ${token.server} that has signed it`);
+    throw refusal('BORROW_SIGNATURE', `license ${id} does not list the server ${token.server} that signed it`);
   const { signature, ...signed } = token;
   const bytes = decodeBase64url(signature);
   if (bytes === null || !(await schemeFor('Ed25519').verify(token.server, bytesOf(signed), bytes)))
-    throw refusal('BORROW_SIGNATURE', 'it was changed after the server had signed it');
+    throw refusal('BORROW_SIGNATURE', 'it was modified after it was signed');
   if (host !== undefined && !isSameHostName(token.host, host))
     throw new LicError(
       'BORROW_OTHER_HOST',
-      `The borrow is for host ${token.host}, and this is ${host}. Use it there, or return it and borrow again while a server can be reached.`,
+      `The borrow is for host ${token.host}, not ${host}. Use it there, or return it and borrow again when a server is reachable.`,
     );
   return token;
 };
@@ -123,7 +123,7 @@ const read = (text: string): BorrowToken => {
   try {
     value = parseJson(text, limits);
   } catch (cause) {
-    throw refusal('BORROW_INVALID', 'its text is not JSON', cause);
+    throw refusal('BORROW_INVALID', 'it is not valid JSON', cause);
   }
   const parsed = borrowTokenSchema.safeParse(value, inWords);
   if (parsed.success) return parsed.data;
@@ -132,7 +132,7 @@ const read = (text: string): BorrowToken => {
 };
 
 function refusal(code: 'BORROW_INVALID' | 'BORROW_SIGNATURE', what: string, cause?: unknown): LicError {
-  const message = `The borrow token cannot be used: ${what}. Borrow again while a server can be reached.`;
+  const message = `The borrow token cannot be used: ${what}. Borrow again when a server is reachable.`;
   return new LicError(code, message, { cause });
 }
 

@@ -24,7 +24,7 @@ export const decodePem = (label: 'PRIVATE KEY' | 'PUBLIC KEY', pem: string): Uin
   const begin = /-----BEGIN ([A-Z0-9 ]{1,40})-----/.exec(pem);
   if (begin === null) return fail('text without a PEM block');
   if (label === 'PUBLIC KEY' && begin[1]?.endsWith('PRIVATE KEY') === true)
-    return fail(`"BEGIN ${begin[1]}" (keep that secret, and use the public key: vendor.pub)`);
+    return fail(`"BEGIN ${begin[1]}" (keep it secret and use the public key: vendor.pub)`);
   if (begin[1] !== label) return fail(`"BEGIN ${begin[1]}"${remedies[begin[1] ?? ''] ?? ''}`);
   const from = begin.index + begin[0].length;
   const to = pem.indexOf(`-----END ${label}-----`, from);
@@ -37,5 +37,5 @@ const remedies: Record<string, string> = {
   'ENCRYPTED PRIVATE KEY': ' (decrypt it first: openssl pkcs8 -in KEY -out PLAIN)',
   'RSA PRIVATE KEY': ' (convert it first: openssl pkcs8 -topk8 -nocrypt -in KEY -out PKCS8)',
   'RSA PUBLIC KEY': ' (convert it first: openssl rsa -RSAPublicKey_in -in KEY -pubout -out SPKI)',
-  CERTIFICATE: ' (take its key: openssl x509 -in CERTIFICATE -pubkey -noout)',
+  CERTIFICATE: ' (extract its key: openssl x509 -in CERTIFICATE -pubkey -noout)',
 };

@@ -13,7 +13,7 @@ export const rsaBitsGenerated = 3072;
  */
 export const ed25519PrivateKeyDer = (seed: Uint8Array): Uint8Array<ArrayBuffer> => {
   if (seed.length !== 32) {
-    throw new LicError('KEY_INVALID', `An Ed25519 seed has 32 bytes, got ${seed.length}.`);
+    throw new LicError('KEY_INVALID', `An Ed25519 seed must be 32 bytes, got ${seed.length}.`);
   }
   return writeElement(
     derTag.sequence,
@@ -32,4 +32,4 @@ export const notAPrivateKey = (expected: string, cause?: unknown): LicError =>
 
 /** The error for a request to generate an RSA key from a seed. Only Ed25519 supports that. */
 export const noSeedForRsa = (): LicError =>
-  new LicError('KEY_INVALID', 'RSA keys are not made from a seed: leave it out, or use Ed25519.');
+  new LicError('KEY_INVALID', 'RSA keys do not take a seed. Omit it, or use Ed25519.');

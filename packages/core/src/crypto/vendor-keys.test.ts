@@ -19,11 +19,11 @@ it.each([
 it.each([
   ['nothing', '', 'got none'],
   ['an empty list', [], 'got none'],
-  ['the name of a file', 'keys/vendor.pub', '"keys/vendor.pub" is the name of a file'],
-  ['the name of a file under Windows', 'C:\\keys\\vendor.pub', 'is the name of a file'],
+  ['the name of a file', 'keys/vendor.pub', '"keys/vendor.pub" is a file name'],
+  ['the name of a file under Windows', 'C:\\keys\\vendor.pub', 'is a file name'],
   ['a word', 'vendor', 'expected "ed25519:'],
   ['a key that was cut short', a.slice(0, -1), 'expected'],
-  ['a key and something else', [a, 'vendor.pub'], 'is the name of a file'],
+  ['a key and something else', [a, 'vendor.pub'], 'is a file name'],
   ['a PEM without its end', publicKeyToPem(a).slice(0, -30), 'a block without its end'],
   ['a file that was not read as text', Buffer.from(a), 'a value of type object'],
 ])('refuses %s', (_, given, problem) => {

@@ -23,12 +23,12 @@ export const readVendorKeys = (given: VendorKeys): readonly [string, ...string[]
 const keysIn = (text: unknown): readonly string[] => {
   // Programs in JavaScript may pass what `readFileSync` gives without an encoding.
   if (typeof text !== 'string')
-    return invalidPublicKey(`expected a text, got a value of type ${typeof text} (read a file as "utf8")`);
+    return invalidPublicKey(`expected a string, got a value of type ${typeof text} (read a file as "utf8")`);
   return (text.match(keyPattern) ?? []).map((word) => {
     if (word.startsWith('-----BEGIN ')) return publicKeyFromPem(word);
     // Only a text with a dot is shown. No key contains a dot, so a private key is never printed.
     if (!/^(ed25519|rsa):/.test(word) && word.includes('.'))
-      return invalidPublicKey(`"${word.slice(0, nameCharsShown)}" is the name of a file; pass the text in it`);
+      return invalidPublicKey(`"${word.slice(0, nameCharsShown)}" is a file name; pass the contents`);
     publicKeyToDer(word);
     return word;
   });

@@ -28,14 +28,14 @@ const variants = {
 } as const;
 
 const unsupported = (expected: string, cause?: unknown): LicError =>
-  new LicError('CRYPTO_UNSUPPORTED', `Signatures can't be made or checked here: expected ${expected}.`, { cause });
+  new LicError('CRYPTO_UNSUPPORTED', `Can't create or verify signatures here: expected ${expected}.`, { cause });
 
 /**
  * Web Crypto is looked up at each use. A page that is not a secure context lacks it, but may still import this module.
  */
 const subtle = () => {
   const { crypto } = globalThis as Partial<typeof globalThis>;
-  if (crypto?.subtle === undefined) throw unsupported('Web Crypto, which is available only in pages loaded over https');
+  if (crypto?.subtle === undefined) throw unsupported('Web Crypto, which is only available on HTTPS pages');
   return crypto.subtle;
 };
 

@@ -25,11 +25,11 @@ const featureFiguresSchema = z.object({
   surplus: z
     .object({ seats: z.int().min(1), sinceMs: z.int().min(0).max(8.64e15) })
     .optional()
-    .describe('the seats in use above the count and the overdraft, and since when there are any'),
+    .describe('the seats in use above the count and the overdraft, and when that began'),
   days: z
     .array(z.object({ day: z.iso.date(), peak: z.int().min(0), denials: z.int().min(0) }))
     .max(30)
-    .describe('those of the last 30 days in UTC on which the feature was used or denied'),
+    .describe('the days among the last 30 (UTC) on which the feature was used or denied'),
 });
 
 /** A hosted customer's use of its seats at one time. */
@@ -53,7 +53,7 @@ export const hostingPull = {
       .string()
       .regex(/^[\w-]{16,64}$/, 'expected a random id in base64url')
       .optional()
-      .describe('sent by a process that has no log of this customer, and kept for its repeats'),
+      .describe('sent by a process that has no log of this customer, and reused for retries'),
     figures: hostedFiguresSchema
       .optional()
       .catch(undefined)
@@ -61,7 +61,9 @@ export const hostingPull = {
     isSecretCheck: z
       .boolean()
       .optional()
-      .describe('the process needs only `adminKey`; a stranger can cause this, so the office issues and sends no file'),
+      .describe(
+        'the process needs only `adminKey`; an unauthenticated client can trigger this, so the office issues and sends no file',
+      ),
     admins: hostedAdminsSchema
       .optional()
       .catch(undefined)
@@ -70,7 +72,7 @@ export const hostingPull = {
       .string()
       .max(64)
       .optional()
-      .describe('the `id` of a move that the office should call off, because one of its `moveSigners` is no admin'),
+      .describe('the `id` of a move that the office should cancel because one of its `moveSigners` is not an admin'),
     knownMove: z
       .string()
       .max(64)
@@ -83,8 +85,8 @@ export const hostingPull = {
       .describe("the `id` of the move for which the customer's server is durably closed in all processes"),
   }),
   answer: z.object({
-    revision: z.int().describe("rises with each change of the customer's journal; a lower one is outdated"),
-    file: z.int().describe('rises with each license file of the customer'),
+    revision: z.int().describe("increases with each change of the customer's journal; a lower one is outdated"),
+    file: z.int().describe('increases with each license file of the customer'),
     license: z.string().optional().describe('the text of that file, unless it is `knownFile`'),
     vendorKeys: z.array(z.string()).describe('the public keys with which the service signs'),
     accessIds: z.array(z.string()).describe('the access ids that are valid'),
@@ -98,16 +100,16 @@ export const hostingPull = {
     mayRevokeSurplus: z
       .boolean()
       .optional()
-      .describe('true if `figures` has a surplus, and the sale waits for no approval after a restore'),
+      .describe('true if `figures` has a surplus, and the sale is not awaiting approval after a restore'),
     renewUrl: z.string().optional().describe('where the customer renews, from the catalog'),
     moveSigners: z
       .array(z.string())
       .optional()
-      .describe('the keys of the administrators who have asked for `move`, while it can be called off'),
+      .describe('the keys of the administrators who requested `move`, while it can still be cancelled'),
     move: z
       .object({ id: z.string(), isSigned: z.boolean() })
       .optional()
-      .describe("present while the customer moves out, and for good once its own servers' license is signed"),
+      .describe("present while the customer moves out, and permanently once its own servers' license is signed"),
   }),
 } as const;
 

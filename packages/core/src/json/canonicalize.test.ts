@@ -209,8 +209,8 @@ describe('canonicalize refuses', () => {
     ['a BigInt', { n: 1n }, 'n', 'a bigint'],
     ['NaN', { n: Number.NaN }, 'n', 'NaN'],
     ['Infinity', [Number.POSITIVE_INFINITY], '[0]', 'Infinity'],
-    ['half a surrogate pair', { s: 'a\ud83d' }, 's', 'text with half of a surrogate pair'],
-    ['the other half, as a key', { '\ude00': 1 }, String.raw`["\ude00"]`, 'text with half of a surrogate pair'],
+    ['half a surrogate pair', { s: 'a\ud83d' }, 's', 'text with a lone surrogate'],
+    ['the other half, as a key', { '\ude00': 1 }, String.raw`["\ude00"]`, 'text with a lone surrogate'],
     ['a date', { at: new Date(0) }, 'at', 'an instance of Date'],
     ['a map', new Map(), '', 'an instance of Map'],
     ['bytes', [new Uint8Array(1)], '[0]', 'an instance of Uint8Array'],
@@ -219,7 +219,7 @@ describe('canonicalize refuses', () => {
   });
 
   it('circular references, and nesting deeper than 512 levels', () => {
-    expect(refusal(itself)).toMatchObject({ problem: 'nested deeper than 512 levels, or within itself' });
+    expect(refusal(itself)).toMatchObject({ problem: 'nested deeper than 512 levels, or circular' });
     const nested = (levels: number): unknown => {
       let value: unknown = 0;
       for (let i = 0; i < levels; i += 1) value = [value];

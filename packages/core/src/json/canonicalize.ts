@@ -20,7 +20,7 @@ const problemIn = (value: unknown, depth: number): Problem | null => {
     case 'boolean':
       return null;
     case 'string':
-      return /\p{Surrogate}/u.test(value) ? { problem: 'text with half of a surrogate pair', steps: [] } : null;
+      return /\p{Surrogate}/u.test(value) ? { problem: 'text with a lone surrogate', steps: [] } : null;
     case 'number':
       return Number.isFinite(value) ? null : { problem: String(value), steps: [] };
     case 'object':
@@ -29,7 +29,7 @@ const problemIn = (value: unknown, depth: number): Problem | null => {
       return { problem: typeof value === 'undefined' ? 'undefined' : `a ${typeof value}`, steps: [] };
   }
   if (value === null) return null;
-  if (depth === 0) return { problem: `nested deeper than ${depthMax} levels, or within itself`, steps: [] };
+  if (depth === 0) return { problem: `nested deeper than ${depthMax} levels, or circular`, steps: [] };
   if (Array.isArray(value)) {
     for (let i = 0; i < value.length; i += 1) {
       const found = problemIn(value[i], depth - 1);

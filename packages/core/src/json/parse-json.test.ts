@@ -64,15 +64,15 @@ describe('parseJson', () => {
     ['single quotes', "{'a':1}", { column: 2, expected: 'a key in double quotes', got: '"\'"' }],
     ['something behind', '{"a":1}\r\n{}', { line: 2, column: 1, expected: 'the end of the text', got: '"{"' }],
     ['an open string', '{"a":"b', { column: 8, path: 'a', expected: 'a closing double quote' }],
-    ['a wrapped string', '{"a":"b\r\nc"}', { line: 1, column: 8, expected: expect.stringContaining('mail program') }],
+    ['a wrapped string', '{"a":"b\r\nc"}', { line: 1, column: 8, expected: expect.stringContaining('email client') }],
     ['a tab in a string', '["b\tc"]', { column: 4, path: '[0]', expected: 'no control character within a string' }],
     ['an unknown escape', '["\\x"]', { column: 3, expected: 'one of " \\ / b f n r t u after "\\"' }],
     ['a short escape', '["\\u12g4"]', { column: 3, expected: 'four hexadecimal digits after "\\u"' }],
-    ['half a surrogate pair', '["\\ud83d"]', { column: 2, expected: 'no half of a surrogate pair', got: '"\\ud83d"' }],
-    ['a leading zero', '[012]', { column: 2, expected: 'a number as JSON writes it' }],
+    ['half a surrogate pair', '["\\ud83d"]', { column: 2, expected: 'no lone surrogate', got: '"\\ud83d"' }],
+    ['a leading zero', '[012]', { column: 2, expected: 'a valid JSON number' }],
     ['a leading plus', '[+1]', { column: 2, expected: 'a value', got: '+1' }],
-    ['an open fraction', '[1.]', { column: 2, expected: 'a number as JSON writes it', got: '1.' }],
-    ['a hexadecimal number', '[0x10]', { column: 2, expected: 'a number as JSON writes it', got: '0x10' }],
+    ['an open fraction', '[1.]', { column: 2, expected: 'a valid JSON number', got: '1.' }],
+    ['a hexadecimal number', '[0x10]', { column: 2, expected: 'a valid JSON number', got: '0x10' }],
     ['NaN', '[NaN]', { column: 2, expected: 'a value', got: 'NaN' }],
     ['a number too large', '[1e999]', { column: 2, path: '[0]', expected: 'a number below 1.8e308', got: '1e999' }],
     [
@@ -90,8 +90,8 @@ describe('parseJson', () => {
       '{"f":[{"count":1,\n  "name":"x",\n  "c\\u006funt":2}]}',
       { line: 3, column: 3, path: 'f[0].count', expected: 'each key once (it first appears at line 1, column 8)' },
     ],
-    ['__proto__', '{"__proto__":{}}', { column: 2, path: '__proto__', expected: 'no key of this name' }],
-    ['__proto__ in escapes', '{"\\u005f_proto__":1}', { path: '__proto__', expected: 'no key of this name' }],
+    ['__proto__', '{"__proto__":{}}', { column: 2, path: '__proto__', expected: 'a different key name' }],
+    ['__proto__ in escapes', '{"\\u005f_proto__":1}', { path: '__proto__', expected: 'a different key name' }],
   ])('refuses %s, saying where and what was expected', (_, text, problem) => {
     expect(refusal(text)).toMatchObject(problem);
   });

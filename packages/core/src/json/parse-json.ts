@@ -102,7 +102,7 @@ class Parser {
         this.#fail(`each key once (it first appears at ${this.#place(before)})`, start);
       }
       // Assigning to this key would set the prototype of the object instead of a property.
-      if (key === '__proto__') this.#fail('no key of this name', start);
+      if (key === '__proto__') this.#fail('a different key name', start);
       keys.push(key);
       offsets.push(start);
       if (!this.#accept(':')) this.#fail('":" after the key');
@@ -133,12 +133,12 @@ class Parser {
       if (character === '\\') value += this.#escape();
       else if (character === undefined) this.#fail('a closing double quote');
       else if (character === '\n' || character === '\r') {
-        this.#fail('a closing double quote; where a mail program has wrapped the line, join it to the next');
+        this.#fail('a closing double quote; if an email client wrapped the line, join it to the next');
       } else this.#fail('no control character within a string');
       value += this.#plainText();
     }
     this.#offset += 1;
-    if (/\p{Surrogate}/u.test(value)) this.#fail('no half of a surrogate pair', start);
+    if (/\p{Surrogate}/u.test(value)) this.#fail('no lone surrogate', start);
     return value;
   }
 
@@ -168,7 +168,7 @@ class Parser {
 
   #number(token: string, start: number): number {
     const value = this.#isHandWritten ? readNumber(token) : Number(token);
-    if (/[\w.+-]/.test(this.#text[this.#offset] ?? '')) this.#fail('a number as JSON writes it', start);
+    if (/[\w.+-]/.test(this.#text[this.#offset] ?? '')) this.#fail('a valid JSON number', start);
     if (Number.isNaN(value)) this.#fail('a number without a thousands separator', start);
     if (!Number.isFinite(value)) this.#fail('a number below 1.8e308', start);
     // Outside this range, different numbers in the text could become the same value.

@@ -1,3 +1,4 @@
+import { plural } from '@lic/interfaces';
 import type { License, LicenseFeature } from './license.ts';
 import { endText, featureEndMs, featureGraceEndMs, featureSupportEndMs } from './validity.ts';
 
@@ -16,15 +17,15 @@ type Wording<Source> = {
 };
 
 const nameOf = ({ name, version }: { readonly name: string; readonly version: string }) => `${name} ${version}`;
-const daysText = (days: number) => `${days} ${days === 1 ? 'day' : 'days'}`;
+const daysText = (days: number) => plural(days, 'day');
 
 const featureWording: Wording<Omit<LicenseFeature, 'name' | 'version'>> = {
   count: ['Count', String],
   package: ['Package', (all) => all.map((one) => `each provides ${one.seats ?? 1} of ${nameOf(one)}`)],
   suite: ['Suite', (all) => `a seat is valid for ${all.map(nameOf).join(', ')}`],
   partOf: ['Part of', (suite) => `the suite ${suite}, whose seats it uses`],
-  tokens: ['Tokens', (all) => all.map((one) => `${one.tokens} for a seat of ${nameOf(one)}`)],
-  metered: ['Metered', (per) => `units are used up, and ${per === 'once' ? 'never renewed' : `renewed each ${per}`}`],
+  tokens: ['Tokens', (all) => all.map((one) => `${one.tokens} per seat of ${nameOf(one)}`)],
+  metered: ['Metered', (per) => `units are consumed and ${per === 'once' ? 'never renewed' : `renewed each ${per}`}`],
   startsAt: ['Starts', (at) => `${at.slice(0, 16).replace('T', ' ')} UTC`],
   expiresAt: ['Valid until', (expiresAt) => endText(featureEndMs({ expiresAt }))],
   days: ['Trial', (days) => `${daysText(days)} from first use`],
@@ -38,11 +39,11 @@ const featureWording: Wording<Omit<LicenseFeature, 'name' | 'version'>> = {
   ],
   named: [
     'Named users',
-    ({ changesMax, per }) => `each seat belongs to a named user; ${changesMax} may change their user each ${per}`,
+    ({ changesMax, per }) => `each seat belongs to a named user; up to ${changesMax} may be reassigned each ${per}`,
   ],
   sharedBy: ['Sharing', (keys) => `checkouts with the same ${keys.join(' and ')} share a seat`],
-  sharersMax: ['Sharing limit', (count) => `checkouts on one seat: at most ${count}`],
-  overdraft: ['Overdraft', (count) => `${count} more may be taken as overdraft`],
+  sharersMax: ['Sharing limit', (count) => `at most ${plural(count, 'checkout')} per seat`],
+  overdraft: ['Overdraft', (count) => `up to ${count} more may be used as overdraft`],
   vendorData: ['Vendor data', (data) => `data for the product: ${data}`],
   graceDays: [
     'Grace',
@@ -55,15 +56,15 @@ const featureWording: Wording<Omit<LicenseFeature, 'name' | 'version'>> = {
     'Maintenance',
     (supportedUntil) => `for releases until ${endText(featureSupportEndMs({ supportedUntil }))}`,
   ],
-  lingerSeconds: ['Linger', (seconds) => `a seat stays taken for ${secondsText(seconds)} after its checkin`],
-  minimumSeconds: ['Minimum use', (seconds) => `a seat is taken for at least ${secondsText(seconds)}`],
+  lingerSeconds: ['Linger', (seconds) => `a seat stays reserved for ${secondsText(seconds)} after checkin`],
+  minimumSeconds: ['Minimum use', (seconds) => `a seat is held for at least ${secondsText(seconds)}`],
   leaseSeconds: ['Lease', (seconds) => `the lease lasts ${secondsText(seconds)}`],
   reclaim: [
     'Reclaim',
     (when) =>
       when === 'lease'
-        ? 'the seat of a lost client is free once its lease has expired'
-        : 'a seat is free as soon as its client disconnects',
+        ? 'an unresponsive client loses its seat after the lease expires'
+        : 'a seat is freed as soon as its client disconnects',
   ],
 };
 

@@ -115,7 +115,7 @@ function checkAddsUp(a: LicensedFeature, b: LicensedFeature): void {
 
 function conflictError(a: LicensedFeature, b: LicensedFeature, field: keyof SuppliedFeature): LicError {
   const counted = a.feature.metered === undefined ? 'seats' : 'units';
-  const what = `${a.id} and ${b.id} differ in ${field} of "${a.feature.name}" ${a.feature.version}, so that its ${counted} can't add up`;
+  const what = `${a.id} and ${b.id} differ in ${field} of "${a.feature.name}" ${a.feature.version}, so its ${counted} can't add up`;
   return refusal(what, show(a.feature[field]), show(b.feature[field]));
 }
 

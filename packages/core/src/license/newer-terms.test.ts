@@ -28,8 +28,8 @@ it('names the newest release that refuses a license, and the terms that it does 
   const borrow = { longestSeconds: 60, countMax: 1 };
   expect(refusalByReleases({ ...terms, features: [{ ...feature, borrow }] })).toBeNull();
   const trial = { ...terms, servers: [], hostId: 'desk', features: [{ ...feature, days: 30 }] };
-  expect(refusalByReleases(trial)).toMatch(/0\.0\.0 or earlier.*know "servers: \[\]", "hostId", "days"\.$/);
+  expect(refusalByReleases(trial)).toMatch(/0\.0\.0 or earlier.*support "servers: \[\]", "hostId", "days"\.$/);
   expect(refusalByReleases({ ...trial, features: [{ ...feature, borrow: { ...borrow, returnsMax: 0 } }] })).toMatch(
-    /0\.1\.0 or earlier.*know "borrow.returnsMax"\.$/,
+    /0\.1\.0 or earlier.*support "borrow.returnsMax"\.$/,
   );
 });

@@ -36,5 +36,5 @@ export function refusalByReleases(terms: Terms): string | null {
   const release = used[0]?.unknownTo;
   if (release === undefined) return null;
   const names = used.filter(({ unknownTo }) => unknownTo === release).map(({ term }) => `"${term}"`);
-  return `Products and servers built with lic ${release} or earlier refuse this license: they don't know ${names.join(', ')}.`;
+  return `Products and servers built with lic ${release} or earlier will reject this license, because they don't support ${names.join(', ')}.`;
 }

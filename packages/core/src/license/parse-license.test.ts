@@ -269,7 +269,7 @@ describe('parseTerms', () => {
         {
           path: `servers[2].${field}`,
           problem: `the same as servers[0].${field}`,
-          expected: `each server with a ${field} of its own`,
+          expected: `a unique ${field} for each server`,
           got: JSON.stringify(servers[0]?.[field]),
         },
       ]);

@@ -120,7 +120,7 @@ describe('verifyLicense', () => {
     const error = await refusal(verifyLicense(text, other));
     expect(error.code).toBe('LICENSE_SIGNATURE');
     expect(error.details.keyId).toEqual({ signed: keyIdOf(sampleVendor.publicKey), expected: keyIdOf(other) });
-    expect(error.message).toContain(`expected one by the vendor's key ${keyIdOf(other)}`);
+    expect(error.message).toContain(`not the vendor's key ${keyIdOf(other)}`);
   });
 
   it('accepts a license by any of several keys, and names them all where none signed', async () => {
@@ -156,7 +156,7 @@ describe('verifyLicense', () => {
   it('refuses changed terms', async () => {
     const changed = { ...license, features: license.features.map((feature) => ({ ...feature, count: 9999 })) };
     const error = await refusal(verifyLicense(changed, sampleVendor.publicKey));
-    expect(error).toMatchObject({ code: 'LICENSE_SIGNATURE', message: expect.stringContaining('ask the vendor') });
+    expect(error).toMatchObject({ code: 'LICENSE_SIGNATURE', message: expect.stringContaining('Ask the vendor') });
   });
 
   it('refuses a license that is broken in another way before it looks at the signature', async () => {

@@ -117,14 +117,14 @@ export const verifyLicense = async (
     throw new LicError('LICENSE_SIGNATURE', message, { details });
   };
   if (key === undefined) {
-    return refuse(`expected one by the vendor's key ${expectedKeyId}, got one by key ${keyId}`);
+    return refuse(`it was signed with key ${keyId}, not the vendor's key ${expectedKeyId}`);
   }
   const used = scheme ?? schemeFor(key);
   if (alg !== expectedAlg || alg !== used.alg) return refuse(`expected ${expectedAlg}, got ${alg}`);
   const signature = decodeBase64url(value);
   if (signature === null || !(await used.verify(key, signedBytes(parsed), signature))) {
     return refuse(
-      `key ${keyId} is the expected one, so the license was changed after it was signed: ask the vendor for the original`,
+      `key ${keyId} is correct, so the license was changed after it was signed. Ask the vendor for the original`,
     );
   }
   return parsed;

@@ -131,7 +131,7 @@ describe('a license that a mail program has reformatted', () => {
   it('is refused with a line wrapped inside a text, and says what to do', () => {
     const wrapped = text.replace('Example GmbH', 'Example\n  GmbH');
     expect(() => parseLicense(wrapped)).toThrow(
-      /licensee: not valid JSON at line 5, column 23: .*where a mail program has wrapped the line, join it to the next/,
+      /licensee: not valid JSON at line 5, column 23: .*if an email client wrapped the line, join it to the next/,
     );
   });
 });

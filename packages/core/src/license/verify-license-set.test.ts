@@ -48,7 +48,7 @@ describe('a file of several licenses', () => {
     expect((await verifyLicenses(padded, publicKey)).texts).toHaveLength(2);
     await expect(verifyLicenses(`${padded} `, publicKey)).rejects.toMatchObject({
       code: 'LICENSE_SET',
-      message: expect.stringContaining('at most 1250000 bytes'),
+      message: expect.stringContaining('the limit is 1250000'),
     });
   });
 });

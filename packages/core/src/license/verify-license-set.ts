@@ -105,13 +105,13 @@ export async function verifyLoggedLicenses(
  */
 export function checkSetSize(texts: readonly string[], text = joinLicenses(texts)): void {
   if (texts.length > licenseFilesMax)
-    throw new LicError('LICENSE_SET', `A triad has at most ${licenseFilesMax} license files, not ${texts.length}.`);
+    throw new LicError('LICENSE_SET', `Too many license files: ${texts.length} (the limit is ${licenseFilesMax}).`);
   const bytesMax = licenseLimits.textBytesMax;
   const bytes = texts.length === 1 ? 0 : new TextEncoder().encode(text).length;
   if (bytes > bytesMax)
     throw new LicError(
       'LICENSE_SET',
-      `All license files of a triad have at most ${bytesMax} bytes together, not ${bytes}.`,
+      `The license files are too large: ${bytes} bytes in total (the limit is ${bytesMax}).`,
     );
 }
 

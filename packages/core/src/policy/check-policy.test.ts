@@ -78,7 +78,7 @@ describe('a policy that contradicts itself or can never match', () => {
     [
       'a reservation for one who is shut out',
       ['compare: { include: [{ user: ann }],', '  reserve: [{ user: bob, count: 1 }] }'],
-      '6 compare: reserve user bob 1: the "include" list from line 5 on does not contain this subject',
+      '6 compare: reserve user bob 1: the "include" list starting at line 5 does not contain this subject',
     ],
     [
       'a limit on a group that is shut out',
@@ -165,7 +165,7 @@ describe('a policy that contradicts itself or can never match', () => {
     [
       'more reserved than there is',
       ['compare: { reserve: [{ user: ann, count: 6 },', '  { user: bob, count: 3 }] }'],
-      '6 compare: reserve user bob 3: only 2 seats of "compare" are not reserved yet',
+      '6 compare: reserve user bob 3: only 2 seats of "compare" are still unreserved',
     ],
     [
       'more reserved with what is reserved of every feature',
@@ -173,7 +173,7 @@ describe('a policy that contradicts itself or can never match', () => {
       '5 *: reserve user ann 4: only 3 seats of "render"',
     ],
     ['uncounted seats reserved', ['view: { reserve: [{ user: ann, count: 1 }] }'], 'the feature is uncounted'],
-    ['a place in no queue', ['view: { priority: [{ user: ann, level: 1 }] }'], 'nobody ever waits for a seat'],
+    ['a place in no queue', ['view: { priority: [{ user: ann, level: 1 }] }'], 'requests are never queued'],
 
     ['as much overdraft', ['compare: { overdraft: 2 }'], 'allows an overdraft of 2 seats'],
     ['overdraft where there is none', ['render: { overdraft: 0 }'], 'allows an overdraft of 0 seats'],
@@ -189,7 +189,7 @@ describe('a policy that contradicts itself or can never match', () => {
       ['render: { borrow: { keep: 4, countMax: 2 } }'],
       'with 4 of 5 seats kept free, 2 can never be borrowed',
     ],
-    ['a borrow without limits', ['render: { borrow: { keep: 0 } }'], 'the rule limits nothing'],
+    ['a borrow without limits', ['render: { borrow: { keep: 0 } }'], 'the rule sets no limit'],
   ])('is refused for %s', (_, lines, expected) => {
     const found = wrong(...lines);
     expect(found).toEqual([expect.stringContaining(expected)]);

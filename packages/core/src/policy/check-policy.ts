@@ -122,5 +122,5 @@ function duplicateRule(rule: PolicyRule, seen: Map<string, PolicyRule>): string 
   const key = `${rule.kind} ${isSubjectRule(rule) ? subjectKey(rule.feature, rule) : JSON.stringify(rule.feature)}`;
   const first = seen.get(key);
   if (first === undefined) seen.set(key, rule);
-  return first && `line ${first.line} already has a rule of this kind for the same subject. Keep one of the two.`;
+  return first && `line ${first.line} already has a rule of this kind for the same subject. Remove one of them.`;
 }

@@ -62,6 +62,6 @@ function* namedHosts({ rules, hostGroups }: PolicyDocument): Generator<NamedHost
 }
 
 function warningOf({ name, rule }: NamedHost, host: string): PolicyIssue {
-  const problem = `"${name}" does not match "${host}", which holds a seat, because the domain is part of a host's name`;
+  const problem = `"${name}" does not match "${host}", which holds a seat, because the domain is part of the host name`;
   return { line: rule.line, message: `${ruleText(rule)}: ${problem}. If it is the same machine, add "${host}".` };
 }

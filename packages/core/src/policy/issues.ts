@@ -15,7 +15,7 @@ export function listedIssues(issues: readonly PolicyIssue[]): readonly PolicyIss
   const { listedMax } = issueLimits;
   if (issues.length <= listedMax) return issues.map(shortened);
   const listed = issues.slice(0, listedMax - 1).map(shortened);
-  const message = `and ${issues.length - listed.length} more from here on.`;
+  const message = `and ${issues.length - listed.length} more after this point.`;
   return [...listed, { line: issues[listed.length]!.line, message }];
 }
 

@@ -33,7 +33,7 @@ const withoutEffect: Readonly<
   seats: { kinds: new Set(), why: '' },
   named: {
     kinds: new Set(['reserve', 'priority', 'linger'] as const),
-    why: 'its seats are assigned to named users, so nobody competes for them.',
+    why: 'its seats are assigned to named users, so there is no contention for them.',
   },
   metered: {
     kinds: new Set([
@@ -46,7 +46,7 @@ const withoutEffect: Readonly<
       'includeBorrow',
       'excludeBorrow',
     ] as const),
-    why: 'the feature is metered: its units are used up, and nobody holds them or waits for them.',
+    why: 'the feature is metered: its units are consumed, so they are never held or queued for.',
   },
 };
 
@@ -173,7 +173,7 @@ export class LicenseBounds {
       case 'reserve':
       case 'priority':
         return pools.every(({ count }) => count === Number.POSITIVE_INFINITY)
-          ? 'the feature is uncounted, so nobody ever waits for a seat.'
+          ? 'the feature is uncounted, so requests are never queued.'
           : undefined;
       default:
         return undefined;
@@ -193,7 +193,7 @@ export class LicenseBounds {
     const isWithin = (asked: number | undefined, licensed: number) =>
       asked === undefined || asked < licensed || (asked === licensed && this.#replaces(rule));
     if (longestMs === undefined && countMax === undefined && keep === 0 && !this.#replaces(rule))
-      return ['the rule limits nothing.'];
+      return ['the rule sets no limit.'];
     return [
       isWithin(longestMs, longest)
         ? undefined
@@ -205,7 +205,7 @@ export class LicenseBounds {
         ? 'the feature is uncounted, so this many seats are always free.'
         : undefined,
       keep > 0 && keep >= seats
-        ? `there are ${seats} seats, so none could be borrowed: write "countMax: 0" if that is meant.`
+        ? `there are ${seats} seats, so none could be borrowed. If that is intended, write "countMax: 0".`
         : undefined,
       keep < seats && (countMax ?? 0) > seats - keep
         ? `with ${keep} of ${seats} seats kept free, ${countMax} can never be borrowed.`
@@ -239,7 +239,7 @@ export class LicenseBounds {
         const share = reservedShare({ free, ahead, unused: rule.count! });
         if (share === rule.count) return [];
         found++;
-        const message = `${ruleText(rule)}: only ${share} seats of "${name}" are not reserved yet.`;
+        const message = `${ruleText(rule)}: only ${share} seats of "${name}" are still unreserved.`;
         return [{ line: rule.line, message, isRemark: true }];
       });
     });

@@ -67,7 +67,7 @@ function uncoveredFeatures({ before, after, timeMs }: FeatureChange, renewedMs: 
     const [first, ...others] = [...covered].filter((name) => licensed.has(name) && !coveredAfter.get(pool)?.has(name));
     if (first === undefined) continue;
     const names = others.length > 0 ? `"${first}" and ${others.length} more` : `"${first}"`;
-    reasons.set(pool, `the rule no longer applies to ${names}, which "${pool}" stops covering.`);
+    reasons.set(pool, `the rule no longer applies to ${names}, which "${pool}" no longer covers.`);
   }
   return reasons;
 }

@@ -17,23 +17,23 @@ const invisible = /(?! )[\p{Cc}\p{Cf}\p{Z}]/gu;
 const ofAnyName: readonly (readonly [RegExp, string])[] = [
   [
     /[\p{Cc}\u2028\u2029]/u,
-    String.raw`has a control character. A backslash in double quotes makes one, so use single quotes: 'DOMAIN\tom'`,
+    String.raw`contains a control character. A backslash inside double quotes starts an escape sequence, so use single quotes: 'DOMAIN\tom'`,
   ],
-  [invisible, 'has an invisible character. Type the name again'],
+  [invisible, 'contains an invisible character. Retype the name'],
   [/^ | $/, 'begins or ends with a space'],
-  [/\ufffd|[ÃÂ][\u00a1-\u00bfŸœ–„]|â€/, 'has characters from a wrong encoding. Type the name again'],
-  [/["“”„‟«»‹›‘’‚`´＂「」]|^'|'$/, 'has quotation marks as a part of the name. Use straight quotes, or none'],
-  [/[;,|，；、]/, 'is one name, not a list. Give each name separately'],
-  [/[\u2010-\u2015\u2212]/, 'has a typographic dash instead of a hyphen'],
-  [/[\uff01-\uff5e]/, 'has full-width characters'],
+  [/\ufffd|[ÃÂ][\u00a1-\u00bfŸœ–„]|â€/, 'contains incorrectly encoded characters. Retype the name'],
+  [/["“”„‟«»‹›‘’‚`´＂「」]|^'|'$/, 'contains quotation marks. Use straight quotes, or none'],
+  [/[;,|，；、]/, 'is one name, not a list. List each name separately'],
+  [/[\u2010-\u2015\u2212]/, 'contains a typographic dash instead of a hyphen'],
+  [/[\uff01-\uff5e]/, 'contains full-width characters'],
   [/[a-z][\p{sc=Cyrl}\p{sc=Grek}]|[\p{sc=Cyrl}\p{sc=Grek}][a-z]/iu, 'mixes Latin letters with Cyrillic or Greek ones'],
-  [/[a-z][\u0300-\u036f]/i, 'has an accent as a separate character. Type the name again'],
+  [/[a-z][\u0300-\u036f]/i, 'contains a combining accent. Retype the name'],
 ];
 
 const ofUserOrHost: readonly (readonly [RegExp, string])[] = [
-  [/\\\\/, 'has two backslashes in a row'],
+  [/\\\\/, 'contains two consecutive backslashes'],
   [/[[\]{}^%]|\$./, 'is taken literally: ranges, variables and regular expressions are not expanded'],
-  [/[/<>:=]|^[-@\\!•]|[@\\.]$/, 'has punctuation that the names of users and hosts lack'],
+  [/[/<>:=]|^[-@\\!•]|[@\\.]$/, 'contains punctuation that is unusual in user and host names'],
 ];
 
 /**
@@ -49,11 +49,11 @@ export function doubtAbout(name: string, place: NamePlace): string | undefined {
 function doubtInPlace(name: string, { of, hasPatterns, isUnquoted }: NamePlace): string | undefined {
   const isUserOrHost = of === 'user' || of === 'host';
   if (of === 'host' && (readRange(name) !== undefined || /^\d+\.[\d.*?]+$/.test(name)))
-    return 'is an address, but clients report a host name. A policy has "address" for that';
+    return 'is an address, but clients report a host name. Use "address" in a policy to match addresses';
   if (hasWildcard(name) && !(isUserOrHost && hasPatterns === true))
     return 'is taken literally. Wildcards work only for users and hosts in a policy with "patterns: true"';
   if (name.includes(' ') && (of === 'host' || ((of === 'user' || of === 'domain') && isUnquoted === true)))
-    return `is one name with a space in it. Give each name separately${of === 'host' ? '' : ', or put this one in quotes'}`;
+    return `is one name with a space in it. List each name separately${of === 'host' ? '' : ', or put this one in quotes'}`;
   return isUserOrHost ? firstIn(ofUserOrHost, name) : undefined;
 }
 

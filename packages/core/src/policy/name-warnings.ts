@@ -21,7 +21,7 @@ export function nameWarnings(names: readonly WrittenName[], document: PolicyDocu
   });
   const [next, more] = [all[nameWarningsMax], all.length - nameWarningsMax];
   if (next === undefined) return all;
-  return [...all.slice(0, nameWarningsMax), { line: next.line, message: `and ${more} more from here on.` }];
+  return [...all.slice(0, nameWarningsMax), { line: next.line, message: `and ${more} more after this point.` }];
 }
 
 function warningOf(written: WrittenName, { patterns, groups, hostGroups }: PolicyDocument): string | undefined {
@@ -33,5 +33,5 @@ function warningOf(written: WrittenName, { patterns, groups, hostGroups }: Polic
   if (!Object.hasOwn(all, name) || all[name]?.includes(name))
     return doubtAbout(name, { ...written, hasPatterns: patterns === true });
   const advice = group === undefined ? `write "${of === 'user' ? 'group' : 'hostGroup'}: ${name}"` : 'list its members';
-  return `"${name}" is read as one ${of}. For the group of that name, ${advice}.`;
+  return `"${name}" is read as one ${of}. To refer to the group with that name, ${advice}.`;
 }

@@ -22,34 +22,34 @@ describe('a policy file', () => {
     const lines = wrongLines('a: 1\n'.repeat(3_001));
     expect(lines).toHaveLength(issueLimits.listedMax);
     expect(lines[0]).toBe('2 invalid YAML: Map keys must be unique at line 2, column 1:');
-    expect(lines.at(-1)).toBe('1001 and 2001 more from here on.');
+    expect(lines.at(-1)).toBe('1001 and 2001 more after this point.');
   });
 
   it('shortens an error that quotes a long key', () => {
     const [line] = wrongLines(`{ policy: 1, ${'k'.repeat(5_000)}: 1 }`);
-    expect(line).toMatch(/^1 "k+…k+" is unknown here/);
+    expect(line).toMatch(/^1 unknown key "k+…k+"\. Valid keys/);
     expect(line).toHaveLength('1 '.length + issueLimits.messageCharsMax);
   });
 
   it.each([
-    ['no format', 'features: {}', '1 the format is not named'],
+    ['no format', 'features: {}', '1 the format version is missing'],
     ['invalid YAML', 'policy: 1\nfeatures: [', '2 invalid YAML'],
     ['a key twice', 'policy: 1\npolicy: 1', '2 invalid YAML'],
     ['a key twice in a rule', rules('exclude: [{ user: a, "user": b }]'), '4 invalid YAML: Map keys must be unique'],
     ['endless nesting', `${'- '.repeat(20_000)}a\nb`, '1 invalid YAML: its lists or maps are nested too deeply'],
-    ['an unknown key', 'policy: 1\nfeature: {}', '2 "feature" is unknown here'],
-    ['an unknown kind', rules('maximum: []'), '4 "maximum" is not a kind of rule'],
-    ['an unknown selector', rules('max: [{ usr: ann, count: 1 }]'), '4 "usr" is unknown in "max"'],
+    ['an unknown key', 'policy: 1\nfeature: {}', '2 unknown key "feature"'],
+    ['an unknown kind', rules('maximum: []'), '4 unknown rule type "maximum"'],
+    ['an unknown selector', rules('max: [{ usr: ann, count: 1 }]'), '4 unknown key "usr" in "max"'],
     ['nobody', rules('exclude:', '  - {}'), '5 a rule needs exactly one of'],
     ['two at once', rules('exclude: [{ user: ann, host: h }]'), '4 a rule needs exactly one of'],
     ['no count', rules('max: [{ user: ann }]'), '4 "max" needs a "count"'],
     ['a count of 0', rules('max: [{ user: ann, count: 0 }]'), '4 expected a whole number from 1'],
-    ['half a range', rules('exclude: [{ address: 10.1.2.0/16 }]'), '4 "10.1.2.0/16" is not an address, or not a range'],
     [
-      'each one with a reservation',
-      rules("reserve: [{ user: '*', count: 1 }]"),
-      '4 "*" stands for each one separately',
+      'half a range',
+      rules('exclude: [{ address: 10.1.2.0/16 }]'),
+      '4 "10.1.2.0/16" is not an IP address or a CIDR range',
     ],
+    ['each one with a reservation', rules("reserve: [{ user: '*', count: 1 }]"), '4 "*" means "each one individually"'],
     ['no unit', rules('idle: 30'), '4 "30" is not a duration'],
     ['a group that is no list', 'policy: 1\ngroups:\n  d: ann', '3 expected a list of the members'],
     ['a directory group without a name', 'policy: 1\ngroups:\n  d: { members: [a] }', '3 expected the name of one'],
@@ -58,7 +58,7 @@ describe('a policy file', () => {
     ['a group with somebody twice', 'policy: 1\ngroups:\n  d: [ann,\n    ann]', '4 "ann" is in the group "d" twice'],
     ['a group of no name', "policy: 1\ngroups:\n  '': [ann]", '3 expected a name of 1 to 128 characters for a group'],
     ['half a character', rules('exclude: [{ user: "\\uD800" }]'), '4 expected a name'],
-    ['a feature without a rule', 'policy: 1\nfeatures:\n  compair: {}', '3 expected rules of the feature "compair"'],
+    ['a feature without a rule', 'policy: 1\nfeatures:\n  compair: {}', '3 expected rules for the feature "compair"'],
   ])('with %s is refused, naming the line', (_, text, expected) => {
     const found = wrongLines(text);
     expect(found).toEqual(expect.arrayContaining([expect.stringContaining(expected)]));

@@ -60,7 +60,7 @@ export function directoryGroupLines(text: string): ReadonlyMap<string, number> {
 export function invalidPolicy(issues: readonly PolicyIssue[]): LicError {
   const sorted = listedIssues([...issues].sort((a, b) => a.line - b.line));
   const shown = sorted.map(({ line, message }) => `line ${line}: ${message}`);
-  return new LicError('POLICY_INVALID', `The policy is refused. ${shown.join(' ')}`, { details: { issues: sorted } });
+  return new LicError('POLICY_INVALID', `The policy is invalid. ${shown.join(' ')}`, { details: { issues: sorted } });
 }
 
 /** Whether an error says that a policy is refused. */
@@ -117,7 +117,7 @@ class PolicyReader {
   read(): PolicyDocument {
     const empty = { groups: {}, hostGroups: {}, rules: [] };
     if (this.#text.length > policyLimits.charsMax) {
-      this.#fail(1, `the file has ${this.#text.length} characters, at most ${policyLimits.charsMax} are allowed.`);
+      this.#fail(1, `the file has ${this.#text.length} characters, but at most ${policyLimits.charsMax} are allowed.`);
       return empty;
     }
     const contents = this.#contents();
@@ -145,10 +145,10 @@ class PolicyReader {
       else
         this.#fail(
           line,
-          `"${key}" is unknown here. Known are policy, ignoreCase, patterns, domains, groups, hostGroups, features and prices.`,
+          `unknown key "${key}". Valid keys are policy, ignoreCase, patterns, domains, groups, hostGroups, features and prices.`,
         );
     }
-    if (!isVersioned) this.#fail(1, 'the format is not named: write "policy: 1" at the top.');
+    if (!isVersioned) this.#fail(1, 'the format version is missing. Add "policy: 1" at the top.');
     if (this.#rules.length > policyLimits.rulesMax)
       this.#fail(this.#rules[policyLimits.rulesMax]!.line, `more than ${policyLimits.rulesMax} rules.`);
     const document: PolicyDocument = {
@@ -196,7 +196,7 @@ class PolicyReader {
 
   #groups(key: 'groups' | 'hostGroups', node: Node | null, line: number): PolicyDocument['groups'] {
     if (!isMap(node)) {
-      this.#fail(line, 'expected groups by name, each with a list of its members.');
+      this.#fail(line, 'expected a map of group names to lists of members.');
       return {};
     }
     const groups = this.#pairs(node).map(([name, value, at]) => {
@@ -220,9 +220,9 @@ class PolicyReader {
       if (key === 'directory') directory = textOf(value);
       else if (key === 'members') members = value;
       else if (key.includes('=')) isCut = true;
-      else this.#fail(at, `"${key}" is unknown in a group. Known are directory and members.`);
+      else this.#fail(at, `unknown key "${key}" in a group. Valid keys are directory and members.`);
     }
-    if (isCut) this.#fail(line, 'put the distinguished name in quotes: its first comma ends it.');
+    if (isCut) this.#fail(line, 'put the distinguished name in quotes, because YAML splits it at the first comma.');
     this.directoryLines.set(group, line);
     if (isDirectoryName(directory)) this.#directoryGroups.set(group, directory);
     else this.#fail(line, `expected the name of one directory group, for example "${group}: { directory: Design }".`);
@@ -248,12 +248,12 @@ class PolicyReader {
 
   #features(node: Node | null, line: number): void {
     if (!isMap(node)) {
-      this.#fail(line, 'expected features by name, each with its rules. "*" is every feature.');
+      this.#fail(line, 'expected a map of feature names to rules. "*" matches every feature.');
       return;
     }
     for (const [feature, rules, at] of this.#pairs(node)) {
       if (!isMap(rules) || rules.items.length === 0)
-        this.#fail(at, `expected rules of the feature "${feature}", for example "max: [{ user: '*', count: 2 }]".`);
+        this.#fail(at, `expected rules for the feature "${feature}", for example "max: [{ user: '*', count: 2 }]".`);
       else for (const [kind, value, where] of this.#pairs(rules)) this.#kind(feature, kind, value, where);
     }
   }
@@ -269,7 +269,7 @@ class PolicyReader {
     } else if (!(subjectRuleKinds as readonly string[]).includes(kind)) {
       this.#fail(
         line,
-        `"${kind}" is not a kind of rule. Known are ${[...subjectRuleKinds, ...settingKinds].join(', ')}.`,
+        `unknown rule type "${kind}". Valid types are ${[...subjectRuleKinds, ...settingKinds].join(', ')}.`,
       );
     } else if (!isSeq(node) || node.items.length === 0) {
       this.#fail(line, `expected a list of rules, for example "${kind}: [{ user: anna }]".`);
@@ -299,7 +299,7 @@ class PolicyReader {
       else if (!(selectorKinds as readonly string[]).includes(key))
         this.#fail(
           at,
-          `"${key}" is unknown in "${kind}". Known are ${selectorKinds.join(', ')}${amount === '' ? '' : ` and ${amount}`}.`,
+          `unknown key "${key}" in "${kind}". Valid keys are ${selectorKinds.join(', ')}${amount === '' ? '' : ` and ${amount}`}.`,
         );
       else {
         const name = this.#name(value, at, { of: key });
@@ -316,18 +316,18 @@ class PolicyReader {
       return;
     }
     if (amount !== '' && count === undefined) {
-      this.#fail(line, `"${kind}" needs a "${amount}", a whole number from 1.`);
+      this.#fail(line, `"${kind}" needs a "${amount}", a whole number of at least 1.`);
       return;
     }
     if (first.by === 'address' && first.name !== '*' && readRange(first.name) === undefined)
       this.#fail(
         line,
-        `"${first.name}" is not an address, or not a range whose bits after the prefix are 0, for example 10.1.0.0/16 or 2001:db8::/32.`,
+        `"${first.name}" is not an IP address or a CIDR range with zero host bits, such as 10.1.0.0/16 or 2001:db8::/32.`,
       );
     if (first.name === '*' && (kind === 'reserve' || first.by === 'group' || first.by === 'hostGroup'))
       this.#fail(
         line,
-        `"*" stands for each one separately, which is not possible in ${kind === 'reserve' ? 'a reservation' : `"${first.by}"`}.`,
+        `"*" means "each one individually", which is not supported in ${kind === 'reserve' ? 'a reservation' : `"${first.by}"`}.`,
       );
     this.#rules.push({ line, feature, kind, ...first, ...(count === undefined ? {} : { count }) });
   }
@@ -339,7 +339,7 @@ class PolicyReader {
       for (const [key, value, at] of this.#pairs(node)) {
         if (key === 'longest') borrow.longestMs = this.#duration(value, at) ?? 0;
         else if (key === 'countMax' || key === 'keep') borrow[key] = this.#count(value, at, 0) ?? 0;
-        else this.#fail(at, `"${key}" is unknown in "borrow". Known are longest, countMax and keep.`);
+        else this.#fail(at, `unknown key "${key}" in "borrow". Valid keys are longest, countMax and keep.`);
       }
     this.#rules.push({ line, feature, kind: 'borrow', borrow });
   }
@@ -351,10 +351,10 @@ class PolicyReader {
       ...others
     } = Object.fromEntries((isMap(node) ? this.#pairs(node) : []).map(([key, value, at]) => [key, { value, at }]));
     for (const [key, { at }] of Object.entries(others))
-      this.#fail(at, `"${key}" is unknown in "prices". Known are currency and features.`);
+      this.#fail(at, `unknown key "${key}" in "prices". Valid keys are currency and features.`);
     const currency = isScalar(code?.value) ? String(code.value.value) : '';
     if (!/^[A-Z]{3}$/.test(currency))
-      this.#fail(code?.at ?? line, 'prices need a currency of three capital letters, for example "currency: EUR".');
+      this.#fail(code?.at ?? line, 'prices need a three-letter uppercase currency code, for example "currency: EUR".');
     if (isMap(list?.value))
       return { currency, features: this.#pairs(list.value).flatMap((one) => this.#price(...one)) };
     this.#fail(list?.at ?? line, 'prices need "features", each with its price, for example "cad: { perYear: 4800 }".');

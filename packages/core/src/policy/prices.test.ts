@@ -25,8 +25,11 @@ describe('prices in a policy', () => {
     [policyWith('cad: { perYear: 1000000001 }'), 'line 5: expected an amount'],
     [policyWith('cad: { perYear: $5 }'), 'line 5: expected an amount'],
     [policyWith('cad v12: { perYear: 1 }'), 'line 5: expected a feature, or a feature and its version'],
-    [policyWith('cad: { perYear: 1 }').replace('EUR', 'euro'), 'line 3: prices need a currency'],
-    ['policy: 1\nprices:\n  cad: { perYear: 1 }', 'line 3: "cad" is unknown in "prices"'],
+    [
+      policyWith('cad: { perYear: 1 }').replace('EUR', 'euro'),
+      'line 3: prices need a three-letter uppercase currency code',
+    ],
+    ['policy: 1\nprices:\n  cad: { perYear: 1 }', 'line 3: unknown key "cad" in "prices"'],
     ['policy: 1\nprices: 5', 'line 2: prices need "features"'],
   ])('are refused in %j', (text, message) => {
     expect(() => parsePolicy(text)).toThrow(message);
@@ -46,7 +49,7 @@ describe('prices in a policy', () => {
       'price of cad: the feature is not metered: write perYear or perMonth.',
       'price of cad 11: the license has no such version of the feature.',
       'price of solve: the feature has no seats of its own: write a price for its suite or token pool.',
-      'price of office: it is a package: write prices for the features in it.',
+      'price of office: this is a package: write prices for the features in it.',
       'price of gone: the license has no such feature.',
     ]);
   });

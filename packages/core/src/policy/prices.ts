@@ -53,7 +53,7 @@ export function checkPrices(prices: PriceList | undefined, features: readonly Li
         ? 'the feature is not metered: write perYear or perMonth.'
         : undefined;
     if (all.length > 0) return 'the license has no such version of the feature.';
-    if (packages.has(feature)) return 'it is a package: write prices for the features in it.';
+    if (packages.has(feature)) return 'this is a package: write prices for the features in it.';
     return names.has(feature)
       ? 'the feature has no seats of its own: write a price for its suite or token pool.'
       : 'the license has no such feature.';

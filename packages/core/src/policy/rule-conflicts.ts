@@ -116,7 +116,7 @@ export class RuleConflicts {
     if (!this.#isListBy(feature, list, dimensionOf[rule.by])) return undefined;
     return this.#isNamed(feature, rule)
       ? undefined
-      : `the "include" list from line ${list[0]!.line} on does not contain this subject, so this rule never matches.`;
+      : `the "include" list starting at line ${list[0]!.line} does not contain this subject, so this rule never matches.`;
   }
 
   /** Whether all rules of an `include` list match this property, each with known names. */
@@ -167,7 +167,7 @@ export class RuleConflicts {
       return `line ${other.line} already limits them to ${other.count}, so this limit is never reached.`;
     const [first] = rule.feature === '*' ? this.#names : [];
     return first !== undefined && this.#names.every((name) => stricterIn(name) !== undefined)
-      ? `line ${stricterIn(first)!.line} and the limits of the other features are as strict, so this limit is never reached.`
+      ? `line ${stricterIn(first)!.line} and the limits of the other features are at least as strict, so this limit is never reached.`
       : undefined;
   }
 

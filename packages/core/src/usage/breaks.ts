@@ -3,19 +3,20 @@
  * refer to them.
  */
 export const usageBreakCodes = {
-  EMPTY: 'There is no record at all.',
-  NO_RECORD: 'The line is not a record: it was damaged, or the file is something else.',
+  EMPTY: 'There are no records.',
+  NO_RECORD: 'The line is not a record: it is corrupted, or this is not a usage file.',
   CUT: 'The last line is incomplete.',
   BEGINNING_MISSING: 'The first records of the first file are missing. They are needed to verify the hash chain.',
   CHANGED: 'A record does not match its hash.',
   MISSING: 'Records are missing.',
-  OUT_OF_ORDER: 'A record is at the wrong place.',
-  LICENSE_NOT_VALID: 'The vendor has not signed a license in the record.',
-  SIGNER_UNKNOWN: 'The license in force names no server with the key of a signature.',
+  OUT_OF_ORDER: 'A record is out of order.',
+  LICENSE_NOT_VALID: 'A recorded license was not signed by the vendor.',
+  SIGNER_UNKNOWN: 'A record was signed with a key that is not listed in the active license.',
   SIGNATURE_NOT_VALID: 'A signature does not match its key, or was changed.',
-  REWRITTEN: 'A server signed different records. These were changed, and their hashes recomputed.',
-  NOT_AS_KNOWN: 'The hash of a record differs from the one that an earlier check printed.',
-  KNOWN_MISSING: 'A record that an earlier check printed is missing: the end was cut off, or an older file deleted.',
+  REWRITTEN: 'The records differ from those that a server signed. They were modified and their hashes recomputed.',
+  NOT_AS_KNOWN: 'The hash of a record differs from the one reported by an earlier check.',
+  KNOWN_MISSING:
+    'A record reported by an earlier check is missing: the log was truncated, or an older file was deleted.',
 } as const;
 
 export type UsageBreakCode = keyof typeof usageBreakCodes;

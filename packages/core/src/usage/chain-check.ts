@@ -1,3 +1,4 @@
+import { pluralForm } from '@lic/interfaces';
 import { recordsText, type UsageBreak, type UsagePosition } from './breaks.ts';
 import { chainStart, hashesOf } from './chain.ts';
 import type { UsageLine } from './records.ts';
@@ -67,10 +68,10 @@ export class ChainCheck {
     if (next === record + 1)
       return { ...facts, code: 'CHANGED', message: `The number of record ${record} was changed.` };
     if (found > record && (next === undefined || next > found)) {
-      const [verb, missing] = [found - record === 1 ? 'is' : 'are', recordsText(record, found - 1)];
+      const [verb, missing] = [pluralForm(found - record, 'is', 'are'), recordsText(record, found - 1)];
       return { ...facts, code: 'MISSING', message: `${capital(missing)} ${verb} missing.` };
     }
-    return { ...facts, code: 'OUT_OF_ORDER', message: `Record ${found} is in the place of record ${record}.` };
+    return { ...facts, code: 'OUT_OF_ORDER', message: `Found record ${found} where record ${record} was expected.` };
   }
 }
 
@@ -79,7 +80,7 @@ function beginningMissing({ n }: UsageLine, place: UsagePosition): UsageBreak {
     ...place,
     code: 'BEGINNING_MISSING',
     record: n,
-    message: `The record begins with record ${n}, which is not the first of a file. The earlier records of that file are missing.`,
+    message: `The usage record starts at record ${n}, in the middle of a file. The earlier records in that file are missing.`,
     expected: 'a first record with the previous hash in "after"',
     found: `record ${n}, which does not`,
   };

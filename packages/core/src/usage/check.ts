@@ -180,12 +180,12 @@ class UsageCheck {
       };
     const missing = [...this.#known.keys()].find((known) => known < first || known > last);
     if (missing === undefined) return undefined;
-    const where = missing > last ? 'its end was cut off' : 'an older file was deleted';
+    const where = missing > last ? 'the log was truncated' : 'an older file was deleted';
     return {
       ...place,
       code: 'KNOWN_MISSING',
       record: missing,
-      message: `Record ${missing} is known from an earlier check, but is missing: ${where}.`,
+      message: `Record ${missing} was seen in an earlier check, but is now missing: ${where}.`,
       expected: `record ${missing}`,
       found: recordsText(first, last),
     };
@@ -205,10 +205,10 @@ function notRecord(
     return {
       ...facts,
       code: 'CUT',
-      message: `The file ends in the middle of record ${record}: it was cut, or a server is writing it just now.`,
+      message: `The file ends in the middle of record ${record}: it was truncated, or a server is still writing it.`,
     };
   const why = text.endsWith('\r')
     ? 'it has Windows line endings, so the file was converted'
-    : 'it was damaged, or the file is something else';
+    : 'it is corrupted, or this is not a usage file';
   return { ...facts, code: 'NO_RECORD', message: `The line is not a record: ${why}.` };
 }

@@ -127,7 +127,7 @@ export class SignatureCheck {
         ...place,
         code: 'LICENSE_NOT_VALID',
         record,
-        message: `The license that record ${record} puts into force is not valid: ${errorMessage(error)}`,
+        message: `The license loaded in record ${record} is not valid: ${errorMessage(error)}`,
         expected: this.#vendorKey === undefined ? 'a license' : "a license signed by the vendor's key",
         found: errorCode(error),
       };
@@ -147,7 +147,7 @@ export class SignatureCheck {
       return {
         ...facts,
         code: 'SIGNER_UNKNOWN',
-        message: `Record ${record} is signed with a key that belongs to no server of the license in force.`,
+        message: `Record ${record} is signed with a key that is not listed in the active license.`,
         expected: [...this.#servers.keys()].join(' or '),
         found: String(key),
       };

@@ -14,9 +14,9 @@ export const statementLimits = {
 
 /** Why the figures of a statement may be too low. The codes are stable. */
 export const incompleteReasons = {
-  MONTH_NOT_OVER: 'The month is not over.',
-  RECORDS_DELETED: 'Usage records that the month depends on were deleted.',
-  RECORDS_DAMAGED: 'Usage records that the month depends on are damaged, changed or missing.',
+  MONTH_NOT_OVER: 'The month has not ended yet.',
+  RECORDS_DELETED: 'Usage records needed for this month were deleted.',
+  RECORDS_DAMAGED: 'Usage records needed for this month are corrupted, changed or missing.',
 } as const;
 
 /** Matches a month such as `2026-11`. */
@@ -44,7 +44,7 @@ export function statementSchema() {
     z.array(z.strictObject(shape)).max(statementLimits.rowsMax);
   return z.strictObject({
     /** The version of the file format. */
-    licStatement: z.literal(1, 'expected 1, as in a file that "lic statement" has written'),
+    licStatement: z.literal(1, 'expected 1, as in a file written by "lic statement"'),
     /** The month in UTC, such as `2026-11`. */
     month: z.string().regex(monthPattern, 'expected a month such as 2026-11'),
     /** The start of the time that the figures cover. It lies within the month if the usage record begins there. */
@@ -63,7 +63,9 @@ export function statementSchema() {
     recoveryLog: rows({ at: instant, lastUseAt: instant.nullable() }),
     /** How often each kind of incident was recorded in the month. */
     incidents: rows({
-      code: z.string().regex(/^[A-Z][A-Z0-9_]{0,63}$/, 'expected a code of up to 64 capitals, digits or underscores'),
+      code: z
+        .string()
+        .regex(/^[A-Z][A-Z0-9_]{0,63}$/, 'expected a code of up to 64 uppercase letters, digits or underscores'),
       times: count,
     }),
     /** Each set of licenses that was in force in the month. */

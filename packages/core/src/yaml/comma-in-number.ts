@@ -5,5 +5,8 @@ export function commaInNumber({ source, range }: Scalar, text: string): string |
   const moreDigits = /(?:,\d[\d.]*)+(?=\s*[,}])/y;
   moreDigits.lastIndex = range?.[1] ?? 0;
   const [rest] = moreDigits.exec(text) ?? [];
-  return rest && `the comma ends the number ${source}${rest}: write it without separators, and a fraction with a point`;
+  return (
+    rest &&
+    `the comma ends the number ${source}${rest}: omit thousands separators, and use a period as the decimal point`
+  );
 }

@@ -23,7 +23,7 @@ it('the commands and HTTP show a limit on early returns, and keep to it', async 
   const key = folder.at('vendor', 'vendor.key');
   expect(await lic('sign', folder.at('terms.json'), '-k', key, '-o', folder.at('a.lic'))).toMatchObject({
     code: 0,
-    stderr: expect.stringContaining('0.1.0 or earlier refuse this license'),
+    stderr: expect.stringContaining('0.1.0 or earlier will reject this license'),
   });
   const inspected = (await lic('inspect', folder.at('a.lic'))).stdout;
   const { stdout: status } = await triad.lic('status');

@@ -130,7 +130,7 @@ describe('on three servers', { timeout }, () => {
       );
     expect(stdout).toContain('compare 12.0: up to 2 may be borrowed, for at most 7 d');
     expect(stdout).toContain('compare 12.0: checkouts with the same user and host share a seat');
-    expect(stdout).toContain('merge 12.0: each seat belongs to a named user; 3 may change their user each month');
+    expect(stdout).toContain('merge 12.0: each seat belongs to a named user; up to 3 may be reassigned each month');
     await writeFile(triad.folder.at('flex.lic'), 'FEATURE compare acme 12.0 31-dec-2999 40 SIGN=0\n');
     expect((await lic('import', 'flexnet', triad.folder.at('flex.lic'))).stderr).toContain('expires at 24:00 UTC');
   });

@@ -52,7 +52,7 @@ export const meterIssues = (features: readonly LicenseFeature[]): readonly Licen
     else if (!agreeOnMetering(features[before]!, feature))
       issues.push({
         path: `features[${i}].metered`,
-        problem: `"${feature.name}" is metered in one version and not in another`,
+        problem: `"${feature.name}" is metered in one version but not in another`,
         expected: `as in features[${before}], ${show(features[before]?.metered)}`,
         got: show(feature.metered),
       });

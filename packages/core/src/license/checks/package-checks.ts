@@ -39,7 +39,7 @@ const partOfIssues = (
       {
         path: `${path}.partOf`,
         problem: `no suite that covers "${name}" ${version}`,
-        expected: 'the name of a suite in this license that has it in its list',
+        expected: 'the name of a suite in this license that lists it',
         got: show(partOf),
       },
     ];

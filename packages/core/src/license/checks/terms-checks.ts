@@ -32,7 +32,7 @@ const duplicateServers = (servers: readonly LicenseServer[], field: 'rank' | 'na
     (i, before) => ({
       path: `servers[${i}].${field}`,
       problem: `the same as servers[${before}].${field}`,
-      expected: `each server with a ${field} of its own`,
+      expected: `a unique ${field} for each server`,
       got: show(servers[i]?.[field]),
     }),
   );
@@ -109,7 +109,7 @@ const returnIssues = ({ borrow }: LicenseFeature, i: number): LicenseIssue[] => 
   const [problem, expected] =
     returnsMax > 0
       ? ['a limit on early returns without a period', '"day", "month" or "year"']
-      : ['a period without a number of early returns', 'returnsMax of at least 1 beside it, or no period'];
+      : ['a period without a number of early returns', 'returnsMax of at least 1, or no period'];
   return [{ path: `features[${i}].borrow.returnsPer`, problem, expected, got: show(returnsPer) }];
 };
 

@@ -63,7 +63,7 @@ export const hostBindingOf = (facts: HostFacts): string => {
   if (facts.unreadable !== undefined)
     throw new LicError(
       'HOST_ID_UNKNOWN',
-      `This machine has no host id: ${facts.unreadable}. Ask its administrator, or ask for a license without host id.`,
+      `This machine has no host id: ${facts.unreadable}. Contact its administrator, or request a license without a host id.`,
     );
   const known = hostFactHashes(builtInFacts(facts));
   const parts = kinds.flatMap((kind) =>

@@ -81,6 +81,6 @@ export const hostIdOf = ({ machineId, productUuid, macs = [] }: HostFacts): stri
 export const unknownHost = (): LicError =>
   new LicError(
     'HOST_ID_UNKNOWN',
-    'This machine has no host id: expected a machine id, a product UUID or a network card with a burnt-in address, got ' +
-      'none. Give it a machine id (systemd-machine-id-setup), or ask for a license without host id.',
+    'This machine has no host id: expected a machine id, a product UUID or a network card with a burned-in address, got ' +
+      'none. Give it a machine id (systemd-machine-id-setup), or request a license without a host id.',
   );

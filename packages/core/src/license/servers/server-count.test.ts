@@ -6,6 +6,6 @@ it('requires one or three servers with local logs, and says what other counts ne
   const whyNot = (count: number) =>
     needsSharedLog({ servers: Array.from({ length: count }, () => ({}) as LicenseServer) });
   expect([1, 3].map(whyNot)).toEqual([null, null]);
-  expect(whyNot(2)).toMatch(/^The license names 2 servers.*two need a log in an etcd cluster/);
-  expect(whyNot(5)).toContain('names 5 servers');
+  expect(whyNot(2)).toMatch(/^The license lists 2 servers.*To run 2, store the log in an etcd cluster/);
+  expect(whyNot(5)).toContain('lists 5 servers');
 });

@@ -11,7 +11,7 @@ export function needsSharedLog({ servers }: Pick<License, 'servers'>): string | 
   const { length } = servers;
   if (length <= 1 || length === 3) return null;
   return (
-    `The license names ${length} servers. With local logs, a license must name one server or three; ${length === 2 ? 'two' : 'so many'} need a log ` +
-    'in an etcd cluster (consensus: {kind: etcd, …} in their configuration), or another shared log.'
+    `The license lists ${length} servers, but the built-in log supports only one or three. To run ${length}, store the log ` +
+    'in an etcd cluster (consensus: {kind: etcd, …} in the configuration) or another shared service.'
   );
 }

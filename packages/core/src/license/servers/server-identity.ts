@@ -32,9 +32,9 @@ export const checkServerIdentity = (
     throw new LicError(
       'NOT_IN_LICENSE',
       named.length === 0
-        ? `License ${license.id} needs no server, and names none. Give it to the product, or ask the vendor for a license for servers.`
+        ? `License ${license.id} is a standalone license and lists no servers. Install it in the product, or ask the vendor for a server license.`
         : `This server is not in license ${license.id}: its identity key is ${publicKey}, expected one of ${named.join(', ')}. ` +
-            'Use the identity that the license was made for, or ask the vendor for a license with this key.',
+            'Use the identity key that the license was issued for, or ask the vendor for a license with this key.',
       { details: { publicKey, keys: license.servers.map(({ key }) => key) } },
     );
   }
@@ -46,7 +46,7 @@ export const checkServerIdentity = (
     throw new LicError(
       'HOST_ID_MISMATCH',
       `License ${license.id} binds server ${server.name} to host ${server.hostId}, but this is host ${hostId ?? 'unknown'}${facts}. ` +
-        'Run it there, or ask the vendor for a license for this host.',
+        'Run the server on that host, or ask the vendor for a license for this host.',
       { details: { server: server.name, licensed: server.hostId, hostId: hostId ?? null } },
     );
   }

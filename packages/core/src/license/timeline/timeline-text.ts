@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces';
+import { dayMs, plural, pluralForm } from '@lic/interfaces';
 import { endText, startText } from '../validity.ts';
 import type { SeatStep, SeatTimeline } from './seat-timelines.ts';
 import type { TimelineLoss } from './timeline-losses.ts';
@@ -28,7 +28,7 @@ export function describeTimeline(
     return `${count}${remarks(step)} ${next === undefined ? 'permanently' : `until ${untilText(next.fromMs)}`}`;
   });
   const left = said.length - texts.length;
-  if (left > 0) texts.push(`${left} more ${left === 1 ? 'change' : 'changes'}`);
+  if (left > 0) texts.push(plural(left, 'more change'));
   return texts.join(', then ');
 }
 
@@ -60,7 +60,7 @@ export function lastDayText(endMs: number): string {
 function amountText(count: SeatStep['count'], metered: SeatTimeline['metered'], isOfTokens: boolean): string {
   const noun = metered === undefined ? (isOfTokens ? 'token' : 'seat') : 'unit';
   const period = metered === undefined || metered === 'once' || count === 0 ? '' : ` a ${metered}`;
-  return `${count || 'no'} ${noun}${count === 1 ? '' : 's'}${period}`;
+  return `${count || 'no'} ${pluralForm(Number(count), noun)}${period}`;
 }
 
 function remarks({ count, withoutGrace, overdraft }: SeatStep): string {

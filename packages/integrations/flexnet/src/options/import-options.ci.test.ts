@@ -306,7 +306,7 @@ it.each([
 });
 
 it.each([
-  [4000, (at: number) => `EXCLUDE cad USER ${'u'.repeat(100)}${at}`, /has \d+ characters, at most 400000/],
+  [4000, (at: number) => `EXCLUDE cad USER ${'u'.repeat(100)}${at}`, /has \d+ characters, but at most 400000/],
   [1001, (at: number) => `EXCLUDE cad USER u${at}*`, /1000/],
 ])('says that the converted policy exceeds a limit, with %i lines', (length, lineAt, limit) => {
   const convert = () => importOptions(Array.from({ length }, (_, at) => lineAt(at)).join('\n'));

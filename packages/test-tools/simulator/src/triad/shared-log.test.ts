@@ -277,7 +277,7 @@ describe('a license', () => {
     const leader = await triad.leader();
     expect(await (await triad.link(leader)).admin(leader.adminToken, { verb: 'reload', license })).toMatchObject({
       code: 'LICENSE_REFUSED',
-      message: expect.stringContaining(`names ${count} servers`),
+      message: expect.stringContaining(`lists ${count} servers`),
     });
   });
 });

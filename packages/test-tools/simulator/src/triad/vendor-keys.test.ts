@@ -64,6 +64,6 @@ it('a server whose configuration lost the key of the license in force keeps runn
   // The license that proves the borrow is in the log.
   await cluster.during(client.presentBorrow(store));
   const { notices } = await cluster.status(await cluster.leader());
-  expect(notices).toContainEqual(expect.stringMatching(/^primary: .*expected one by the vendor's key/));
+  expect(notices).toContainEqual(expect.stringMatching(/^primary: .*not the vendor's key/));
   expect(await cluster.during(cluster.client().checkout('compare'))).toMatchObject({ holds: true });
 });

@@ -69,11 +69,10 @@ record BorrowToken(
       License license = licenseOf(String.join("\n", json.textsIfAny("licenses")), vendor);
       String server = json.text("server");
       if (!license.names(server)) {
-        throw refusal(
-            "BORROW_SIGNATURE", "its license does not name the server that has signed it");
+        throw refusal("BORROW_SIGNATURE", "its license does not list the server that signed it");
       } else if (!VerifyingKey.parse(server)
           .verifies(JsonWriter.canonical(json.without("signature")), json.text("signature"))) {
-        throw refusal("BORROW_SIGNATURE", "it was changed after the server had signed it");
+        throw refusal("BORROW_SIGNATURE", "it was modified after it was signed");
       }
       return new BorrowToken(
           text, json.text("borrow"), json.text("host"), Claim.Given.read(json), server, license);
@@ -93,9 +92,9 @@ record BorrowToken(
           "BORROW_OTHER_HOST",
           "The borrow is for host "
               + host
-              + ", and this is "
+              + ", not "
               + here
-              + ". Use it there, or return it and borrow again while a server can be reached.");
+              + ". Use it there, or return it and borrow again when a server is reachable.");
     } else if (revocation.isPresent()) {
       throw new LicenseException(
           "LICENSE_REVOKED",
@@ -162,6 +161,6 @@ record BorrowToken(
 
   private static LicenseException refusal(String code, String why) {
     return new LicenseException(
-        code, "The borrow can't be used: " + why + ". Borrow again while a server can be reached.");
+        code, "The borrow can't be used: " + why + ". Borrow again when a server is reachable.");
   }
 }

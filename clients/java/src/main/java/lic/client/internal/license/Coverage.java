@@ -82,7 +82,7 @@ public final class Coverage {
   }
 
   private static NotCovered mismatch(String wanted, Object given) {
-    return new NotCovered(Reason.REQUEST, wanted + " was asked for, not " + given + ".");
+    return new NotCovered(Reason.REQUEST, wanted + " was requested, not " + given + ".");
   }
 
   private NotCovered refusal(double nowMs, List<Use> held) {
@@ -197,10 +197,11 @@ public final class Coverage {
     long countMax = terms.object("borrow").whole("countMax");
     if (given.untilMs() > endsAtMs) {
       return new NotCovered(
-          Reason.BORROW, "A borrow of " + feature() + " ends by " + Dates.endText(endsAtMs) + ".");
+          Reason.BORROW,
+          "A borrow of " + feature() + " must end by " + Dates.endText(endsAtMs) + ".");
     } else if (given.untilMs() - given.sinceMs() > longestSeconds * 1000) {
       return new NotCovered(
-          Reason.BORROW, "A borrow of " + feature() + " lasts at most " + longestSeconds + " s.");
+          Reason.BORROW, "A borrow of " + feature() + " is limited to " + longestSeconds + " s.");
     } else if (use.amount() > countMax) {
       return new NotCovered(
           Reason.BORROW,
@@ -234,7 +235,7 @@ public final class Coverage {
             + (long) allowed
             + " of "
             + quoted(pool.name())
-            + ", and this client would have "
+            + ", but this client would have "
             + count
             + ".");
   }
@@ -244,11 +245,11 @@ public final class Coverage {
     if (use.amount() > 1) {
       return new NotCovered(
           Reason.COUNT,
-          "A named user has one seat of " + feature() + ", not " + use.amount() + ".");
+          "A named user gets one seat of " + feature() + ", not " + use.amount() + ".");
     } else if (others.stream().filter(other -> Objects.equals(other.share(), use.share())).count()
         >= usesMax) {
       return new NotCovered(
-          Reason.COUNT, "A named user may have " + usesMax + " uses of " + feature() + " at once.");
+          Reason.COUNT, "A named user is limited to " + usesMax + " uses of " + feature() + ".");
     }
     return null;
   }

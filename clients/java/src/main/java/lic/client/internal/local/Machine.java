@@ -46,7 +46,7 @@ public final class Machine {
             : "This machine has no host id. Give it a machine id";
     return knownId()
         .map(id -> "This machine's host id is " + id + ".")
-        .orElse(none + ", or ask for a license without host id.");
+        .orElse(none + ", or request a license without a host id.");
   }
 
   /** Whether the host id has only the network cards that are up. */
