@@ -35,7 +35,7 @@ it('lic office orders says what a clerk can do about the refund of an imported p
   const report = { at: store.now(), customer: 'web', reference: 'in_1', reason: 'Refunded.', kind: 'importRefunded' };
   await store.write(`shop/invoices/web+${sha256Hex('web in_1').slice(0, 16)}.json`, JSON.stringify(report));
   const { stdout } = await lic('office', 'orders', '--office', directory.path);
-  expect(stdout).toMatch(/before the import\. Refunded\.\n.*cancel the customer.*\n.*web --dismiss in_1/);
+  expect(stdout).toMatch(/before the import was refunded\. Refunded\.\n.*cancel the customer.*\n.*web --dismiss in_1/);
 });
 
 it.each([
