@@ -29,7 +29,7 @@ describe('README', () => {
       console.log(`an hour by its own clock, ${Math.round(world.nowMs / 1_000)} s by true time`),
     );
     await world.run();
-    expect(readme).toContain(`This prints \`${console.log.mock.calls[0]?.[0]}\` at once.`);
+    expect(readme).toContain(`This prints \`${console.log.mock.calls[0]?.[0]}\` immediately.`);
   });
 
   it('shows what runs here, line by line', () => {

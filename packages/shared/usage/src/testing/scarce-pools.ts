@@ -103,9 +103,9 @@ export function scarceScoreOf(trials: readonly Trial[], target: number): string[
   );
   return [
     `${served.filter((percent) => percent >= target).length} of ${trials.length}`,
-    `${(Math.floor(10 * Math.min(...served)) / 10).toFixed(1)} %`,
-    `${Math.round(median)} %`,
-    `${Math.round(excess.at(-1)!)} %`,
+    `${(Math.floor(10 * Math.min(...served)) / 10).toFixed(1)}%`,
+    `${Math.round(median)}%`,
+    `${Math.round(excess.at(-1)!)}%`,
     `${inRange.filter(Boolean).length} of ${inRange.length}`,
   ];
 }
