@@ -54,7 +54,7 @@ export function replacementText({ atMs, isSecondPool, servers }: Replacement): s
 export function plannedAdvice({ isSecondPool }: Replacement): string {
   return isSecondPool
     ? 'If this is a planned move, give your users the new addresses, and stop and disable this server.'
-    : 'If this is planned, admit the new server as shown by lic setup. Once it has joined, stop and disable this server.';
+    : 'If this is planned, admit the new server as instructed during its setup. Once it has joined, stop and disable this server.';
 }
 
 /** Says which machines wait to be admitted. */

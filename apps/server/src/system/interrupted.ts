@@ -50,7 +50,7 @@ export function untilInterrupted(options: StopOptions = {}): Interruption {
       firstAtMs = runtime.monotonic();
       resolveFirst(signal);
       stopping.abort(
-        new LicError('INTERRUPTED', `Received ${signal} before the server responded, so the outcome is unknown.`),
+        new LicError('INTERRUPTED', `${signal} was received before the server responded, so the outcome is unknown.`),
       );
     } else if (!isForwarding()) {
       const delayMs = runtime.monotonic() - firstAtMs < duplicate.withinMs ? duplicate.graceMs : graceMs;

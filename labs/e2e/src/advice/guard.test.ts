@@ -25,7 +25,7 @@ const fixedWords = (command: string): string[] =>
 
 /** The commands in a text, or in the strings of a source. The reader is looking at `lic status` already. */
 function commandsIn(text: string): string[] {
-  const found = text.matchAll(/`(lic [^`\\]+)|\b(?:[Rr]un|(?<!made )by) (lic [a-z]+)/g);
+  const found = text.matchAll(/`(lic [^`\\]+)|\b(?:[Rr]un|(?<!generated )by) (lic [a-z]+)/g);
   return [...found].map(([, marked, bare = '']) => marked ?? bare).filter((command) => command !== 'lic status');
 }
 

@@ -114,7 +114,7 @@ describe('lic init', () => {
     onTestFinished(() => void vi.unstubAllEnvs());
     await writeFile(site.folder.at('terms.json'), '{}');
     const { stderr } = await typing(['~/terms.json', '~/acme.lic', `'${site.folder.at('vendor/vendor.pub')}'`, '']);
-    expect(stderr).toContain('is invalid:\n    lic: missing');
+    expect(stderr).toContain("can't be accepted:\n    lic: missing");
   });
 
   it('says that a license without servers needs none', async () => {
