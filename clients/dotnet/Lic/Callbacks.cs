@@ -106,7 +106,7 @@ internal static unsafe class Callbacks
         }
         catch (Exception exception)
         {
-            Trace.TraceError($"A callback of the license client has failed: {exception}");
+            Trace.TraceError($"A license client callback failed: {exception}");
         }
         finally
         {

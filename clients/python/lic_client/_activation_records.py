@@ -132,7 +132,9 @@ class Records:
                     return
                 except LicenseError as error:
                     causes.append(error.message)
-        raise LicenseError("STORE_FAILED", f"The license can't be saved, so only this run has it. {' '.join(causes)}")
+        raise LicenseError(
+            "STORE_FAILED", f"The license can't be saved, so it lasts only until this program exits. {' '.join(causes)}"
+        )
 
     def paths_of(self, id: str) -> list[str]:
         """The files that have a record of this id."""
@@ -145,7 +147,7 @@ class Records:
             self.attempts.forget(id)
             causes = remove_files(self._files(rf"activated-{re.escape(id)}\.([^.]+\.(json|lic|attempt)|paused)"))
         if causes:
-            raise LicenseError("STORE_FAILED", f"This machine's place is released, but {causes}.")
+            raise LicenseError("STORE_FAILED", f"This machine's activation slot was released, but {causes}.")
 
     def note(self, id: str, result: Message) -> None:
         if any(one.id == id for one in self.read()):

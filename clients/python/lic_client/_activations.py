@@ -109,7 +109,7 @@ class Activations:
             if isinstance(new.license, LicenseError):
                 raise new.license
             if new.id != old.id:
-                raise self.service.unavailable("it answered with another license")
+                raise self.service.unavailable("it returned a different license")
         except LicenseError as error:
             if failure := self._failed(old, request, error):
                 self.records.note(old.id, failure)
@@ -198,13 +198,13 @@ class Activations:
         if record and isinstance(record.license, LicenseError) and record.license.code != "LICENSE_TERM_UNSUPPORTED":
             raise record.license
         if record is None or not record.is_of_this_host():
-            raise self.service.unavailable("its answer is no license for this machine")
+            raise self.service.unavailable("its response is not a license for this machine")
         return record
 
     def _accepted_hosted(self, answer: bytes, id: str | None = None) -> HostedRecord:
         record = parse_hosted_record(answer)
         if record is None or id not in (None, record.id):
-            raise self.service.unavailable("its answer is not the record of these hosted seats")
+            raise self.service.unavailable("its response is not the record for these hosted seats")
         return record
 
     def _release(self, record: AnyRecord, patience: Patience) -> None:
@@ -214,7 +214,7 @@ class Activations:
             return
         answer = self.service.post("/v1/deactivate", {"token": record.fields["token"]}, patience)
         if object_in(answer).get("isReleased") is not True:
-            raise self.service.unavailable("its answer does not confirm the release")
+            raise self.service.unavailable("its response does not confirm the release")
         self.records.remove(record.id)
 
     def _all(self) -> list[AnyRecord]:

@@ -63,7 +63,7 @@ class BlockedTime:
             return ""
         return (
             f"The client's thread was blocked or suspended for {blocked_s:.0f} s of {now - since:.0f} s, and could "
-            "read no answer in that time. Run code that holds the GIL in another process. "
+            "not read responses. Run code that holds the GIL in another process. "
         )
 
     def _lengths_s(self, since: float) -> list[float]:

@@ -218,9 +218,7 @@ def stored_token(file: BorrowFile) -> Message:
     """Raises `BORROW_UNKNOWN` unless the file has a token that may be used."""
     stored = file.load()
     if "token" not in stored:
-        raise LicenseError(
-            "BORROW_UNKNOWN", f"{file.path} has no borrow. Borrow while a license server can be reached."
-        )
+        raise LicenseError("BORROW_UNKNOWN", f"{file.path} has no borrow. Borrow while a license server is reachable.")
     return stored
 
 
@@ -250,5 +248,5 @@ def _over(borrow: Borrow) -> LicenseError:
         "BORROW_OVER",
         f'The borrow of "{borrow.feature}" ends at {end}, and this machine\'s date is '
         f"{day_text(borrow._clock().wall_ms)}. Either the borrow has expired, or the clock is wrong. "
-        "Correct the clock, or borrow again while a license server can be reached.",
+        "Correct the clock, or borrow again while a license server is reachable.",
     )

@@ -184,7 +184,7 @@ class Borrowing:
             token = verify_token(text, self._trust)
             coverage = check_token(token, self._trust, self._host, request, self._clock().wall_ms)
             if token.fields["borrow"] != request["borrow"]:
-                raise unusable("BORROW_INVALID", "the server has sent the token of another borrow")
+                raise unusable("BORROW_INVALID", "the server sent the token of another borrow")
         except LicenseError:
             self._give_back_if_allowed()
             raise
@@ -209,7 +209,7 @@ def _lender_of(stored: Message) -> str | None:
 
 def _damaged(path: str) -> LicenseError:
     message = (
-        f"The borrow in {path} is damaged or of another vendor, and its seats may still be taken. "
+        f"The borrow in {path} is corrupt or from another vendor, and its seats may still be in use. "
         "Have an administrator return it (lic return ID), then delete it and borrow again."
     )
     return LicenseError("BORROW_INVALID", message, {"file": path})

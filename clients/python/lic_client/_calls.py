@@ -324,14 +324,14 @@ class Calls:
             for later in self.awaited.keys() - self.queued.values():
                 later.is_displaced = True
         elif len(call.holdings) < len(offers):
-            self._refuse(call, NotCovered("REQUEST", "It has given the id of a grant twice."))
+            self._refuse(call, NotCovered("REQUEST", "It issued the same grant id twice."))
         elif len(offers) == len(call.items) and not any(holding.is_ending for holding in call.holdings):
             call.deadline = self._clock().monotonic + call.timeout_s
         elif call.repeats < REPEATS_MAX:
             # The answer to a repeat lacks the grants that have ended meanwhile.
             self._repeat(call)
         else:
-            self._refuse(call, NotCovered("REQUEST", "It has not granted everything that was asked for."))
+            self._refuse(call, NotCovered("REQUEST", "It did not grant everything that was requested."))
 
     def _check_all(self) -> None:
         for holding in self.holdings.review():
@@ -374,7 +374,7 @@ class Calls:
             message = f"The license does not cover what the server has granted. {verdict.message}"
             self._fail(call, Denied("NOT_COVERED", message, details))
         elif verdict.error is not None or call.repeats >= REPEATS_MAX:
-            why = verdict.error or distrust("it grants under a license that it does not show")
+            why = verdict.error or distrust("it granted seats under a license that it did not send")
             self._fail(call, type(why)(why.code, why.message))
         else:
             self._repeat(call)
@@ -414,7 +414,7 @@ class Calls:
 
 def grant_ended(seat: Held) -> SeatLost:
     feature, reason = seat.grant["feature"], seat.ended or "reclaimed"
-    message = f'The seat of "{feature}" has ended before the checkout could return it: {reason}.'
+    message = f'The seat of "{feature}" ended before the checkout completed: {reason}.'
     return SeatLost("GRANT_ENDED", message, {"feature": feature, "reason": reason, "note": seat.note})
 
 

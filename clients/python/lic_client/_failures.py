@@ -100,7 +100,7 @@ class Failures(dict[Source, LicenseError]):
         if source in ended and "code" in (attempt := ended[source].attempt):
             day = day_text(ended[source].time_ms("fileEndsAtMs") - 1)
             cure = "Go online, and try again. " if attempt["code"] == "ACTIVATION_UNAVAILABLE" else ""
-            message = f"This machine's license file ended on {day}, and could not be refreshed. {cure}"
+            message = f"This machine's license file expired on {day}, and could not be refreshed. {cure}"
             message += attempt.get("message", attempt["code"])
         elif source.name.kind == "trial" and site.activation:
             message += f" {site.key_advice}"
@@ -136,7 +136,7 @@ def with_origin(source: Source, error: LicenseError) -> LicenseError:
     notes = [f"The addresses come from {source.origin}."] if source.origin else []
     if error.code == "NO_SERVER":
         files = (one.host for one in source.addresses if one.host.lower().endswith(".lic"))
-        notes += [f"{file} was taken for a host, and no such file exists either." for file in files]
+        notes += [f"{file} was treated as a host name because no such file exists." for file in files]
     if not notes or error.code not in (*OUTAGES, "NO_QUORUM"):
         return error
     return type(error)(error.code, " ".join([f"{error.message.removesuffix('.')}.", *notes]), error.details)

@@ -50,5 +50,5 @@ class Fetch:
         # One name may lead to several servers of the triad.
         license = link.issuer.license
         if isinstance(license, License) and self._issuer.key not in license.server_keys:
-            return distrust("its license does not name its identity key")
+            return distrust("its license does not list its identity key")
         return license

@@ -118,12 +118,12 @@ class HostedCall:
             return error
         has_fresh_record = key.error is None and not key.is_refreshing
         if not servers.is_refused:
-            message = f"The hosted seats are out of reach. {error.message.removesuffix('.')}."
+            message = f"The hosted seats are unreachable. {error.message.removesuffix('.')}."
         elif has_fresh_record:
-            message = f"The hosted server has refused {key.name}, although the vendor's service has not refused it. "
+            message = f"The hosted server rejected {key.name}, although the vendor's service did not reject it. "
             message += servers.refusal_advice
         else:
-            message = f"The hosted server has refused {key.name}, and the vendor's service could not say why. "
+            message = f"The hosted server rejected {key.name}, and the vendor's service could not give a reason. "
             message += _why_no_record(key)
         advice = servers.advice(has_fresh_record)
         if SIGN_IN_ADVICE in advice:
@@ -149,10 +149,10 @@ class HostedCall:
 
 
 def _why_no_record(key: HostedKey) -> str:
-    return "It has not answered yet." if key.is_refreshing or key.error is None else key.error.message
+    return "It has not responded yet." if key.is_refreshing or key.error is None else key.error.message
 
 
 def _missing_record(key: HostedKey) -> LicenseError:
     if (error := key.error) is None:
-        error = Unavailable("ACTIVATION_UNAVAILABLE", "The vendor's service has not answered yet.")
+        error = Unavailable("ACTIVATION_UNAVAILABLE", "The vendor's service has not responded yet.")
     return type(error)(error.code, f"No hosted seats were found for {key.name}. {error.message}")

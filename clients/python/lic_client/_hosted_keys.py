@@ -83,7 +83,7 @@ class HostedKey(ABC):
             return None
         if error.code == "LICENSE_KEY_UNKNOWN":
             cure = "Ask your administrator for the new key, and enter it."
-            cause = f"The vendor no longer knows {self.name}: the license key has been replaced."
+            cause = f"The vendor no longer recognizes {self.name}: the license key has been replaced."
             return Denied(error.code, f"{cause} {cure}")
         if error.code == "SALE_ENDED":
             return Denied(error.code, f"The hosted seats of {self.name} have ended. {error.message}")
@@ -188,7 +188,7 @@ class ActivatedKey(HostedKey):
         self.error = None
         if record is None or attempt:
             code = attempt.get("code", "ACTIVATION_UNAVAILABLE")
-            self.error = LicenseError(code, attempt.get("message", "It has not answered."))
+            self.error = LicenseError(code, attempt.get("message", "It did not respond."))
         left_ms = PAUSE_MS_MIN if has_asked else attempt.pause_ms - attempt.age_ms
         self._error_until = self._parts.clock().monotonic + left_ms / 1000
         return has_asked

@@ -101,7 +101,7 @@ class HostedRecords:
                     return
                 except LicenseError as error:
                     causes.append(error.message)
-        message = f"The activation can't be saved, so only this run has it. {' '.join(causes)}"
+        message = f"The activation can't be saved, so it lasts only until this program exits. {' '.join(causes)}"
         raise LicenseError("STORE_FAILED", message)
 
     def paths_of(self, id: str) -> list[str]:

@@ -86,7 +86,7 @@ class HostedServers:
         """Only the hosted server knows which personal keys exist, so the service also accepts one that is lost."""
         if ".user-" in self._access["id"]:
             return "Ask your administrator for a new personal key: the server may have lost this one in a restore."
-        return "Try again in a minute, and tell the vendor if this lasts."
+        return "Try again in a minute, and contact the vendor if the problem persists."
 
     def _first_with(self, outcome: Outcome) -> Address | None:
         return next((address for address, one in self.outcomes.items() if one is outcome), None)

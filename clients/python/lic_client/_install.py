@@ -24,7 +24,7 @@ def install(text: str | bytes, site: Site, checks: LicenseChecks, clock: Clock) 
     if not isinstance(text, (str, bytes)):
         raise invalid("text", f"must be a string or bytes, not {text!r:.40}")
     if not checks.accepts_local:
-        raise LicenseError("LOCAL_LICENSES_DISABLED", "This product searches no license directory.")
+        raise LicenseError("LOCAL_LICENSES_DISABLED", "This product has no license directory.")
     if site.vendor is None:
         raise invalid("vendor", "is needed to install a license")
     if len(text) > FILE_BYTES_MAX:
@@ -47,7 +47,7 @@ def _installable(license: Usable | LicenseError, site: Site, wall_ms: float) -> 
     if (vendor := license.file["vendor"]) != site.vendor:
         raise unusable(_SUBJECT, "LICENSE_SIGNATURE", f'its license is of "{vendor}", not of "{site.vendor}"')
     if (end_ms := max(ends_of_pools(license.file, wall_ms), default=0)) <= wall_ms:
-        why = f"its license ended on {end_text(end_ms)}, and this machine's date is {day_text(wall_ms)}"
+        why = f"its license expired on {end_text(end_ms)}, and this machine's date is {day_text(wall_ms)}"
         raise unusable(_SUBJECT, "EXPIRED", why)
     return license
 

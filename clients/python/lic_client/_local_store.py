@@ -22,7 +22,7 @@ def parse_store(content: bytes, key: str, path: str) -> Message:
             return records
     except (RecursionError, ValueError):
         pass
-    message = f"The license store {path} is damaged or of a newer product. Restore it, or ask the vendor."
+    message = f"The license store {path} is damaged, or from a newer product. Restore it, or ask the vendor."
     raise LicenseError("LICENSE_STORE_INVALID", message, {"file": path})
 
 

@@ -82,7 +82,7 @@ class Names:
             if isinstance(error, socket.gaierror) and error.errno == socket.EAI_NONAME:
                 # This is an answer, not a failure: the name no longer exists.
                 self._answers.pop(address, None)
-                lookup.failure = "the name does not resolve: the DNS resolver knows no such host"
+                lookup.failure = "the name does not resolve: no such host"
             else:
                 lookup.failure = f"the DNS resolver failed to look up the name ({error}); {ADVICE}"
         finally:

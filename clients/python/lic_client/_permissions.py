@@ -28,7 +28,7 @@ def make_own_directory(directory: str) -> None:
     """Makes the user's directory for private files, which its owner could not read if they were root's."""
     make_user_directory(directory)
     if sys.platform != "win32" and os.geteuid() == 0 and os.stat(directory).st_uid:
-        raise OSError(errno.EPERM, "root saves nothing private in another user's directory")
+        raise OSError(errno.EPERM, "root does not save private files in another user's directory")
 
 
 def make_machine_directory(directory: str) -> None:

@@ -19,7 +19,7 @@ LOOPBACK = r"localhost|::1|127(\.(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])){
 _SCHEME = re.compile(r"([A-Za-z][A-Za-z0-9+.-]*)://")
 _HOST_AND_PORT = re.compile(r"(?a)([\w-]{1,63}(?:\.[\w-]{1,63})*\.?|\[\w*:[\w:.%-]+\])(?::([0-9]{0,5}))?/?")
 _ADVICE = {
-    403: ": its administrator has to allow CONNECT to this host and port",
+    403: ": its administrator must allow CONNECT to this host and port",
     407: ": it needs a valid user and password in its URL",
 }
 
@@ -64,10 +64,10 @@ class Proxy:
         # What follows the answer belongs to the server, so bytes are read one by one.
         while not answer.endswith((b"\n\r\n", b"\n\n")) and len(answer) < ANSWER_BYTES_MAX:
             if not (byte := connected.recv(1)):
-                raise ConnectionAbortedError("it closed the connection without an answer")
+                raise ConnectionAbortedError("it closed the connection without a response")
             answer += byte
         if not (match := re.match(rb"HTTP/1\.\d (\d{3})(?!\d)", answer)) or len(answer) == ANSWER_BYTES_MAX:
-            raise OSError("it does not answer like an HTTP proxy")
+            raise OSError("it does not respond like an HTTP proxy")
         if (status := int(match[1])) // 100 != 2:
             raise OSError(f"it answered with status {status}{_ADVICE.get(status, '')}")
 
@@ -104,7 +104,7 @@ def choose_proxy(to: Address, named: Proxy | None) -> ProxyChoice:
                 return ProxyChoice(_parsed(value), variable)
         except ValueError as error:
             ignored.append(f"{variable} is ignored: {error}.")
-    return ProxyChoice(advice=" ".join(ignored) or "If this network needs a proxy, name it in HTTPS_PROXY.")
+    return ProxyChoice(advice=" ".join(ignored) or "If this network requires a proxy, set HTTPS_PROXY.")
 
 
 def _parsed(url: str) -> Proxy:

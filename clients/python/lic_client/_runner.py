@@ -90,7 +90,7 @@ class Runner:
         if self.is_forked:
             return LicenseError("FORKED", "This client belongs to the parent process. Make a new one after a fork.")
         if self._failure is not None:
-            return LicenseError("CLOSED", f"The client has ended after an error, so make a new one: {self._failure!r}")
+            return LicenseError("CLOSED", f"The client stopped after an error, so create a new one: {self._failure!r}")
         return closed() if self._is_closed else None
 
     def post(self, action: Action) -> bool:
@@ -234,7 +234,7 @@ class Runner:
             if self.is_forked:
                 return
             self._failure = error
-            self._callbacks.post(partial(log_exception, "the client has ended after an error", error))
+            self._callbacks.post(partial(log_exception, "the client stopped after an error", error))
         try:
             with self._loop.guard.lock:
                 self._end()

@@ -294,7 +294,7 @@ class Servers:
         if any(link.is_in_control for link in answering):
             return Unavailable("TIMEOUT", f"The license server did not answer in time. {tried}", details)
         if answering:
-            return Unavailable("NO_QUORUM", f"No license server is in control. {tried}", details)
+            return Unavailable("NO_QUORUM", f"The license servers have no leader. {tried}", details)
         failures = (server.failure for server in self._servers.values())
         if vendors := [one.details.get("vendor") for one in failures if isinstance(one, NotTrusted)]:
             details["vendors"] = vendors
@@ -351,7 +351,7 @@ def _state_of(server: _Server, is_hosted: bool) -> str:
     if server.trusted is not None:
         return str(server.trusted.view["state"])
     if server.failure is None and server.link is not None and server.link.is_looking_up:
-        return "the DNS resolver has not answered; check this machine's name servers"
+        return "the DNS resolver did not respond; check this machine's name servers"
     return "no answer" if server.failure is None else server.failure.message
 
 

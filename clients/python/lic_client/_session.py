@@ -151,7 +151,7 @@ class Session:
         elif "id" in message:
             if sent := self._sent.get(message["id"]):
                 if message["t"] not in ("error", *ANSWERS.get(sent.kind, ("done",))):
-                    raise ValueError("the answer does not fit the request")
+                    raise ValueError("the response does not match the request")
                 self._answered(message, sent)
         elif message.get("epoch", self._epoch) >= self._epoch:
             if self.is_bound or message["t"] != "granted":

@@ -38,9 +38,9 @@ class Site(NamedTuple):
 
     @property
     def key_advice(self) -> str:
-        page = f"the customers' page at {self.activation}" if self.activation else "the vendor's page for customers"
+        page = f"the customer page at {self.activation}" if self.activation else "the vendor's customer page"
         advice = "If you have a license key, enter it in the product."
-        return f"{advice} If its places are taken, release a machine on {page}."
+        return f"{advice} If all its activation slots are in use, release a machine on {page}."
 
     @property
     def allows_trial(self) -> bool:
@@ -52,9 +52,11 @@ class Site(NamedTuple):
 
     def not_configured(self, accepts_key: bool = False) -> LicenseError:
         if self.vendor is None:
-            return LicenseError("SERVERS_NOT_CONFIGURED", "This call needs license servers, and none are configured.")
+            return LicenseError(
+                "SERVERS_NOT_CONFIGURED", "This operation requires license servers, but none are configured."
+            )
         variables, files = _variables_of(self.vendor), [*_files_of(self.vendor), *_files_of("lic")]
-        advice = f"Set {' or '.join(variables)}, or write them into {' or '.join(files)}."
+        advice = f"Set {' or '.join(variables)}, or list the servers in {' or '.join(files)}."
         if self.directories:
             advice += f" A license file goes into {' or '.join(self.directories)}."
         from pathlib import Path

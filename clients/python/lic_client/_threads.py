@@ -61,7 +61,7 @@ def run_callback(callback: Callable[[], object], blocked: Iterable[int]) -> None
             callback()
     except BaseException as error:
         # `sys.exit()` would end only this thread, and with it all later callbacks.
-        log_exception("a callback has raised an exception", error)
+        log_exception("a callback raised an exception", error)
 
 
 def no_resources(error: OSError) -> Unavailable:

@@ -73,7 +73,7 @@ def check_token(token: Token, trust: Trust, host: str, request: Message, now_ms:
 
 
 def unusable(code: str, why: str) -> LicenseError:
-    return LicenseError(code, f"The borrow cannot be used: {why}. Borrow again while a license server can be reached.")
+    return LicenseError(code, f"The borrow cannot be used: {why}. Borrow again while a license server is reachable.")
 
 
 def _is_signed(fields: Message) -> bool:

@@ -165,7 +165,7 @@ class Triad:
         answer = self._session.busy_message_since(self._step_began_at - waited_s)
         if answer is not None and self._link is not None:
             # The code stays, because it decides whether a call goes on to its other sources.
-            message = f"The license server has answered: {answer} Try again later."
+            message = f"The license server responded: {answer} Try again later."
             return type(error)(error.code, message, {**error.details, "reason": "BUSY"})
         advice = self.calls.blocked.advice(self._step_began_at - waited_s, self._step_began_at)
         return type(error)(error.code, advice + error.message, error.details)

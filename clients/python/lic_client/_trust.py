@@ -76,18 +76,18 @@ class Trust:
         key, license_hash = welcome["server"]["key"], welcome["licenseHash"]
         license = self._verified.get(license_hash) or self.verify([welcome.get("license", "")])
         if license.hash != license_hash:
-            raise distrust("its license does not have the announced hash")
+            raise distrust("its license does not match the announced hash")
         if key not in license.server_keys:
-            raise distrust("its license does not name its identity key")
+            raise distrust("its license does not list its identity key")
         if why := self.revocation(license, key):
             raise distrust(why)
         signed = canonical({name: value for name, value in welcome.items() if name not in ("signature", "license")})
         if not public_key(key).verifies(f"lic-welcome-1\n{signed}".encode(), from_base64url(welcome["signature"])):
             raise distrust("its signature does not match its identity key")
         if certificate_sha256 is None and "certificateSha256" in welcome:
-            raise distrust("it has signed a TLS certificate, but this connection is plain. Use its tls:// address")
+            raise distrust("it signed a TLS certificate, but this connection is not encrypted. Use its tls:// address")
         if certificate_sha256 is not None and certificate_sha256 != welcome.get("certificateSha256"):
-            raise distrust("it has not signed the certificate of this connection, which may be intercepted")
+            raise distrust("it did not sign the certificate of this connection, which may be intercepted")
         self._verified[license_hash] = license
         return Issuer(key, license, self._verified)
 

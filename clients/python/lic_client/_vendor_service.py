@@ -138,10 +138,10 @@ class VendorService:
         with connection.getresponse() as response:
             stream.has_answer, has_whole_head = True, not stream.has_ended
             if len(answer := response.read(ANSWER_BYTES_MAX + 1)) > ANSWER_BYTES_MAX:
-                return Failure(Fault.LASTING, f"its answer has more than {ANSWER_BYTES_MAX} bytes")
+                return Failure(Fault.LASTING, f"its response exceeds {ANSWER_BYTES_MAX} bytes")
         # `length` counts the announced bytes that have not arrived.
         if response.length or not has_whole_head:
-            return Failure(Fault.PASSING, "the connection was closed before the end of its answer")
+            return Failure(Fault.PASSING, "the connection was closed before the response was complete")
         if response.status == 200:
             return answer
         refusal = object_in(answer).get("error")

@@ -29,10 +29,10 @@ from .fake_service import FakeService, hanging, refusing, sending
 from .test_local_vectors import cases
 
 HOST = "k3v9x0c2m7q1w5e8r4t6.seats.test"
-SIGN_IN = "If this network wants a sign-in, as in a hotel, sign in with a browser."
+SIGN_IN = "If this network has a captive portal, sign in with a browser."
 INSPECTION = (
-    "A proxy that inspects TLS can't carry hosted seats: "
-    "if this network has one, ask your administrator to exempt seats.test from inspection."
+    "Hosted seats don't work through a proxy that "
+    "inspects TLS. If this network has one, ask your administrator to exempt seats.test from inspection."
 )
 # The timeout of a call that is meant to fail.
 SHORT_S = 0.3
@@ -202,9 +202,9 @@ class Refreshes(HostedCase):
         self.activated()
         self.replace_secret()
         with self.product(timeout=1) as client:
-            self.assertRegex(self.fails("NO_SERVER", client), f"has not refused it.*this lasts. {INSPECTION}")
+            self.assertRegex(self.fails("NO_SERVER", client), f"did not reject it.*problem persists. {INSPECTION}")
         self.service.answer, self.ahead_s = sending(b"", 503), 10
-        self.assertRegex(self.fails("NO_SERVER", self.product(timeout=1)), r"could not say why.*status 503\.$")
+        self.assertRegex(self.fails("NO_SERVER", self.product(timeout=1)), r"could not give a reason.*status 503\.$")
 
     def be_refused_in_a_long_pause(self, client: Client) -> None:
         """The service has failed before the pause, and knows that the sale has ended."""
@@ -247,7 +247,7 @@ class Refreshes(HostedCase):
         self.activated()
         for _ in range(2):
             message = self.fails("NO_SERVER", self.product(timeout=SHORT_S))
-            self.assertRegex(message, r"^The hosted seats are out of reach\..*name it in HTTPS_PROXY\.$")
+            self.assertRegex(message, r"^The hosted seats are unreachable\..*set HTTPS_PROXY\.$")
         self.assertEqual(self.service.heads.qsize(), 1)
 
     def test_a_silent_service_does_not_hold_up_the_next_source(self) -> None:

@@ -115,7 +115,7 @@ class Moves(MoveCase):
     def test_no_error_speaks_of_a_quorum(self) -> None:
         self.server.in_welcome["state"] = "no-quorum"
         message = self.fails("NO_SERVER", self.activated(timeout=1))
-        self.assertRegex(message, r"^The hosted seats are out of reach\..*it is not ready")
+        self.assertRegex(message, r"^The hosted seats are unreachable\..*it is not ready")
         self.assertNotRegex(message, "quorum|control")
 
 
@@ -135,7 +135,7 @@ class Lenders(MoveCase):
     def test_a_return_and_the_next_borrow_fail_until_the_lender_has_answered(self) -> None:
         port, client = self.ports.pop(HOST), self.borrower()
         self.own.handlers["status"] = lambda _: {"t": "error", "code": "REFUSED", "message": "", "retryable": False}
-        self.assertRaisesRegex(LicenseError, "out of reach.*NO_SERVER", client.return_borrow, self.file)
+        self.assertRaisesRegex(LicenseError, "unreachable.*NO_SERVER", client.return_borrow, self.file)
         self.assertRaisesRegex(LicenseError, "NO_SERVER", client.borrow, "compare", self.file, duration=60)
         self.assertTrue(os.path.exists(self.file))
         self.ports[HOST] = port
@@ -150,7 +150,7 @@ class Lenders(MoveCase):
         del self.ports[HOST]
         refusal = {"code": "BORROW_REFUSED", "message": "", "details": {"reason": "BORROW_OTHER_TRIAD"}}
         self.own.handlers["present"] = lambda _: {"t": "error", "retryable": False, **refusal}
-        self.assertRaisesRegex(LicenseError, "out of reach.*NO_SERVER", self.borrower().present_borrow, self.file)
+        self.assertRaisesRegex(LicenseError, "unreachable.*NO_SERVER", self.borrower().present_borrow, self.file)
 
     def test_a_borrow_goes_on_to_hosted_seats_that_are_back_if_other_servers_lack_the_feature(self) -> None:
         port, client = self.ports.pop(HOST), self.borrower()

@@ -162,4 +162,4 @@ class Proxies(unittest.TestCase):
                 self.assertRegex(answer, r"(?sa)\AHTTP/1\.\d 2\d\d(?!\d).*\n\r?\n")
                 self.assertTrue(left.endswith(b"TLS"))
         endless = OK.replace(b"Via", b"a" * ANSWER_BYTES_MAX)
-        self.assertRaisesRegex(OSError, "does not answer like", tunnel, "http://proxy", endless)
+        self.assertRaisesRegex(OSError, "does not respond like", tunnel, "http://proxy", endless)

@@ -21,7 +21,10 @@ from .fake_server import BOUND_S, VENDOR
 from .fake_service import hanging, record, refusing, sending
 from .test_activation import ActivatedCase
 
-ADVICE = "If you have a license key, enter it in the product. If its places are taken, release a machine on the"
+ADVICE = (
+    "If you have a license key, enter it in the product. "
+    "If all its activation slots are in use, release a machine on the"
+)
 
 
 class RefreshCase(ActivatedCase):
@@ -191,7 +194,7 @@ class Advice(RefreshCase):
 
     def test_a_product_without_a_license_advises_the_key(self) -> None:
         self.file.unlink()
-        advice = f"{ADVICE} customers' page at {self.service.url}."
+        advice = f"{ADVICE} customer page at {self.service.url}."
         self.assertIn(f"not activated. {advice} No license", self.fails("SERVERS_NOT_CONFIGURED", self.product()))
         self.trial().seat("compare").checkin()
         self.go_to(15)
@@ -204,7 +207,7 @@ class Advice(RefreshCase):
         self.go_to(35)
         self.service.answer = sending(b"", 503)
         expected = (
-            r"^This machine's license file ended on 2027-02-14 UTC, and could not be refreshed\. "
+            r"^This machine's license file expired on 2027-02-14 UTC, and could not be refreshed\. "
             r"Go online, .* 503\. Tried"
         )
         self.assertRegex(self.fails("EXPIRED", self.trial()), expected)
@@ -213,7 +216,7 @@ class Advice(RefreshCase):
     def test_a_foreign_activation_is_explained_and_does_not_block_the_trial(self) -> None:
         self.file.unlink()
         self.file.with_suffix(".lic").write_text(local(host_id="host:m0123456789abcdef"))
-        expected = f"has changed. {ADVICE} vendor's page for customers. This machine's host id is host:"
+        expected = f"has changed. {ADVICE} vendor's customer page. This machine's host id is host:"
         self.assertIn(expected, self.fails("HOST_ID_MISMATCH", self.client()))
         self.file.with_name("activated-L2.k2.lic").write_text(local().replace("compare", "other"))
         self.assertEqual(self.trial().seat("compare").source.kind, "trial")

@@ -96,7 +96,7 @@ class Requests(DesktopCase):
                 self.assertEqual(re.findall(r"(\w+) is ignored", advice), [] if via else case["ignored"])
 
     def test_a_request_without_a_proxy_and_an_answer_says_what_could_help(self) -> None:
-        certificate, advice = self.serve_tls(), "If this network needs a proxy, name it in HTTPS_PROXY."
+        certificate, advice = self.serve_tls(), "If this network requires a proxy, set HTTPS_PROXY."
         self.assertTrue(self.failure("https://vendor.test").endswith(f". {advice}"))
         self.assertNotIn("proxy", self.failure("https://localhost"))
         with mock.patch.dict(os.environ, no_proxy=".test"):

@@ -36,7 +36,7 @@ export function unix(options: UnixOptions = {}): TransportFactory {
         const isRefused = ['ENOENT', 'ECONNREFUSED'].includes(errorCode(cause));
         throw new LicError(
           isRefused ? 'DIAL_REFUSED' : 'DIAL_FAILED',
-          `can't connect to ${address}: ${isRefused ? 'nobody listens there' : errorMessage(cause)}`,
+          `can't connect to ${address}: ${isRefused ? 'connection refused' : errorMessage(cause)}`,
           { retryable: true, cause },
         );
       });

@@ -133,12 +133,12 @@ it('denies with details, waits in the queue, and checks in on a signal', async (
   const { code, stderr } = await lic('checkout', 'compare', ...here());
   expect(code).toBe(1);
   expect(stderr).toMatch(
-    /^Denied NO_SEATS: .*\n {2}decided by the license: features\[compare\]\.count = .*\n {2}\S+@\S+ has held 2 seats for \d+ s\n$/,
+    /^Denied NO_SEATS: .*\n {2}License limit: \d+ seats of compare .*\n {2}\S+@\S+ has held 2 seats for \d+ s\n {2}Hint: wait in the queue with --wait SECONDS, .*\n$/,
   );
   const explained = await lic('explain', 'compare', '--user', 'eve', '--host', 'ws-9', ...here());
   expect(explained).toMatchObject({
     code: 1,
-    stdout: expect.stringMatching(/^Denied NO_SEATS: .*\n {2}decided by the/),
+    stdout: expect.stringMatching(/^Denied NO_SEATS: .*\n {2}License limit: /),
   });
   expect(await json('explain', 'compare', '--count', '3')).toMatchObject({
     code: 1,

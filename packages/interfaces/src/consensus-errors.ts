@@ -4,11 +4,11 @@ import type { PeerId } from './peer-network.ts';
 /** The errors of {@link Consensus}, the same for every engine. `why` is a clause that completes the message. */
 export const consensusErrors = {
   /** `REJECTED`: certainly not applied, and a retry here can't help. */
-  rejected: (why: string): LicError => new LicError('REJECTED', `The command was not taken: ${why}.`),
+  rejected: (why: string): LicError => new LicError('REJECTED', `The command was rejected: ${why}.`),
 
   /** `UNKNOWN`: it may still be applied. */
   unknown(why: string, cause?: unknown): LicError {
-    const message = `It is not known whether the command takes effect: ${why}. Repeat it with the same request id.`;
+    const message = `The outcome of the command is unknown: ${why}. Retry it with the same request id.`;
     return new LicError('UNKNOWN', message, { retryable: true, cause });
   },
 
@@ -23,7 +23,7 @@ export const consensusErrors = {
 
   /** `NO_QUORUM`: certainly not applied. */
   noQuorum: (why = 'No majority of the servers can be reached'): LicError =>
-    new LicError('NO_QUORUM', `${why}, so nothing can be decided.`, { retryable: true }),
+    new LicError('NO_QUORUM', `${why}, so no changes can be committed.`, { retryable: true }),
 
   /** `BUSY`: certainly not applied. */
   busy: (limit: string): LicError =>
@@ -31,8 +31,11 @@ export const consensusErrors = {
 
   /** `TRANSFER_FAILED`: this server is still the leader, or the leader is unknown. */
   transferFailed: (to: PeerId, why: string): LicError =>
-    new LicError('TRANSFER_FAILED', `Control was not handed to ${to}: ${why}.`, { retryable: true, details: { to } }),
+    new LicError('TRANSFER_FAILED', `Leadership was not transferred to ${to}: ${why}.`, {
+      retryable: true,
+      details: { to },
+    }),
 
   membersRefused: (why: string): LicError =>
-    new LicError('MEMBERS_REFUSED', `The members stay as they are: ${why}.`, { retryable: true }),
+    new LicError('MEMBERS_REFUSED', `The membership was not changed: ${why}.`, { retryable: true }),
 } as const;

@@ -133,7 +133,7 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame, Fram
   }
 
   endUnfinished(): void {
-    this.#fail('protocol', `${this.remote.address} sent a part of a frame, and too many frames are incomplete`);
+    this.#fail('protocol', `${this.remote.address} sent a partial frame, and too many frames are incomplete`);
   }
 
   send(frame: Frame): boolean {
@@ -147,7 +147,7 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame, Fram
     if (bufferedBytes > sendBufferBytesMax)
       this.#fail(
         'overrun',
-        `more than ${sendBufferBytesMax} bytes wait for ${this.remote.address}: the sender ignored backpressure`,
+        `more than ${sendBufferBytesMax} bytes are queued for ${this.remote.address}: the sender ignored backpressure`,
       );
     return false;
   }
@@ -232,9 +232,9 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame, Fram
   #streamEnded(): void {
     if (!this.#isOpen) return;
     if (this.#parser.isMidFrame)
-      this.#otherSideEnded('reset', `${this.remote.address} was cut off in the middle of a frame`);
+      this.#otherSideEnded('reset', `${this.remote.address} disconnected in the middle of a frame`);
     else if (this.#isFinOrderly !== true || wasReset(this.#socket))
-      this.#otherSideEnded('reset', `${this.remote.address} was cut off without closing`);
+      this.#otherSideEnded('reset', `${this.remote.address} disconnected unexpectedly`);
     else this.#otherSideEnded('orderly', `${this.remote.address} closed the connection`);
   }
 

@@ -156,7 +156,7 @@ describe('ws listener', () => {
       for await (const chunk of response) body += String(chunk);
       expect(response.statusCode).toBe(426);
       expect(response.headers.upgrade).toBe('websocket');
-      expect(body).toContain(`point a lic client at ${address}`);
+      expect(body).toContain(`Point a lic client at ${address}`);
     }));
 
   it('drops connections that do not upgrade', () =>
@@ -208,7 +208,7 @@ describe('ws dial', () => {
   it('refuses invalid options', () => {
     expect(() => ws({ pingAfterMs: 100, silenceMsMax: 199 })).toThrow(/at least twice/);
     expect(() => ws({ lowWaterBytes: 2, highWaterBytes: 1 })).toThrow(/lowWaterBytes/);
-    expect(() => ws({ frameBytesMax: 0.5 })).toThrow(/positive whole number/);
+    expect(() => ws({ frameBytesMax: 0.5 })).toThrow(/positive integer/);
   });
 });
 

@@ -75,7 +75,7 @@ it('a man in the middle who opens TLS and relays everything is caught by clients
   const [first = ''] = addresses;
   for (const trust of [{ vendorKey }, { insecure: true }] as const)
     await expect(connectTo(first, { ...trust, transports, connectTimeoutMs: soon.timeout })).rejects.toThrow(
-      /shows the certificate .*may be intercepted/,
+      /presented the certificate .*may be intercepted/,
     );
   await vi.waitFor(async () => {
     const report = await running[0]?.status();

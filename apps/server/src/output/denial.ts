@@ -1,31 +1,46 @@
+import { plural } from '@lic/interfaces';
 import type { WireDenial } from '@lic/protocol';
+import { denialRuleLine } from './denial-rule.ts';
 import { plain } from './print.ts';
 import { spanText } from './readable.ts';
 
+type DenialFacts = Pick<WireDenial, 'rule' | 'holders' | 'earliestMs' | 'queued'> & {
+  readonly code?: string;
+  readonly feature?: string;
+  readonly message?: string;
+};
+
 /** The facts of a denial without its message: the deciding rule, the seats, and their holders. One line each. */
-export function denialLines(
-  denial: Pick<WireDenial, 'rule' | 'holders' | 'earliestMs' | 'queued'> & { readonly code?: string },
-  nowMs: number,
-): readonly string[] {
-  const { code, rule, holders = [], earliestMs, queued } = denial;
-  const promise =
-    code === 'USED_UP' || code === 'TOO_MANY_CONSUMPTIONS' ? 'more units can be used from' : 'more seats are free by';
+export function denialLines(denial: DenialFacts, nowMs: number): readonly string[] {
+  const { code, rule, feature, message = '', holders = [], earliestMs, queued } = denial;
+  const isMetered = code === 'USED_UP' || code === 'TOO_MANY_CONSUMPTIONS' || / units? of "/.test(message);
+  const noun = isMetered ? 'unit' : 'seat';
+  const ruleLine = rule && denialRuleLine(rule, { feature, noun });
   return [
-    ...(rule === undefined
-      ? []
-      : [
-          `decided by ${rule.source === 'server' ? 'the servers' : `the ${rule.source}`}: ${plain(rule.where)} = ${plain(rule.text)}`,
-        ]),
+    ...(ruleLine === undefined ? [] : [plain(ruleLine)]),
     // Masked holders are omitted, since they don't show whom to ask.
     ...holders
       .filter(({ user }) => user !== '***')
       .map(({ user, host, count, sinceMs }) => {
-        const seats = `${count} ${count === 1 ? 'seat' : 'seats'}`;
         // A named user's seat is valid on any host, so the host is empty.
         const who = host === '' ? plain(user) : `${plain(user)}@${plain(host)}`;
-        return `${who} has held ${seats} for ${spanText(nowMs - sinceMs)}`;
+        return `${who} has held ${plural(count, 'seat')} for ${spanText(nowMs - sinceMs)}`;
       }),
-    ...(queued === undefined || queued === 0 ? [] : [`waiting already: ${queued}`]),
-    ...(earliestMs === undefined ? [] : [`${promise} ${new Date(earliestMs).toISOString()}`]),
+    ...(queued === undefined || queued === 0 ? [] : [`Queued: ${plural(queued, 'checkout')}`]),
+    ...(earliestMs === undefined ? [] : [`More ${noun}s are available at ${new Date(earliestMs).toISOString()}`]),
   ];
+}
+
+/** The end of a `NO_SEATS` message that recommends the queue, whether or not its holders are masked. */
+const queueAdvice = / Not enough seats are available\. Wait in the queue, (or ask .*)$/;
+
+/** Splits off the advice to wait in the queue, as a hint for a command that has `--wait`. */
+export function withWaitHint(message: string): { readonly message: string; readonly hint?: string } {
+  const alternative = queueAdvice.exec(message)?.[1];
+  // A further sentence says when a seat is released, and belongs in the first line.
+  if (alternative === undefined || alternative.includes('. ')) return { message };
+  return {
+    message: message.replace(queueAdvice, ''),
+    hint: `Hint: wait in the queue with --wait SECONDS, ${alternative}`,
+  };
 }

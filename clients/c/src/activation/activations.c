@@ -169,7 +169,7 @@ static bool check_answer(struct activations *activations, struct record *record,
   }
   bool is_expected =
       record->is_usable && record_is_of_this_machine(record) && (old == NULL || text_equal(old->id, record->id));
-  return is_expected || service_fail(activations->url.bytes, "the answer has another license", error);
+  return is_expected || service_fail(activations->url.bytes, "the response contains a different license", error);
 }
 
 static bool keep(struct activations *activations, const struct record *record, const struct buffer *text,
@@ -181,7 +181,7 @@ static bool keep(struct activations *activations, const struct record *record, c
   bool is_saved = record_files_save(site, record, text, &causes) ||
                   (elsewhere.directory != record->directory && record_files_save(site, &elsewhere, text, &causes));
   if (!is_saved) {
-    fail(error, "STORE_FAILED", "The license can't be saved, so it lasts only until this program ends.%s",
+    fail(error, "STORE_FAILED", "The license can't be saved, so it lasts only until this program exits.%s",
          buffer_text(&causes));
   }
   buffer_free(&causes);
@@ -204,7 +204,8 @@ struct record *activations_accept(struct activations *activations, const struct 
                                   const struct record *old, lic_error *error) {
   struct record *record = record_parse(answer);
   if (record == NULL) {
-    service_fail(activations->url.bytes, "the answer is no activation, as from a network's login page", error);
+    service_fail(activations->url.bytes, "the response is not an activation (a captive portal may have sent it)",
+                 error);
     return NULL;
   }
   failure_clear(error);
@@ -230,7 +231,7 @@ bool activations_remove(struct activations *activations, const struct record *re
       (causes.length == 0 && !causes.has_failed) ||
       fail(error, "STORE_FAILED", "%s%s",
            record->is_hosted ? "The activation's files can't be removed. Ask an administrator to remove them."
-                             : "This machine's place is released, but its files can't be removed.",
+                             : "This machine's activation slot was released, but its files can't be removed.",
            buffer_text(&causes));
   buffer_free(&causes);
   return is_removed;

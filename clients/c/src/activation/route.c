@@ -46,7 +46,7 @@ bool route_read_variables(struct proxy_settings *settings, variable_reader *read
                 problem);
   }
   if (advice[0] == '\0')
-    text_copy(advice, sizeof settings->advice, "If this network needs a proxy, name it in HTTPS_PROXY.");
+    text_copy(advice, sizeof settings->advice, "If this network requires a proxy, set HTTPS_PROXY.");
   return has_memory;
 }
 

@@ -80,7 +80,7 @@ bool service_read_refusal(const char *url, int status, const struct buffer *answ
     error->status = LIC_DENIED;
   } else {
     char cause[SENTENCE_SIZE];
-    text_format(cause, sizeof cause, "the answer has the HTTP status %d", status);
+    text_format(cause, sizeof cause, "the response has HTTP status %d", status);
     service_fail(url, cause, error);
   }
   json_free(&body);

@@ -9,7 +9,7 @@
 
 enum { RECORD_BYTES_MAX = 4 * 1024 * 1024, LICENSE_KEY_BYTES_MAX = 200 };
 
-#define SIGN_IN_ADVICE "If this network wants a sign-in, as in a hotel, sign in with a browser."
+#define SIGN_IN_ADVICE "If this network has a captive portal, sign in with a browser."
 
 /** Fails with INVALID_ARGUMENT. No message repeats the URL, since it may have a password. */
 bool service_check_url(const char *url, struct address *service, lic_error *error);

@@ -159,7 +159,7 @@ static bool release(lic_client *client, const struct record *record, const lic_c
   buffer_free(&exchange.answer);
   if (!is_answered) return false;
   if (!is_released)
-    return service_fail(client->activations.url.bytes, "the answer does not confirm the release", error);
+    return service_fail(client->activations.url.bytes, "the response does not confirm the release", error);
   return activations_remove(&client->activations, record, error);
 }
 

@@ -56,7 +56,7 @@ bool borrow_file_load(struct borrow_file *file, const char *path, lic_error *err
 
 bool borrow_file_fail_damaged(const char *path, lic_error *error) {
   return fail(error, "BORROW_INVALID",
-              "The borrow in %s is damaged or of another vendor, and its seats may still be taken. Have an "
+              "The borrow in %s is corrupt or from another vendor, and its seats may still be in use. Have an "
               "administrator return it (lic return ID), then delete it and borrow again.",
               path);
 }
@@ -64,12 +64,12 @@ bool borrow_file_fail_damaged(const char *path, lic_error *error) {
 bool borrow_file_load_usable(struct borrow_file *file, const char *path, lic_error *error) {
   static const char *const states[] = {
       [BORROW_NONE] = "There is no borrow",
-      [BORROW_PENDING] = "The last request was not answered for the borrow",
+      [BORROW_PENDING] = "There was no response to the last request for the borrow",
       [BORROW_RETURNING] = "A return has begun for the borrow",
   };
   if (!borrow_file_load(file, path, error)) return false;
   if (file->record.stage == BORROW_USABLE) return true;
-  return fail(error, "BORROW_UNKNOWN", "%s in %s. Borrow while a license server can be reached.",
+  return fail(error, "BORROW_UNKNOWN", "%s in %s. Borrow while a license server is reachable.",
               states[file->record.stage], path);
 }
 

@@ -97,13 +97,14 @@ bool borrowed_open(struct borrowed *borrowed, struct instant now, lic_error *err
                 offer->feature);
   }
   if (borrowed->mark_ms < offer->until_ms) {
-    return fail(error, "BORROW_OVER",
-                "The borrow of \"%s\" ends at %s, and this machine's date is %s. Either the borrow has expired, or the "
-                "clock is wrong. Correct the clock, or borrow again while a license server can be reached.",
-                offer->feature, date_format_end(offer->until_ms).text, date_format_day(now.wall_ms).text);
+    return fail(
+        error, "BORROW_OVER",
+        "The borrow of \"%s\" expires at %s, and this machine's date is %s. Either the borrow has expired, or the "
+        "clock is wrong. Correct the clock, or borrow again while a license server is reachable.",
+        offer->feature, date_format_end(offer->until_ms).text, date_format_day(now.wall_ms).text);
   }
   return fail(error, "BORROW_OVER",
-              "The borrow of \"%s\" expired on %s. Borrow again while a license server can be reached.", offer->feature,
+              "The borrow of \"%s\" expired on %s. Borrow again while a license server is reachable.", offer->feature,
               date_format_end(offer->until_ms).text);
 }
 

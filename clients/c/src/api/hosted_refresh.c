@@ -47,7 +47,8 @@ bool hosted_refresh_check_refusal(const lic_client *client, const struct hosted_
   const char *code = key->last.code;
   if (text_equal(code, "LICENSE_KEY_UNKNOWN")) {
     fail(error, code,
-         "The vendor no longer knows %s: the license key has been replaced. Ask your administrator for the new key, "
+         "The vendor no longer recognizes %s: the license key has been replaced. Ask your administrator for the new "
+         "key, "
          "and enter it.",
          key->name);
   } else if (text_equal(code, "SALE_ENDED")) {

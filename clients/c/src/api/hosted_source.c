@@ -94,16 +94,16 @@ bool hosted_source_has_changed(lic_client *client, const struct attempt *attempt
 static const char *refusal_advice(const struct access *access) {
   if (access_is_personal(access))
     return "Ask your administrator for a new personal key: the server may have lost this one in a restore.";
-  return "Try again in a minute, and tell the vendor if this lasts.";
+  return "Try again in a minute, and contact the vendor if the problem persists.";
 }
 
 static void explain_refused_proof(const struct hosted_key *key, const struct triad *triad, lic_error *error) {
   if (key->last.is_unsuccessful) {
-    fail(error, "NO_SERVER", "The hosted server has refused %s, and the vendor's service could not say why. %s",
-         key->name, key->last.code[0] == '\0' ? "It has not answered yet." : key->last.message);
+    fail(error, "NO_SERVER", "The hosted server rejected %s, and the vendor's service could not give a reason. %s",
+         key->name, key->last.code[0] == '\0' ? "It has not responded yet." : key->last.message);
     return;
   }
-  fail(error, "NO_SERVER", "The hosted server has refused %s, although the vendor's service has not refused it. %s",
+  fail(error, "NO_SERVER", "The hosted server rejected %s, although the vendor's service did not reject it. %s",
        key->name, refusal_advice(&triad->engine.access));
   ways_advise_on_inspection(&triad->addresses.addresses[0], error);
 }
@@ -122,7 +122,7 @@ static void explain(const lic_client *client, struct attempt *attempt) {
     return;
   }
   const char *states = triad->failure.message;
-  const char *opening = access_is_set(&triad->engine.access) ? "The hosted seats are out of reach. " : "";
+  const char *opening = access_is_set(&triad->engine.access) ? "The hosted seats are unreachable. " : "";
   fail(&attempt->error, "NO_SERVER", "%s%s%s The addresses are from %s.", opening, states,
        text_equal(strrchr(states, '.'), ".") ? "" : ".", key->name);
 }

@@ -104,7 +104,7 @@ static bool save(struct installation *work, const struct local_source *license, 
 static bool check_call(const lic_client *client, const struct installation *work, lic_error *error) {
   if (!client->sources.accepts_local) {
     return fail(error, "LOCAL_LICENSES_DISABLED",
-                "This product searches no license directory, so it installs no license.");
+                "This product has no license directory, so it cannot install a license.");
   }
   if (!site_check_vendor(client->trust.vendor, error)) return false;
   if (work->text == NULL && work->length > 0) return fail_argument(error, "text", "must not be NULL");

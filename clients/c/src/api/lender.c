@@ -65,7 +65,7 @@ static bool ask_if_lender(void *context, struct attempt *attempt) {
   bool is_confirmed = run_step(inquiry, attempt);
   inquiry->is_decided = failure_is(&attempt->error, "BORROW_NOT_RETURNABLE") ||
                         (attempt_is_answered(attempt) && is_lender(inquiry, attempt->triad));
-  if (is_confirmed && !inquiry->is_decided) fail(&attempt->error, NOT_THE_LENDER, "These servers have not lent it.");
+  if (is_confirmed && !inquiry->is_decided) fail(&attempt->error, NOT_THE_LENDER, "These servers did not issue it.");
   return inquiry->is_decided;
 }
 

@@ -21,7 +21,8 @@ static void name_origin(struct attempt *attempt) {
   text_copy(states, sizeof states, error->message);
   for (size_t i = 0; failure_is(error, "NO_SERVER") && i < list->count; i++) {
     const char *host = list->addresses[i].host;
-    if (is_license_name(host)) BUFFER_JOIN(&notes, " ", host, " was taken for a host, because no such file exists.");
+    if (is_license_name(host))
+      BUFFER_JOIN(&notes, " ", host, " was treated as a host name because no such file exists.");
   }
   bool has_stop = text_equal(strrchr(states, '.'), ".");
   text_format(error->message, sizeof error->message, "%s%s The addresses are from %s.%s", states, has_stop ? "" : ".",
@@ -148,7 +149,7 @@ static bool ask_all(const struct order *order, const struct attempts *earlier, l
     return attempt_has_succeeded(last);
   }
   if (attempts_have(&order->attempts, attempt_has_succeeded)) return true;
-  fail(error, "SERVERS_NOT_CONFIGURED", "This call needs license servers, and none are configured.");
+  fail(error, "SERVERS_NOT_CONFIGURED", "This operation requires license servers, but none are configured.");
   if (order->attempts.first == NULL) *error = order->client->site.absence;
   attempts_explain(&order->attempts, error);
   if (!order->needs_servers) advice_add(&order->client->activations, &order->attempts, error);

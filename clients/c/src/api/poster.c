@@ -65,7 +65,7 @@ void lic_post_retry_after(lic_post *post, const char *value) {
 int lic_post_receive(lic_post *post, const void *bytes, size_t length) {
   struct posting *posting = (void *)post;
   if (lic_post_is_cancelled(post)) return 0;
-  if (length > RECORD_BYTES_MAX - posting->answer.length) lic_post_fail(post, "the answer has more than 4 MiB");
+  if (length > RECORD_BYTES_MAX - posting->answer.length) lic_post_fail(post, "the response exceeds 4 MiB");
   if (posting->cause[0] == '\0' && bytes != NULL) buffer_add(&posting->answer, bytes, length);
   return posting->cause[0] == '\0' && !posting->answer.has_failed;
 }
@@ -193,12 +193,11 @@ static bool travel(lic_client *client, struct exchange *exchange, struct leg *le
   atomic_set(&posting->is_abandoned, true);
   if (!posting->has_returned) {
     client->poster.cancelled_ms = client->clock.now.monotonic_ms;
-    text_format(leg->cause, sizeof leg->cause, "there is no answer after %d s",
-                (posting->post.timeout_ms + 500) / 1000);
+    text_format(leg->cause, sizeof leg->cause, "no response after %d s", (posting->post.timeout_ms + 500) / 1000);
     return waiting_may_continue(client, exchange->canceller, error);
   }
   leg->outcome = posting->outcome;
-  if (leg->outcome.status == HTTP_PROXY_REFUSAL) lic_post_fail(&posting->post, "the answer has the HTTP status 407");
+  if (leg->outcome.status == HTTP_PROXY_REFUSAL) lic_post_fail(&posting->post, "the response has HTTP status 407");
   text_copy(leg->cause, sizeof leg->cause, posting->cause);
   buffer_free(&exchange->answer);
   exchange->answer = posting->answer;

@@ -187,7 +187,7 @@ static enum store_outcome run(struct attempt *attempt) {
   count_seats(attempt);
   if (work->request != NULL && tally->time.is_set_back) {
     fail(work->error, "CLOCK_SET_BACK",
-         "This machine's date is %s, but the license has already seen %s. Correct the clock.",
+         "This machine's date is %s, but the license was already used on %s. Correct the clock.",
          date_format_day(tally->time.wall_ms).text, date_format_day(tally->time.at_ms).text);
     return OUTCOME_REFUSED;
   }

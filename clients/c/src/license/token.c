@@ -35,7 +35,7 @@ static bool has_only_known_fields(const struct json *object) {
 }
 
 static bool refuse(lic_error *error, const char *code, const char *why) {
-  return fail(error, code, "The borrow cannot be used: %s. Borrow again while a license server can be reached.", why);
+  return fail(error, code, "The borrow cannot be used: %s. Borrow again while a license server is reachable.", why);
 }
 
 static struct license *verify_licenses(const struct json *texts, const struct trust *trust, lic_error *error) {

@@ -94,11 +94,11 @@ static const char *flaw_of(const struct json *welcome, const struct license *lic
   if (greeting->nonce[0] == '\0' || !json_is(welcome, "nonce", greeting->nonce)) {
     return "it answered with the nonce of another connection";
   }
-  if (!json_is(welcome, "licenseHash", license->hash)) return "its license does not have the announced hash";
-  if (!license_names_server(license, key)) return "its license does not name its identity key";
+  if (!json_is(welcome, "licenseHash", license->hash)) return "its license does not match the announced hash";
+  if (!license_names_server(license, key)) return "its license does not list its identity key";
   if (!is_signed(welcome, key)) return "its signature does not match its identity key";
   if (text_equal(json_text(welcome, "certificateSha256"), greeting->certificate_hash)) return NULL;
-  return "it has not signed the certificate of this connection, which may be intercepted";
+  return "it did not sign the certificate of this connection, which may be intercepted";
 }
 
 static bool check_server(const struct trust *trust, const struct json *welcome, const struct license *license,

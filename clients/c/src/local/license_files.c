@@ -37,7 +37,7 @@ void license_files_add_text(struct attempts *attempts, struct sources *sources, 
 
 static void add_unreadable(struct attempts *attempts, const char *path, const char *why) {
   struct attempt *attempt = attempts_add(attempts, ATTEMPT_FILE, path, NULL);
-  if (attempt != NULL) fail(&attempt->error, "LICENSE_UNREADABLE", "No license can be read from %s: %s.", path, why);
+  if (attempt != NULL) fail(&attempt->error, "LICENSE_UNREADABLE", "Cannot read a license from %s: %s.", path, why);
 }
 
 static void add_file(struct attempts *attempts, struct sources *sources, const char *path) {

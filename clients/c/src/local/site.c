@@ -96,10 +96,10 @@ static void add_settings(struct site *site, const char *vendor) {
   add_files(site, vendor, false, &places);
   add_files(site, "lic", true, &places);
   const struct buffer *directory = &site->directories[site->directories[OF_USER].length > 0 ? OF_USER : OF_MACHINE];
-  if (directory->length > 0) BUFFER_JOIN(&places, ". If you have a license file, put it into ", directory->bytes);
+  if (directory->length > 0) BUFFER_JOIN(&places, ". If you have a license file, put it in ", directory->bytes);
   fail(&site->absence, "SERVERS_NOT_CONFIGURED",
-       "No license servers are configured. Set %s to their names, separated by commas, or write them into one "
-       "of these files: %s.",
+       "No license servers are configured. Set %s to their names, separated by commas, or list them in one of "
+       "these files: %s.",
        variable, buffer_text(&places));
   buffer_free(&places);
 }

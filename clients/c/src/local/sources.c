@@ -7,7 +7,8 @@
 
 enum { RANK_MAX = 9 };
 
-#define ADVICE "If you have a license key, enter it in the product. If its places are taken, release a machine on "
+#define ADVICE \
+  "If you have a license key, enter it in the product. If all its activation slots are in use, release a machine on "
 #define SUPPORTED_TERMS "name version count suite partOf startsAt expiresAt days graceDays supportedUntil vendorData"
 
 const char *source_kind(const struct local_source *source) {
@@ -137,11 +138,11 @@ const struct local_source *sources_check(struct sources *sources, const char *pa
 void sources_init(struct sources *sources, const struct trust *trust, bool accepts_local) {
   *sources = (struct sources){.trust = trust, .accepts_local = accepts_local};
   monitor_init(&sources->monitor);
-  text_copy(sources->advice, sizeof sources->advice, ADVICE "the vendor's page for customers.");
+  text_copy(sources->advice, sizeof sources->advice, ADVICE "the vendor's customer page.");
 }
 
 void sources_advise(struct sources *sources, const char *url) {
-  text_format(sources->advice, sizeof sources->advice, ADVICE "the customers' page at %s.", url);
+  text_format(sources->advice, sizeof sources->advice, ADVICE "the customer page at %s.", url);
 }
 
 void sources_free(struct sources *sources) {

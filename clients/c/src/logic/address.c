@@ -91,7 +91,7 @@ static bool read_entries(struct address_list *list, const char *text, const char
     has_entries = true;
     if (kind == ADDRESS_MALFORMED) {
       return fail(error, "ADDRESS_INVALID",
-                  "\"%.80s\" in %s is not a server address. Write host, host:port or port@host, and an IPv6 address in "
+                  "\"%.80s\" in %s is not a server address. Use host, host:port or port@host. Put IPv6 addresses in "
                   "brackets.",
                   entry, source);
     }
@@ -102,7 +102,7 @@ static bool read_entries(struct address_list *list, const char *text, const char
     list->addresses[list->count++] = address;
   }
   if (list->count > 0 || !has_entries) return true;
-  return fail(error, "ADDRESS_INVALID", "This product connects only with TLS. Write a tls:// address in %s.", source);
+  return fail(error, "ADDRESS_INVALID", "This product connects only with TLS. Use a tls:// address in %s.", source);
 }
 
 bool address_list_parse(struct address_list *list, const char *text, const char *source, lic_error *error) {

@@ -57,7 +57,7 @@ static void note_ending(struct holding *holding, const struct json *grant) {
 static bool hold_grant(struct calls *calls, struct item *item, const struct json *grant, const struct origin *origin,
                        lic_error *error) {
   if (item->holding != NULL || holdings_find(calls->holdings, json_text(grant, "id")) != NULL) {
-    struct refusal refusal = {REFUSAL_REQUEST, "This client holds that grant already."};
+    struct refusal refusal = {REFUSAL_REQUEST, "This client already holds that grant."};
     return fail_not_covered(error, "what the server has granted", &refusal);
   }
   item->holding = holdings_add(calls->holdings, &item->wanted, grant, origin);

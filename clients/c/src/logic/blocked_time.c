@@ -64,8 +64,7 @@ void blocked_time_advise(const struct blocked_time *blocked, int64_t since_ms, i
   if (blocked_ms < greater(BLOCK_NOTABLE_MS_MIN, waited_ms / 2)) return;
   char cause[sizeof error->message];
   text_copy(cause, sizeof cause, error->message);
-  text_format(
-      error->message, sizeof error->message,
-      "The client's thread was blocked or suspended for %d s of %d s, and could read no answer in that time. %s",
-      (int)((blocked_ms + 500) / 1000), (int)((waited_ms + 500) / 1000), cause);
+  text_format(error->message, sizeof error->message,
+              "The client's thread was blocked or suspended for %d s of %d s, and could not read responses. %s",
+              (int)((blocked_ms + 500) / 1000), (int)((waited_ms + 500) / 1000), cause);
 }

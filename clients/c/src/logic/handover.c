@@ -16,7 +16,7 @@ static void refuse(struct calls *calls, struct call *call, const struct verdict 
     calls_abandon(calls, call);
   } else if (issuer->license == NULL || call->repeats == REPEATS_MAX) {
     fail(&call->error, "SERVER_NOT_TRUSTED", "The license server is not trusted: %s.",
-         issuer->license == NULL ? issuer->distrust : "it grants under a license that it does not show");
+         issuer->license == NULL ? issuer->distrust : "it granted seats under a license that it did not send");
     calls_abandon(calls, call);
   } else {
     calls_give_back(calls, call);
@@ -70,7 +70,7 @@ static void repeat_or_fail(struct calls *calls, struct call *call, const struct 
     calls_repeat(calls, call);
     return;
   }
-  fail(&call->error, "GRANT_ENDED", "The seat of \"%s\" has ended before the checkout could return it: %s.",
+  fail(&call->error, "GRANT_ENDED", "The seat of \"%s\" ended before the checkout completed: %s.",
        ended->wanted.feature, ended->end_reason);
   text_copy(call->error.reason, sizeof call->error.reason, ended->end_reason);
   calls_abandon(calls, call);

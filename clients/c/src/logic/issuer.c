@@ -53,7 +53,7 @@ static void begin_fetch(struct issuer *issuer) {
 void issuer_step(struct issuer *issuer) {
   struct link *link = &issuer->fetch_link;
   if (link->stage == LINK_TRUSTED) {
-    end_fetch(issuer, link->view.license, "its license does not name its identity key");
+    end_fetch(issuer, link->view.license, "its license does not list its identity key");
   } else if (text_equal(link->failure.code, "SERVER_NOT_TRUSTED")) {
     end_fetch(issuer, NULL, link->failure.message);
     clock_step_again(link->clock);

@@ -69,7 +69,7 @@ void link_connecting(struct link *link) {
 }
 
 const char *link_silence(const struct link *link) {
-  return link->is_looking_up ? "the DNS resolver has not answered; check this machine's name servers" : "no answer";
+  return link->is_looking_up ? "the DNS resolver did not respond; check this machine's name servers" : "no answer";
 }
 
 void link_accepted(struct link *link) { enter(link, LINK_ACCEPTED, HANDSHAKE_MS_MAX); }
@@ -224,7 +224,7 @@ bool link_check_welcome(struct link *link, const struct json *welcome, struct tr
   } else if (!message_is(welcome, "welcome")) {
     fail_for_protocol(link);
   } else if (json_number(welcome, "protocol") != (double)PROTOCOL_VERSION) {
-    link_fail(link, "PROTOCOL_UNSUPPORTED", "it has chosen a version of the protocol that this client does not speak");
+    link_fail(link, "PROTOCOL_UNSUPPORTED", "it chose a protocol version that this client does not support");
   } else {
     lic_error error;
     const struct license *license = trust_check_welcome(trust, welcome, &link->greeting, &error);

@@ -27,7 +27,7 @@ static const char *code_of(const struct link *link, bool is_hosted, int64_t gave
 static const char *state_of(const struct link *link, bool is_hosted, int64_t gave_up_ms) {
   if (is_stalled(link)) return "accepted the connection, but did not answer";
   if (link->stage != LINK_TRUSTED) return link->failure.code[0] == '\0' ? link_silence(link) : link->failure.message;
-  if (may_be_cut_off(link, gave_up_ms)) return "the server has not served the request";
+  if (may_be_cut_off(link, gave_up_ms)) return "the server did not handle the request";
   if (!is_hosted) return link->view.state;
   return link_is_in_control(link) ? "no answer" : "the server is not ready";
 }
@@ -39,7 +39,7 @@ void outage_explain(const struct servers *servers, const struct access *access, 
     const char *sentence;
   } causes[] = {
       {"TIMEOUT", "The license server did not answer in time."},
-      {"NO_QUORUM", "No license server is in control."},
+      {"NO_QUORUM", "The license servers have no leader."},
       {"SERVER_NOT_TRUSTED", "No license server is trusted."},
       {"PROTOCOL_UNSUPPORTED", "No license server speaks this product's protocol."},
       {"NO_SERVER", "No license server could be reached."},
@@ -59,10 +59,11 @@ void outage_explain(const struct servers *servers, const struct access *access, 
   }
   char advice[256] = "";
   if (is_any_stalled && text_equal(causes[first].code, "NO_SERVER")) {
-    text_format(advice, sizeof advice,
-                " The call has waited %d s. A connection was accepted, but got no answer. The server may be paused or "
-                "overloaded, or the network drops large packets: on a VPN, try a lower MTU.",
-                (int)((waited_ms + 500) / 1000));
+    text_format(
+        advice, sizeof advice,
+        " The call has waited %d s. A server accepted the connection, but did not respond. The server may be paused or "
+        "overloaded, or the network may drop large packets. On a VPN, try a lower MTU.",
+        (int)((waited_ms + 500) / 1000));
   }
   fail(error, causes[first].code, "%s%s%s", causes[first].sentence, advice, buffer_text(&states));
   buffer_free(&states);

@@ -214,7 +214,7 @@ static void receive_answer(struct session *session, const struct json *answer) {
   if (id == 0 || sent->number != id) return;
   bool is_error = message_is(answer, "error");
   if (!is_error && !(call == NULL ? message_is(answer, "resumed") : answers_fit(call, answer))) {
-    link_fail(session->link, "NO_SERVER", "its answer does not fit the request");
+    link_fail(session->link, "NO_SERVER", "its response does not match the request");
     return;
   }
   sent->number = 0;

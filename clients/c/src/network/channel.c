@@ -67,7 +67,7 @@ static void receive_from_proxy(struct channel *channel, struct tls_context **con
     start_tls(channel, context, server);
   } else {
     text_format(text, sizeof text, "the proxy answered with status %d", status);
-    channel_fail(channel, status == PROXY_MALFORMED ? "the proxy gave no HTTP answer" : text);
+    channel_fail(channel, status == PROXY_MALFORMED ? "the proxy did not send an HTTP response" : text);
   }
 }
 
@@ -91,7 +91,7 @@ void channel_receive(struct channel *channel, struct tls_context **context, cons
 void channel_flush(struct channel *channel, struct buffer *plain) {
   struct buffer *unsent = &channel->unsent;
   if ((channel->tls != NULL && !tls_send(channel->tls, plain, unsent)) || unsent->length > UNSENT_BYTES_MAX) {
-    channel_fail(channel, "it takes no more data");
+    channel_fail(channel, "it is not accepting more data");
     return;
   }
   size_t length = unsent->length;

@@ -33,7 +33,7 @@ static void collect(struct name *name) {
   name->running = NULL;
   // An unknown name is an answer, not a failure: the name no longer exists.
   bool is_unknown = lookup_is_unknown(done);
-  name->failure = is_unknown ? "the name does not resolve: the DNS resolver knows no such host"
+  name->failure = is_unknown ? "the name does not resolve: no such host"
                              : "the DNS resolver failed to look up the name; check this machine's name servers";
   if (is_unknown || lookup_count(done) > 0) {
     lookup_free(name->answer);

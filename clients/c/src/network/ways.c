@@ -74,10 +74,11 @@ static void add_inspection(const char *lead, const struct address *address, lic_
   if (strspn(domain, LETTERS DIGITS) == CUSTOMER_LABEL_CHARS && domain[CUSTOMER_LABEL_CHARS] == '.')
     domain += CUSTOMER_LABEL_CHARS + 1;
   char sentence[SENTENCE_SIZE];
-  text_format(sentence, sizeof sentence,
-              "%sA proxy that inspects TLS can't carry hosted seats: if this network has one, ask your administrator "
-              "to exempt %s from inspection.",
-              lead, domain);
+  text_format(
+      sentence, sizeof sentence,
+      "%sHosted seats don't work through a proxy that inspects TLS. If this network has one, ask your administrator "
+      "to exempt %s from inspection.",
+      lead, domain);
   add_sentence(error, sentence);
 }
 

@@ -92,7 +92,7 @@ static void saves_the_known_fields(void) {
   deactivate_and_close(client);
 }
 
-static void expect_outage(void *client) { expect_failure(client, "NO_SERVER", "The hosted seats are out of reach."); }
+static void expect_outage(void *client) { expect_failure(client, "NO_SERVER", "The hosted seats are unreachable."); }
 
 static void threads_share_a_refresh_whose_pause_doubles(void) {
   struct service service = {0};
@@ -187,7 +187,7 @@ static void a_refused_call_asks_during_the_pause(bool has_variable) {
   expect_outage(client);
   refuse_proofs(client);
   pause_since(client, 0);
-  expect_failure(client, "NO_SERVER", "could not say why. It was down.");
+  expect_failure(client, "NO_SERVER", "could not give a reason. It was down.");
   CHECK(atomic_get(&service.requests) == 2);
   pause_since(client, 10000);
   expect_failure(client, "SALE_ENDED", "have ended. No.");

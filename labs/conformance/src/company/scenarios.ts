@@ -95,7 +95,7 @@ export function companyScenarios(company: Company): readonly FakeScenario[] {
         await expectActivationError(company, laptop, { activationProxy }, company.activation);
         const product = await laptop.open(company, { activationProxy, ...impatient });
         await product.timed(() =>
-          expectFailure(product.checkout('solve'), 'NO_SERVER', 'The hosted seats are out of reach.'),
+          expectFailure(product.checkout('solve'), 'NO_SERVER', 'The hosted seats are unreachable.'),
         );
       },
     },
@@ -122,7 +122,7 @@ export function companyScenarios(company: Company): readonly FakeScenario[] {
       name: 'a proxy that demands a User-Agent lets the client pass, and without a proxy the error names the variable',
       async play(player) {
         const laptop = await Workstation.start(player);
-        const advice = 'If this network needs a proxy, name it in HTTPS_PROXY.';
+        const advice = 'If this network requires a proxy, set HTTPS_PROXY.';
         await expectActivationError(company, laptop, {}, advice);
         await work(company, laptop, { activationProxy: proxyAt(squidPorts.userAgent) });
         const product = await laptop.open(company, impatient);

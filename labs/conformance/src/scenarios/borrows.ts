@@ -93,7 +93,8 @@ export const borrowScenarios: readonly Scenario[] = [
       const server = await player.fake({ features, clockBehindMs: 3 * 3_600_000 });
       const product = await player.open(server);
       const borrow = { file: await player.file('a.borrow'), feature: 'compare' };
-      const advice = 'If it is right, the servers may have just started after a long stop: try again in ten minutes.';
+      const advice =
+        'If the clock is right, the servers may have just restarted after a long outage: try again in ten minutes.';
       const { message } = await expectError(product.borrow({ ...borrow, forMs: dayMs }), 'CLOCK_AHEAD');
       expectThat(message.includes(advice), `The advice does not say that the clock may be right: ${message}`);
       await product.borrow({ ...borrow, forMs: 2 * dayMs });

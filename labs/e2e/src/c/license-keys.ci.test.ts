@@ -249,9 +249,9 @@ describe.skipIf(missing !== '')(titled('with a license key', missing), { timeout
 
     it("refuses another name's certificate, a redirect and a huge answer", async () => {
       const ask = (url: string) => runIn(language, 'activate', { machine: `${language}-faults`, key: 'KEY', url });
-      expect(await ask(serviceAt('127.0.0.1'))).toEqual([unavailable('certificate.*name.*wants a sign-in')]);
+      expect(await ask(serviceAt('127.0.0.1'))).toEqual([unavailable('certificate.*name.*has a captive portal')]);
       expect(await ask(`http://127.0.0.1:${faultyPort()}/redirect`)).toEqual([
-        unavailable('it redirects to http://[\\d.:]+/huge\\. If this network wants a sign-in'),
+        unavailable('it redirects to http://[\\d.:]+/huge\\. If this network has a captive portal'),
       ]);
       expect(await ask(`http://127.0.0.1:${faultyPort()}/huge`)).toEqual([unavailable('4 MiB|4194304')]);
     });

@@ -52,7 +52,7 @@ it('a dripping answer has 30 s in all', async () => {
     await new Promise((resolve) => response.write(' ', resolve));
     await advance(10_001);
   }
-  expect(await refreshed).toContain('it has not answered within 30 s');
+  expect(await refreshed).toContain('no response within 30 s');
 });
 
 it('a signal and closing each end the wait for a refresh at once', async () => {

@@ -14,7 +14,7 @@ it("a purchase ends the trial's limits in a running product", async () => {
   await using running = open({ trial: await sign('TRIAL', { days: 30 }) });
   const trial = await running.checkout('cad');
   await using other = open();
-  await expect(other.checkout('cad')).rejects.toThrow(`put it into ${home.at(directory)}`);
+  await expect(other.checkout('cad')).rejects.toThrow(`put it in ${home.at(directory)}`);
   const text = await sign('A/ü 1', { count: 2 });
   const path = await other.install(Buffer.from(`Dear Ann,\n${text}Best regards`, 'latin1'));
   expect([path, readFileSync(path, 'utf8')]).toEqual([home.at(directory, 'installed-A%2F%C3%BC%201.lic'), text]);

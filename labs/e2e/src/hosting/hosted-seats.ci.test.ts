@@ -63,7 +63,7 @@ it("two machines share the seat of a shop's subscription, and queue for it, with
   await using restarted = await startHosting(served, new URL(hosting.address).host);
   await using waiter = bob.checkout('compare', '--wait', '120');
   await waiter.line('Waiting in the queue at position 1');
-  await holder.line('resumed: the same seats');
+  await holder.line('resumed with the same seats');
   expect(await holder.stop('SIGINT')).toBe(0);
   await waiter.line('Ctrl-C gives');
 

@@ -56,7 +56,7 @@ it('a product and lic keep their seats when the hosting secret is replaced, and 
   await vendor.stopHosting();
   await vendor.startHosting();
   expect(await outcome).toEqual({ type: 'resumed' });
-  await command.line('resumed: the same seats');
+  await command.line('resumed with the same seats');
 
   // A release that revokes the old key is served, and finds everything as it was.
   const { access } = await vendor.redeem(key);

@@ -30,9 +30,9 @@ const quotes = [
   'invalid user ID or password',
   'user name is empty',
   'belongs to a different cluster',
-  'If this network needs a proxy, name it in HTTPS_PROXY.',
+  'If this network requires a proxy, set HTTPS_PROXY.',
   'HTTPS_PROXY is ignored',
-  "A proxy that inspects TLS can't carry hosted seats",
+  "Hosted seats don't work through a proxy that inspects TLS",
 ];
 
 it('every block of commands in docs/operations has a name, by which a test runs it', () => {

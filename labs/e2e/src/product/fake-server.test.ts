@@ -137,7 +137,7 @@ describe('a fake server with a license that has not expired', () => {
     const dropped = new Promise((resolve) => client.on('disconnected', resolve));
     const abort = new AbortController();
     const checkout = client.checkout('compare', { signal: abort.signal });
-    expect(await Promise.race([checkout, dropped])).toMatchObject({ why: expect.stringContaining('does not send') });
+    expect(await Promise.race([checkout, dropped])).toMatchObject({ why: expect.stringContaining('did not send') });
     abort.abort();
     await expect(checkout).rejects.toMatchObject({ name: 'AbortError' });
   });

@@ -94,7 +94,7 @@ describeEarlyReleases((released) => {
       identity: { user: 'late', host: 'desk' },
       controlWaitMs: 1_000,
     });
-    await expect(refused.checkout('compare')).rejects.toThrow('write tls://');
+    await expect(refused.checkout('compare')).rejects.toThrow('start its address with tls://');
     await Promise.all([refused, ...renewed].map((client) => client.close()));
   });
 });

@@ -107,7 +107,7 @@ export class BorrowReturns {
     if (Math.max(stored.markMs, believedWallMs(token, this.#parts.runtime)) >= untilMs) return;
     throw new LicError(
       'BORROW_NOT_RETURNABLE',
-      `The license allows no early return of this borrow of "${feature}". It stays valid until ${new Date(untilMs).toISOString()}.`,
+      `The license forbids an early return of this borrow of "${feature}". It stays valid until ${new Date(untilMs).toISOString()}.`,
       { details: { feature, count, untilMs } },
     );
   }
@@ -120,7 +120,9 @@ export class BorrowReturns {
       const { reason, code: _code, ...details } = cause.details;
       if (reason !== 'BORROW_NOT_RETURNABLE') throw cause;
       const hasToken = server !== undefined;
-      const advice = hasToken ? '' : ' Its token never arrived: borrow the same feature and count again to get it.';
+      const advice = hasToken
+        ? ''
+        : ' Its token was never received. To get it, borrow the same feature and count again.';
       throw new LicError('BORROW_NOT_RETURNABLE', `${cause.message}${advice}`, { cause, details });
     }
   }
@@ -137,7 +139,7 @@ export class BorrowReturns {
     if (isLongerThan(encodeClientMessage(message), limit))
       throw new ClientError(
         'REFUSED',
-        `The borrow can't be presented: with its licenses it is longer than ${limit} bytes. It remains valid until it expires.`,
+        `The borrow can't be presented because, with its licenses, it exceeds ${limit} bytes. It remains valid until it expires.`,
         { code: 'BAD_MESSAGE', limit },
       );
     await this.#parts.send({ t: 'present', token: stored.token }, claimedServer(stored.token));

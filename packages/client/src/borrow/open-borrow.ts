@@ -253,9 +253,9 @@ export async function tokenIn(store: BorrowStore): Promise<Extract<StoredBorrow,
     stored === undefined
       ? 'No borrow is stored here'
       : 'pending' in stored
-        ? 'The outcome of the last request to borrow is unknown'
+        ? 'The outcome of the last borrow request is unknown'
         : 'The stored borrow is being returned';
-  throw new LicError('BORROW_UNKNOWN', `${what}: borrow while a license server can be reached.`);
+  throw new LicError('BORROW_UNKNOWN', `${what}: borrow while a license server is reachable.`);
 }
 
 function returnedError({ feature }: BorrowToken): LicError {
@@ -268,7 +268,7 @@ function overError({ feature, untilMs }: BorrowToken, doubtedMs?: number): LicEr
   const what = `borrow of "${feature}"`;
   const message =
     doubtedMs === undefined
-      ? `The ${what} expired at ${new Date(untilMs).toISOString()}. Borrow again while a license server can be reached.`
-      : `${expiredOrWrongClock(what, untilMs, doubtedMs)} Correct the clock, or borrow again while a license server can be reached.`;
+      ? `The ${what} expired at ${new Date(untilMs).toISOString()}. Borrow again while a license server is reachable.`
+      : `${expiredOrWrongClock(what, untilMs, doubtedMs)} Correct the clock, or borrow again while a license server is reachable.`;
   return new LicError('BORROW_OVER', message, { details: { feature, untilMs } });
 }

@@ -84,7 +84,7 @@ describe('a blocked thread', () => {
     await world.run({ forMs: 10 });
     const checkin = grant.checkin();
     runtime.work(1.2 * leaseMs);
-    await expect(run(checkin)).rejects.toThrow(/blocked.*hold has passed\.$/);
+    await expect(run(checkin)).rejects.toThrow(/blocked.*after the reclaim timeout\.$/);
   });
 
   test("does not extend the caller's wait for a seat", async () => {

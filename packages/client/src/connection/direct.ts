@@ -96,7 +96,7 @@ export async function connectTo(address: string, options: ConnectOptions): Promi
 
   connection.onClose(({ message }) => {
     for (const { reject } of waiting.values()) {
-      reject(new ClientError('UNKNOWN', `The connection to ${address} ended before the answer: ${message}`));
+      reject(new ClientError('UNKNOWN', `The connection to ${address} closed before the response: ${message}`));
     }
     waiting.clear();
   });

@@ -150,7 +150,7 @@ export class Driver {
       connection.onClose((reason) => {
         if (!this.#links.delete(link)) return;
         this.#fetches.get(link)?.abort();
-        logger.debug('a connection to a license server ended', { address, ...reason });
+        logger.debug('a connection to a license server closed', { address, ...reason });
         this.input({ kind: 'linkDown', link, reason });
       });
       this.input({ kind: 'linkUp', link, welcome, licenses });
@@ -162,7 +162,7 @@ export class Driver {
     } catch (error) {
       if (!this.#links.delete(link)) return;
       const failure = linkFailure(error);
-      logger.debug('a license server was not reached', { address, ...failure });
+      logger.debug('could not reach a license server', { address, ...failure });
       this.input({ kind: 'linkFailed', link, failure, isStranger: isAccepted && isForeignAnswer(error) });
     } finally {
       // The lookup's end is reported after the failure, because a call that now gives up must include that failure.

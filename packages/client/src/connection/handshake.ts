@@ -159,7 +159,7 @@ export async function openConnection(address: string, parts: HandshakeParts): Pr
 }
 
 const unanswered = (address: string, waitedMs: number): string =>
-  `${address} did not answer within ${waitedMs / 1000} s. Check that the server runs and that no firewall blocks it.`;
+  `${address} did not answer within ${waitedMs / 1000} s. Check that the server is running and not blocked by a firewall.`;
 
 const stalled = (address: string, waitedMs: number): string =>
   `${address} ${stalledState} within ${waitedMs / 1000} s. ${stallAdvice}`;
@@ -168,7 +168,7 @@ const stalled = (address: string, waitedMs: number): string =>
 function proved(access: Access, nonce: string, { remote }: Connection, address: string): { id: string; proof: string } {
   const { certificateSha256 } = remote;
   if (certificateSha256 === undefined)
-    throw new ClientError('ADDRESS_INVALID', `Hosted seats need TLS, and ${address} has shown no certificate.`);
+    throw new ClientError('ADDRESS_INVALID', `Hosted seats require TLS, but ${address} presented no certificate.`);
   return { id: access.id, proof: accessProofOf(access, { nonce, certificateSha256 }) };
 }
 
@@ -187,7 +187,7 @@ class Inbox {
   }
 
   first(address: string, signal: AbortSignal): Promise<string> {
-    const hint = address.startsWith('tcp:') ? '. If the server listens with TLS, write tls:// in its address.' : '';
+    const hint = address.startsWith('tcp:') ? '. If the server uses TLS, start its address with tls://.' : '';
     return new Promise((resolve, reject) => {
       const take = (): void => {
         const frame = this.#frames.shift();
@@ -197,9 +197,7 @@ class Inbox {
       };
       signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
       this.#connection.onClose(({ message }) =>
-        reject(
-          new ClientError('HANDSHAKE_FAILED', `The connection ended before the server's welcome: ${message}${hint}`),
-        ),
+        reject(new ClientError('HANDSHAKE_FAILED', `The connection closed during the handshake: ${message}${hint}`)),
       );
       if (this.#frames.length > 0) take();
       else this.#onArrival = take;
@@ -240,7 +238,7 @@ function readWelcome(text: string, address: string): WelcomeMessage {
   } catch (cause) {
     throw new ClientError(
       'HANDSHAKE_FAILED',
-      `${address} did not answer like a license server: ${errorMessage(cause)}`,
+      `${address} is not responding like a license server: ${errorMessage(cause)}`,
       {},
       cause,
     );
@@ -253,7 +251,7 @@ function readWelcome(text: string, address: string): WelcomeMessage {
 function refusal({ code, message, details }: ErrorMessage, address: string): LicError {
   // The refusal is unsigned, so it is not final, and its text is not the vendor's word.
   if (code === 'ACCESS_REFUSED')
-    return new LicError(code, `${address} serves hosted seats, and has accepted no license key from this client.`, {
+    return new LicError(code, `${address} serves hosted seats, but did not accept a license key from this client.`, {
       retryable: true,
     });
   const known = code === 'PROTOCOL_UNSUPPORTED' ? code : 'HANDSHAKE_FAILED';

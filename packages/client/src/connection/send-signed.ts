@@ -48,7 +48,7 @@ export function sendSigned({ connection, welcome, isLicensed, isHosted }: Verifi
 function notHosted({ name, key }: WelcomeMessage['server']): ClientError {
   return new ClientError(
     'SERVER_NOT_TRUSTED',
-    `The server "${name}" needs the admin token itself, which hosted seats never do. It was not sent.`,
+    `The server "${name}" requested the raw admin token, which hosted seats never do. The token was not sent.`,
     { server: name, key },
   );
 }
@@ -56,7 +56,7 @@ function notHosted({ name, key }: WelcomeMessage['server']): ClientError {
 function notLicensed({ name, key }: WelcomeMessage['server']): ClientError {
   return new ClientError(
     'SERVER_NOT_TRUSTED',
-    `The server "${name}" runs version 0.0.0, which needs the admin token itself. It is sent only to servers of your license: pass the vendor's public key.`,
+    `The server "${name}" runs version 0.0.0, which needs the raw admin token. To verify the server first, pass the vendor's public key.`,
     { server: name, key },
   );
 }

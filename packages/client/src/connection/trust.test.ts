@@ -29,12 +29,7 @@ it.each([
   ['the signed certificate', own, own, undefined],
   ['no certificate: there is no TLS, or a browser that hides it', undefined, own, undefined],
   ['another certificate', other, own, /the server signed aa.*may be intercepted/],
-  [
-    'a certificate where none was signed',
-    other,
-    undefined,
-    /the server signed none, so TLS ends at something before it/,
-  ],
+  ['a certificate where none was signed', other, undefined, /the server signed none, so a proxy terminates TLS/],
 ])('a connection that shows %s', (_, shown, signed, refusal) => {
   const welcome = { ...(vectors[0] as Vector).welcome, certificateSha256: signed };
   const check = () => checkCertificate({ welcome, remote: { address: 'tls://lic1:7411', certificateSha256: shown } });

@@ -40,7 +40,7 @@ export function vendorTrust(vendorKey: VendorKeys, revoked: Revoked = {}): Trust
       if (isLicError(cause, 'CRYPTO_UNSUPPORTED')) throw cause;
       throw distrust(welcome, `its license is not valid for this vendor: ${errorMessage(cause)}`, cause);
     });
-    if (hash !== welcome.licenseHash) throw distrust(welcome, 'its license does not have the announced hash');
+    if (hash !== welcome.licenseHash) throw distrust(welcome, 'its license does not match the announced hash');
     // Another connection may have verified it meanwhile.
     return find() ?? new KnownLicense(hash, licenses);
   };
@@ -56,7 +56,7 @@ export function vendorTrust(vendorKey: VendorKeys, revoked: Revoked = {}): Trust
     async check(welcome, raw, nonce) {
       await checkSignature(welcome, raw, nonce);
       const license = await licenseOf(welcome);
-      if (!license.names(welcome.server.key)) throw distrust(welcome, 'its license does not name its identity key');
+      if (!license.names(welcome.server.key)) throw distrust(welcome, 'its license does not list its identity key');
       const why = findRevoked(revoked, license.files, welcome.server.key);
       if (why !== undefined) throw distrust(welcome, why);
       known = [license, ...known.filter(({ hash }) => hash !== license.hash)].slice(0, licensesMax);
@@ -98,10 +98,10 @@ export function checkCertificate({
   const details = { server: welcome.server.name, key: welcome.server.key, address: remote.address, shown, signed };
   const why =
     shown === undefined
-      ? `${dialled} has no TLS, but the server sent its welcome over TLS, so something in between could answer in its name`
+      ? `${dialled} has no TLS, but the server sent its welcome over TLS, so the connection may be intercepted`
       : signed === undefined
-        ? `${remote.address} shows the certificate ${shown}, but the server signed none, so TLS ends at something before it`
-        : `${remote.address} shows the certificate ${shown}, but the server signed ${signed}, so the connection may be intercepted`;
+        ? `${remote.address} presented the certificate ${shown}, but the server signed none, so a proxy terminates TLS`
+        : `${remote.address} presented the certificate ${shown}, but the server signed ${signed}, so the connection may be intercepted`;
   throw new ClientError(
     'SERVER_NOT_TRUSTED',
     `The connection to the server "${welcome.server.name}" is not safe: ${why}. Connect directly to the server, or let proxies pass TLS through.`,
@@ -126,7 +126,7 @@ export const claimedVendor = (license = ''): string | undefined => /"vendor"[^"]
 function distrust(welcome: WelcomeMessage, why: string, cause?: unknown): ClientError {
   return new ClientError(
     'SERVER_NOT_TRUSTED',
-    `The server "${welcome.server.name}" is not trusted: ${why.replace(/\.$/, '')}. Check that the address is that of your license server, and that its license is from this product's vendor.`,
+    `The server "${welcome.server.name}" is not trusted: ${why.replace(/\.$/, '')}. Check that this is your license server, and that its license is from this product's vendor.`,
     { server: welcome.server.name, key: welcome.server.key, vendor: claimedVendor(welcome.license) },
     cause,
   );

@@ -58,7 +58,7 @@ export function isDenialError(error: unknown): error is DenialError {
 }
 
 export const closedError = (): ClientError =>
-  new ClientError('CLOSED', 'The client is closed. Make a new one with createClient.');
+  new ClientError('CLOSED', 'The client is closed. Create a new one with createClient.');
 
 /** Throws an error of a store as `STORE_FAILED`, unless it has a code of lic. */
 export function throwStoreFailed(cause: unknown): never {

@@ -18,8 +18,8 @@ export interface GrantEvents {
   readonly reconnecting: { readonly type: 'reconnecting' };
   /** A server has confirmed the grant, so paused work may continue. An aborted `signal` is replaced by a new one. */
   readonly resumed: { readonly type: 'resumed' };
-  /** Control is about to move to another server. The product needs to do nothing. */
-  readonly moving: { readonly type: 'moving'; readonly reason: string };
+  /** Leadership is about to move to another server, named by `to` if known. The product needs to do nothing. */
+  readonly moving: { readonly type: 'moving'; readonly reason: string; readonly to?: string | null };
   /**
    * The lease has expired without an answer, so another client may get the seats. Save the user's work, finish or pause
    * it as your license terms allow, and start nothing new. `resumed` or `ended` follows.
@@ -334,7 +334,7 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
     const { logger, leases } = this.#parts;
     const fields = { grant: this.id, feature: this.feature, ...event };
     const blockedMs = event.type === 'lost' ? Math.round(leases?.blockedMs() ?? 0) : 0;
-    const message = 'a seat is not held any more';
+    const message = 'a seat is no longer held';
     // A shorter block delays no more than one heartbeat.
     if (blockedMs < this.leaseMs / 4) logger.warn(message, fields);
     else

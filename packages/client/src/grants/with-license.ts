@@ -58,7 +58,7 @@ function endedError(feature: string, { code, note }: NonNullable<Grant['ended']>
   if (code === 'checkedIn') return closedError();
   const advice = isAccident(code)
     ? 'If this program blocks its thread for longer than the lease, compute in a worker thread.'
-    : (note ?? 'Ask the administrator of the license.');
+    : (note ?? 'Ask the license administrator.');
   const message = `The grant of "${feature}" ended before the operation began (${code}). ${advice}`;
   return new ClientError('GRANT_ENDED', message, { reason: code });
 }

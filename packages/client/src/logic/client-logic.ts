@@ -266,10 +266,7 @@ export class ClientLogic {
     this.#resetBackoffIfUnserved();
     const isKnown =
       !session.requests.isUnused && (session.bound !== null || session.holdings.size > 0 || !session.requests.isEmpty);
-    this.#deadlines.failAll(
-      { code: 'CLOSED', message: 'The client was closed before the call was answered.' },
-      session,
-    );
+    this.#deadlines.failAll({ code: 'CLOSED', message: 'The client was closed before the call completed.' }, session);
     for (const holding of session.holdings.all()) session.holdings.end(holding, 'checkedIn');
     if (isKnown) session.requests.add({ t: 'goodbye' }, null);
     else this.#finishClose();
@@ -278,7 +275,7 @@ export class ClientLogic {
   #finishClose(): void {
     if (this.#closing === null || this.#isClosed) return;
     const message =
-      'The client was closed before a server confirmed the checkin. The seat becomes free when its hold has passed.';
+      'The client was closed before a server confirmed the checkin. The seat is released after the reclaim timeout.';
     this.#checkins.failAll({ code: 'CLOSED', message });
     this.#links.endSearch(null);
     this.#outputs.push({ kind: 'done', call: this.#closing.call });
@@ -386,7 +383,7 @@ export class ClientLogic {
       goodbyeDone: () => this.#finishClose(),
       moving: (reason, to) => {
         this.#moving = { from: this.#session.bound?.link, untilMs: this.#clocks.monotonicMs + movingMsMax };
-        this.#session.holdings.notifyAll({ type: 'moving', reason });
+        this.#session.holdings.notifyAll({ type: 'moving', to, reason });
         this.#outputs.push({ kind: 'clientEvent', event: { type: 'moving', to, reason } });
       },
     };

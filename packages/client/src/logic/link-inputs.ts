@@ -52,7 +52,7 @@ export class LinkInputs {
         break;
       case 'licenseFetched':
         if (link !== undefined && !fetches.fetched(link, input.licenses))
-          this.drop(link.id, 'The server granted seats under a license that it does not send.');
+          this.drop(link.id, 'The server granted seats under a license that it did not send.');
         break;
       case 'fetchFailed':
         this.drop(input.link, `The server's license could not be verified: ${input.failure.message}`);

@@ -40,7 +40,7 @@ function addressOf(entry: string, source: string): string {
   if (!Object.hasOwn(defaultPorts, scheme) && endpoint !== '') return `${scheme}://${endpoint}`;
   throw new ClientError(
     'ADDRESS_INVALID',
-    `${JSON.stringify(entry.slice(0, 80))} in ${source} is not a server address. Write host, host:port or port@host, an IPv6 address in brackets, and tcp:// before a server without TLS.`,
+    `${JSON.stringify(entry.slice(0, 80))} in ${source} is not a server address. Use host, host:port or port@host. Put IPv6 addresses in brackets, and prefix tcp:// for a server without TLS.`,
     { source },
   );
 }

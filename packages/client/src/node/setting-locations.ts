@@ -45,11 +45,10 @@ export function locationsOf(vendor: string, env: Environment = process.env): rea
 export function notConfigured(locations: readonly SettingLocation[], directories: readonly string[] = []): ClientError {
   const files = locations.filter(({ directory }) => directory !== undefined).map(({ name }) => name);
   const variables = locations.map(({ name }) => name).filter((name) => !files.includes(name));
-  const license =
-    directories.length === 0 ? '' : ` If you have a license file, put it into ${directories.join(' or ')}.`;
+  const license = directories.length === 0 ? '' : ` If you have a license file, put it in ${directories.join(' or ')}.`;
   return new ClientError(
     'SERVERS_NOT_CONFIGURED',
-    `No license servers are configured. Set ${variables[0]} to their names, separated by commas, or write them into one of these files: ${files.join(', ')}.${license}`,
+    `No license servers are configured. Set ${variables[0]} to their names, separated by commas, or list them in one of these files: ${files.join(', ')}.${license}`,
     { variables, files },
   );
 }

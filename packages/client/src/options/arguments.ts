@@ -124,8 +124,7 @@ export function checkedSeveral(wanted: readonly FeatureRequest[]): readonly Omit
     throw invalid('wanted', `checkoutAll takes 1 to ${featuresMax} features, got ${wanted.length}.`);
   const names = wanted.map(({ feature }) => feature);
   const twice = names.find((name, at) => names.indexOf(name) < at);
-  if (twice !== undefined)
-    throw invalid('wanted', `"${twice}" is named twice: ask for more seats of it with "count" instead.`);
+  if (twice !== undefined) throw invalid('wanted', `"${twice}" is listed twice. Use "count" to request more seats.`);
   if (wanted.some((one) => 'wait' in one))
     throw invalid(
       'wait',
@@ -160,10 +159,7 @@ export function checkName(value: string, argument: string): void {
 
 export function checkRelease(releasedAt: string): void {
   if (releaseMs(releasedAt) !== undefined) return;
-  throw invalid(
-    'releasedAt',
-    `"releasedAt" must be a date or an instant in UTC (2026-11-24), got ${String(releasedAt)}.`,
-  );
+  throw invalid('releasedAt', `"releasedAt" must be a date or a UTC time (2026-11-24), got ${String(releasedAt)}.`);
 }
 
 export function checkNumber(value: number, argument: string, min: number, max: number): void {

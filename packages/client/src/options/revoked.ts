@@ -15,7 +15,7 @@ export function checkedRevoked(revoked: Revoked = {}): Revoked {
   if (!isListOf(licenses, (id) => id !== '' && id === id.trim()))
     throw mustBe('revoked.licenses', 'a list of license ids', licenses);
   if (!isListOf(serverKeys, (key) => licenseServerSchema.shape.key.safeParse(key).success))
-    throw mustBe('revoked.serverKeys', 'a list of identity keys, as a license names them (ed25519:…)', serverKeys);
+    throw mustBe('revoked.serverKeys', 'a list of identity keys, as in a license (ed25519:…)', serverKeys);
   return { licenses: [...licenses], serverKeys: [...serverKeys] };
 }
 

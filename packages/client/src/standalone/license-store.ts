@@ -109,7 +109,7 @@ export async function updateLicense(
     const { all, ...stored } = parseStore(text, key, store.path);
     const next = await change(stored);
     isUnchanged = next === undefined;
-    if (next === undefined) throw new Error('The store stays as it is.');
+    if (next === undefined) throw new Error('The store was not changed.');
     return formatStore(all, key, next);
   };
   const update = async (): Promise<void> =>
@@ -122,7 +122,10 @@ export async function updateLicense(
 const cures: readonly (readonly [codes: RegExp, cure: string])[] = [
   [/ENOSPC|EDQUOT/, 'Free some space on its disk.'],
   [/EROFS/, 'Make its disk writable, or use a home directory that is.'],
-  [/EACCES|EPERM/, 'Let this user read it and write to its directory, or use a home directory that this user owns.'],
+  [
+    /EACCES|EPERM/,
+    'Give this user read access to it and write access to its directory, or use a home directory that this user owns.',
+  ],
 ];
 
 const storeName = (path: string | undefined): string => `The license store${path === undefined ? '' : ` ${path}`}`;
@@ -166,6 +169,6 @@ export function parseStore(
   }
   throw new LicError(
     'LICENSE_STORE_INVALID',
-    `${storeName(path)} was changed or damaged, or has other data, such as a borrow. Restore it from a backup, or ask the vendor.`,
+    `${storeName(path)} was modified, is corrupt, or contains other data, such as a borrow. Restore it from a backup, or ask the vendor.`,
   );
 }

@@ -6,10 +6,10 @@ import { shownHostId } from './shown-host-id.ts';
 
 /** Replacements for the ledger's explanations that speak of queues, administrators or servers. */
 const explanations: Partial<Record<DenialCode, string>> = {
-  NO_SEATS: 'End another use of it on this machine, or ask the vendor for more seats.',
+  NO_SEATS: 'Close another program that uses it on this machine, or ask the vendor for more seats.',
   NOT_NAMED: 'The feature is licensed for named users, and this user has no seat. Ask the vendor for more seats.',
-  TOO_MANY_SESSIONS: 'Too many programs use this license at the same time.',
-  TOO_MANY_CONSUMPTIONS: 'There were too many consumptions within a few minutes. Consume several units at once.',
+  TOO_MANY_SESSIONS: 'Too many programs are using this license at the same time.',
+  TOO_MANY_CONSUMPTIONS: 'There were too many consumptions within a few minutes. Consume more units per request.',
 };
 
 interface Circumstances {
@@ -25,7 +25,7 @@ export async function localDenial(denial: Denial, circumstances: Circumstances):
   if (explanation === undefined) return denial;
   const facts = message
     .replace(denialCodes[code].explanation, '')
-    .replace(/^Others wait .*/, () => `Too few seats of "${feature}" are free.`);
+    .replace(/^Other checkouts .*/, () => `Not enough seats of "${feature}" are available.`);
   return { ...denial, message: `${facts.trim()} ${explanation}` };
 }
 

@@ -128,7 +128,7 @@ export async function checkUsableHere({ id, servers, hostId }: License, machine:
   if (machine === undefined)
     throw new LicError(
       'HOST_ID_UNKNOWN',
-      `License ${id} is bound to a host, and the store does not know its machine. Use fileLicenseStore of @lic/client/node, or add "machine: thisMachine" to your store.`,
+      `License ${id} is bound to a host, but the store cannot identify this machine. Use fileLicenseStore of @lic/client/node, or add "machine: thisMachine" to your store.`,
     );
   const facts = await machine.hostFacts();
   if (!isHost(hostId, facts))

@@ -22,7 +22,7 @@ export async function waitForSeat(
       if (wait === 0 || !isDenialError(error) || error.code !== 'NO_SEATS' || !isWorthWaiting()) throw error;
       if (runtime.monotonic() >= untilMs) {
         const tried = / Tried: .*/.exec(error.message)?.[0] ?? '';
-        const message = `No seat of "${error.denial.feature}" became free within ${wait / 1000} s. End another use of it, or wait longer.${tried}`;
+        const message = `No seat of "${error.denial.feature}" became free within ${wait / 1000} s. Close another program that uses it, or wait longer.${tried}`;
         throw new DenialError({ ...error.denial, code: 'WAIT_OVER', message });
       }
     }

@@ -106,7 +106,7 @@ describe('a change of members', () => {
     await expect(triad.settled(asked)).rejects.toEqual(
       code('MEMBERS_REFUSED', {
         retryable: true,
-        message: 'The members stay as they are: c is not responding with incarnation c-9.',
+        message: 'The membership was not changed: c is not responding with incarnation c-9.',
       }),
     );
     await expect(triad.settled(b.consensus.changeMembers([voter(a), voter(b)]))).rejects.toEqual(

@@ -235,7 +235,7 @@ export function createLedger(
     endingGrants: () => viewGrants(state.endingGrants.walk()),
     nextDeadlineMs: () => nextDeadlineMs(state),
     forecast: (supposed) => forecast(state, supposed),
-    shownDenial: (denial, attempt) => shownDenial(state, denial, attempt),
+    shownDenial: (denial, attempt, wording) => shownDenial(state, denial, attempt, wording),
     holdingsOf: (session, shortage) => holdingsOf(state, session, shortage),
     sessionsInTheWay: (who, shortage) => sessionsInTheWay(state, who, shortage),
     ...openingViews(() => state),

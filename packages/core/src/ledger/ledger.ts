@@ -123,8 +123,10 @@ export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyV
   /**
    * Converts a stored denial to what its client is told: it has today's wording, and `earliestMs` only if more seats
    * are free then under the license in force. Changes nothing.
+   *
+   * @param wording `stored` keeps the stored wording, for a caller that masks names and then calls `wordedDenial`.
    */
-  shownDenial(denial: Denial, attempt: DeniedAttempt): Denial;
+  shownDenial(denial: Denial, attempt: DeniedAttempt, wording?: 'shown' | 'stored'): Denial;
   /** All administrators sorted by name, including those whose role has expired. */
   administrators(): readonly Administrator[];
   /** The sign-ins that have not expired, the oldest first. O(their number). */

@@ -127,7 +127,7 @@ describe('the device flow', () => {
 it.each([
   ['another issuer', { issuer: 'https://other.test' }, 'no metadata for the issuer'],
   ['a page without TLS', { authorization_endpoint: 'javascript:alert(1)' }, 'no sign-in page with TLS'],
-  ['too much', { padding: 'x'.repeat(providerLimits.answerBytesMax) }, 'has more than'],
+  ['too much', { padding: 'x'.repeat(providerLimits.answerBytesMax) }, 'exceeds'],
 ])('sends nobody to a provider whose metadata has %s', async (_what, metadata, reason) => {
   using provider = await startScriptedProvider();
   provider.script.metadata = metadata;

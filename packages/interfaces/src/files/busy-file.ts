@@ -39,7 +39,7 @@ export async function retryWhileBusy<Value>(
       if (runtime.monotonic() >= untilMs)
         throw new LicError(
           'STORE_IN_USE',
-          `Windows has refused access to ${path} for ${busyFileMsMax / 1000} s. Another program has the file open, such as a virus scanner, or this user lacks the permission: ${errorMessage(error)}`,
+          `Windows denied access to ${path} for ${busyFileMsMax / 1000} s. Another program has the file open, such as a virus scanner, or this user lacks permission: ${errorMessage(error)}`,
           { retryable: true, cause: error },
         );
     }

@@ -33,7 +33,7 @@ export function readDate(text: string): DateReading {
   const day = readDay(`${before} ${rest}`);
   if (day.iso === undefined || (time === null && zone === '')) return day;
   const iso = `${day.iso}T${time === null ? '00:00' : timeOfDay(time)}${zone}`;
-  return Number.isNaN(Date.parse(iso)) ? { problem: 'there is no such time of day or zone' } : { iso };
+  return Number.isNaN(Date.parse(iso)) ? { problem: 'invalid time or time zone' } : { iso };
 }
 
 function timeOfDay([, hours, minutes, seconds = '', half]: RegExpExecArray): string {
@@ -59,10 +59,10 @@ function readDay(text: string): DateReading {
   if (readings.length === 0) return unknownForm;
   const [iso, other] = new Set(readings.filter(exists));
   if (iso === undefined) return { problem: 'there is no such day' };
-  if (other !== undefined) return { problem: `it may mean ${iso} or ${other}: write one of these` };
+  if (other !== undefined) return { problem: `it may mean ${iso} or ${other}: use one of these forms` };
   return weekday === -1 || weekday === new Date(iso).getUTCDay()
     ? { iso }
-    : { problem: `${iso} is another day of the week` };
+    : { problem: `${iso} falls on a different day of the week` };
 }
 
 /** Each day that the words may stand for, whether it exists or not. */

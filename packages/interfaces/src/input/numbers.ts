@@ -3,7 +3,7 @@ export function doubtAboutNumber(text: string): string | undefined {
   const [written, whole, rest] = /^([+-]?[1-9]\d{0,2})[.,](\d{3})$/.exec(text.trim()) ?? [];
   if (rest === undefined) return undefined;
   const fraction = rest.endsWith('0') ? Number(`${whole}.${rest}`) : `${whole}.${rest}0`;
-  return `${written} may mean ${whole}${rest} or ${fraction}: write one of these`;
+  return `${written} may mean ${whole}${rest} or ${fraction}: use one of these forms`;
 }
 
 /**

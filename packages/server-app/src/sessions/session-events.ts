@@ -143,7 +143,7 @@ export class SessionEvents {
     const claimed = ledger.session(session);
     const seesNames = binding.link.hasRole === true || options.areNamesPublic;
     const { epoch, link } = binding;
-    const shown = withTimes(ledger.shownDenial(denial, { ...entry, address: link.address }), {
+    const shown = withTimes(ledger.shownDenial(denial, { ...entry, address: link.address }, 'stored'), {
       session,
       asker: claimed,
       items: [entry],

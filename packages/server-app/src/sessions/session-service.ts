@@ -131,11 +131,15 @@ export class SessionService {
     // A first request that is denied leaves no session that would say who asked.
     const claimed = ('opening' in message ? message.opening : undefined) ?? ledger.session(session);
     const seesNames = link.hasRole === true || options.areNamesPublic;
-    const denial = ledger.shownDenial(reply.denial, {
-      ...message,
-      address: link.address,
-      isBorrow: message.t === 'borrow',
-    });
+    const denial = ledger.shownDenial(
+      reply.denial,
+      {
+        ...message,
+        address: link.address,
+        isBorrow: message.t === 'borrow',
+      },
+      'stored',
+    );
     this.#components.lastChance.denied(denial.code);
     const request = { session, asker: claimed, items: isSeatRequest(message) ? itemsOf(message) : [] };
     return replyMessage(

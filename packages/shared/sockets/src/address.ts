@@ -21,7 +21,7 @@ export function parseAddress(address: string, schemes: readonly string[], portMi
   if (!schemes.includes(scheme) || host === undefined || port > 65_535 || port < portMin)
     throw new LicError(
       'ADDRESS_INVALID',
-      `"${address}" is not an address of this transport: write ${schemes.map((one) => `${one}://host:port`).join(' or ')}, an IPv6 host in brackets`,
+      `"${address}" is not a valid address for this transport: use ${schemes.map((one) => `${one}://host:port`).join(' or ')}, an IPv6 host in brackets`,
       { details: { address } },
     );
   return { scheme, host, port };

@@ -64,7 +64,7 @@ export function checkFrameSize(payloadBytes: number, { frameBytesMax }: SocketLi
   if (payloadBytes > frameBytesMax)
     throw new LicError(
       'FRAME_TOO_LARGE',
-      `a frame of ${payloadBytes} bytes can't be sent to ${remote}: at most frameBytesMax, ${frameBytesMax}`,
+      `a frame of ${payloadBytes} bytes can't be sent to ${remote}: it exceeds frameBytesMax, ${frameBytesMax}`,
       { details: { payloadBytes, frameBytesMax } },
     );
 }
@@ -81,10 +81,10 @@ export function limitsOf(transport: string, options: Partial<SocketLimits>): Soc
   for (const name of names) limits[name] = given[name] ?? socketDefaults[name];
   for (const name of names)
     if (!Number.isSafeInteger(limits[name]) || limits[name] < (name === 'lowWaterBytes' ? 0 : 1))
-      throw invalid(`${name} is ${limits[name]}, it has to be a positive whole number`);
+      throw invalid(`${name} is ${limits[name]}, but must be a positive integer`);
   const { lowWaterBytes, highWaterBytes, sendBufferBytesMax, pingAfterMs, silenceMsMax } = limits;
   if (lowWaterBytes > highWaterBytes || highWaterBytes > sendBufferBytesMax)
-    throw invalid('lowWaterBytes ≤ highWaterBytes ≤ sendBufferBytesMax has to hold');
-  if (silenceMsMax < 2 * pingAfterMs) throw invalid('silenceMsMax has to be at least twice pingAfterMs');
+    throw invalid('lowWaterBytes ≤ highWaterBytes ≤ sendBufferBytesMax is required');
+  if (silenceMsMax < 2 * pingAfterMs) throw invalid('silenceMsMax must be at least twice pingAfterMs');
   return limits;
 }

@@ -46,8 +46,8 @@ export function dialWebSocket({ address, limits, context, signal }: DialWebSocke
 
 /** The message for a failed dial. Browsers hide the reason, so that pages can't explore the network. */
 const unseen =
-  'the browser does not say why. Either nobody listens there, or for wss: the certificate is not trusted, or the page is not ' +
-  "allowed to connect there (its Content-Security-Policy, the user's permission for local networks); the browser's console knows";
+  'the browser gives no reason. Possible causes: connection refused, an untrusted certificate (wss:), or the page is not ' +
+  "allowed to connect (Content-Security-Policy, local network permission). See the browser's console";
 
 /** Throws `ADDRESS_INVALID` if the page may not connect to such an address at all. */
 function openSocket(address: string): WebSocket {

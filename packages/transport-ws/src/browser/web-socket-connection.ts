@@ -58,7 +58,7 @@ export class WebSocketConnection implements Connection {
     if (isLarger(frame, frameBytesMax))
       throw new LicError(
         'FRAME_TOO_LARGE',
-        `a frame can't be sent to ${this.remote.address}: it has more than frameBytesMax, ${frameBytesMax} bytes`,
+        `a frame can't be sent to ${this.remote.address}: it exceeds frameBytesMax, ${frameBytesMax} bytes`,
         { details: { frameBytesMax } },
       );
     // Browsers refuse views of shared memory, hence a copy.
@@ -67,7 +67,7 @@ export class WebSocketConnection implements Connection {
     if (this.#socket.bufferedAmount > sendBufferBytesMax)
       this.#fail(
         'overrun',
-        `more than ${sendBufferBytesMax} bytes wait for ${this.remote.address}: the sender ignored backpressure`,
+        `more than ${sendBufferBytesMax} bytes are queued for ${this.remote.address}: the sender ignored backpressure`,
       );
     return false;
   }

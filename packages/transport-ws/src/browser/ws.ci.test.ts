@@ -70,7 +70,10 @@ describe('ws in a browser', () => {
 
   it('refuses to listen, and says why', async () => {
     const listen = transport.listen('ws://127.0.0.1:0', { onConnection: () => {} });
-    await expect(listen).rejects.toMatchObject({ code: 'LISTEN_FAILED', message: /a browser accepts no connections/ });
+    await expect(listen).rejects.toMatchObject({
+      code: 'LISTEN_FAILED',
+      message: /a browser cannot accept connections/,
+    });
   });
 
   it('does not linger in close if the other side has already closed', async () => {

@@ -34,7 +34,7 @@ function webSocketTransport(factoryName: string, schemes: readonly string[], opt
     if (options[name] !== undefined)
       throw new LicError(
         'OPTION_INVALID',
-        `options of the ${factoryName} transport: ${name} is not available in a browser: leave it out`,
+        `options of the ${factoryName} transport: ${name} is not available in a browser`,
       );
   return (context) => ({
     schemes,
@@ -46,7 +46,7 @@ function webSocketTransport(factoryName: string, schemes: readonly string[], opt
     },
     async listen(address) {
       parseAddress(address, schemes, 0);
-      throw new LicError('LISTEN_FAILED', `can't listen on ${address}: a browser accepts no connections`, {
+      throw new LicError('LISTEN_FAILED', `can't listen on ${address}: a browser cannot accept connections`, {
         details: { address },
       });
     },

@@ -94,6 +94,6 @@ function explainWith(scheme: string) {
       Upgrade: 'websocket',
       Connection: 'Upgrade, close',
     });
-    response.end(`This port speaks WebSocket and nothing else: point a lic client at ${here}\n`);
+    response.end(`This port only accepts WebSocket connections. Point a lic client at ${here}\n`);
   };
 }

@@ -135,7 +135,7 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
   }
 
   endUnfinished(): void {
-    this.#fail('protocol', `${this.remote.address} sent a part of a message, and too many messages are incomplete`);
+    this.#fail('protocol', `${this.remote.address} sent a partial message, and too many messages are incomplete`);
   }
 
   #holdUnfinished(chunkBytes: number): void {
@@ -170,7 +170,7 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
     if (bufferedBytes > sendBufferBytesMax)
       this.#fail(
         'overrun',
-        `more than ${sendBufferBytesMax} bytes wait for ${this.remote.address}: the sender ignored backpressure`,
+        `more than ${sendBufferBytesMax} bytes are queued for ${this.remote.address}: the sender ignored backpressure`,
       );
     return false;
   }

@@ -11,7 +11,8 @@ import {
 } from '../../jobs/seats/held-seats.ts';
 import { type QueueOptions, seatRequestOf } from '../../jobs/seats/seat-options.ts';
 import { type SeatSourceOptions, seatSource } from '../../jobs/seats/seat-source.ts';
-import { denialLines } from '../../output/denial.ts';
+import { announcedSwitches, switchingText } from '../../jobs/seats/server-switch.ts';
+import { denialLines, withWaitHint } from '../../output/denial.ts';
 import { plain, print, printError, printInBackground, style } from '../../output/print.ts';
 import { untilInterrupted } from '../../system/interrupted.ts';
 
@@ -38,7 +39,7 @@ export async function checkout(features: readonly string[], options: CheckoutCli
       return { granted: false, code: abandoned.code, message: abandoned.message };
     });
   if (!isHeld(outcome)) {
-    showRefused(outcome, options);
+    showRefused(outcome, features, options);
     return 1;
   }
   printInBackground();
@@ -73,10 +74,11 @@ function showQueued({ position, opensInMs }: QueuePlace, options: CheckoutCliOpt
 /** Prints each event. Resolves to 1 when a grant ends without being checked in. */
 function untilEnded(seats: HeldSeats, options: CheckoutCliOptions): Promise<number> {
   return new Promise((resolve) => {
+    const isAnnounced = announcedSwitches(runtime);
     seats.listen((event) => {
       const feature = seats.grants.find(({ id }) => id === event.grant)?.feature;
       if (options.json === true) print(JSON.stringify(event));
-      else {
+      else if (!isAnnounced(event)) {
         const time = new Date(runtime.now()).toISOString().slice(11, 19);
         print(`${style('dim', time)} ${feature === undefined ? '' : `${feature}: `}${eventText(event)}`);
       }
@@ -88,11 +90,11 @@ function untilEnded(seats: HeldSeats, options: CheckoutCliOptions): Promise<numb
 function eventText(event: SeatEvent): string {
   switch (event.event) {
     case 'reconnecting':
-      return 'the connection was lost; looking for a server (the seats are still held)';
+      return 'the connection was lost; reconnecting (the seats are still held)';
     case 'resumed':
-      return 'resumed: the same seats, on a new connection';
+      return 'resumed with the same seats on a new connection';
     case 'moving':
-      return `moving to another server: ${plain(event.reason)}`;
+      return plain(switchingText(event));
     case 'lost':
       return 'LOST: the lease expired with no response from a server; still retrying';
     case 'ended':
@@ -102,12 +104,15 @@ function eventText(event: SeatEvent): string {
 }
 
 /** Prints why nothing was granted, with the facts of a denial. */
-function showRefused(refusal: Refusal, options: CheckoutCliOptions): void {
+function showRefused(refusal: Refusal, features: readonly string[], options: CheckoutCliOptions): void {
   if (options.json === true) {
     print(JSON.stringify(refusal));
     return;
   }
+  // A checkout of several features can't wait in the queue.
+  const { message, hint } = features.length === 1 ? withWaitHint(refusal.message) : { ...refusal, hint: undefined };
   const word = refusal.feature === undefined ? 'Not granted' : 'Denied';
-  printError(`${style('red', word, process.stderr)} ${refusal.code}: ${plain(refusal.message)}`);
+  printError(`${style('red', word, process.stderr)} ${refusal.code}: ${plain(message)}`);
   for (const line of denialLines(refusal, runtime.now())) printError(`  ${line}`);
+  if (hint !== undefined) printError(`  ${plain(hint)}`);
 }

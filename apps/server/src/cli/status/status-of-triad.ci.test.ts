@@ -107,7 +107,7 @@ describe('on three servers', { timeout }, () => {
     await client.checkout('compare', { count: 2 });
     for (const command of [['checkout'], ['checkout', '--wait', '0.1'], ['explain']]) {
       const { stdout, stderr } = await triad.lic(...command, 'compare');
-      expect(stdout + stderr).toContain('decided by the license');
+      expect(stdout + stderr).toContain('License limit: ');
       expect(stdout + stderr).not.toContain('more seats');
     }
   });

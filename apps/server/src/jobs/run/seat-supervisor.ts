@@ -2,6 +2,7 @@ import type { Runtime, Timer } from '@lic/interfaces';
 import { type GrantFacts, type HeldSeats, isHeld, type SeatEvent } from '../seats/held-seats.ts';
 import type { SeatRequest } from '../seats/seat-options.ts';
 import type { SeatSource } from '../seats/seat-source.ts';
+import { switchingText } from '../seats/server-switch.ts';
 
 /**
  * The end reasons that an administrator or the policy causes. Any other reason means that the servers or the agent lost
@@ -65,7 +66,7 @@ export class SeatSupervisor {
         this.#parts.note('looking for a server; the seat is still held');
         break;
       case 'moving':
-        this.#parts.note(`moving to another server: ${event.reason}`);
+        this.#parts.note(switchingText(event));
         break;
       case 'lost':
         this.#unanswered(grant);

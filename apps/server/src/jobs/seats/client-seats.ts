@@ -102,7 +102,7 @@ class ClientSeats implements HeldSeats {
     grant
       .on('reconnecting', () => emit({ event: 'reconnecting' }))
       .on('resumed', () => emit({ event: 'resumed' }))
-      .on('moving', ({ reason }) => emit({ event: 'moving', reason }))
+      .on('moving', ({ reason, to }) => emit({ event: 'moving', reason, ...(typeof to === 'string' && { to }) }))
       .on('lost', () => emit({ event: 'lost' }))
       .on('ended', ({ code, note }) => emit({ event: 'ended', code, ...(note === undefined ? {} : { note }) }));
   }

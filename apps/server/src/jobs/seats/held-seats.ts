@@ -14,7 +14,7 @@ export interface GrantFacts {
 /** An event of a grant (`GrantEvents` of the client) as JSON. With several features it names its `grant`. */
 export type SeatEvent = { readonly grant?: string } & (
   | { readonly event: 'reconnecting' | 'resumed' | 'lost' }
-  | { readonly event: 'moving'; readonly reason: string }
+  | { readonly event: 'moving'; readonly reason: string; readonly to?: string }
   | {
       readonly event: 'ended';
       /** An `EndReason` of the servers, or `agentStopped` or `agentGone` if the agent that held it has ended. */

@@ -6,11 +6,12 @@ import { orRefusal } from '../desk.ts';
 import { activationCases, expectMessage } from './customer.ts';
 import { down } from './vendor-site.ts';
 
-const advice = 'If you have a license key, enter it in the product. If its places are taken, release a machine on the';
+const advice =
+  'If you have a license key, enter it in the product. If all its activation slots are in use, release a machine on the';
 
 export const adviceCases = activationCases({
   async 'errors advise the key, and to go online'(ann) {
-    const withPage = `${advice} customers' page at ${ann.site.url.slice(0, -1)}`;
+    const withPage = `${advice} customer page at ${ann.site.url.slice(0, -1)}`;
     const first = await expectError(ann.checkout(), 'SERVERS_NOT_CONFIGURED');
     expectMessage(first, `This product is not activated. ${withPage}`);
     const options = { trial: await ann.desk.sign('TRIAL', { days: 30 }) };
@@ -22,7 +23,7 @@ export const adviceCases = activationCases({
     const lastDay = new Date(fileEndsAtMs! - dayMs).toISOString().slice(0, 10);
     ann.site.fault = down;
     ann.pass(35);
-    const offline = `This machine's license file ended on ${lastDay} UTC, and could not be refreshed. Go online, and try again. `;
+    const offline = `This machine's license file expired on ${lastDay} UTC, and could not be refreshed. Go online, and try again. `;
     expectMessage(await expectError(ann.checkout(options), 'EXPIRED'), offline);
 
     ann.site.fault = undefined;
@@ -32,7 +33,7 @@ export const adviceCases = activationCases({
     const mismatch = await expectError(ann.checkout(), 'HOST_ID_MISMATCH');
     for (const text of [`${changed} ${withPage}`, (await ann.desk.hostId())!]) expectMessage(mismatch, text);
     const without = await expectError(ann.checkout({ activation: undefined, localLicenses: true }), 'HOST_ID_MISMATCH');
-    expectMessage(without, `${changed} ${advice} vendor's page for customers.`);
+    expectMessage(without, `${changed} ${advice} vendor's customer page.`);
   },
 
   async 'a first day begins in UTC+14, and messages name their time zone'(ann) {

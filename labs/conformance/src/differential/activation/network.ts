@@ -31,7 +31,9 @@ export const proxyUrl = (route: ProxyRoute): string => `http://${credentials[rou
 export const encodedProxy = `${credentials.variable.split(':').map(encodeURIComponent).join(':')}@127.0.0.1:${ports.variable}`;
 
 /** The end of an error's message if no variable names a proxy. */
-export const proxyAdvice = 'If this network needs a proxy, name it in HTTPS_PROXY.';
+export const proxyAdvice = 'If this network requires a proxy, set HTTPS_PROXY.';
+/** The same advice in clients up to 0.9.0. */
+export const releasedProxyAdvice = 'If this network needs a proxy, name it in HTTPS_PROXY.';
 
 /** Listens as the variable's proxy. `onSocket` gets a function that tunnels to a `tls` address, if the client asks for it. */
 export function listenAsSiteProxy(onSocket: (tunnelTo: (address: string) => void) => void): Promise<Listener> {

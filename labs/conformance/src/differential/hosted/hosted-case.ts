@@ -41,7 +41,7 @@ const sale = { products: { cad: 9 }, for: `${saleDays}d`, machines: undefined, h
 const marginMs = 6_000;
 /** The values of `controlWaitMs`: for a call that waits in vain, for one that also needs an answer, and for any other. */
 const controlWaits = { inVain: 100, mixed: 300, ample: 20_000 } as const;
-const outOfReach = 'NO_SERVER: The hosted seats are out of reach.';
+const outOfReach = 'NO_SERVER: The hosted seats are unreachable.';
 
 /** The case ends with the first deviation from the model. */
 export function hostedCase(vendor: string, history: History, logins: readonly Login[]): Case {

@@ -1,9 +1,9 @@
 /** The sentence for a network that may show its login page in place of every server. */
-export const signInAdvice = 'If this network wants a sign-in, as in a hotel, sign in with a browser.';
+export const signInAdvice = 'If this network has a captive portal, sign in with a browser.';
 
 /** The sentence of `NO_SERVER` for a network that may inspect TLS. */
 export const inspectionAdvice = (domain: string): string =>
-  `A proxy that inspects TLS can't carry hosted seats: if this network has one, ask your administrator to exempt ${domain} from inspection.`;
+  `Hosted seats don't work through a proxy that inspects TLS. If this network has one, ask your administrator to exempt ${domain} from inspection.`;
 
 /** The advice after a connection that has finished its TLS handshake, and has brought no message. */
 export const signInOrInspectionAdvice = (domain: string): string => `${signInAdvice} ${inspectionAdvice(domain)}`;

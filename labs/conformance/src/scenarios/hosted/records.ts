@@ -134,7 +134,7 @@ export const recordScenarios: readonly FakeScenario[] = [
     hosting.access = { ...hosting.access!, id: `k3v9x0c2m7q1w5e8r4t6.user-${'A'.repeat(43)}` };
     hosting.refusals = Infinity;
     const product = await activated(impatient);
-    const advice = `has not refused it. ${newKeyAdvice} ${inspectionAdvice('127.0.0.1')}`;
+    const advice = `did not reject it. ${newKeyAdvice} ${inspectionAdvice('127.0.0.1')}`;
     await product.timed(() => expectFailure(product.checkout('compare'), 'NO_SERVER', advice));
   }),
 
@@ -150,7 +150,7 @@ export const recordScenarios: readonly FakeScenario[] = [
     await product.timed(async () => {
       const failure = (await expectError(product.checkout('compare'), ['BUSY', 'NO_SERVER', 'NO_QUORUM'])).message;
       expectThat(failure.includes(message), `The error does not name the storage.\n${failure}`);
-      expectThat(!/network|overloaded|out of reach/.test(failure), `The error names a wrong cause.\n${failure}`);
+      expectThat(!/network|overloaded|unreachable/.test(failure), `The error names a wrong cause.\n${failure}`);
     });
   }),
 
@@ -181,7 +181,7 @@ export const recordScenarios: readonly FakeScenario[] = [
     const { hosting, server, laptop } = customer;
     server.goDown();
     const cases = [
-      ['outage', 'NO_SERVER', 'NO_SERVER: The hosted seats are out of reach.'],
+      ['outage', 'NO_SERVER', 'NO_SERVER: The hosted seats are unreachable.'],
       ['LICENSE_KEY_UNKNOWN', 'LICENSE_KEY_UNKNOWN', 'replaced'],
       ['SALE_ENDED', 'SALE_ENDED', 'ended'],
     ] as const;

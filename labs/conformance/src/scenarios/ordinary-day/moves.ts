@@ -164,7 +164,7 @@ export const moveScenarios: readonly FakeScenario[] = [
     const product = await customer.activated(shortWait);
     const fail = async (): Promise<void> => {
       const { message } = await expectError(product.checkout('compare'), 'NO_SERVER');
-      expectThat(message.includes('The hosted seats are out of reach.'), `The message has another cause: ${message}`);
+      expectThat(message.includes('The hosted seats are unreachable.'), `The message has another cause: ${message}`);
       expectThat(!/quorum|two of three|in control/i.test(message), `The message is meant for a triad: ${message}`);
     };
     await product.timed(async () => {

@@ -28,7 +28,7 @@ async function errorAfterRestart({ player, hosting, activated }: Customer): Prom
   const product = await activated({ controlWaitMs: 700 });
   await product.timed(async () => {
     const { message } = await expectError(product.checkout('compare'), 'NO_SERVER');
-    expectThat(/refused|nobody listens/i.test(message), `The message names no refused connection: ${message}`);
+    expectThat(/refused/i.test(message), `The message names no refused connection: ${message}`);
   });
   const greeted: Socket[] = [];
   const readHello = (socket: Socket): void => void terminator.accept(socket).once('data', () => greeted.push(socket));

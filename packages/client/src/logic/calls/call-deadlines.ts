@@ -114,7 +114,7 @@ export class CallDeadlines {
     if (advice === '') return this.#noLeader(waitedMs, nowMs);
     return {
       code: 'NO_SERVER',
-      message: `${advice}The checkin is unconfirmed, so the seat becomes free when its hold has passed.`,
+      message: `${advice}The checkin is unconfirmed, so the seat is released after the reclaim timeout.`,
     };
   }
 

@@ -279,7 +279,7 @@ describe('exactly once', () => {
     for (let calls = 0; calls < 5; calls++) {
       const call = client.checkout();
       world.run(30_100);
-      expect(client.failure(call)).toMatchObject({ message: expect.stringContaining('server has answered:') });
+      expect(client.failure(call)).toMatchObject({ message: expect.stringContaining('server responded:') });
     }
   });
 

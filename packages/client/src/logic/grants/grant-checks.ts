@@ -88,10 +88,10 @@ export function isSameGrant(listed: WireGrant, { feature, version, count }: Hold
 
 /** The failure of a call whose answer is not covered. */
 export function notCoveredFailure({ reason, message }: NotCovered, feature: string): Failure {
-  const advice = reason === 'EXPIRED' ? '' : ' Check that the address is that of your license server.';
+  const advice = reason === 'EXPIRED' ? '' : ' Check that this is your license server.';
   return {
     code: 'NOT_COVERED',
-    message: `The server has granted what its license does not cover. ${message}${advice}`,
+    message: `The server issued a grant that its license does not cover. ${message}${advice}`,
     details: { reason, feature },
   };
 }

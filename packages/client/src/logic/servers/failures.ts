@@ -12,7 +12,7 @@ export const secondsText = (ms: number): string =>
   `${ms < 10_000 ? Math.round(ms / 100) / 10 : Math.round(ms / 1000)} s`;
 
 /** Quotes a server's `BUSY`, whose cause may be an overload or a full disk. */
-export const busyText = (answer: string): string => `The license server has answered: ${answer} Try again later.`;
+export const busyText = (answer: string): string => `The license server responded: ${answer} Try again later.`;
 
 /** The failure for calls if every address has the same permanent error; otherwise undefined. */
 export function permanentFailure(links: ServerLinks): ClientFailure | undefined {
@@ -39,8 +39,8 @@ export function noLeaderFailure(links: ServerLinks, waitedMs: number, kind: Serv
   return {
     code: 'NO_QUORUM',
     message:
-      `No server was in control${within} (${states.join(', ')}). New seats are granted once the ` +
-      'servers have a quorum, such as two of three; held seats are kept. See lic status, then try again.' +
+      `No leader was available${within} (${states.join(', ')}). New seats are granted once the ` +
+      'servers have a quorum, such as two of three; existing seats are kept. Check lic status, then try again.' +
       links.lookups.advice(),
     details: { servers: servers.map(({ server, state }) => ({ name: server.name, state })) },
   };
@@ -54,11 +54,11 @@ export function noServerFailure(links: ServerLinks, within = '', stalled: readon
   ];
   for (const { address } of links.all()) {
     const isListed = servers.some((failure) => failure.address === address);
-    if (!isListed) servers.push({ address, code: 'TIMEOUT', message: 'the server has not served the request' });
+    if (!isListed) servers.push({ address, code: 'TIMEOUT', message: 'the server did not handle the request' });
   }
   const advice =
     stalled.length > 0
-      ? `A connection was accepted, but got no answer. ${stallAdvice}`
+      ? `A server accepted the connection, but did not respond. ${stallAdvice}`
       : 'Check the addresses and the network, then try again.';
   const tried = servers.map(({ address, message }) => `${address}: ${message}`);
   return {

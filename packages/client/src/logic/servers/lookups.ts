@@ -45,13 +45,13 @@ export class Lookups {
     const waiting = [...this.#pending.values()].filter(
       (one) => !failures.some(({ address }) => address === one.address),
     );
-    const message = "the DNS resolver has not answered; check this machine's name servers";
+    const message = "the DNS resolver did not respond; check this machine's name servers";
     return [...failures, ...waiting.map(({ address }) => ({ address, code: 'DIAL_TIMEOUT', message }))];
   }
 
   /** A sentence to append to an error, if the resolver has kept the client from servers. */
   advice(): string {
     const addresses = [...this.#hopeless.keys()];
-    return addresses.length === 0 ? '' : ` The DNS resolver gave no address for ${addresses.join(', ')}.`;
+    return addresses.length === 0 ? '' : ` The DNS resolver returned no address for ${addresses.join(', ')}.`;
   }
 }

@@ -134,12 +134,12 @@ export class Activations implements ActivationCalls {
     await forEach(records, async (record) => {
       if (isHosted(record)) return this.hosted.deactivate(record);
       const { isReleased } = fieldsIn(await this.#postForUser('/v1/deactivate', { token: record.token }));
-      if (isReleased !== true) throw unavailable(this.#parts.url, 'the answer does not confirm the release');
+      if (isReleased !== true) throw unavailable(this.#parts.url, 'the response does not confirm the release');
       const causes = await runSerially(this, () => this.#store.remove(record));
       if (causes.length > 0)
         throw new LicError(
           'STORE_FAILED',
-          `This machine's place is released, but files of license ${record.licenseId} remain (${causes.join('; ')}). Ask an administrator to remove them.`,
+          `This machine's activation slot was released, but files of license ${record.licenseId} remain (${causes.join('; ')}). Ask an administrator to remove them.`,
         );
     });
   }
@@ -185,7 +185,7 @@ export class Activations implements ActivationCalls {
     if (key === '' || Buffer.byteLength(key) > keyBytesMax)
       throw new LicError(
         'LICENSE_KEY_INVALID',
-        'The license key is empty or too long. Type it as the vendor has sent it.',
+        'The license key is empty or too long. Enter it exactly as you received it.',
       );
     const { vendor, identity } = this.#parts;
     return { licActivation: 1, vendor, key, name: identity.host, vendorKeys: this.#vendorKeys, hosted: true };
@@ -260,7 +260,7 @@ export class Activations implements ActivationCalls {
     const record = await this.#store.check(answer);
     if (record?.error) throw record.error;
     if (record?.isHere && record.licenseId === (licenseId ?? record.licenseId)) return record;
-    throw unavailable(this.#parts.url, "the answer is not this machine's license");
+    throw unavailable(this.#parts.url, "the response is not this machine's license");
   }
 
   async #shown(record: CheckedRecord): Promise<Activation> {

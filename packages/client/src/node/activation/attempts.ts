@@ -137,7 +137,7 @@ export class Attempts {
       return JSON.stringify(attempt);
     };
     try {
-      if (path === undefined) throw new Error('the user has no directory');
+      if (path === undefined) throw new Error('the user has no home directory');
       await this.#store.sharedFile(path).update(async (text) => next(text));
       this.#unwritten.delete(record.licenseId);
     } catch (error) {

@@ -171,6 +171,6 @@ export class HostedActivations {
   #accepted(answer: string, licenseId?: string): HostedRecord {
     const record = parseHostedRecord(answer);
     if (record !== undefined && record.licenseId === (licenseId ?? record.licenseId)) return record;
-    throw unavailable(this.#parts.url, 'the answer is not the record of these hosted seats');
+    throw unavailable(this.#parts.url, 'the response is not the record for these hosted seats');
   }
 }

@@ -87,7 +87,7 @@ test('neither a timeout nor a request without the option is repeated', async () 
   const { ask } = await service([status(502), () => {}]);
   await expect(ask({ repeats: undefined })).rejects.toThrow('status 502');
   const limits = { requestMsMax: 1, answerBytesMax: 100 };
-  await expect(ask({ limits, runtime: platformRuntime })).rejects.toThrow('has not answered');
+  await expect(ask({ limits, runtime: platformRuntime })).rejects.toThrow('no response within');
 });
 
 test('the pauses double up to a limit, and the last error is reported', async () => {
@@ -136,9 +136,7 @@ test('a silent service fails even in a product that is always busy, and the erro
 
 test('only an answer that a login page may have sent gets the advice to sign in', async () => {
   const { ask } = await service([status(302, { Location: '/login' }), status(500)]);
-  expect(await ask().catch(errorMessage)).toContain(
-    'If this network wants a sign-in, as in a hotel, sign in with a browser.',
-  );
+  expect(await ask().catch(errorMessage)).toContain('If this network has a captive portal, sign in with a browser.');
   expect(await ask().catch(errorMessage)).not.toContain('sign-in');
 });
 

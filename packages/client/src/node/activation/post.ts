@@ -87,7 +87,7 @@ async function postOnce(request: VendorRequest, runtime: Runtime): Promise<Outco
     const refusal = refusalIn(text, codes);
     if (refusal !== undefined) return { error: refusal, failure: { kind: 'permanent' } };
     return {
-      error: unavailable(url, `the answer has the status ${status}`),
+      error: unavailable(url, `the response has HTTP status ${status}`),
       failure: failureKindOfAnswer(status, retryAfter),
     };
   } catch (thrown) {
@@ -104,7 +104,7 @@ async function postOnce(request: VendorRequest, runtime: Runtime): Promise<Outco
   }
 }
 
-const silence = (ms: number): string => `it has not answered within ${ms / 1000} s`;
+const silence = (ms: number): string => `no response within ${ms / 1000} s`;
 
 function causeOf(error: unknown): string {
   // Node advises one of its flags, although the system's store is in use already.

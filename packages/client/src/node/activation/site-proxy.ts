@@ -30,7 +30,7 @@ export function siteProxy(service: URL, env: Environment = trustedEnvironment(),
   }
   if (!('problem' in parseProxyUrl(otherwise)))
     return { found: { url: otherwise, proxy: httpProxy(otherwise)! }, ignored };
-  return { ignored, advice: causes.join(' ') || 'If this network needs a proxy, name it in HTTPS_PROXY.' };
+  return { ignored, advice: causes.join(' ') || 'If this network requires a proxy, set HTTPS_PROXY.' };
 }
 
 function matches(entry: string, { hostname, port }: URL): boolean {

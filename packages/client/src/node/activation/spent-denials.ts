@@ -44,6 +44,6 @@ export async function explained(denials: readonly SpentDenial[], attempts: Attem
   const { record, failure, code, message = '' } = chosen;
   const lastDay = dayText((record.fileEndsAtMs ?? 0) - 1);
   const advice = code === 'ACTIVATION_UNAVAILABLE' ? 'Go online, and try again. ' : '';
-  const cause = `This machine's license file ended on ${lastDay}, and could not be refreshed.`;
+  const cause = `This machine's license file expired on ${lastDay}, and could not be refreshed.`;
   return [failure[0], reworded(failure[1], `${cause} ${advice}${message}`)];
 }

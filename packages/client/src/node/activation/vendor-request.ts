@@ -62,7 +62,7 @@ export function checkedVendorUrl(text: string): string {
   if (url && url.port !== '0' && (url.protocol === 'https:' || isLoopbackUrl(url))) return url.href.replace(/\/+$/, '');
   throw invalid(
     'activation',
-    "The URL of the vendor's service must begin with https://, and have no credentials, query or fragment. Only localhost, 127.0.0.0/8 and [::1] may use http://.",
+    "The URL of the vendor's service must begin with https://, and contain no credentials, query or fragment. Only localhost, 127.0.0.0/8 and [::1] may use http://.",
   );
 }
 

@@ -24,7 +24,7 @@ function refusalAdvice({ record }: HostedKey): string {
   const isPersonal = record?.access?.id.includes('.user-') === true;
   return isPersonal
     ? 'Ask your administrator for a new personal key: the server may have lost this one in a restore.'
-    : 'Try again in a minute, and tell the vendor if this lasts.';
+    : 'Try again in a minute, and contact the vendor if the problem persists.';
 }
 
 /** Words the error of a call that has reached no server of a hosted key. */
@@ -41,19 +41,19 @@ export function explainOutage(error: LicError, { key, verdict, advice }: Finding
     if (hasMovedOut || hasAnswered) return outage(message);
     // The client's own message may have the advice to sign in too.
     const cause = advice?.includes(signInAdvice) ? message.replace(` ${signInAdvice}`, '') : message;
-    return outage('The hosted seats are out of reach.', advice ? cause.replace(/\.?$/, '.') : cause, advice);
+    return outage('The hosted seats are unreachable.', advice ? cause.replace(/\.?$/, '.') : cause, advice);
   }
   // The refusal has made the client ask the service, so its verdict is not outdated.
   const pause = verdict && pauseOf(key, verdict);
   if (pause !== undefined) return pause;
-  const refused = `The hosted server has refused ${key.name},`;
+  const refused = `The hosted server rejected ${key.name},`;
   if (verdict === undefined || verdict.error !== undefined)
     return outage(
-      `${refused} and the vendor's service could not say why.`,
-      verdict?.error?.message ?? 'It has not answered yet.',
+      `${refused} and the vendor's service could not give a reason.`,
+      verdict?.error?.message ?? 'It has not responded yet.',
     );
   return outage(
-    `${refused} although the vendor's service has not refused it.`,
+    `${refused} although the vendor's service did not reject it.`,
     refusalAdvice(key),
     key.record?.access && inspectionAdvice(refusingAddress),
   );

@@ -127,15 +127,15 @@ test('a checkout proves the secret, and needs no service', async () => {
 
 test('no proof is sent without a certificate', async () => {
   const { checkout, proofs } = await hosted({ shown: undefined });
-  await expect(checkout()).rejects.toThrow('Hosted seats need TLS');
+  await expect(checkout()).rejects.toThrow('Hosted seats require TLS');
   expect(proofs).toEqual([]);
 });
 
 test('a proof for another certificate is refused, and no log or error has it', async () => {
   const { checkout, proofs, logged } = await hosted({ shown: 'd'.repeat(64) });
   const error = await checkout().catch((cause: unknown) => cause);
-  expect(errorMessage(error)).toContain("although the vendor's service has not refused it");
-  expect(errorMessage(error)).toContain('if this network has one, ask your administrator to exempt primary from');
+  expect(errorMessage(error)).toContain("although the vendor's service did not reject it");
+  expect(errorMessage(error)).toContain('If this network has one, ask your administrator to exempt primary from');
   expect(errorMessage(error)).not.toContain('sign-in');
   expect(logged).not.toEqual([]);
   for (const secret of [first.secret, ...proofs]) expect(JSON.stringify([logged, error])).not.toContain(secret);
@@ -151,7 +151,7 @@ test("the welcome's addresses are not dialled", async () => {
 test.each([
   ['LICENSE_KEY_UNKNOWN', 'LICENSE_KEY_UNKNOWN', 'has been replaced', true],
   ['SALE_ENDED', 'SALE_ENDED', 'have ended', true],
-  ['ACTIVATION_UNAVAILABLE', 'NO_SERVER', 'could not say why', false],
+  ['ACTIVATION_UNAVAILABLE', 'NO_SERVER', 'could not give a reason', false],
   [
     'NEEDS_CLERK',
     'NO_SERVER',
@@ -329,7 +329,7 @@ async function movingOut(oldServer: 'refuses' | 'is dead') {
 
 test.each([
   ['refuses', 'are paused. The service says so.'],
-  ['is dead', 'The hosted seats are out of reach.'],
+  ['is dead', 'The hosted seats are unreachable.'],
 ] as const)('a checkin fails in the words of other calls if the server %s', async (state, text) => {
   const { served, grant } = await movingOut(state);
   const failure = { code: 'NO_SERVER', message: expect.stringContaining(text) as string };
@@ -338,7 +338,7 @@ test.each([
 
 test.each([
   [hostedTiming.pauseMsMin / 2, 'are paused.'],
-  [2 * hostedTiming.pauseMsMin, 'It has not answered yet.'],
+  [2 * hostedTiming.pauseMsMin, 'It has not responded yet.'],
 ])('if the service falls silent in a move, a checkin after %i ms says "%s"', async (afterMs, text) => {
   const { served, grant, vendor } = await movingOut('refuses');
   await served.world.run({ forMs: 2_000 });

@@ -67,7 +67,7 @@ test('a connection without a message suggests inspection, and the other way goes
   const { tried, ways, dial } = await network(gate);
   const inspected = await dial();
   expect(ways.advice()).toBe(
-    "If this network wants a sign-in, as in a hotel, sign in with a browser. A proxy that inspects TLS can't carry hosted seats: if this network has one, ask your administrator to exempt seats.example.test from inspection.",
+    "If this network has a captive portal, sign in with a browser. Hosted seats don't work through a proxy that inspects TLS. If this network has one, ask your administrator to exempt seats.example.test from inspection.",
   );
   inspected.abort();
   await dial(address, verified);
@@ -105,7 +105,7 @@ test("an option's proxy is the only way, except to loopback", async () => {
 });
 
 test.each([
-  ['', 'If this network needs a proxy, name it in HTTPS_PROXY.'],
+  ['', 'If this network requires a proxy, set HTTPS_PROXY.'],
   ['https://ann:secret@gate.example.test', 'HTTPS_PROXY is ignored: only http:// proxies are supported.'],
 ])('with HTTPS_PROXY=%s, an address that is out of reach gets advice', async (value, advice) => {
   const { states, ways, dial } = await network(value);

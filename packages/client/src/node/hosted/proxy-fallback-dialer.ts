@@ -181,7 +181,7 @@ function httpsUrlOf(address: string): URL | undefined {
 /** Names the domain of all hosted customers, which is the address's host without a customer's label. */
 export function inspectionAdvice(address: string): string {
   const domain = (httpsUrlOf(address)?.hostname ?? address).replace(/^[a-z\d]{20}\./, '');
-  return `A proxy that inspects TLS can't carry hosted seats: if this network has one, ask your administrator to exempt ${domain} from inspection.`;
+  return `Hosted seats don't work through a proxy that inspects TLS. If this network has one, ask your administrator to exempt ${domain} from inspection.`;
 }
 
 /** Dials each way once the one before has failed or is slow. Resolves to the first connection, and gives up the others. */

@@ -196,7 +196,10 @@ export class SourceOrder implements AllSources {
   #noSource({ needsServers }: { readonly needsServers: boolean }): LicError {
     const { vendor, directories, settings, activation } = this.#parts;
     if (vendor === undefined || settings.length > 0)
-      return new ClientError('SERVERS_NOT_CONFIGURED', 'This needs license servers, and the setting names none.');
+      return new ClientError(
+        'SERVERS_NOT_CONFIGURED',
+        'This operation requires license servers, but none are configured.',
+      );
     const error = notConfigured(locationsOf(vendor), needsServers ? [] : directories);
     if (needsServers || activation === undefined) return error;
     const message = `This product is not activated. ${keyAdvice(activation)} ${error.message}`;

@@ -71,7 +71,7 @@ async function usableLicense(text: string, name: SeatSource, checks: LicenseChec
   const { kind } = name;
   const license = await verifyLicense(text, checks.vendorKey).catch(async (cause: unknown) => {
     if (!isLicError(cause, 'LICENSE_INVALID') || !(await hasWrongSignature(text, checks.vendorKey))) throw cause;
-    const message = `The license was changed after it was signed, or is another vendor's. ${cause.message}`;
+    const message = `The license was modified after signing, or is from another vendor. ${cause.message}`;
     throw new LicError('LICENSE_SIGNATURE', message, { details: cause.details });
   });
   checkNotRevoked(license, checks.revoked);
@@ -79,7 +79,7 @@ async function usableLicense(text: string, name: SeatSource, checks: LicenseChec
     if (addressesOf(license, checks).length > 0) return license;
     throw new LicError(
       'ADDRESS_INVALID',
-      `License ${license.id} names no server that this product can reach by ${checks.schemes?.join(' or ')}. Name the servers' addresses instead.`,
+      `License ${license.id} lists no server that this product can reach over ${checks.schemes?.join(' or ')}. Specify the servers' addresses instead.`,
     );
   }
   if (kind === 'file' && checks.localLicenses !== true)

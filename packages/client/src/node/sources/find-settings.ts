@@ -47,7 +47,7 @@ export function findSettings(options: NodeClientOptions, transports: TransportCh
   if (first?.error && !first.isGeneral && (own.length > 0 || !directories.some(hasLicenseFile))) throw first.error;
   if (first === undefined && directories.length === 0 && trial === undefined)
     throw vendor === undefined
-      ? invalid('servers', 'Pass "vendor", or "servers" with an entry.')
+      ? invalid('servers', 'Pass "vendor", or "servers" with at least one entry.')
       : notConfigured(locations);
   if (vendorKey !== undefined)
     return { directories, settings, trial: settings.every(({ isGeneral }) => isGeneral) ? trial : undefined };
@@ -58,7 +58,8 @@ export function findSettings(options: NodeClientOptions, transports: TransportCh
 
 function ownSetting({ servers = [], serversOrigin }: NodeClientOptions, transports: TransportChoice) {
   const entries = [servers].flat();
-  if (entries.some((entry) => typeof entry !== 'string')) throw mustBe('servers', 'a text or a list of texts', servers);
+  if (entries.some((entry) => typeof entry !== 'string'))
+    throw mustBe('servers', 'a string or a list of strings', servers);
   const name = serversOrigin ?? (typeof servers === 'string' ? undefined : originOf(servers));
   // A whole address in a list is left to the transports, since a custom one has a syntax of its own.
   const parse = (entry: string): Setting =>
@@ -83,7 +84,9 @@ function found(
   if (isLicError(setting)) return [{ addresses: [], paths: [], isGeneral, error: setting }];
   const { addresses, paths } = setting;
   const [, file] = /\/([\w.-]+\.lic):/i.exec(addresses.join()) ?? [];
-  const origin = file ? `${name ?? "the product's setting"} (${file} was taken for a host: no such file exists)` : name;
+  const origin = file
+    ? `${name ?? "the product's setting"} (${file} was treated as a host name because no such file exists)`
+    : name;
   return addresses.length + paths.length > 0 ? [{ addresses, paths, isGeneral, origin }] : [];
 }
 

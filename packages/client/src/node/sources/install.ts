@@ -25,7 +25,7 @@ export async function installForProduct(content: string | Uint8Array, parts: Ins
   if (!parts.localLicenses)
     throw new LicError(
       'LOCAL_LICENSES_DISABLED',
-      'This product searches no license directory: it lacks "localLicenses".',
+      'This product has no license directory, because it does not set "localLicenses".',
     );
   if (!isVendorName(parts.vendor)) throw mustBe('vendor', "the vendor's name, to install a license", parts.vendor);
   return install(content, parts);
@@ -36,7 +36,7 @@ export async function install(content: string | Uint8Array, parts: InstallParts)
   if (typeof content !== 'string' && !ArrayBuffer.isView(content))
     throw mustBe('text', 'the content of a license file', content);
   if (content.length > licenseLimits.textBytesMax)
-    throw new LicError('LICENSE_INVALID', `A license file has at most ${licenseLimits.textBytesMax} bytes.`);
+    throw new LicError('LICENSE_INVALID', `A license file must not exceed ${licenseLimits.textBytesMax} bytes.`);
   const licenses = (await checkLicenses(content, { kind: 'file' }, parts)).map(({ license, text }) => {
     if (isLicError(license)) throw license;
     checkInstallable(license, parts);
@@ -56,7 +56,7 @@ function checkInstallable({ id, vendor, features }: License, parts: InstallParts
   if (nowMs >= endMs)
     throw new LicError(
       'EXPIRED',
-      `License ${id} ended on ${endText(endMs)}, and this machine's date is ${dayText(nowMs)}. Ask the vendor for a renewal, or correct the clock.`,
+      `License ${id} expired on ${endText(endMs)}, and this machine's date is ${dayText(nowMs)}. Ask the vendor for a renewal, or correct the clock.`,
     );
 }
 

@@ -7,7 +7,7 @@ export const isActivatedFile = ({ path = '' }: SeatSource): boolean => /[\\/]act
 
 /** What a user without a working activation can do. `url` is that of the vendor's service, if the product has it. */
 export const keyAdvice = (url: string | undefined): string =>
-  `If you have a license key, enter it in the product. If its places are taken, release a machine on ${url === undefined ? "the vendor's page for customers" : `the customers' page at ${url}`}.`;
+  `If you have a license key, enter it in the product. If all its activation slots are in use, release a machine on ${url === undefined ? "the vendor's customer page" : `the customer page at ${url}`}.`;
 
 /** The same error with another message, and with further details. */
 export function reworded(error: LicError, message: string, more: object = {}): LicError {

@@ -36,7 +36,7 @@ export async function readLicenseFiles(
     const code = errorCode(cause);
     if (outage.test(code) && before.length > 0) return before;
     if (kind === 'licenseDirectory' && ['ENOENT', 'ENOTDIR', 'EACCES', 'EPERM'].includes(code)) return [];
-    const message = `No license can be read from ${path}: ${errorMessage(cause).replace(/\.$/, '')}.`;
+    const message = `Cannot read a license from ${path}: ${errorMessage(cause).replace(/\.$/, '')}.`;
     return [{ path, content: new LicError('LICENSE_UNREADABLE', message, { cause }) }];
   }
 }

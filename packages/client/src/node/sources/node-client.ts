@@ -224,7 +224,7 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
   async #activations(): Promise<NonNullable<AllSources['activations']>> {
     const sources = await this.#openSources();
     if (sources.activations) return sources.activations;
-    throw invalid('activation', 'This product takes no license keys: it lacks the option "activation".');
+    throw invalid('activation', 'This product does not accept license keys, because it does not set "activation".');
   }
 
   async #atServers<Result>(call: (seats: ServerSeats) => Promise<Result>): Promise<Result> {

@@ -70,7 +70,7 @@ export function commonOptions(options: NodeClientOptions): ClientOptions {
   const { vendorKey, identity = thisMachine.identity() } = options;
   if (activation !== undefined) checkActivation({ activation, vendor, vendorKey, proxy });
   else if (proxy !== undefined)
-    throw invalid('proxy', '"proxy" serves only "activation". For servers, write tls({ proxy }).');
+    throw invalid('proxy', '"proxy" applies only to "activation". For servers, use tls({ proxy }).');
   if (localLicenses !== undefined && typeof localLicenses !== 'boolean')
     throw mustBe('localLicenses', 'true or false', localLicenses);
   if (trial !== undefined && (typeof trial !== 'string' || !trial.includes('{')))

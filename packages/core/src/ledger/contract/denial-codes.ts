@@ -29,18 +29,17 @@ export const denialCodes = {
     field: 'count',
     retryable: true,
     needsSeats: true,
-    explanation: 'Too few seats are free for this checkout. Wait in the queue, or ask one of the holders to check in.',
+    explanation: 'Not enough seats are available. Wait in the queue, or ask one of the holders to check in.',
   },
   RESERVED: {
     source: 'policy',
     retryable: true,
     needsSeats: true,
-    explanation: 'The policy keeps the seats that are free for others. Wait in the queue, or ask the administrator.',
+    explanation: 'The available seats are reserved for others. Wait in the queue, or ask the administrator.',
   },
   MAX_REACHED: {
     source: 'policy',
-    explanation:
-      'The limit of the policy is reached, so waiting cannot help. Check a seat in, or ask the administrator.',
+    explanation: 'Waiting does not help with a policy limit. Check in a seat, or ask the administrator.',
   },
   EXCLUDED: {
     source: 'policy',
@@ -48,7 +47,7 @@ export const denialCodes = {
   },
   NOT_INCLUDED: {
     source: 'policy',
-    explanation: 'The policy allows the feature only for the clients that it lists. Ask the administrator.',
+    explanation: 'The policy restricts this feature to the clients that it lists. Ask the administrator.',
   },
   NOT_NAMED: {
     source: 'license',
@@ -67,56 +66,54 @@ export const denialCodes = {
     field: 'count',
     retryable: true,
     needsSeats: true,
-    explanation: 'No seat became free before the wait timed out.',
+    explanation: 'No seat became available before the wait timed out.',
   },
   COUNT_TOO_HIGH: {
     source: 'license',
     field: 'count',
-    explanation: 'More seats were asked for than are licensed, so waiting cannot help.',
+    explanation: 'The request exceeds the licensed count, so waiting will not help.',
   },
   UNKNOWN_FEATURE: {
     source: 'license',
     field: 'name',
-    explanation: 'The license in force has no feature of this name.',
+    explanation: 'No active license contains a feature with this name.',
   },
   VERSION_NOT_LICENSED: {
     source: 'license',
     field: 'version',
-    explanation: 'The feature is licensed in lower versions only.',
+    explanation: 'Only earlier versions of this feature are licensed.',
   },
   RELEASE_NOT_COVERED: {
     source: 'license',
     field: 'supportedUntil',
     explanation:
-      'This release of the product is newer than the maintenance period. Use an older one, or ask the vendor to extend the maintenance.',
+      'Maintenance does not cover this release. Use an older release, or ask the vendor to extend maintenance.',
   },
   NOT_STARTED: {
     source: 'license',
     field: 'startsAt',
     retryable: true,
     needsSeats: true,
-    explanation: 'The licensed period of the feature has not begun.',
+    explanation: 'The license for this feature is not valid yet.',
   },
   EXPIRED: {
     source: 'license',
     field: 'expiresAt',
-    explanation: 'The licensed period of the feature is over: the vendor has to renew the license.',
+    explanation: 'The license for this feature has expired. Ask the vendor to renew it.',
   },
   NOT_OPEN_YET: {
     source: 'server',
     field: 'opening',
     states: 'one longest hold after the servers were formed or recovered',
     retryable: true,
-    explanation:
-      'The servers were just set up or recovered, and wait until seats that were granted before have expired.',
+    explanation: 'The servers were just set up or recovered, and are waiting for any earlier leases to expire.',
   },
   STATE_DIFFERS: {
     source: 'server',
     field: 'stateHash',
     states: 'the same on all servers',
     retryable: true,
-    explanation:
-      'Two servers have different states, and the third is needed to decide. The administrator has to start it.',
+    explanation: 'The third server is needed to decide which state is correct. Ask the administrator to start it.',
   },
   OTHER_INSTANCE: {
     source: 'server',
@@ -124,32 +121,32 @@ export const denialCodes = {
     states: 'one instance of a license grants',
     retryable: true,
     explanation:
-      'Other servers grant the seats of this license, from other data. The administrator has to keep one of the two: see lic status.',
+      'Another set of servers is serving this license. The administrator must shut down one of the two sets (see lic status).',
   },
   QUEUE_FULL: {
     source: 'server',
     field: 'queuePerFeatureMax',
     retryable: true,
     needsSeats: true,
-    explanation: 'Too many checkouts wait for this feature already.',
+    explanation: 'The queue for this feature is full.',
   },
   TOO_MANY_GRANTS: {
     source: 'server',
     field: 'grantsPerSessionMax',
     retryable: true,
-    explanation: 'This client holds and waits for as many checkouts as one client may.',
+    explanation: 'This client has too many active and queued checkouts.',
   },
   TOO_MANY_SESSIONS: {
     source: 'server',
     field: 'sessionsMax',
     retryable: true,
-    explanation: 'The servers have as many clients as they may have at one time.',
+    explanation: 'The servers have reached their session limit.',
   },
   INVALID_REQUEST: {
     source: 'server',
     field: 'request',
     states: 'what a checkout may ask for',
-    explanation: 'The request has an invalid value, such as a fractional count.',
+    explanation: 'The request is invalid. Correct it and try again.',
   },
   BORROW_NOT_LICENSED: {
     source: 'license',
@@ -164,49 +161,47 @@ export const denialCodes = {
   BORROW_TOO_LONG: {
     source: 'license',
     field: 'borrow.longestSeconds',
-    explanation: 'Borrow it for a shorter time.',
+    explanation: 'Borrow the feature for a shorter period.',
   },
   BORROW_LIMIT: {
     source: 'license',
     field: 'borrow.countMax',
     retryable: true,
-    explanation:
-      'The limit for borrowed seats is reached. Wait until one is returned, or check the feature out instead.',
+    explanation: 'The borrow limit has been reached. Wait until a seat is returned, or check out the feature instead.',
   },
   TOO_MANY_BORROWS: {
     source: 'server',
     field: 'borrowsMax',
     retryable: true,
-    explanation: 'The servers have as many borrows as they may have at one time.',
+    explanation: 'The servers have reached their limit on active borrows.',
   },
   METERED: {
     source: 'license',
     field: 'metered',
-    explanation: 'The feature is metered: consume its units (lic consume).',
+    explanation: 'This feature is metered. Use lic consume instead.',
   },
   NOT_METERED: {
     source: 'license',
     field: 'metered',
-    explanation: 'Check it out instead.',
+    explanation: 'This feature is not metered. Check it out instead.',
   },
   USED_UP: {
     source: 'license',
     field: 'count',
     retryable: true,
-    explanation: 'Too few units are left: ask for fewer, or the vendor for more.',
+    explanation: 'Not enough units are left. Request fewer, or ask the vendor for more.',
   },
   TOO_MANY_CONSUMPTIONS: {
     source: 'server',
     field: 'consumptionsMax',
     retryable: true,
-    explanation:
-      'The servers remember each consumption for some minutes, and that limit is reached. Consume several units at once.',
+    explanation: 'The servers can track only a limited number of recent consumptions. Consume more units per request.',
   },
   KEY_REMOVED: {
     source: 'server',
     field: 'personalKey',
     states: 'a removed key takes no seats',
-    explanation: 'The administrator has removed the key. Ask the administrator for a new one.',
+    explanation: 'The key was removed. Ask the administrator for a new one.',
   },
   KEY_EXPIRED: {
     source: 'server',
@@ -218,7 +213,7 @@ export const denialCodes = {
     source: 'server',
     field: 'personalKey',
     states: 'only the newest key of a name takes seats',
-    explanation: 'The administrator has replaced the key. Enter the new one.',
+    explanation: 'The administrator replaced the key. Enter the new one.',
   },
   KEY_REQUIRED: {
     source: 'server',
@@ -231,7 +226,7 @@ export const denialCodes = {
     source: 'server',
     field: 'personalKey',
     states: 'a key takes seats only under its own name',
-    explanation: 'The program started under another name than that of its personal key. Restart the program.',
+    explanation: 'The program was started under a user name that does not match its personal key. Restart the program.',
   },
 } as const satisfies Record<string, DenialCodeEntry>;
 

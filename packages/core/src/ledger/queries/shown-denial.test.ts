@@ -129,7 +129,7 @@ it.each<[string, Partial<TestFeature>[], number | undefined]>([
   fixture.client('ann').consume('cad', { count: 2 });
   const { earliestMs, message } = shown(fixture, fixture.client('bob').consume('cad'));
   expect(earliestMs).toBe(expected);
-  expect(message.includes('begins anew')).toBe(expected === Date.UTC(2026, 6, 1));
+  expect(message.includes('counter resets')).toBe(expected === Date.UTC(2026, 6, 1));
 });
 
 it('promises no change of a named user where the license never allows one', () => {
@@ -138,6 +138,6 @@ it('promises no change of a named user where the license never allows one', () =
   ann.checkin(ann.take('cad'));
   fixture.run({ kind: 'name', feature: 'cad', free: 'ann' });
   const denial = shown(fixture, fixture.client('bob').checkout('cad'));
-  expect(denial).toMatchObject({ code: 'CHANGES_USED', message: expect.stringContaining('this month are used. The') });
+  expect(denial).toMatchObject({ code: 'CHANGES_USED', message: expect.stringContaining('used). The') });
   expect(denial.earliestMs).toBeUndefined();
 });

@@ -34,11 +34,20 @@ export const knownEndsMax = 1_000;
 const promises = / The counter begins anew at \S+\.|: it can go to another user from \S+ on/;
 
 /** See `Ledger.shownDenial`. */
-export function shownDenial(state: LedgerState, stored: Denial, attempt: DeniedAttempt): Denial {
-  const worded = wordedDenial(stored);
-  const { earliestMs: storedMs, ...denial } = worded;
+export function shownDenial(
+  state: LedgerState,
+  stored: Denial,
+  attempt: DeniedAttempt,
+  wording: 'shown' | 'stored' = 'shown',
+): Denial {
+  const checked = withCheckedTime(state, stored, attempt);
+  return wording === 'shown' ? wordedDenial(checked) : checked;
+}
+
+function withCheckedTime(state: LedgerState, stored: Denial, attempt: DeniedAttempt): Denial {
+  const { earliestMs: storedMs, ...denial } = stored;
   const earliestMs = storedMs === undefined ? undefined : earliestOf(state, stored, storedMs, attempt);
-  if (earliestMs === storedMs) return worded;
+  if (earliestMs === storedMs) return stored;
   const message = denial.message.replace(promises, '');
   return { ...denial, message, ...(Number.isFinite(earliestMs) && { earliestMs: earliestMs! }) };
 }

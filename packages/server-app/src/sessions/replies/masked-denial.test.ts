@@ -118,10 +118,13 @@ function denialsOf(random: SeededRandom): { readonly denial: Denial; readonly cl
     const stamped: LedgerCommand = { ...command, at: startMs + index * 500 };
     const { reply, events } = ledger.apply(++index, encodeCommand(stamped));
     if (reply.kind === 'denied' && 'session' in command)
-      found.push({ denial: ledger.shownDenial(reply.denial, {}), claimed: claims.get(command.session)! });
+      found.push({ denial: ledger.shownDenial(reply.denial, {}, 'stored'), claimed: claims.get(command.session)! });
     for (const event of events)
       if (event.kind === 'unqueued' && event.denial !== undefined)
-        found.push({ denial: ledger.shownDenial(event.denial, {}), claimed: claims.get(event.entry.session)! });
+        found.push({
+          denial: ledger.shownDenial(event.denial, {}, 'stored'),
+          claimed: claims.get(event.entry.session)!,
+        });
   };
   const settings = { leaseMs: 60_000, drift: 0.01, marginMs: 1_000, allowShortLeases: false };
   const ledgerVersion = random.pick([termsVersion, ledgerVersions.current, ledgerVersions.current]);

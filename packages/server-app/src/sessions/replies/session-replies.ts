@@ -1,4 +1,5 @@
-import type { GrantView, LedgerReply, QueueView } from '@lic/core';
+import { type GrantView, type LedgerReply, type QueueView, wordedDenial } from '@lic/core';
+import { wordedText } from '@lic/core/internal';
 import type { ServerMessage, WireGrant, WireQueuePlace } from '@lic/protocol';
 import { errorReply } from '../../edge/clients/refusals.ts';
 import { type Claimed, maskedDenial } from './masked-denial.ts';
@@ -40,7 +41,7 @@ export function replyMessage(asked: Answered & { readonly id: number }, reply: L
         ended: reply.ended.map(({ grant, reason }) => ({ grant, reason })),
       };
     case 'refused':
-      return errorReply(reply.code, reply.message, {
+      return errorReply(reply.code, wordedText(reply.message), {
         id,
         ...(reply.reason === undefined ? {} : { reason: reply.reason }),
       });
@@ -54,14 +55,14 @@ export function replyMessage(asked: Answered & { readonly id: number }, reply: L
 }
 
 /**
- * Makes the message of a denial from `Ledger.shownDenial`. Every denial that a client gets passes here, where the names
- * of others are masked.
+ * Makes the message of a denial that is still in its stored wording. Every denial that a client gets passes here, where
+ * the names of others are masked, and the message is then reworded.
  */
 export function deniedMessage(
   { claimed, seesNames = false, ...to }: Answered,
   { epoch, denial }: Pick<Extract<LedgerReply, { kind: 'denied' }>, 'epoch' | 'denial'>,
 ): ServerMessage {
-  const { holders, versions, ...facts } = seesNames ? denial : maskedDenial(denial, claimed);
+  const { holders, versions, ...facts } = wordedDenial(seesNames ? denial : maskedDenial(denial, claimed));
   return {
     t: 'denied',
     ...to,

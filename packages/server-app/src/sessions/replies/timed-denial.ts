@@ -1,5 +1,5 @@
-import { type Denial, denialCodes } from '@lic/core';
-import type { Shortage } from '@lic/core/internal';
+import type { Denial } from '@lic/core';
+import { type Shortage, storedExplanation } from '@lic/core/internal';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import type { ClientActivity } from '../holds/client-activity.ts';
 import type { HoldTimers } from '../holds/hold-timers.ts';
@@ -54,7 +54,7 @@ function withEarlierProgram(
   return {
     ...denial,
     earliestMs: Math.min(Math.ceil(parts.clock.stampMs() + leftMs), denial.earliestMs ?? Number.POSITIVE_INFINITY),
-    message: `${denial.message.replace(denialCodes[denial.code].explanation, '').trimEnd()} ${advice}`,
+    message: `${denial.message.replace(storedExplanation(denial.code), '').trimEnd()} ${advice}`,
   };
 }
 

@@ -109,6 +109,6 @@ export function blockAdvice(blockedMs: number, waitedMs: number): string {
   if (blockedMs < Math.max(1_000, waitedMs / 2)) return '';
   return (
     `This program's thread was blocked or suspended for ${Math.round(blockedMs / 1000)} s of ` +
-    `${Math.round(waitedMs / 1000)} s, and could read no answer in that time. Compute in a worker thread. `
+    `${Math.round(waitedMs / 1000)} s, and could not read responses. Use a worker thread for long tasks. `
   );
 }

@@ -10,7 +10,7 @@ const binaryFormats = [
     start: `${sequence}020103`,
     name: 'a PKCS#12 file (.pfx or .p12)',
     command: 'openssl pkcs12 -in FILE -nodes -out NEW.pem',
-    remark: ' (an old file also needs -legacy). The new file has both the certificates and the key',
+    remark: ' (an old file also needs -legacy). The new file contains both the certificates and the key',
   },
   {
     // The content type signedData (RFC 2315, 14).
@@ -59,22 +59,22 @@ export function whyNoPair({ cert, key }: Readonly<Record<'cert' | 'key', Buffer>
   const ownAt = chain.findIndex((one) => one.checkPrivateKey(privateKey));
   if (ownAt === 0) return undefined;
   if (ownAt === -1) return 'the key belongs to another certificate';
-  return `the chain is in the wrong order: the key's certificate (the leaf) is number ${ownAt + 1} of ${chain.length}. Put it first in the file, and each issuer after the certificate that it has signed`;
+  return `the chain is in the wrong order: the key's certificate (the leaf) is number ${ownAt + 1} of ${chain.length}. Put it first in the file, followed by each issuer in order`;
 }
 
 function whyNoCertificate(cert: Buffer): string {
   if (cert.includes('CERTIFICATE REQUEST-----'))
-    return "the certificate's file has a signing request. Use the certificate that your CA has issued for it";
+    return 'the certificate file contains a signing request. Use the certificate that your CA issued for it';
   if (cert.includes('PRIVATE KEY-----'))
-    return "the certificate's file has a private key, and no certificate. Check whether the two files are swapped";
-  return "the certificate's file has no readable block that begins with BEGIN CERTIFICATE";
+    return 'the certificate file contains a private key, but no certificate. Check whether the two files are swapped';
+  return 'the certificate file contains no readable block that begins with BEGIN CERTIFICATE';
 }
 
 function whyNoKey(key: Buffer): string {
   // PKCS#8 has this word in its label, and the older formats have it in a header.
   if (key.includes('ENCRYPTED'))
     return 'the key is encrypted with a passphrase. Decrypt it with `openssl pkey -in FILE -out NEW.key`';
-  return "the key's file has no readable block that begins with BEGIN PRIVATE KEY";
+  return 'the key file contains no readable block that begins with BEGIN PRIVATE KEY';
 }
 
 function privateKeyIn(pem: Buffer): KeyObject | undefined {

@@ -59,7 +59,7 @@ export async function dialWithin<Opened>(
     return await dial(end.signal, accepted, lookingUp);
   } catch (error) {
     if (end.signal.aborted) throw end.signal.reason;
-    if (errorCode(error) === 'ECONNREFUSED') throw refusal('DIAL_REFUSED', 'nobody listens there', error);
+    if (errorCode(error) === 'ECONNREFUSED') throw refusal('DIAL_REFUSED', 'connection refused', error);
     const code = lookupFailureOf(error) === 'resolver-slow' ? 'DIAL_TIMEOUT' : 'DIAL_FAILED';
     throw refusal(code, errorMessage(error) || errorCode(error), error);
   } finally {

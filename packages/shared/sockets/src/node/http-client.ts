@@ -86,7 +86,7 @@ export function sendRequest(
 }
 
 const closedEarly = (): Error =>
-  Object.assign(new Error('the connection was closed without an answer'), { code: 'ECONNRESET' });
+  Object.assign(new Error('the connection was closed without a response'), { code: 'ECONNRESET' });
 
 /** Reads an answer's whole body. Rejects if it is too long, or if `signal` has closed the socket. */
 export async function readBody(
@@ -98,7 +98,7 @@ export async function readBody(
   let bytes = 0;
   for await (const chunk of answer as AsyncIterable<Buffer>) {
     bytes += chunk.length;
-    if (bytes > bytesMax) throw new Error(`the answer has more than ${bytesMax} bytes`);
+    if (bytes > bytesMax) throw new Error(`the response exceeds ${bytesMax} bytes`);
     chunks.push(chunk);
   }
   // An answer without a length ends with its socket.

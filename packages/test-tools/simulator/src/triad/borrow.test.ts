@@ -132,7 +132,7 @@ describe('a borrow', () => {
     expect(grants.map(({ share }) => share)).toEqual([grant.id, grant.id]);
     await expect(cluster.during(ann.borrow('compare', { store: borrowStore(), for: hourMs }))).rejects.toMatchObject({
       code: 'NO_SEATS',
-      message: expect.stringContaining('Your own checkout is in the way: its seat is already borrowed'),
+      message: expect.stringContaining('The seat of your existing checkout is already borrowed'),
     });
     await cluster.during(grant.checkin());
     const bob = cluster.client({ user: 'bob', host: 'desk' });

@@ -115,7 +115,7 @@ export class MemoryConnection implements Connection, Sender {
     if (this.#bufferedBytes > sendBufferBytesMax) {
       this.#fail(
         'overrun',
-        `more than ${sendBufferBytesMax} bytes wait for ${this.remote.address}: backpressure was not heeded`,
+        `more than ${sendBufferBytesMax} bytes are queued for ${this.remote.address}: backpressure was not heeded`,
       );
       return false;
     }

@@ -88,7 +88,7 @@ async function dial(
         core.release(link);
         return deliver(context.runtime, () =>
           kind === 'refused'
-            ? fail('DIAL_REFUSED', 'nobody listens there')
+            ? fail('DIAL_REFUSED', 'connection refused')
             : fail('DIAL_FAILED', 'the connection was reset'),
         );
       }

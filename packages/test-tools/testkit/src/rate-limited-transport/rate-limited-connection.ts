@@ -50,7 +50,7 @@ export class RateLimitedConnection implements Connection {
     this.#queue.push({ frame, byteCount });
     this.#queuedBytes += byteCount;
     if (this.#queuedBytes > sendBufferBytesMax) {
-      this.#end({ kind: 'overrun', message: `more than ${sendBufferBytesMax} bytes wait for a slow line` });
+      this.#end({ kind: 'overrun', message: `more than ${sendBufferBytesMax} bytes are queued for a slow line` });
       this.#inner.abort();
       return false;
     }

@@ -35,7 +35,7 @@ export function dialCases({ cases: { describe, it }, capabilities, withWorld }: 
     it(
       `is refused where nobody listens: ${refused}, worth a retry, naming the address`,
       capabilities.seesRefusal
-        ? '`DIAL_REFUSED`: nobody listens there. Retryable.'
+        ? '`DIAL_REFUSED`: connection refused. Retryable.'
         : '`DIAL_FAILED`: any other failure. Retryable.',
       withWorld(async (world) => {
         const { listener } = await accept(world);

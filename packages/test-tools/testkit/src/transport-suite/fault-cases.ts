@@ -71,7 +71,7 @@ export function faultCases({ cases, capabilities, withWorld }: CaseContext): voi
 
     it(
       'a dial to the address of a killed listener is refused',
-      '`DIAL_REFUSED`: nobody listens there. Retryable.',
+      '`DIAL_REFUSED`: connection refused. Retryable.',
       withWorld(async (world) => {
         if (world.abandonedAddress === undefined) throw new Error('The world has no `abandonedAddress`.');
         const dial = world.dialer({}).dial(await world.abandonedAddress());

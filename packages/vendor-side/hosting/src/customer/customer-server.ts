@@ -1,4 +1,4 @@
-import { type Denial, type DenialCodeEntry, denialCodes } from '@lic/core';
+import { type Denial, type DenialCodeEntry, denialCodes, wordedDenial } from '@lic/core';
 import type { HostedFigures } from '@lic/core/internal';
 import { type Connection, LicError, type Timer } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
@@ -205,7 +205,7 @@ class RunningCustomer implements CustomerServer {
     const forecast = this.#server.inspect().ledger.forecast(request);
     if (forecast.granted) return undefined;
     const { field }: DenialCodeEntry = denialCodes[forecast.denial.code];
-    return field === 'personalKey' ? forecast.denial : undefined;
+    return field === 'personalKey' ? wordedDenial(forecast.denial) : undefined;
   }
 
   hasRoomFor(purpose: ConnectionPurpose, personalKey?: string): boolean {

@@ -8,7 +8,7 @@ import type { Product } from '../../../runner/product.ts';
 import { type Case, orRefusal } from '../../desk.ts';
 import { type Customer, playStory, shortWaitMs, waitMs } from '../customer.ts';
 import { addCard, addDisk, dock, undock } from '../laptop.ts';
-import { Network, proxyUrl } from '../network.ts';
+import { Network, proxyAdvice, proxyUrl, releasedProxyAdvice } from '../network.ts';
 import { down } from '../vendor-site.ts';
 import type { Call, History, Pace, Step } from './history.ts';
 import {
@@ -178,7 +178,7 @@ class Performance {
       this.#expect(`the result${plan.isDenied ? ' after the end of the file' : ''}`, outcome, plan.result);
       this.#expect('"the file is new"', isRefreshed, plan.problem === undefined);
     }
-    if (outcome === unavailable) this.#expectAdvice(plan);
+    if (outcome === unavailable) this.#expectAdvice(plan, process);
     this.#expectTraffic(plan);
     if (plan.asks !== true) return;
     if (call !== 'activate') this.#attempt = attemptAfter(world, isKilled ? unavailable : plan.problem, plan.isProbe);
@@ -186,8 +186,10 @@ class Performance {
     this.#expect('"pauseMs"', this.#ann.attempt()?.pauseMs, this.#attempt?.pauseMs);
   }
 
-  #expectAdvice({ advice }: Plan): void {
-    const [said] = /If this network needs a proxy.*$|\w+ is ignored: /.exec(this.#message) ?? [];
+  #expectAdvice({ advice }: Plan, process: number): void {
+    const isReleased = this.#ann.desk.processes.isReleased(process);
+    const message = isReleased ? this.#message.replace(releasedProxyAdvice, proxyAdvice) : this.#message;
+    const [said] = /If this network requires a proxy.*$|\w+ is ignored: /.exec(message) ?? [];
     this.#expect(`the advice in "${this.#message}"`, said, advice);
     this.#expect('"the message has the password"', this.#message.includes('secret'), false);
   }

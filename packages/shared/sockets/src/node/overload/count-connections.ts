@@ -44,7 +44,7 @@ export function countConnections(
   const countForAddress = (socket: Socket): boolean => {
     const from = limitKeyOf(socket.remoteAddress ?? '');
     if (byAddress.get(from) >= perAddressMax) {
-      refuse(socket, `${from} has as many as one address may`);
+      refuse(socket, `${from} has reached the limit per address`);
       return false;
     }
     byAddress.add(from, 1);

@@ -29,9 +29,9 @@ it.each(['\n\n', '\r\n\n', '\n\r\n', '\nVia: fake\n\n'])('accepts an answer that
 
 it.each([
   ['HTTP/1.1 502 \x1b[2J\r\n\r\n', /^the proxy http:\/\/127.0.0.1:\d+ answered with status 502$/],
-  ['HTTP/1.1 200 OK\r\n', /closed the connection without an answer/],
-  ['SSH-2.0\r\n', /does not answer like an HTTP proxy/],
-  [`HTTP/1.1 200 OK\r\n${'a: b\r\n'.repeat(3_000)}`, /does not answer like an HTTP proxy/],
+  ['HTTP/1.1 200 OK\r\n', /closed the connection without a response/],
+  ['SSH-2.0\r\n', /does not respond like an HTTP proxy/],
+  [`HTTP/1.1 200 OK\r\n${'a: b\r\n'.repeat(3_000)}`, /does not respond like an HTTP proxy/],
 ])('reports a bad answer (%#)', async (answer, message) => {
   await expect(dialThrough((proxy) => proxy.end(answer))).rejects.toThrow(message);
 });

@@ -9,7 +9,7 @@ import { parseProxyUrl } from './proxy-url.ts';
 const answerBytesMax = 16 * 1024;
 
 const advice: Readonly<Record<string, string>> = {
-  403: ': its administrator has to allow CONNECT to this host and port',
+  403: ': its administrator must allow CONNECT to this host and port',
   407: ': it needs a valid user and password in its URL',
 };
 
@@ -35,7 +35,7 @@ export function httpProxy(url: string | undefined): Tunnel | undefined {
   return async ({ address: { host, port }, ...options }) => {
     const target = `${host.includes(':') ? `[${host}]` : host}:${port}`;
     const socket = await connectTcp({ ...options, address: proxy }).catch((cause: unknown) => {
-      const why = errorCode(cause) === 'ECONNREFUSED' ? 'nobody listens there' : errorMessage(cause);
+      const why = errorCode(cause) === 'ECONNREFUSED' ? 'connection refused' : errorMessage(cause);
       throw new Error(`${named} can't be reached: ${why}`, { cause });
     });
     socket.write(`CONNECT ${target} HTTP/1.1\r\nHost: ${target}\r\nUser-Agent: lic\r\n${authorization}\r\n`);
@@ -55,14 +55,14 @@ function problemOfAnswer(socket: Socket, signal: AbortSignal): Promise<string | 
       socket.off('readable', onReadable).off('error', onEnd).off('close', onEnd);
       resolve(problem);
     };
-    const onEnd = (): void => settle('closed the connection without an answer');
+    const onEnd = (): void => settle('closed the connection without a response');
     const onReadable = (): void => {
       for (let chunk: unknown = socket.read(); Buffer.isBuffer(chunk); chunk = socket.read())
         received += chunk.toString('latin1');
       const [head, status] = /^HTTP\/1\.\d (\d{3}).*?\r?\n\r?\n/s.exec(received) ?? [];
       if (head === undefined || status === undefined) {
         if (received.length > answerBytesMax || !'HTTP/1.'.startsWith(received.slice(0, 7)))
-          settle('does not answer like an HTTP proxy');
+          settle('does not respond like an HTTP proxy');
         return;
       }
       settle(status.startsWith('2') ? undefined : `answered with status ${status}${advice[status] ?? ''}`);

@@ -16,7 +16,7 @@ const blamesNoProxy: AdviceRule = (call, knowledge) => {
   const { uplink, error, beganMs } = call;
   const isAtHotel = uplink === 'loginPage' || uplink === 'silentGateway';
   const isReopening = beganMs <= calledOffAtMs + promised.orderReachesCallsMs || knowledge.mayLackRevival(beganMs);
-  if (isReopening && /server has refused/.test(error.message)) return undefined;
+  if (isReopening && /server rejected/.test(error.message)) return undefined;
   if (/inspect/.test(error.message) && !isAtHotel) return 'no proxy inspects TLS';
   const isUnanswered = uplink !== 'working' || Math.max(serverDown.lastMs, officeDown.lastMs, moving.lastMs) >= beganMs;
   return /proxy/i.test(error.message) && !isUnanswered ? 'there is no proxy' : undefined;

@@ -141,7 +141,7 @@ final class BorrowFile {
         "BORROW_INVALID",
         "The borrow in "
             + FileNames.text(path)
-            + " is damaged or of another vendor, and its seats may still be taken. Have an"
+            + " is corrupt or from another vendor, and its seats may still be in use. Have an"
             + " administrator return it (lic return ID), then delete it and borrow again.",
         Map.of("file", FileNames.text(path)),
         cause);

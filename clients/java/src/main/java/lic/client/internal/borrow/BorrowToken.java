@@ -62,7 +62,8 @@ record BorrowToken(
       JsonObject json = JsonParser.object(text);
       json.whole("licBorrow", 1, 1);
       if (!FIELDS.containsAll(json.names())) {
-        throw new MalformedException("it has terms that this version of the product does not know");
+        throw new MalformedException(
+            "it has terms that this version of the product does not support");
       }
       json.whole("sinceMs");
       json.whole("untilMs");

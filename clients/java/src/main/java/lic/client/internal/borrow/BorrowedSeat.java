@@ -204,20 +204,20 @@ public final class BorrowedSeat extends LicensedSeat {
     String cause =
         why == EXPIRED
             ? "expired at %s. Borrow"
-            : "ends at %s, and this machine's date is "
+            : "expires at %s, and this machine's date is "
                 + Dates.dayText(clocks.now().wallMs())
                 + ". "
                 + why.note()
                 + " Correct the clock, or borrow";
     return token.error(
         "BORROW_OVER",
-        "The borrow of \"%s\" " + cause + " again while a license server can be reached.");
+        "The borrow of \"%s\" " + cause + " again while a license server is reachable.");
   }
 
   private static LicenseException unknown(Path path) {
     return new LicenseException(
         "BORROW_UNKNOWN",
         FileNames.text(path)
-            + " has no usable borrow. Borrow while a license server can be reached.");
+            + " has no usable borrow. Borrow while a license server is reachable.");
   }
 }

@@ -100,7 +100,7 @@ public final class Borrowing {
             && token.license().entitlements().forbidsReturn(token.seats())) {
           throw token.error(
               NOT_RETURNABLE,
-              "The license allows no early return of this borrow of \"%s\". It stays valid until"
+              "The license forbids an early return of this borrow of \"%s\". It stays valid until"
                   + " %s.");
         }
         send(new StoredBorrow.Returning(token.id(), usable));
@@ -179,7 +179,8 @@ public final class Borrowing {
       String advice =
           hasToken
               ? ""
-              : " Its token never arrived: borrow the same feature and count again to get it.";
+              : " Its token was never received. To get it, borrow the same feature and count"
+                    + " again.";
       throw new LicenseException(NOT_RETURNABLE, cause.getMessage() + advice, cause.details());
     }
     file.remove();

@@ -136,7 +136,8 @@ public record License(
   /** A newer term may restrict the license, so it can't be ignored. */
   private static void checkTerms(JsonObject file) {
     if (file.number("lic") != 1 || !isKnown(file, FILE_TERMS)) {
-      throw new MalformedException("it has terms that this version of the product does not know");
+      throw new MalformedException(
+          "it has terms that this version of the product does not support");
     }
   }
 

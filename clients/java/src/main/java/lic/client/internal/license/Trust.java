@@ -69,7 +69,7 @@ public final class Trust {
         throw distrust("its signature does not match its identity key");
       } else if (!Objects.equals(certificateSha256, welcome.text("certificateSha256", null))) {
         throw distrust(
-            "it has not signed the certificate of this connection, which may be intercepted");
+            "it did not sign the certificate of this connection, which may be intercepted");
       }
       remember(license);
       return issuer(key, license.hash());
@@ -84,14 +84,14 @@ public final class Trust {
         "SERVER_NOT_TRUSTED",
         "The server is not trusted: "
             + why
-            + ". Check that the address is that of your license server, and that its license is"
-            + " from this product's vendor.");
+            + ". Check that this is your license server, and that its license is from this"
+            + " product's vendor.");
   }
 
   private void checkServer(String key, License license) {
     Optional<String> revocation = vendor.revocation(license, key);
     if (!license.names(key)) {
-      throw distrust("its license does not name its identity key");
+      throw distrust("its license does not list its identity key");
     } else if (revocation.isPresent()) {
       throw distrust(revocation.get());
     }
@@ -115,7 +115,7 @@ public final class Trust {
       throw distrust("its license is invalid: " + cause.getMessage());
     }
     if (!welcome.has("licenseHash", license.hash())) {
-      throw distrust("its license does not have the announced hash");
+      throw distrust("its license does not match the announced hash");
     }
     return license;
   }

@@ -120,7 +120,7 @@ final class AddressRace {
 
   private synchronized Socket newAttempt() throws SocketException {
     if (isOver) {
-      throw new SocketException("the dial was given up");
+      throw new SocketException("the connection attempt was cancelled");
     }
     var socket = new Socket(Proxy.NO_PROXY);
     attempts.add(socket);

@@ -55,7 +55,7 @@ record HttpAnswer(int status, String location, String retryAfter, String text) {
   static int statusOf(String head) throws IOException {
     Matcher status = STATUS.matcher(head);
     if (!status.lookingAt()) {
-      throw new IOException("the answer is not HTTP");
+      throw new IOException("the response is not HTTP");
     }
     return Integer.parseInt(status.group(1));
   }
@@ -76,7 +76,7 @@ record HttpAnswer(int status, String location, String retryAfter, String text) {
 
   private static long sizeOf(String digits, int radix) throws IOException {
     if (!digits.matches(radix == 16 ? "\\p{XDigit}{1,15}" : "\\d{1,15}")) {
-      throw new IOException("the answer is not HTTP");
+      throw new IOException("the response is not HTTP");
     }
     return Long.parseLong(digits, radix);
   }
@@ -87,8 +87,7 @@ record HttpAnswer(int status, String location, String retryAfter, String text) {
     int room = VendorService.ANSWER_BYTES_MAX - body.size();
     byte[] bytes = input.readNBytes(size < 0 || size > room ? room + 1 : (int) size);
     if (bytes.length > room) {
-      throw new IOException(
-          "its answer has more than " + VendorService.ANSWER_BYTES_MAX + " bytes");
+      throw new IOException("its response exceeds " + VendorService.ANSWER_BYTES_MAX + " bytes");
     } else if (bytes.length < size) {
       throw new EOFException();
     }
@@ -102,7 +101,7 @@ record HttpAnswer(int status, String location, String retryAfter, String text) {
       if (next < 0) {
         throw new EOFException();
       } else if (text.length() == bytesMax) {
-        throw new IOException("the answer is too long");
+        throw new IOException("the response is too long");
       }
       text.append((char) next);
     }

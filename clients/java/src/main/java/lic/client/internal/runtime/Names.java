@@ -70,9 +70,9 @@ final class Names {
   private static String await(Future<?> lookup, long waitMs) throws InterruptedException {
     try {
       lookup.get(waitMs, TimeUnit.MILLISECONDS);
-      return "the dial was given up";
+      return "the connection attempt was cancelled";
     } catch (ExecutionException failure) {
-      return "the name does not resolve: the DNS resolver gave no address ("
+      return "the name does not resolve: the DNS resolver returned no address ("
           + failure.getCause().getMessage()
           + ")";
     } catch (TimeoutException late) {

@@ -63,7 +63,7 @@ record ProxyChoice(HttpProxy proxy, String origin, boolean isExempt, Map<String,
     if (proxy != null || isExempt) {
       return "";
     } else if (ignored.isEmpty()) {
-      return " If this network needs a proxy, name it in HTTPS_PROXY.";
+      return " If this network requires a proxy, set HTTPS_PROXY.";
     }
     return ignored.entrySet().stream()
         .map(one -> " " + one.getKey() + " is ignored: " + one.getValue() + ".")

@@ -67,7 +67,7 @@ public record Address(String scheme, String host, int port) {
         throw invalid(
             entry,
             source,
-            "is not a server address. Write host, host:port or port@host, and an IPv6 address in"
+            "is not a server address. Use host, host:port or port@host. Put IPv6 addresses in"
                 + " brackets.");
       }
     }

@@ -286,7 +286,7 @@ public final class Link implements Connection.Listener {
         // The refusal is unsigned, so its text is not the vendor's word, and may repeat the proof.
         throw new LicenseException(
             refusal.code(),
-            "it serves hosted seats, and has accepted no license key from this client");
+            "it serves hosted seats, but did not accept a license key from this client");
       }
       throw new LicenseException(refusal.code(), refusal.message());
     }

@@ -12,7 +12,7 @@ import lic.client.LicenseException;
 public final class Unavailable {
   /** The advice after an answer that a network's login page may have given. */
   public static final String SIGN_IN =
-      " If this network wants a sign-in, as in a hotel, sign in with a browser.";
+      " If this network has a captive portal, sign in with a browser.";
 
   private static final String STALLED = "accepted the connection, but did not answer";
 
@@ -52,7 +52,8 @@ public final class Unavailable {
     } else if (!answering.isEmpty()) {
       return new LicenseException(
           "NO_QUORUM",
-          "No license server is in control. New seats are granted once the servers have a quorum."
+          "The license servers have no leader. New seats are granted once the servers have a"
+              + " quorum."
               + tried,
           details);
     }
@@ -85,8 +86,8 @@ public final class Unavailable {
   private static String stallAdvice(double waitedMs) {
     return "The call has waited "
         + Math.round(waitedMs / 1000)
-        + " s. A connection was accepted, but got no answer. The server may be paused or"
-        + " overloaded, or the network drops large packets: on a VPN, try a lower MTU.";
+        + " s. A server accepted the connection, but did not respond. The server may be paused or"
+        + " overloaded, or the network may drop large packets. On a VPN, try a lower MTU.";
   }
 
   /** Stand-bys owe no answer, so the connections to those of a silent leader may be dead too. */
@@ -107,7 +108,7 @@ public final class Unavailable {
 
   private static String problemOf(Server server) {
     if (server.awaitsResolver()) {
-      return "the DNS resolver has not answered; check this machine's name servers";
+      return "the DNS resolver did not respond; check this machine's name servers";
     }
     return server.failure == null ? "no answer" : server.failure.getMessage();
   }

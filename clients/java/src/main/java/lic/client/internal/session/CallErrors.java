@@ -16,7 +16,7 @@ final class CallErrors {
   static LicenseException grantEnded(Holding ended) {
     String feature = ended.claim().wanted().feature();
     String reason = ended.end().code();
-    String message = "The seat of \"%s\" has ended before the checkout could return it: %s.";
+    String message = "The seat of \"%s\" ended before the checkout completed: %s.";
     return new LicenseException(
         "GRANT_ENDED",
         message.formatted(feature, reason),

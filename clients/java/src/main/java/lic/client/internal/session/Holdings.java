@@ -58,7 +58,7 @@ final class Holdings {
       var claim = new Claim(Claim.Kind.GRANT, wanted.get(added.size()), grant.seats());
       if (byId.containsKey(grant.id()) || added.containsKey(grant.id())) {
         throw new Verdict.NotCovered(
-                Verdict.Reason.REQUEST, "This client holds that grant already.")
+                Verdict.Reason.REQUEST, "This client already holds that grant.")
             .toException(claim.wanted().feature());
       }
       var holding = new Holding(grant, claim, Cover.of(issuer, claim, now.wallMs(), uses), lease);

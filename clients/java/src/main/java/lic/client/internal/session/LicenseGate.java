@@ -104,7 +104,7 @@ final class LicenseGate {
     } else if (isFetched) {
       // The next link learns more if there were two reloads, or if a relay has applied a reload
       // late.
-      link.failed("it grants under a license that it does not send");
+      link.failed("it grants under a license that it did not send");
       step.again();
     } else if (fetch == null) {
       beginFetch(message, step);
@@ -122,7 +122,7 @@ final class LicenseGate {
     fetch.poll(step);
     // One name may lead to several servers of the triad.
     if (fetch.isReady() && !fetch.issuer().license().names(issuer.key())) {
-      fetch.fail(Trust.distrust("its license does not name its identity key"));
+      fetch.fail(Trust.distrust("its license does not list its identity key"));
     }
     if (fetch.isReady()) {
       issuer = dialer.trust().issuer(issuer.key(), fetch.issuer().license().hash());

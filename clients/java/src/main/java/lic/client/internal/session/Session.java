@@ -302,7 +302,7 @@ final class Session {
   private void accept(Pending request, ServerMessage answer, Issuer issuer, Moment now) {
     List<String> fitting = request == resume ? List.of("resumed") : request.call.type.answers;
     if (!fitting.contains(answer.type())) {
-      throw new MalformedException("the answer does not fit the request");
+      throw new MalformedException("the response does not match the request");
     }
     if (answer.body() instanceof Body.Resumed resumed) {
       resume = null;

@@ -30,7 +30,7 @@ public enum Directories {
     create(parent);
     boolean isIntruding = wouldIntrude(directory);
     if (this == OF_USER && isIntruding) {
-      throw new IOException("root creates nothing in the directory of another user");
+      throw new IOException("root does not create files in the directory of another user");
     }
     try {
       Files.createDirectory(directory);
@@ -56,7 +56,7 @@ public enum Directories {
   public static void createOwn(Path directory) throws IOException {
     OF_USER.create(directory);
     if (attribute(directory, "uid") != 0 && Account.isRoot()) {
-      throw new IOException("root saves nothing private in the directory of another user");
+      throw new IOException("root does not save private files in the directory of another user");
     }
   }
 

@@ -52,7 +52,7 @@ public record SettingPlaces(Site site, String vendor) {
         "SERVERS_NOT_CONFIGURED",
         "No license servers are configured. Set "
             + variables().get(0)
-            + " to their names, separated by commas, or write them into one of these files: "
+            + " to their names, separated by commas, or list them in one of these files: "
             + String.join(", ", files())
             + "."
             + licenses,

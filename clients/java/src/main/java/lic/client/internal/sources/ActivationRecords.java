@@ -90,7 +90,7 @@ final class ActivationRecords {
     String causes = files.remove(names);
     if (!causes.isEmpty()) {
       throw new LicenseException(
-          "STORE_FAILED", "This machine's place is released, but " + causes + ".");
+          "STORE_FAILED", "This machine's activation slot was released, but " + causes + ".");
     }
   }
 

@@ -197,7 +197,7 @@ public final class Activations {
       record = checked(records.parse(answer).orElseThrow(this::noLicense));
     }
     if (!record.id().equals(old.id())) {
-      throw service.unavailable("it answered with another license");
+      throw service.unavailable("it returned a different license");
     }
     return record;
   }
@@ -254,7 +254,7 @@ public final class Activations {
 
   private HostedRecord hostedIn(String answer) {
     return HostedRecord.parse(answer, null)
-        .orElseThrow(() -> service.unavailable("its answer is no record of hosted seats"));
+        .orElseThrow(() -> service.unavailable("its response is not a hosted seats record"));
   }
 
   private ActivationRecord checked(ActivationRecord record) {
@@ -267,7 +267,7 @@ public final class Activations {
   }
 
   private LicenseException noLicense() {
-    return service.unavailable("its answer is no license for this machine");
+    return service.unavailable("its response is not a license for this machine");
   }
 
   private void release(Activated record) {
@@ -279,7 +279,7 @@ public final class Activations {
     }
     String answer = service.post("/v1/deactivate", tokenOf(record), repeats);
     if (!VendorService.objectIn(answer).has("isReleased", true)) {
-      throw service.unavailable("its answer does not confirm the release");
+      throw service.unavailable("its response does not confirm the release");
     }
     attempts.forget(record.id());
     records.remove(record.id());

@@ -14,11 +14,11 @@ final class Advice {
   private Advice() {}
 
   static String onKey(Options options) {
-    return "If you have a license key, enter it in the product. If its places are taken, release a"
-        + " machine on "
+    return "If you have a license key, enter it in the product. If all its activation slots are in"
+        + " use, release a machine on "
         + (options.activation() == null
-            ? "the vendor's page for customers."
-            : "the customers' page at " + options.activation() + ".");
+            ? "the vendor's customer page."
+            : "the customer page at " + options.activation() + ".");
   }
 
   /** Returns the error of a call without any source. */
@@ -43,7 +43,7 @@ final class Advice {
     LicenseException error = ended.get().denialIn(tried).orElseThrow();
     JsonObject attempt = activations.attempts.read(ended.get()).fields();
     String message =
-        "This machine's license file ended on %s, and could not be refreshed. %s%s"
+        "This machine's license file expired on %s, and could not be refreshed. %s%s"
             .formatted(
                 Dates.dayText(ended.get().timeMs("fileEndsAtMs") - 1),
                 attempt.has("code", "ACTIVATION_UNAVAILABLE") ? "Go online, and try again. " : "",

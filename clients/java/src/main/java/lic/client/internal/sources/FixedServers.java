@@ -64,7 +64,7 @@ final class FixedServers extends ServerSource {
         message
             .append(' ')
             .append(address.host())
-            .append(" was taken for a host: no such file exists.");
+            .append(" was treated as a host name because no such file exists.");
       }
     }
     return new LicenseException(

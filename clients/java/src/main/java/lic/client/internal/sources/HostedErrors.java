@@ -20,7 +20,7 @@ final class HostedErrors {
           case "LICENSE_KEY_UNKNOWN" ->
               new LicenseException(
                   problem.code(),
-                  "The vendor no longer knows %s: the license key has been replaced. Ask your administrator for the new key, and enter it."
+                  "The vendor no longer recognizes %s: the license key has been replaced. Ask your administrator for the new key, and enter it."
                       .formatted(key.name()));
           case "SALE_ENDED" ->
               new LicenseException(problem.code(), seats + " have ended. " + problem.getMessage());
@@ -57,10 +57,10 @@ final class HostedErrors {
     if (dialer == null) {
       return cause;
     }
-    String message = "The hosted seats are out of reach. " + cause.getMessage();
+    String message = "The hosted seats are unreachable. " + cause.getMessage();
     Optional<Address> refusing = dialer.find(ProxyFallbackDialer.Outcome.REFUSED);
     if (refusing.isPresent()) {
-      message = "The hosted server has refused " + key.name() + ", " + onService(record, silence);
+      message = "The hosted server rejected " + key.name() + ", " + onService(record, silence);
     }
     Optional<Address> silent = dialer.find(ProxyFallbackDialer.Outcome.SILENT);
     if (silent.isPresent()) {
@@ -75,8 +75,8 @@ final class HostedErrors {
 
   private static String onService(HostedRecord record, Optional<String> silence) {
     return silence
-        .map(why -> "and the vendor's service could not say why. " + why)
-        .orElse("although the vendor's service has not refused it. " + onRefusal(record));
+        .map(why -> "and the vendor's service could not give a reason. " + why)
+        .orElse("although the vendor's service did not reject it. " + onRefusal(record));
   }
 
   /** Only the hosted server knows which personal keys exist, so the service accepts a lost one. */
@@ -84,12 +84,12 @@ final class HostedErrors {
     return record.access() != null && record.access().isPersonal()
         ? "Ask your administrator for a new personal key: the server may have lost this one in a"
             + " restore."
-        : "Try again in a minute, and tell the vendor if this lasts.";
+        : "Try again in a minute, and contact the vendor if the problem persists.";
   }
 
   private static String onInspection(Address address) {
-    return " A proxy that inspects TLS can't carry hosted seats: if this network has one, ask"
-        + " your administrator to exempt "
+    return " Hosted seats don't work through a proxy that inspects TLS. If this network has one,"
+               + " ask your administrator to exempt "
         + address.host().replaceFirst("^[A-Za-z\\d]{20}\\.", "")
         + " from inspection.";
   }

@@ -36,7 +36,7 @@ public final class Installer {
     } else if (content.length > LicenseChecks.FILE_BYTES_MAX) {
       throw new LicenseException(
           "LICENSE_INVALID",
-          "A license file has at most " + LicenseChecks.FILE_BYTES_MAX + " bytes.");
+          "A license file must not exceed " + LicenseChecks.FILE_BYTES_MAX + " bytes.");
     }
     List<LicenseChecks.Usable> licenses =
         checks.checkAll(new Source(Source.Kind.FILE), content).stream()
@@ -61,7 +61,7 @@ public final class Installer {
       throw LicenseChecks.refusal(
           file,
           "EXPIRED",
-          "ended on %s, and this machine's date is %s. Ask the vendor for a renewal."
+          "expired on %s, and this machine's date is %s. Ask the vendor for a renewal."
               .formatted(Dates.endText(endMs), Dates.dayText(nowMs)));
     }
     return usable;

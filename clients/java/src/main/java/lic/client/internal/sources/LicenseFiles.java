@@ -113,7 +113,7 @@ final class LicenseFiles {
 
   private static List<LicenseChecks.Checked> unreadable(Path path, Exception cause) {
     var name = new Source(Source.Kind.FILE, Optional.ofNullable(path));
-    String message = "No license can be read from " + name + ": " + Disk.reason(cause) + ".";
+    String message = "Cannot read a license from " + name + ": " + Disk.reason(cause) + ".";
     return List.of(
         new FailedSource(
             name, new LicenseException("LICENSE_UNREADABLE", message, Map.of(), cause)));

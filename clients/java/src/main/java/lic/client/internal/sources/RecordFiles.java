@@ -79,7 +79,8 @@ final class RecordFiles {
       }
     }
     throw new LicenseException(
-        "STORE_FAILED", "The license can't be saved " + causes + ", so only this run has it.");
+        "STORE_FAILED",
+        "The license can't be saved " + causes + ", so it lasts only until this program exits.");
   }
 
   void writeRecord(Path path, String text) throws IOException {

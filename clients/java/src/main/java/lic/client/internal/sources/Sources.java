@@ -232,7 +232,7 @@ public final class Sources {
           ? options.places().notConfigured(false)
           : new LicenseException(
               "SERVERS_NOT_CONFIGURED",
-              "This call needs license servers, and none are configured.");
+              "This operation requires license servers, but none are configured.");
     }
     return plan;
   }

@@ -69,7 +69,7 @@ public final class BlockedTime {
         + Math.round(blockedMs / 1000)
         + " s of "
         + Math.round(waitedMs / 1000)
-        + " s, and could read no answer in that time. ";
+        + " s, and could not read responses. ";
   }
 
   private Lengths lengthsSince(double sinceMs) {

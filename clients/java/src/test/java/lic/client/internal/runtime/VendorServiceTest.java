@@ -113,7 +113,7 @@ class VendorServiceTest {
   @Test
   void advisesASignInAfterACertificateThatCannotBeVerified() {
     service.tls = vendor;
-    assertUnavailable("wants a sign-in", at(service.at("https://127.0.0.1"), null));
+    assertUnavailable("has a captive portal", at(service.at("https://127.0.0.1"), null));
   }
 
   @Test
@@ -247,7 +247,7 @@ class VendorServiceTest {
     var endings =
         Map.of(
             "",
-            "If this network needs a proxy, name it in HTTPS_PROXY.",
+            "If this network requires a proxy, set HTTPS_PROXY.",
             "https://ivo:r@ven22@gate.test",
             "https_proxy is ignored: only http:// proxies are supported.",
             "http://ivo:ven22",
@@ -280,7 +280,7 @@ class VendorServiceTest {
         client ->
             FakeService.write(client, "HTTP/1.1 308 Moved\r\nlocation: " + location + "\r\n\r\n");
     assertUnavailable(
-        ": it redirects to https://new.test/v1. If this network wants a sign-in",
+        ": it redirects to https://new.test/v1. If this network has a captive portal",
         at(service.at("http://127.0.0.1"), null));
   }
 

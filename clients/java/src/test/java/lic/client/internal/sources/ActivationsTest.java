@@ -184,7 +184,7 @@ class ActivationsTest extends ActivatedDesktop {
     service.answer = FakeService.sending("<html>");
     assertDenied(
         "EXPIRED",
-        "This machine's license file ended on 2030-01-30 UTC, and could not be refreshed. Go"
+        "This machine's license file expired on 2030-01-30 UTC, and could not be refreshed. Go"
             + " online, and try again. The vendor's service at ");
     goTo(35);
     clocks.advance(9999);

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 /** What a user learns, and can still do, when an activation does not work. */
 class AdviceTest extends ActivatedDesktop {
   private static final String KEY =
-      "If you have a license key, enter it in the product. If its places are taken, release a"
-          + " machine on the ";
+      "If you have a license key, enter it in the product. If all its activation slots are in"
+          + " use, release a machine on the ";
 
   private static JsonObject withLicense(JsonObject record, String field, Object value) {
     JsonObject license = Signer.changed(JsonParser.object(record.text("license")), field, value);
@@ -40,7 +40,7 @@ class AdviceTest extends ActivatedDesktop {
   @Test
   void advisesTheKeyBeforeAnyActivation() throws IOException {
     Files.delete(file);
-    String advice = KEY + "customers' page at " + desktop.activation + ".";
+    String advice = KEY + "customer page at " + desktop.activation + ".";
     assertDenied("SERVERS_NOT_CONFIGURED", "This product is not activated. " + advice + " No ");
     shipATrial("\"expiresAt\":\"2029-01-01\"");
     assertDenied("EXPIRED", advice + " Tried: ");
@@ -64,13 +64,13 @@ class AdviceTest extends ActivatedDesktop {
     Files.writeString(file.resolveSibling("activated-ACME-1.k2.lic"), foreign);
     String unsigned = recordOf(0).text("license").replace("Contoso", "Other");
     Files.writeString(file, recordOf(0).with("license", unsigned).toString());
-    assertDenied("HOST_ID_MISMATCH", "or this machine has changed. " + KEY + "customers' page");
+    assertDenied("HOST_ID_MISMATCH", "or this machine has changed. " + KEY + "customer page");
     shipATrial("\"days\":30");
     assertEquals(Source.Kind.TRIAL, checkout().source().kind());
     desktop.activation = null;
     desktop.trial = null;
     restart();
-    assertDenied("HOST_ID_MISMATCH", KEY + "vendor's page for customers. This machine's host id");
+    assertDenied("HOST_ID_MISMATCH", KEY + "vendor's customer page. This machine's host id");
   }
 
   @Test

@@ -240,7 +240,7 @@ class HostedSeatsTest extends ActivatedDesktop {
     for (double fullMs : List.of(10e3, 20e3, 40e3, 80e3, 160e3, 300e3, 300e3)) {
       for (int process = 0; process < 2; process++) {
         restart();
-        assertDenied("NO_SERVER", "The hosted seats are out of reach.");
+        assertDenied("NO_SERVER", "The hosted seats are unreachable.");
       }
       assertEquals(1, service.heads.size());
       service.heads.clear();
@@ -388,6 +388,6 @@ class HostedSeatsTest extends ActivatedDesktop {
     needsHostsFile();
     desktop.controlWaitMs = 1000;
     activate(recordAt("tls://" + HOST + ":443"));
-    assertDenied("NO_SERVER", "name it in HTTPS_PROXY.");
+    assertDenied("NO_SERVER", "set HTTPS_PROXY.");
   }
 }

@@ -1,0 +1,164 @@
+import { plural, pluralForm } from '@lic/interfaces';
+
+/** A pattern of stored text, and what is shown for it. A function gets the pattern's groups, '' for an absent one. */
+type Phrase = readonly [stored: RegExp, shown: string | ((...groups: string[]) => string)];
+
+const seats = (count: string, noun = 'seat'): string => plural(Number(count), noun);
+const are = (count: string): string => pluralForm(Number(count), 'is', 'are');
+const duration = (text: string): string => text.replace(/^1 days$/, '1 day');
+
+/** The first sentence of a message, which states the facts. */
+const facts: readonly Phrase[] = [
+  [
+    /^(\d+) of (\d+) \(and (\d+) of overdraft\) (seat|unit)s of ("\S+") are (in use|used)\./,
+    (used, count, overdraft, noun, feature, state) =>
+      `${seats(used, noun)} of ${feature} ${are(used)} ${state} (licensed: ${count}, overdraft: ${overdraft}).`,
+  ],
+  [/^Others wait for ("\S+") already\./, 'Other checkouts are already queued for $1.'],
+  [/^(\d+) checkouts wait for /, '$1 checkouts are queued for '],
+  [/^("\S+"): No seat /, 'No seat of $1 '],
+  [
+    /^(?:The|A) seat of ("\S+" \S+) is (.*)'s once (?:the user|who had it) before has stopped\./s,
+    'A seat of $1 becomes available to $2 when its previous user stops using it.',
+  ],
+  [
+    /^(.*) has the seat of ("\S+" \S+) in use (\d+) times, as often as one user may\./s,
+    (user, pool, count) => `${user} already has ${seats(count, 'checkout')} of ${pool}, the limit per user.`,
+  ],
+  [/^Each of the 1 seats of ("\S+" \S+) has a user\./, 'The only seat of $1 is assigned.'],
+  [/^Each of the (\d+) seats of ("\S+" \S+) has a user\./, 'All $1 seats of $2 are assigned.'],
+  [
+    /^(A seat of "\S+" \S+ is free), but (\d+ of \d+) changes of this (\w+) are used(?:: it can go to another user from (\S+) on)?\./,
+    (seat, used, period, from) =>
+      `${seat}, but no reassignments are left this ${period} (${used} used).${from && ` It can be reassigned from ${from}.`}`,
+  ],
+  [/^(Line \d+ of the policy \(.*\)) keeps (?:free seats|seats for others)\./s, '$1 reserves seats.'],
+  [
+    /^(Line \d+ of the policy) lets (.*) have (\d+) seats of ("\S+"), and (\d+) are held or waited for\./s,
+    (line, whom, limit, feature, used) =>
+      `${line} limits ${whom} to ${seats(limit)} of ${feature} (in use or queued: ${used}).`,
+  ],
+  [
+    /^("\S+") has a list of who is let in, from (line \d+) of the policy on, and this checkout is not on it\./,
+    'This client is not on the include list of $1, which starts at $2 of the policy.',
+  ],
+  [
+    /^The "includeBorrow" list of ("\S+"), from (line \d+) of the policy on, does not name this borrower\./,
+    'This client is not on the "includeBorrow" list of $1, which starts at $2 of the policy.',
+  ],
+  [
+    /^(At least )?(\d+) (seat|unit)s of ("\S+") were asked for, (\d+) are licensed\./,
+    (atLeast, asked, noun, feature, count) =>
+      `Requested ${atLeast.toLowerCase()}${seats(asked, noun)} of ${feature}, but the license allows ${count}.`,
+  ],
+  [/^Several features of this checkout use /, 'Several features in this checkout draw on '],
+  [/^("\S+") has too few seats from now on\./, '$1 no longer has enough seats.'],
+  [/^("\S+") is not licensed any more\./, '$1 is no longer licensed.'],
+  [/^("\S+" is licensed for releases before \S+), not for the release of /, '$1, but this release is dated '],
+  [
+    /^("\S+" is licensed for releases before \S+), not for a release whose date was not named/,
+    '$1, but the request has no release date',
+  ],
+  [/^("\S+") begins at /, '$1 is licensed from '],
+  [/^("\S+") ended at /, '$1 expired at '],
+  [/^Two servers disagree about who holds what\./, 'Two servers disagree about which seats are in use.'],
+  [/^Two servers disagree about what was used\./, 'Two servers disagree about how many units were used.'],
+  [/^These servers grant nothing new\./, 'These servers are not granting new checkouts.'],
+  [/^The limit of one client is (\d+) checkouts\./, 'The limit is $1 checkouts per client.'],
+  [/^The limit of one key is (\d+) bookings\./, 'The limit is $1 bookings per booking key.'],
+  [/^A count is a whole number /, 'The count must be an integer '],
+  [
+    /^The fewest seats that will do are a whole number from 1 to the count of (\d+)/,
+    'The minimum count must be an integer from 1 to the count ($1)',
+  ],
+  [/^A wait is from /, 'The wait must be from '],
+  [/^A version is numbers between dots, for example /, 'The version must be numbers separated by dots, such as '],
+  [
+    /^A release is a date or an instant in UTC, for example /,
+    'The release date must be a date or a UTC time, such as ',
+  ],
+  [
+    /^(".*") is named twice: ask for more seats of it at once\./s,
+    '$1 is listed twice. List it once, with a higher count.',
+  ],
+  [
+    /^Several features at once wait in no queue: check out without a wait\./,
+    "A checkout of several features can't wait in the queue.",
+  ],
+  [/^A borrow ends later than now\./, 'A borrow must expire in the future.'],
+  [/^("\S+") may not be borrowed\./, "$1 can't be borrowed."],
+  [
+    /^The license lets ("\S+") be borrowed for (\d+ \w+) at most\./,
+    (feature, longest) => `The license limits borrows of ${feature} to ${duration(longest)}.`,
+  ],
+  [
+    /^By line (\d+ of the policy \(.*\)) a borrow lasts (\d+ \w+) at most\./s,
+    (line, longest) => `Line ${line} limits borrows to ${duration(longest)}.`,
+  ],
+  [
+    /^(\d+) of (\d+) seats that (.+) lets be borrowed are\./s,
+    (borrowed, limit, source) => `${seats(borrowed)} ${are(borrowed)} borrowed, and ${source} allows ${limit}.`,
+  ],
+  [
+    /^(\d+) seats are free, and (.+) wants (\d+) left\./s,
+    (free, line, kept) => `${seats(free)} ${are(free)} free, and ${line} requires ${kept} to remain free.`,
+  ],
+  [/^(\d+) were made lately\./, 'There were $1 consumptions in the last few minutes.'],
+  [/^The license key takes no seats\./, "The license key can't be used to check out seats."],
+  [
+    /^The borrow under this id was given back: draw a new one\./,
+    'The borrow with this id was already returned. Generate a new id.',
+  ],
+  [
+    /^Another user, or one on another host, has borrowed under this id: draw a new one\./,
+    'This borrow id is already in use by another user or host. Generate a new id.',
+  ],
+  [
+    /^The units under this id were given back: draw a new one\./,
+    'The units consumed with this id were returned. Generate a new id.',
+  ],
+];
+
+const ownCheckout = 'Your own checkout is in the way: ';
+const own = (stored: string, shown: string): Phrase => [new RegExp(ownCheckout + stored), shown];
+
+/** Later sentences. */
+const details: readonly Phrase[] = [
+  // This is left of the explanation if masking has replaced its advice.
+  [/ Too few seats are free for this checkout\./, ' Not enough seats are available.'],
+  [/ The counter begins anew at /, ' The counter resets at '],
+  [
+    / Even with every seat free, this checkout could get (\d+) seats of ("\S+"), and it needs /,
+    (count, feature) =>
+      ` Even if no seats were in use, this checkout could get ${seats(count)} of ${feature}, but it needs `,
+  ],
+  own(
+    'the license does not share its seat by user and host',
+    'You have a seat checked out, but the license does not share seats by user and host',
+  ),
+  own('it is on another host', 'Your existing checkout is on another host'),
+  own(
+    "this borrow can't share its seat, because of its version, display or sharing key",
+    "This borrow can't share the seat of your existing checkout, because the version, display or sharing key differs",
+  ),
+  own(
+    'its seat has as many sharers as the license allows',
+    'The seat of your existing checkout has reached its sharing limit',
+  ),
+  own('its seat is already borrowed', 'The seat of your existing checkout is already borrowed'),
+  own('it is ending', 'Your existing checkout is ending'),
+  own('more seats are in use', 'You have a seat checked out, but more seats are in use'),
+  [/ Check it in, and borrow when /, ' Check in your seat, then borrow when '],
+];
+
+/** Converts the stored text of a denial or a refusal to the wording that users see. Other text stays as it is. */
+export function wordedText(stored: string): string {
+  const fact = facts.find(([pattern]) => pattern.test(stored));
+  return details.reduce(reworded, fact === undefined ? stored : reworded(stored, fact));
+}
+
+function reworded(text: string, [stored, shown]: Phrase): string {
+  if (typeof shown === 'string') return text.replace(stored, shown);
+  const [, ...groups] = stored.exec(text) ?? [];
+  return text.replace(stored, () => shown(...groups.map((group) => group ?? '')));
+}
