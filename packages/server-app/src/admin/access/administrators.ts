@@ -124,7 +124,7 @@ export class Administrators {
     if (maySend(sender.role, verb)) return;
     throw new LicError(
       'UNAUTHORIZED',
-      `${sender.name} has the role ${sender.role}, but "${verb}" requires ${roleFor(verb)}.`,
+      `${sender.name} has the role ${sender.role}, and "${verb}" needs ${roleFor(verb)}.`,
     );
   }
 
