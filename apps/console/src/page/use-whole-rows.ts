@@ -1,11 +1,15 @@
 import { useLayoutEffect } from 'preact/hooks';
 
+/** Snapping to the first row may scroll by less than this. */
+const scrolledPxMin = 16;
+
 /** Shortens the scrolling element of a table, so that it ends at the bottom of a row. */
 export function useWholeRows(scroller: HTMLElement | null, isScrolling: boolean): void {
   useLayoutEffect(() => {
     if (scroller === null) return;
     if (!isScrolling) return void scroller.style.removeProperty('height');
-    fit(scroller);
+    // A change of height would move the page while the user scrolls.
+    if (scroller.scrollTop < scrolledPxMin) fit(scroller);
     const listening = new AbortController();
     addEventListener('resize', () => fit(scroller), listening);
     return () => listening.abort();
@@ -13,8 +17,7 @@ export function useWholeRows(scroller: HTMLElement | null, isScrolling: boolean)
 }
 
 function fit(scroller: HTMLElement): void {
-  // A change of height would move the page while the user scrolls.
-  if (scroller.scrollTop > 0) return;
+  scroller.style.scrollPaddingTop = `${scroller.querySelector('thead')?.offsetHeight ?? 0}px`;
   const scrollbarPx = scroller.offsetHeight - scroller.clientHeight;
   const roomPx = Number.parseFloat(getComputedStyle(scroller).maxHeight) - scrollbarPx;
   const { top } = scroller.getBoundingClientRect();

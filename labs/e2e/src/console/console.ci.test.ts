@@ -139,7 +139,7 @@ describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
     await tab.page.getByRole('list', { name: 'Notices' }).getByText('Start it').waitFor();
     await tab.card(name).getByText('Last contact').locator('time').waitFor();
     await tab.go('Servers');
-    expect(await textOf(tab.card(name))).toMatch(/Last contact\s+\d{4}-\d\d-\d\d \d\d:\d\d.*(refused|listens)/is);
+    expect(await textOf(tab.card(name))).toMatch(/Last contact\s+\d{4}-\d\d-\d\d \d\d:\d\d.*Connection refused/s);
     expect(await textOf(tab.card(name))).not.toContain('–');
 
     await tab.page.getByRole('searchbox').fill('nils');

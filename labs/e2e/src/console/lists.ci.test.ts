@@ -88,6 +88,9 @@ describe.skipIf(needsChromium !== '')(`the lists of the console${needsChromium}`
       await tab.go(view);
       await expect.poll(() => tab.cutRows(), { message: view }).toEqual([]);
     }
+    await tab.go('Holders');
+    await tab.page.setViewportSize({ width: 375, height: 800 });
+    await expect.poll(() => tab.cutRows()).toEqual([]);
   });
 
   it('keep their tab, filters and order in the URL', async () => {

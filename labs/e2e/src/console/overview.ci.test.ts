@@ -71,6 +71,15 @@ describe.skipIf(needsChromium !== '')(`overview, license, groups and audit${need
     expect(await textOf(tab.row('Administrative actions', 'refused: POLICY_CHANGED'))).toContain('olga');
   });
 
+  it('lead from the notice about stale rules to the policy', async () => {
+    const before = await site.policy();
+    await site.admin({ verb: 'policyApply', text: `${before}  legacy:\n    exclude: [{ user: bob }]\n` });
+    await using tab = await signedIn('overview');
+    await tab.page.getByRole('link', { name: 'View policy' }).click();
+    expect(await tab.page.getByRole('textbox', { name: 'Policy' }).inputValue()).toContain('legacy');
+    await site.admin({ verb: 'policyApply', text: before });
+  });
+
   it("name each server's machine", async () => {
     await using tab = await signedIn('overview');
     for (const { name, addresses } of (await site.triad.status()).servers)

@@ -20,7 +20,7 @@ export function DenialReason({ code, message = '', advice = '', rule }: DenialRe
   const showsRule = rule?.source === 'policy' && connection.current.me.seesNames && !fact.includes(rule.text);
   return (
     <>
-      <span title={`${code}: ${advice || message}`}>
+      <span class="denial-code" title={`${code}: ${advice || message}`}>
         <Badge tone="warning">{denialTitle(code)}</Badge>
       </span>{' '}
       <Message text={fact || advice} />{' '}

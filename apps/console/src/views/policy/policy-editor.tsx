@@ -53,7 +53,8 @@ function PolicyForm({ current }: { readonly current: ActivePolicy }) {
   const preview = trial.value?.text === text ? trial.value.preview : undefined;
   const issues = policyIssuesOf(trial.error);
   return (
-    <div class="halves">
+    <div class="halves policy">
+      {' '}
       <Editor text={text} onEdit={edit} />
       <div class="stack trial">
         <div class="row">

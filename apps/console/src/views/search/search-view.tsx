@@ -54,7 +54,7 @@ export function SearchView({ status: { pools } }: { readonly status: StatusEvent
         </Card>
       )}
       {connection.current.me.seesNames && (
-        <Card title="Users" aside={q !== '' && <a href={linkTo('user', { name: q })}>Open “{plain(q)}” as a user</a>}>
+        <Card title="Users" aside={q !== '' && <a href={linkTo('user', { name: q })}>Look up user “{plain(q)}”</a>}>
           <ServerTable
             label="Users"
             path="users"

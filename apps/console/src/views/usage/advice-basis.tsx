@@ -21,9 +21,9 @@ export function AdviceBasis({
   return (
     <div class="spread advice-basis">
       <p>
-        The advice is based on <b>{days === 0 ? 'less than a day' : countText(days, 'day')} of records</b>
-        {days < chosenDays - 1 && ` out of the ${countText(chosenDays, 'day')} selected`}. The target is to serve{' '}
-        <b>{target}% of requests</b> immediately.
+        Based on <b>{days === 0 ? 'less than a day' : countText(days, 'day')} of records</b>
+        {days < chosenDays - 1 && ` out of the ${countText(chosenDays, 'day')} selected`}. Target:{' '}
+        <b>{target}% of requests</b> served immediately.
       </p>
       <Choice
         label="Target"
