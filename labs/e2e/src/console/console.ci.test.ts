@@ -136,10 +136,10 @@ describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
     await tab.shows(new RegExp(`Live from (?!${name})`));
     await tab.shows('Degraded');
     await tab.card(name).getByText('Unreachable').waitFor();
-    await tab.page.getByRole('list', { name: 'Notices' }).getByText('Start it').waitFor();
+    await tab.page.getByRole('list', { name: 'Notices' }).getByText('Start the server').waitFor();
     await tab.card(name).getByText('Last contact').locator('time').waitFor();
     await tab.go('Servers');
-    expect(await textOf(tab.card(name))).toMatch(/Last contact\s+\d{4}-\d\d-\d\d \d\d:\d\d.*Connection refused/s);
+    expect(await textOf(tab.card(name))).toMatch(/Last contact\s+\d{4}-\d\d-\d\d \d\d:\d\d.*connection refused/s);
     expect(await textOf(tab.card(name))).not.toContain('–');
 
     await tab.page.getByRole('searchbox').fill('nils');
