@@ -17,7 +17,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} can't write to its storage, so it grants no seats."
-          description: Its log has the cause, such as a failed disk, or a database without a primary or a stand-by.
+          description: Its log has the cause, such as a failed disk, or a database without a primary or a standby.
 
       # On PostgreSQL only a refused write shows the problem, so it comes and goes while few customers work.
       - alert: LicHostingStorageFull

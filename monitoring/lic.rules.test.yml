@@ -1,7 +1,7 @@
 # promtool test rules lic.rules.test.yml
 rule_files: [lic.rules.yml]
 tests:
-  - name: a healthy triad, with a short restart and the stale seats of a stand-by
+  - name: a healthy triad, with a short restart and the stale seats of a standby
     interval: 1m
     input_series:
       - { series: 'up{job="lic", instance="a"}', values: "1x40" }

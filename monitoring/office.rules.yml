@@ -24,7 +24,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: Several hosts of the office's database answer as a primary.
-          description: The service's log names them. Stop the old one, or make it a stand-by.
+          description: The service's log names them. Stop the old one, or make it a standby.
 
       - alert: LicOfficeClockDiffers
         expr: lic_office_problems{kind="clock"} > 0

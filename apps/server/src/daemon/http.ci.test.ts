@@ -272,13 +272,13 @@ it('accepts tokens only from its own and listed origins, and refuses all others 
 });
 
 it.each([
-  ['nothing', 404, 'no such path', undefined],
+  ['nothing', 404, 'Unknown path', undefined],
   ['admin/drain', 405, 'takes POST', undefined],
   ['grants?limit=1001', 400, '"limit"', undefined],
   ['grants?sort=colour', 400, '"sort"', undefined],
   ['grants?sort=user&after=0-1', 400, 'use "offset"', undefined],
   ['grants?offset=x', 400, '"offset"', undefined],
-  ['grants?owner=ann', 400, 'no such parameter', undefined],
+  ['grants?owner=ann', 400, 'unknown parameter', undefined],
   ['usage?zone=Mars', 400, 'not a time zone', undefined],
   ['usage?from=2026-02-30', 400, 'expected a day', undefined],
   ['usage?from=2026-02-03&to=2026-02-01', 400, 'ends before', undefined],

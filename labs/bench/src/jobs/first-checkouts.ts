@@ -7,7 +7,7 @@ import { ownBuild } from '../build.ts';
 
 /**
  * Measures the first checkout of a new client whose packets to the primary, its first address, are dropped. It runs
- * with the primary as leader, so that a stand-by relays, and with another leader. All settings are
+ * with the primary as leader, so that a standby relays, and with another leader. All settings are
  * defaults. The primary is killed in between.
  */
 export async function measureFirstCheckouts(triad: TriadUnderTest, rounds: number): Promise<readonly string[]> {
@@ -19,7 +19,7 @@ export async function measureFirstCheckouts(triad: TriadUnderTest, rounds: numbe
   const relayed = await measure(await withUnreachablePrimary(triad));
   using _ = await withoutPrimary(triad);
   return [
-    `unreachable  first checkout while packets to the leading primary are dropped: through a stand-by   ${relayed}`,
+    `unreachable  first checkout while packets to the leading primary are dropped: through a standby   ${relayed}`,
     `             the same while another server is the leader                                            ${await measure(ownBuild.tcp())}`,
   ];
 }

@@ -111,7 +111,7 @@ describe.skipIf(missing)(`groups from OpenLDAP${missing}`, { timeout }, () => {
     const failed = await lic('directory sync');
     expect(failed).toMatchObject({
       code: 1,
-      stdout: expect.stringMatching(/refused the name or the password.*design +4 /s),
+      stdout: expect.stringMatching(/invalid credentials for the bind account.*design +4 /s),
     });
     expect(await site.triad.logs()).not.toContain('wrong-password');
 

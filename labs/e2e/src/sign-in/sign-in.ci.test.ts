@@ -191,7 +191,7 @@ describe.skipIf(needsChromium !== '')(`sign-in${needsChromium}`, () => {
     await tab.confirm('Revoke cad from lena');
 
     await using other = await open(`${site.urlOf((rank % 3) + 1)}?sign-in#/audit`);
-    await other.shows(/can't use the identity provider .* Secrets still work/);
+    await other.shows(/can't use the identity provider .* You can still sign in with a secret/);
     await other.confirm('Use a secret', secret);
     expect(await textOf(other.row('Administrative actions', "revoked lena's seat"))).toContain('hanna');
 

@@ -41,7 +41,7 @@ export function curvesReport(lines: readonly CurvesLine[]): SoakReport {
         'commands/s',
         'p99',
         'CPU time: leader',
-        'a stand-by',
+        'a standby',
         'memory of the leader',
         'snapshot',
         'share of a CPU, idle',

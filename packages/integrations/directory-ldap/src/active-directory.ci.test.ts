@@ -73,10 +73,12 @@ describe.skipIf(whyNoSamba)(
       const { options } = samba;
       for (const name of ['Desing', 'Des*', `CN=Desing,${sambaUsers}`])
         expect(await readGroup(options, name)).toBe('missing');
-      expect(await readGroup(options, `CN=ann,${sambaUsers}`)).toContain('is no group');
+      expect(await readGroup(options, `CN=ann,${sambaUsers}`)).toContain('is not a group');
       expect(await readGroup({ ...options, userAttribute: 'uid' }, 'Design')).toContain('has the attribute uid');
       const bind = { dn: 'reader@ad.lic.test', password: 'wrong' };
-      await expect(readGroup({ ...options, bind }, 'Design')).rejects.toThrow('refused the name or the password');
+      await expect(readGroup({ ...options, bind }, 'Design')).rejects.toThrow(
+        'invalid credentials for the bind account',
+      );
     });
   },
 );

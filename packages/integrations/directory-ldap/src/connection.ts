@@ -62,7 +62,7 @@ export class LdapConnection {
   /** Connects, verifies the server, and only then binds. */
   async open(): Promise<void> {
     const { runtime, bind } = this.#options;
-    const timer = runtime.setTimer(ldapLimits.connectMsMax, () => this.close('it did not answer in time'));
+    const timer = runtime.setTimer(ldapLimits.connectMsMax, () => this.close('the request timed out'));
     const secured = this.#needsStartTls ? this.#client.startTLS({ ...this.#tls }) : Promise.resolve();
     const bound = secured.then(() => this.#client.bind(bind?.dn ?? '', bind?.password ?? ''));
     await Promise.race([bound, this.lost]).finally(() => timer.cancel());

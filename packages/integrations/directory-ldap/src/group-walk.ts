@@ -41,7 +41,7 @@ export class GroupWalk {
     if (found.length <= 1) return found[0];
     const [first, second] = found.sort();
     throw new GroupProblem(
-      `Several groups have this name, such as "${first}" and "${second}". Name one of them in full.`,
+      `Several groups have this name, such as "${first}" and "${second}". Specify the full distinguished name.`,
     );
   }
 
@@ -70,7 +70,7 @@ export class GroupWalk {
   async #group(dn: string): Promise<Group | undefined> {
     if (this.#groups.has(dn.toLowerCase())) return this.#groups.get(dn.toLowerCase());
     const entry = await this.#connection.entry(dn, ['objectClass', 'cn', ...this.#schema.groupAttributes]);
-    if (entry !== undefined && !isGroup(entry)) throw new GroupProblem(`The entry ${entry.dn} is no group.`);
+    if (entry !== undefined && !isGroup(entry)) throw new GroupProblem(`The entry ${entry.dn} is not a group.`);
     const group = entry && { name: valuesOf(entry, 'cn')[0] ?? entry.dn, ...(await this.#schema.membersOf(entry)) };
     this.#groups.set(dn.toLowerCase(), group);
     return group;
@@ -95,10 +95,10 @@ function readingOf(members: readonly DirectoryMember[], unreadable: readonly Unr
 
 function reasonOf(error: unknown): string | undefined {
   if (error instanceof GroupProblem) return error.message;
-  if (isReferral(error)) return 'The directory refers to another server for it, and referrals are not followed.';
-  if (error instanceof InsufficientAccessError) return 'This account may not read it.';
-  if (error instanceof InvalidDNSyntaxError) return 'That is not a valid distinguished name.';
+  if (isReferral(error)) return 'The directory returned a referral for this group, but lic does not follow referrals.';
+  if (error instanceof InsufficientAccessError) return 'The bind account does not have permission to read this group.';
+  if (error instanceof InvalidDNSyntaxError) return 'The group name is not a valid distinguished name.';
   if (error instanceof SizeLimitExceededError || error instanceof AdminLimitExceededError)
-    return "It has more members than the directory lets this account list. Raise the account's size limit for paged searches.";
+    return "The group has more members than the directory lets this account list. Raise the account's size limit for paged searches.";
   return undefined;
 }

@@ -60,7 +60,7 @@ async function readFrom(
 async function readGroups(connection: LdapConnection, groups: readonly string[], options: LdapOptions) {
   // Otherwise a misspelled base, or an account without access, would look as if all groups had vanished.
   if ((await connection.entry(options.base, ['objectClass'])) === undefined)
-    throw new Error(`the base ${options.base} does not exist, or this account may not read it`);
+    throw new Error(`the base ${options.base} does not exist, or the bind account does not have permission to read it`);
   const root = await connection.entry('', ['supportedCapabilities']);
   const isActiveDirectory =
     root !== undefined && valuesOf(root, 'supportedCapabilities').includes(activeDirectoryCapability);
@@ -74,9 +74,9 @@ async function readGroups(connection: LdapConnection, groups: readonly string[],
 }
 
 function failureText(error: unknown): string {
-  if (error instanceof InvalidCredentialsError) return 'it has refused the name or the password of the account';
-  if (error instanceof InsufficientAccessError) return 'this account may not read it';
-  if (isReferral(error)) return 'it refers to another server for the base, and referrals are not followed';
+  if (error instanceof InvalidCredentialsError) return 'invalid credentials for the bind account';
+  if (error instanceof InsufficientAccessError) return 'the bind account has insufficient access rights';
+  if (isReferral(error)) return 'the server returned a referral for the base DN, but lic does not follow referrals';
   // A host with several addresses fails with one error for each, and without a message of its own.
   const text = errorMessage(error instanceof AggregateError ? error.errors[0] : error);
   if (/^(Connection closed|Socket)/.test(text)) return 'the connection was lost';

@@ -114,10 +114,8 @@ describe.skipIf(whyNoSlapd)(`OpenLDAP${whyNoSlapd ? ` (${whyNoSlapd})` : ''}`, {
     }
     expect(await unreadableOf(options, 'stale')).toMatchObject({ count: 9, examples: { length: 5 } });
     for (const name of ['empty', 'staff', 'unix']) expect(await unreadableOf(options, name)).toBeUndefined();
-    expect(await readGroup(options, `cn=far,ou=abroad,${base}`)).toContain('refers to another server');
-    await expect(readGroup({ ...options, base: `ou=abroad,${base}` }, 'far')).rejects.toThrow(
-      'refers to another server',
-    );
+    expect(await readGroup(options, `cn=far,ou=abroad,${base}`)).toContain('returned a referral');
+    await expect(readGroup({ ...options, base: `ou=abroad,${base}` }, 'far')).rejects.toThrow('returned a referral');
   });
 
   it('reads beyond the size limit, and never returns a truncated list', async () => {
@@ -131,11 +129,13 @@ describe.skipIf(whyNoSlapd)(`OpenLDAP${whyNoSlapd ? ` (${whyNoSlapd})` : ''}`, {
     for (const name of ['desing', 'des*', 'x)(cn', `cn=desing,${base}`])
       expect(await readGroup(options, name)).toBe('missing');
     expect(await readGroup(options, 'twin')).toContain('Several groups');
-    expect(await readGroup(options, `uid=Ann,${base}`)).toContain('is no group');
+    expect(await readGroup(options, `uid=Ann,${base}`)).toContain('is not a group');
     expect(await readGroup(options, 'cn=a,,b')).toContain('not a valid distinguished name');
     expect(await readGroup({ ...options, userAttribute: 'mail' }, 'big')).toContain('has the attribute mail');
     for (const mistake of [{ base: 'dc=lic,dc=tset' }, { bind: undefined }])
-      await expect(readGroup({ ...options, ...mistake }, 'design')).rejects.toThrow('this account may not read it');
+      await expect(readGroup({ ...options, ...mistake }, 'design')).rejects.toThrow(
+        'the bind account has insufficient access rights',
+      );
   });
 
   it("verifies the certificate's signer and its name", async () => {
@@ -166,7 +166,9 @@ describe.skipIf(whyNoSlapd)(`OpenLDAP${whyNoSlapd ? ` (${whyNoSlapd})` : ''}`, {
     using relay = await relayTo(slapd.config.url);
     const urls = [slapd.config.url, `ldap://127.0.0.1:${relay.port}`];
     const bind = { dn: slapd.config.bindDn, password: 'wrong' };
-    await expect(readGroup({ ...options, urls, bind }, 'design')).rejects.toThrow('refused the name or the password');
+    await expect(readGroup({ ...options, urls, bind }, 'design')).rejects.toThrow(
+      'invalid credentials for the bind account',
+    );
     expect(relay.sent).toEqual([]);
 
     const setTimer: typeof runtime.setTimer = (_ms, fire) => runtime.setTimer(0, fire);

@@ -38,7 +38,7 @@ export function permissionOfPage(backend: ApiBackend, { headers, isEncrypted }: 
 export const originRefused = ({ headers }: HttpExchange): LicError =>
   new LicError(
     'ORIGIN_REFUSED',
-    `The web page ${headers['origin']} may not do this: add it to \`origins\` in the configuration of the servers.`,
+    `The web page ${headers['origin']} is not allowed to make this request. To allow it, add it to \`origins\` in each server's configuration.`,
   );
 
 /** Authenticates the caller, and checks the role if a verb needs one. A token that is sent is always checked. */
@@ -52,11 +52,12 @@ export async function accessOf(
   if (verb === undefined || (role !== null && maySend(role, verb))) return access;
   const needed = roleFor(verb);
   const details = { needed };
-  if (role === null) throw new LicError('UNAUTHORIZED', `This needs the role ${needed}. ${howToSend}`, { details });
-  throw new LicError('FORBIDDEN', `${name} has the role ${role}, and this needs ${needed}.`, { details });
+  if (role === null)
+    throw new LicError('UNAUTHORIZED', `This request requires the role ${needed}. ${howToSend}`, { details });
+  throw new LicError('FORBIDDEN', `${name} has the role ${role}, but this request requires ${needed}.`, { details });
 }
 
-const howToSend = 'Send the secret of an administrator as `Authorization: Bearer SECRET`.';
+const howToSend = 'Send an administrator secret as `Authorization: Bearer SECRET`.';
 
 /** The bearer token of a request. Throws if others may have read it, or if the sending page may not send one. */
 export function secretOf(backend: ApiBackend, exchange: HttpExchange): string | undefined {
@@ -66,8 +67,8 @@ export function secretOf(backend: ApiBackend, exchange: HttpExchange): string | 
     throw new LicError(
       'TLS_REQUIRED',
       exchange.isConfidential === undefined
-        ? 'A token is taken only over TLS or from the machine of the server. Others may have read this one: replace it. Listen on wss, or use `lic console`.'
-        : 'Through a proxy a token is taken only over TLS. Others may have read this one: replace it. A proxy that ends TLS must send `X-Forwarded-Proto: https`, and connect to a wss address unless it connects over loopback.',
+        ? 'Tokens are accepted only over TLS or from localhost. This token may have been exposed, so replace it. Configure a wss listener, or use `lic console`.'
+        : 'Tokens sent through a proxy are accepted only over TLS. This token may have been exposed, so replace it. A proxy that terminates TLS must send `X-Forwarded-Proto: https`, and connect to a wss address unless it connects over loopback.',
     );
   if (permissionOfPage(backend, exchange) !== 'administer') throw originRefused(exchange);
   const secret = /^Bearer +(\S.*)$/i.exec(authorization)?.[1];

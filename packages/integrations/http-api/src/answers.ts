@@ -7,8 +7,8 @@ export const probeSchema = z.object({ ok: z.boolean(), server: z.string(), state
 
 /** The answer of `/api/v1/me`. */
 export const meSchema = callerSchema.extend({
-  maySendToken: z.boolean().describe('the connection has TLS, or comes from the machine of the server'),
-  origins: z.array(z.string()).describe('where the servers of the triad answer HTTP'),
+  maySendToken: z.boolean().describe('whether the connection uses TLS or comes from localhost'),
+  origins: z.array(z.string()).describe('the HTTP origins of the servers in the triad'),
 });
 
 /** The report without its grants. The event `status` has all pools, and `change` only those that have changed. */

@@ -45,7 +45,7 @@ async function readText(backend: ApiBackend, call: Call, bytesMax: number): Prom
     return new TextDecoder('utf-8', { fatal: true }).decode(body);
   } catch (cause) {
     if (errorCode(cause) === 'BODY_TOO_LARGE') throw cause;
-    throw new LicError('BAD_MESSAGE', 'The body is not complete, or not in UTF-8.', { cause });
+    throw new LicError('BAD_MESSAGE', 'The request body is incomplete or is not valid UTF-8.', { cause });
   } finally {
     markRead();
   }

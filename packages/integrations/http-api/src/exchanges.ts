@@ -57,7 +57,7 @@ export function serveAtLowPriority(
         wait,
       });
       await send(response, { ...context, exchange, nextSlice }).catch((error: unknown) => {
-        context.logger.error('an HTTP answer could not be sent', { err: error });
+        context.logger.error('could not send an HTTP response', { err: error });
         exchange.abort();
       });
     };
@@ -82,7 +82,7 @@ function requestOf({ target, method, headers }: HttpExchange): Request {
   try {
     return new Request(target.startsWith('/') ? `http://lic${target}` : target, { method, headers });
   } catch (cause) {
-    throw new LicError('BAD_MESSAGE', 'The method or the target of the request is not valid.', { cause });
+    throw new LicError('BAD_MESSAGE', 'Invalid request method or URL.', { cause });
   }
 }
 

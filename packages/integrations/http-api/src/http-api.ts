@@ -70,7 +70,8 @@ function appOf(context: ApiContext, { version, metrics, hasProbes = true, assets
     const allow = app.routes.find(
       ({ path, method }) => path === req.path && (method === 'GET' || method === 'POST'),
     )?.method;
-    if (allow === undefined) throw new LicError('NOT_FOUND', 'There is no such path: /api/v1/openapi.json lists all.');
+    if (allow === undefined)
+      throw new LicError('NOT_FOUND', 'Unknown path. See /api/v1/openapi.json for the available endpoints.');
     throw new LicError('METHOD_NOT_ALLOWED', `This path takes ${allow}.`, { details: { allow } });
   });
   app.onError((error) => {

@@ -7,15 +7,18 @@ import type { Route } from './route.ts';
 /** The OpenAPI 3.1 document of these routes. */
 export function openApiOf(routes: readonly Route[], version: string): object {
   const codes = Object.entries(statuses).map(([code, status]) => `${status} ${code}`);
-  const bearer =
-    'The secret of an administrator or of a sign-in. It is taken only over TLS, or from the machine of the server.';
-  const info = { title: 'lic', version, description: 'Every server of a triad answers. Answers may gain fields.' };
+  const bearer = 'An administrator secret or a sign-in secret. Accepted only over TLS or from localhost.';
+  const info = {
+    title: 'lic',
+    version,
+    description: 'Requests can be sent to any server in a triad. Future versions may add fields to responses.',
+  };
   return openApiDocument({ info }, routes.map(operationOf), {
     securitySchemes: { bearer: { type: 'http', scheme: 'bearer', description: bearer } },
     schemas: { Failure: jsonSchemaOf(failureSchema), StatusEvent: jsonSchemaOf(statusEventSchema) },
     responses: {
       Refused: {
-        description: `${codes.join(', ')}, 409 any denial. Other codes have 503 if a retry can help, and else 422.`,
+        description: `${codes.join(', ')}, 409 for any denial. Other errors return 503 if they are retryable, and 422 otherwise.`,
         content: { [jsonType]: { schema: { $ref: '#/components/schemas/Failure' } } },
       },
     },
@@ -27,7 +30,7 @@ function operationOf({ method, path, description, roles, input, output, isProbe 
     method,
     path,
     summary: description.split('. ')[0],
-    description: `${description}.${roles === undefined ? '' : ` Needs the role ${roles.join(' or ')}.`}`,
+    description: `${description}.${roles === undefined ? '' : ` Requires the role ${roles.join(' or ')}.`}`,
     security: roles?.map((role) => ({ bearer: [role] })) ?? [{}, { bearer: [] }],
     ...(input && (method === 'get' ? { parameters: parametersOf(input) } : { requestBody: bodyOf(input) })),
     output,

@@ -43,8 +43,13 @@ export function failureOf(error: unknown, logger: Logger): Failure {
     const { code, message, retryable, details } = error;
     return { code, message, retryable, details };
   }
-  logger.error('an HTTP request could not be answered', { err: error });
-  return { code: 'INTERNAL', message: "The request failed: see the server's log.", retryable: true, details: {} };
+  logger.error('could not handle an HTTP request', { err: error });
+  return {
+    code: 'INTERNAL',
+    message: 'The request failed. See the server log for details.',
+    retryable: true,
+    details: {},
+  };
 }
 
 function statusOf({ code, retryable }: Failure): number {

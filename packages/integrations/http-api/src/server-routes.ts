@@ -15,7 +15,8 @@ export function probeRoutes({ backend }: ApiContext): Route[] {
     {
       ...probe,
       path: '/health',
-      description: 'Whether this server works, with or without a quorum: 503 if it stops or needs an operator',
+      description:
+        'Liveness check, independent of quorum. Returns 503 if this server is shutting down or needs operator intervention',
       async answer() {
         const { isHealthy: ok, server, state } = await backend.health();
         return json({ ok, server, state }, ok ? 200 : 503);
@@ -24,8 +25,11 @@ export function probeRoutes({ backend }: ApiContext): Route[] {
     {
       ...probe,
       path: '/ready',
-      description: 'Whether this server serves, or could vote and acknowledge now, whatever state the others are in',
-      input: z.object({ control: z.string().optional().describe('with any value or none: 503 at a stand-by, too') }),
+      description:
+        'Readiness check. Succeeds if this server is serving clients or is able to vote and acknowledge writes, regardless of the state of the other servers',
+      input: z.object({
+        control: z.string().optional().describe('if present, with or without a value, a standby also returns 503'),
+      }),
       async answer(_call, parameters) {
         const { isReady, server, state, isServing = state === 'in-control' } = await backend.health();
         const ok = isReady && (isServing || !parameters.has('control'));
@@ -40,7 +44,7 @@ export function metricsRoute({ backend }: ApiContext, metrics: () => Promise<str
   return {
     method: 'get',
     path: '/metrics',
-    description: 'Metrics for Prometheus, without names of people',
+    description: 'Prometheus metrics, which contain no user names',
     output: 'text/plain',
     async answer(call) {
       await accessOf(backend, call.exchange);
@@ -64,7 +68,7 @@ export function statusRoutes(context: ApiContext): Route[] {
     {
       method: 'get',
       path: '/api/v1/me',
-      description: 'Who asks, what the caller sees, and where the other servers are',
+      description: 'The identity and permissions of the caller, and the addresses of the other servers',
       output: meSchema,
       async answer({ exchange }) {
         const { caller } = await accessOf(backend, exchange);
@@ -75,7 +79,7 @@ export function statusRoutes(context: ApiContext): Route[] {
     {
       method: 'get',
       path: '/api/v1/status',
-      description: 'The report of `lic status --json`',
+      description: 'The same report as `lic status --json`',
       output: statusReportSchema,
       async answer(call) {
         const report = await call.afterYield((await accessOf(backend, call.exchange)).status());
@@ -88,7 +92,7 @@ export function statusRoutes(context: ApiContext): Route[] {
       method: 'get',
       path: '/api/v1/events',
       description:
-        'Server-sent events. `status` is a StatusEvent with all pools, `change` one with those that have changed, and `error` a Failure that ends the stream',
+        'Server-sent events. `status` is a StatusEvent with all pools, `change` is a StatusEvent with only the changed pools, and `error` is a Failure that closes the stream',
       output: 'text/event-stream',
       async answer({ exchange }) {
         const access = await accessOf(backend, exchange);

@@ -80,12 +80,12 @@ function queryRoutes(backend: ApiBackend, { verb, description, input }: Verb): R
 /** Streams the pages of `usageTable`. If a later page fails, the response ends short of its `content-length`. */
 function csvRoute(backend: ApiBackend, summary: Route, summaryInput: z.ZodObject): Route {
   const input = summaryInput.extend({
-    table: z.enum(summaryTables).default('pools').describe('`heat` needs `feature`'),
+    table: z.enum(summaryTables).default('pools').describe('`heat` requires `feature`'),
   });
   return {
     ...summary,
     path: `${summary.path}.csv`,
-    description: 'One table of the summary of the usage record, with all rows, for a spreadsheet',
+    description: 'One complete table of the usage summary, in CSV format',
     input,
     output: 'text/csv',
     async answer(call, parameters) {
@@ -130,7 +130,7 @@ function checked<Value>(schema: z.ZodType<Value>, fields: object): Value {
   const result = schema.safeParse(fields, inWords);
   if (result.success) return result.data;
   const [issue] = result.error.issues;
-  if (issue?.code === 'unrecognized_keys') throw badParameter(String(issue.keys[0]), 'there is no such parameter');
+  if (issue?.code === 'unrecognized_keys') throw badParameter(String(issue.keys[0]), 'unknown parameter');
   throw badParameter(String(issue?.path[0]), issue?.message ?? 'not as expected');
 }
 
@@ -170,7 +170,10 @@ function signInRoute(backend: ApiBackend, { verb, description, input }: Verb): R
     async answer(call) {
       const secret = secretOf(backend, call.exchange) ?? '';
       if (!/^[\w-]{43}$/.test(secret))
-        throw new LicError('UNAUTHORIZED', 'Send a new secret, 32 random bytes in base64url, as the bearer token.');
+        throw new LicError(
+          'UNAUTHORIZED',
+          'Send a new secret (32 random bytes, base64url-encoded) as the bearer token.',
+        );
       const fields = await readFields(backend, call, { bytesMax, decode: (text) => decodeFields(body, text) });
       const request = checked(adminRequestSchema, { ...fields, verb, key: (await adminKeyOf(secret)).publicKey });
       const access = await backend.access(call.exchange.address, undefined);

@@ -16,7 +16,7 @@ export async function refusing<Result>(step: () => Promise<Result>): Promise<Res
 
 function reasonOf(error: unknown): string {
   if (!(error instanceof ResponseBodyError || error instanceof AuthorizationResponseError))
-    return `The answer of the identity provider is not valid: ${errorMessage(error)}`;
+    return `The identity provider returned an invalid response: ${errorMessage(error)}`;
   const description = error.error_description ? ` (${error.error_description})` : '';
-  return `The identity provider refused the sign-in: ${error.error}${description}`;
+  return `The identity provider rejected the sign-in: ${error.error}${description}`;
 }

@@ -60,7 +60,7 @@ describe('the code flow', () => {
     using provider = await startScriptedProvider();
     const query = 'error=access_denied&error_description=not%1B%5B2J+assigned';
     const finishing = plugIn(provider.issuer).finishRedirect('bound', { ...response, query });
-    await expect(finishing).rejects.toThrow(/refused the sign-in: access_denied \(not\P{Cc}+ assigned\)/u);
+    await expect(finishing).rejects.toThrow(/rejected the sign-in: access_denied \(not\P{Cc}+ assigned\)/u);
   });
 });
 
@@ -125,8 +125,8 @@ describe('the device flow', () => {
 });
 
 it.each([
-  ['another issuer', { issuer: 'https://other.test' }, 'no metadata for the issuer'],
-  ['a page without TLS', { authorization_endpoint: 'javascript:alert(1)' }, 'no sign-in page with TLS'],
+  ['another issuer', { issuer: 'https://other.test' }, 'no metadata was found for the issuer'],
+  ['a page without TLS', { authorization_endpoint: 'javascript:alert(1)' }, 'does not provide an HTTPS sign-in page'],
   ['too much', { padding: 'x'.repeat(providerLimits.answerBytesMax) }, 'exceeds'],
 ])('sends nobody to a provider whose metadata has %s', async (_what, metadata, reason) => {
   using provider = await startScriptedProvider();
@@ -142,5 +142,5 @@ it('gives up on a provider that does not answer in time', async () => {
     return { cancel() {} };
   };
   const starting = plugIn(provider.issuer, { ...runtime, setTimer }).startRedirect('bound', request);
-  await expect(starting).rejects.toThrow('no answer within 4 s. Secrets still work.');
+  await expect(starting).rejects.toThrow('no answer within 4 s. You can still sign in with a secret.');
 });

@@ -106,7 +106,7 @@ class OidcProvider implements IdentityProvider {
     return refusing(async () => {
       const server = await this.#discover();
       if (server.device_authorization_endpoint === undefined)
-        throw new LicError('SIGN_IN_REFUSED', `${this.name} does not offer the device flow.`);
+        throw new LicError('SIGN_IN_REFUSED', `${this.name} does not support the device flow.`);
       const asClient = [server, this.#client, this.#authentication(server)] as const;
       const answer = await oauth.deviceAuthorizationRequest(...asClient, { scope: this.#scope }, this.#http());
       const device = await oauth.processDeviceAuthorizationResponse(server, this.#client, answer);
@@ -144,7 +144,7 @@ class OidcProvider implements IdentityProvider {
     this.#metadata = await oauth.processDiscoveryResponse(issuer, answer).catch((cause: unknown) => {
       if (isLicError(cause)) throw cause;
       const why = answer.ok ? errorMessage(cause) : `status ${answer.status}`;
-      throw unreachable(issuer.href, `it has no metadata for the issuer ${this.#options.issuer} (${why})`, cause);
+      throw unreachable(issuer.href, `no metadata was found for the issuer ${this.#options.issuer} (${why})`, cause);
     });
     this.#lookUpEndpoints(this.#metadata);
     return this.#metadata;
@@ -165,7 +165,7 @@ class OidcProvider implements IdentityProvider {
     tokens: oauth.TokenEndpointResponse,
     code: string,
   ): Promise<VerifiedToken> {
-    if (tokens.id_token === undefined) throw new Error('it has no ID token');
+    if (tokens.id_token === undefined) throw new Error('the ID token is missing');
     const keys = createRemoteJWKSet(new URL(server.jwks_uri ?? ''), { [customFetch]: this.#fetch });
     const { payload: claims } = await jwtVerify<{ sub: string; exp: number }>(tokens.id_token, keys, {
       issuer: server.issuer,
@@ -208,7 +208,7 @@ class OidcProvider implements IdentityProvider {
   /** A page where people enter their passwords. */
   #page(url = ''): string {
     if (URL.canParse(url) && isConfidential(url)) return url;
-    throw unreachable(this.#options.issuer, 'it names no sign-in page with TLS');
+    throw unreachable(this.#options.issuer, 'it does not provide an HTTPS sign-in page');
   }
 
   /** `providerFetch` requires TLS itself, except on loopback. The library's switch is deprecated only to stand out. */

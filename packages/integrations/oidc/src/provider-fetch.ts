@@ -40,7 +40,7 @@ export function providerFetch(
     const timer = setServerTimer(runtime, providerLimits.requestMsMax, () => late.abort());
     const lookup = names.resolverFor({ runtime, lookupMsMax: providerLimits.lookupMsMax, onLookup: timer.onLookup });
     try {
-      if (!isConfidential(url)) throw new Error('its address has no TLS');
+      if (!isConfidential(url)) throw new Error('its URL does not use HTTPS');
       const target = new URL(url);
       const headers = Object.fromEntries(new Headers(request.headers));
       const socket = await connectTo(target, { signal, tcp: { lookup }, tls: { secureContext } });
@@ -52,7 +52,7 @@ export function providerFetch(
       });
       const body = await readBody(answer, providerLimits.answerBytesMax, signal);
       const { statusCode: status = 0 } = answer;
-      if (status >= 500) throw new Error(`it answers with status ${status}`);
+      if (status >= 500) throw new Error(`it returned HTTP status ${status}`);
       return new Response(body, { status, headers: { 'content-type': answer.headers['content-type'] ?? '' } });
     } catch (cause) {
       const why = signal.aborted ? `no answer within ${providerLimits.requestMsMax / 1_000} s` : errorMessage(cause);
@@ -65,6 +65,6 @@ export function providerFetch(
 
 /** The error for a provider that gives no usable answer. */
 export function unreachable(url: string, why: string, cause?: unknown): LicError {
-  const message = `The server can't use the identity provider ${new URL(url).host}: ${why}. Secrets still work.`;
+  const message = `The server can't use the identity provider ${new URL(url).host}: ${why}. You can still sign in with a secret.`;
   return new LicError('PROVIDER_UNREACHABLE', message, { cause, retryable: true });
 }

@@ -73,7 +73,7 @@ function readPool(pool: readonly Part[], notes: Notes): readonly LicenseFeature[
       notes.add(
         entry.line,
         entry.keyword,
-        `${count} seats exceed the limit of a license. The count was reduced to ${licenseLimits.countMax}.`,
+        `${count} seats is more than a license allows. The count was reduced to ${licenseLimits.countMax}.`,
       );
     if (i > 0)
       notes.add(

@@ -74,7 +74,7 @@ export function importLicense(source: LicenseSource): ImportedLicense | undefine
   noteVendors(othersWith('VENDOR', 'DAEMON'), new Set(vendors.keys()), notes);
   for (const { attributes } of packages) noteOthers(attributes, usedOfPackages, notes);
   for (const { line } of othersWith('USE_SERVER'))
-    notes.add(line, 'USE_SERVER', 'This line is not needed: lic clients always use the servers that a license names.');
+    notes.add(line, 'USE_SERVER', 'This line is not needed: lic clients always use the servers listed in the license.');
 
   const licensee = readLicensee(new Set(seats.map(({ entry }) => entry)), notes);
   const termsOf = (

@@ -16,11 +16,11 @@ const toPolicy = (whose: string): string =>
 
 /** Why a keyword of a FEATURE, INCREMENT, UPGRADE or PACKAGE line has no counterpart in the terms. */
 export const withoutCounterpart: Readonly<Record<string, string>> = {
-  ASSET_INFO: 'Left out: the terms have no field for comments of the administrator.',
+  ASSET_INFO: 'Left out: the terms have no field for administrator comments.',
   AUTH: 'The FlexNet signature is not needed. "lic sign" creates a new one.',
   CAPACITY: 'lic does not count seats by machine capacity. Each checkout takes as many seats as the product requests.',
   CK: 'The FlexNet checksum is not needed. "lic sign" signs the whole license.',
-  DIST_INFO: 'Left out: the terms have no field for comments of the distributor.',
+  DIST_INFO: 'Left out: the terms have no field for distributor comments.',
   FLOAT_OK: 'lic does not support dongles. The seats float without one.',
   HOST_BASED: toPolicy('hosts'),
   ISSUED: 'This date was used only to find superseded lines. "lic sign" writes the new date.',
@@ -35,8 +35,8 @@ export const withoutCounterpart: Readonly<Record<string, string>> = {
   TS_OK: 'This keyword is not needed: lic always allows checkouts from terminal servers.',
   TZ: 'lic does not restrict seats by time zone. They can be used in any time zone.',
   USER_BASED: toPolicy('users'),
-  USER_INFO: 'Left out: the terms have no field for comments of the administrator.',
-  VENDOR_INFO: 'Left out: the terms have no field for comments of the vendor. Put data for the product in vendorData.',
+  USER_INFO: 'Left out: the terms have no field for administrator comments.',
+  VENDOR_INFO: 'Left out: the terms have no field for vendor comments. Put data for the product in vendorData.',
   VM_PLATFORMS: 'lic does not restrict seats to physical or virtual machines. They can be used on both.',
 };
 

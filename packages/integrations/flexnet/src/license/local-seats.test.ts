@@ -39,7 +39,7 @@ it.each(['ANY', 'demo', 'ID=90210', 'ID_STRING="a b"', '"0a1b2c3d4e5f ID=1"'])('
   expect(alone.noteOn('HOSTID')).toContain('matches every machine');
   const served = imported(`SERVER lic1 ${id}`, `SERVER lic2 ${id}`, line(`8 HOSTID=${id}`));
   expect([served.licenses, served.terms.servers.length]).toEqual([['lic1: f 8'], 2]);
-  expect(served.noteOn('HOSTID') + served.noteOn('SERVER')).not.toMatch(/locked|no longer binds/);
+  expect(served.noteOn('HOSTID') + served.noteOn('SERVER')).not.toMatch(/locked|no longer used to identify/);
 });
 
 it.each([

@@ -31,7 +31,9 @@ export function splitSeats(
   const local = [...machines].map(([ids, own]): LocalSeats => {
     for (const one of own) noteHost(one, singleSeatNote, notes);
     return {
-      hostId: inOneLine(`FILL IN: the hostId that "lic identity" prints on the machine of ${ids.slice(0, idCharsMax)}`),
+      hostId: inOneLine(
+        `FILL IN: the hostId that "lic identity" prints on the machine of ${ids.slice(0, idCharsMax)}`,
+      ),
       seats: own.map((one) => withoutServerKeywords(one, notes)),
     };
   });
@@ -65,7 +67,7 @@ function withoutServerKeywords(seats: Seats, notes: Notes): Seats {
 function noteHost(seats: Seats, noteOf: (text: string, host: HostIds) => string | undefined, notes: Notes): void {
   const [word, host] = [seats.entry.attributes.get('HOSTID'), hostOf(seats)];
   if (word === undefined) return;
-  const why = host === undefined ? 'Left out: it names no host id.' : noteOf(word.value, host);
+  const why = host === undefined ? 'Left out: no host id is specified.' : noteOf(word.value, host);
   if (why !== undefined) notes.add(word.line, 'HOSTID', why);
 }
 
@@ -89,7 +91,7 @@ function unboundNote(text: string): string {
 
 function servedNote(text: string, { kind }: HostIds): string | undefined {
   if (kind === 'anywhere') return markNote(text);
-  const result = `The seats were locked to ${text}. The servers grant them to anybody, until an "include" rule of the policy restricts them.`;
+  const result = `The seats were locked to ${text}. The servers grant them to anyone until an "include" rule in the policy restricts them.`;
   return kind === 'network'
     ? result
     : `${result} To bind them to one machine, move them to terms with "servers": [] and its "hostId".`;
@@ -98,5 +100,5 @@ function servedNote(text: string, { kind }: HostIds): string | undefined {
 /** Products can read DEMO and ID=, which mark a license without binding it. */
 function markNote(text: string): string | undefined {
   if (text.toUpperCase() === 'ANY') return undefined;
-  return `The mark ${text} binds no machine, and was left out. If the product reads it, put it in vendorData.`;
+  return `The identifier ${text} does not lock the license to a machine, so it was left out. If the product reads it, put it in vendorData.`;
 }

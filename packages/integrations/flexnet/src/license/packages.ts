@@ -54,7 +54,7 @@ export function readPackage({ line, words, isOpen }: FlexnetRecord, notes: Notes
       (version !== undefined && version !== '' && !isVersion(version))
     ) {
       if (text !== '')
-        notes.add(list?.line ?? line, 'COMPONENTS', `${text} was left out: it is not feature:version:count.`);
+        notes.add(list?.line ?? line, 'COMPONENTS', `${text} was left out: expected feature:version:count.`);
       continue;
     }
     if (isSuite && multiple !== undefined)

@@ -21,7 +21,7 @@ export function readServers(records: readonly FlexnetRecord[], notes: Notes): Li
       host === ''
         ? 'it names no host'
         : hosts.has(host)
-          ? 'an earlier line names the same host'
+          ? 'an earlier line specifies the same host'
           : sameMachine !== undefined
             ? `it has the same host id as ${notes.nameOf(sameMachine)}`
             : servers.length === licenseLimits.serversMax
@@ -39,12 +39,13 @@ export function readServers(records: readonly FlexnetRecord[], notes: Notes): Li
       const why = `${first.value} is not an address that clients can reach. Put the host name into the server's address.`;
       notes.add(line, 'SERVER', why);
     }
-    const id = hostId === undefined || machine === '' ? '' : ` ${textOf(hostId)} no longer binds the server.`;
+    const id =
+      hostId === undefined || machine === '' ? '' : ` ${textOf(hostId)} is no longer used to identify the server.`;
     const missing = `Fill in the key of this server. "lic identity" on ${server.name} prints the key and the hostId.`;
     notes.add(line, 'SERVER', `${missing}${id}`);
   }
   if (servers.length > 0) return servers;
-  const none = 'The file names no server, but the seats need one. Fill in its address and the key that';
+  const none = 'The file does not specify a server, but the seats need one. Fill in its address and the key that';
   notes.add(1, 'SERVER', `${none} "lic identity" prints there.`);
   return [serverAt('localhost', defaultPort, [])];
 }

@@ -16,7 +16,7 @@ export function withoutSuperseded<Line extends Entry | Package>(lines: readonly 
       notes.add(
         line.line,
         line.keyword,
-        `${line.name} of this line was left out: ${notes.nameOf(by.line)} supersedes it.`,
+        `${line.name} in this line was left out: ${notes.nameOf(by.line)} supersedes it.`,
       );
     return by === undefined;
   });

@@ -39,14 +39,14 @@ export function readTraits(attributes: Attributes, isSuite: boolean, notes: Note
     if (value === undefined)
       notes.add(word.line, key, `Left out: ${word.value || 'nothing'} is not a number of ${unit}.`);
     else if (value > most)
-      notes.add(word.line, key, `${value} ${unit} exceed the limit of a license. The value was reduced to ${most}.`);
+      notes.add(word.line, key, `${value} ${unit} is more than a license allows. The value was reduced to ${most}.`);
     return Math.min(value ?? 0, most);
   };
   if (isSuite && group?.value.toUpperCase() === 'NONE')
     notes.add(
       group.line,
       group.key ?? 'SUITE_DUP_GROUP',
-      'Each user on each host has one seat of a suite for all of its features, not one for each checkout.',
+      'Each user on each host uses one suite seat for all of its features, not one per checkout.',
     );
   const borrow = attributes.get('BORROW');
   // The default is a week.
@@ -83,14 +83,18 @@ function readSharing(word: Word | undefined, notes: Notes): Pick<Traits, 'shared
   }
   const sharedBy = [...new Set(value)].flatMap((letter) => letters[letter]);
   if (sharedBy.includes(undefined)) {
-    notes.add(word.line, key, `${word.value} is neither NONE, SITE nor letters of UHDV. The seats are not shared.`);
+    notes.add(
+      word.line,
+      key,
+      `${word.value} is not NONE, SITE or a combination of U, H, D and V. The seats are not shared.`,
+    );
     return { sharedBy: [], isForSite: false };
   }
   if (value.includes('D'))
     notes.add(
       word.line,
       key,
-      'D becomes "user" and "host" in sharedBy, since clients report no display by themselves. To count each display, add "display", which the product must then pass at checkout.',
+      'D becomes "user" and "host" in sharedBy, because clients do not report a display automatically. To count each display, add "display", which the product must then pass at checkout.',
     );
   if (value.includes('V'))
     notes.add(

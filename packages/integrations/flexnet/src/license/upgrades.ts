@@ -41,7 +41,7 @@ export function moveUpgraded(entries: readonly Entry[], notes: Notes): readonly 
     if (source === undefined || source.count === 'uncounted' || count === 'uncounted') {
       const why =
         count === 'uncounted'
-          ? 'it has no number of seats'
+          ? 'it does not specify a seat count'
           : `no line before it has counted seats of ${name} from version ${fromVersion} to below ${version}`;
       notes.add(line, 'UPGRADE', `This line was left out: ${why}.`);
       continue;

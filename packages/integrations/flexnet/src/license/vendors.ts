@@ -9,9 +9,13 @@ import type { FlexnetRecord } from './records.ts';
 export function noteVendors(records: readonly FlexnetRecord[], licensors: ReadonlySet<string>, notes: Notes): void {
   for (const { line, keyword, words } of records) {
     const [vendor, ...others] = words;
-    if (vendor === undefined) notes.add(line, keyword, 'This line was left out: it names no vendor.');
+    if (vendor === undefined) notes.add(line, keyword, 'This line was left out: it does not specify a vendor.');
     else if (!licensors.has(vendor.value.toLowerCase()))
-      notes.add(line, keyword, `This line was left out: the file has no feature of the vendor ${vendor.value}.`);
+      notes.add(
+        line,
+        keyword,
+        `This line was left out: the file contains no features from the vendor ${vendor.value}.`,
+      );
     let isProgramRead = false;
     for (const { line: at, key, value } of others) {
       // Without keywords the order is: program, options file, port.
@@ -25,5 +29,5 @@ export function noteVendors(records: readonly FlexnetRecord[], licensors: Readon
 
 const vendorWords: Readonly<Record<string, string>> = {
   OPTIONS: '"lic import flexnet-options" turns such a file into a policy.',
-  PORT: 'lic has no vendor daemon, so it needs no second port.',
+  PORT: 'lic has no vendor daemon, so no second port is needed.',
 };

@@ -11,7 +11,7 @@ export function selectorsOf({ keyword, addNote }: Conversion, subjects: Subjects
   if (selectors.length === 0 || ((isList || keyword === 'RESERVE') && isWider === true)) {
     const effect = isList
       ? 'matches nobody, but still excludes everyone who is not on the list'
-      : `left out, so it ${keyword === 'RESERVE' ? 'reserves nothing' : 'restricts nobody'}`;
+      : `left out, so it ${keyword === 'RESERVE' ? 'reserves nothing' : 'does not restrict anyone'}`;
     addNote(`${effect}: ${why ?? 'the rule names nobody'}.`);
     return [];
   }
@@ -80,7 +80,7 @@ function limitOne(
   }
   if (everyone !== undefined)
     addNote(
-      `lowers the limit of line ${everyone.lines[0]} in "${feature}", although FlexNet needs such a line before that one.`,
+      `lowers the limit of line ${everyone.lines[0]} in "${feature}", although FlexNet requires this line to come first.`,
     );
   const before = draft.find(rule);
   if (before !== undefined && !isEachGroup && before.amount !== count)

@@ -214,7 +214,7 @@ describe('groups', () => {
   it.each([
     ['10.1.2.6 10.1.2.7', ['10.1.2.6/31 3'], /separate rules[^\n]*$/],
     ['10.1.2.* 10.9.*', ['10.1.2.0/24 2', '10.9.0.0/16 1'], /divided: 2 for "10.1.2.0\/24", 1 for "10.9.0.0\/16"/],
-    ['10.1.2.1 10.1.2.3 10.1.2.5 10.1.2.9', ['10.1.2.0/28 3'], /has other addresses too/],
+    ['10.1.2.1 10.1.2.3 10.1.2.5 10.1.2.9', ['10.1.2.0/28 3'], /also includes other addresses/],
     ['10.1.0.1 10.2.0.1 10.3.0.1 ::1', ['10.1.0.1 1', '10.2.0.1 1', '10.3.0.1 1'], /None is reserved for "::1"/],
   ])('of the addresses %s get as many reserved seats as before', (members, rules, why) => {
     expect(imported(`HOST_GROUP h ${members}`, 'RESERVE 3 cad HOST_GROUP h')).toMatchObject({
@@ -264,8 +264,8 @@ INCREMENT fem acme 1.0 31-dec-2030 4 USER_BASED asset_info=lab SIGN="0B 0C"
     [[named, 'RESERVE 4 fem:asset_info=lab GROUP lab'], ['fem: reserve group lab 4'], /reservation of 4/],
     [[named, 'INCLUDE fem:SIGN=0A USER kim'], ['fem: include group lab', 'fem: include user kim'], /all 34 seats/],
     [[named, 'INCLUDE fem USER kim'], ['fem: include user kim', 'fem: include group lab'], /not only 4 seats/],
-    [['INCLUDE fem:SIGN=FF USER kim'], [], /FlexNet ignores this line.*who may have the 4 named seats/s],
-    [['INCLUDE fem:COLOR=red USER kim'], ['fem: include user kim'], /closes any other seats/],
+    [['INCLUDE fem:SIGN=FF USER kim'], [], /FlexNet ignores this line.*who may use the 4 named seats/s],
+    [['INCLUDE fem:COLOR=red USER kim'], ['fem: include user kim'], /also denied any other seats/],
     [['EXCLUDE fem:asset_info=lab USER kim'], ['fem: exclude user kim'], /also applies to the 30 other seats/],
   ])('%j', (lines, rules, why) => {
     expect(convert(...lines)).toMatchObject({ rules, whys: expect.stringMatching(why) });

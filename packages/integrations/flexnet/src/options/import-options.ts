@@ -62,7 +62,7 @@ function unlistedTexts(
     return unlisted.length === 0
       ? []
       : [
-          `no line says who may have the ${seatsText(unlisted, 'named')} of "${feature}". FlexNet then allows nobody, and the policy everybody.`,
+          `no line specifies who may use the ${seatsText(unlisted, 'named')} of "${feature}". FlexNet denies them to everyone, but the policy allows everyone to use them.`,
         ];
   });
 }

@@ -65,7 +65,7 @@ export class LineConverter {
       addNote(`left out: expected ${keyword} ${shape}.`);
       return;
     }
-    if (rest.length > 0) addNote(`${list(rest)} left out: a line takes only one name. Write a GROUP for several.`);
+    if (rest.length > 0) addNote(`${list(rest)} left out: a line takes only one name. Use a GROUP for multiple names.`);
     // The name of a feature may contain a colon.
     const [, named = '', part = ''] = /^(\S*?)(?:(?::|\s+)(\w+=.*))?$/s.exec(feature) ?? [];
     const features = named === '*' ? ['*'] : this.#featuresOf(named, addNote);
@@ -117,7 +117,7 @@ export class LineConverter {
     const condition = part.slice(0, 80);
     if (others.length === 0) {
       if (part !== '')
-        addNote(`applies to all of "${feature}", also to seats without ${condition} that are licensed later.`);
+        addNote(`applies to all of "${feature}", including seats without ${condition} that are licensed later.`);
       if (keyword === 'RESERVE' && new Set(selected.map(({ version }) => Number(version))).size > 1)
         addNote(`reserves seats of any version of "${feature}", so others may take all seats of one version.`);
       return true;
@@ -158,7 +158,7 @@ export class LineConverter {
 function unknownSeatsText({ keyword, features }: Conversion, part: string, hasLicense: boolean): string {
   const scope = `applies to all of ${list(features)}, not only ${part.slice(0, 80)}`;
   if (keyword !== 'INCLUDE') return `${scope}: a policy cannot select one license of a feature.`;
-  return `${scope}, so it closes any other seats to everyone who is not on the list.${hasLicense ? '' : ' To keep them open, add --license FILE.'}`;
+  return `${scope}, so users who are not on the list are also denied any other seats.${hasLicense ? '' : ' To leave those seats unrestricted, add --license FILE.'}`;
 }
 
 /** These types need no name. */

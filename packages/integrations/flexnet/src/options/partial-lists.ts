@@ -51,7 +51,7 @@ function include({ feature, line, selectors, selected, others }: PartialList, { 
   for (const selector of selectors) draft.add({ feature, kind: 'include', selector }, line);
   addNote(
     line,
-    `these users can get all ${seatsText([...selected, ...others])} of "${feature}", not only ${seatsText(selected)}: a policy has one list for a feature.`,
+    `these users can get all ${seatsText([...selected, ...others])} of "${feature}", not only ${seatsText(selected)}: a policy has only one list per feature.`,
   );
 }
 
@@ -79,9 +79,9 @@ function reserve(lists: readonly PartialList[], { restricted, open, kept }: Divi
     const amount = Math.min(Math.max(draft.find(rule)?.amount ?? 0, kept.get(key)!), policyLimits.countMax);
     for (const { line } of lists) draft.add({ ...rule, amount }, line);
   }
-  const reason = `an "include" rule would close the ${seatsText(open, 'open')} of "${feature}"`;
+  const reason = `an "include" rule would also restrict the ${seatsText(open, 'open')} of "${feature}"`;
   const result = isPossible
-    ? `becomes a reservation of ${seatsText(restricted)}, because ${reason}. A reservation keeps a number of seats, of any version and expiry date.`
-    : `left out, because ${reason}. Everybody can now also get the ${seatsText(restricted)} of this line.`;
+    ? `becomes a reservation of ${seatsText(restricted)}, because ${reason}. A reservation sets aside a number of seats, regardless of version and expiry date.`
+    : `left out, because ${reason}. Anyone can now use the ${seatsText(restricted)} of this line.`;
   for (const { line } of lists) for (const text of [result, why ?? []].flat()) addNote(line, text);
 }

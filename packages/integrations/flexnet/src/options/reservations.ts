@@ -33,7 +33,7 @@ export function shareOut(count: number, all: readonly Selector[], groups: Groups
   if (network && Number(network.range.split('/')[1]) >= networkBitsMin)
     return {
       shares: [{ selector: { by: 'address', name: network.range }, count }],
-      why: `${cause} the seats are reserved for ${network.range}, which has other addresses too. ${advice}`,
+      why: `${cause} the seats are reserved for ${network.range}, which also includes other addresses. ${advice}`,
     };
   return {
     shares,

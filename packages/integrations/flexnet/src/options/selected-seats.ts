@@ -1,3 +1,4 @@
+import { pluralForm } from '@lic/interfaces';
 import { readDate } from '../license/dates.ts';
 import type { Seats } from '../license/seats.ts';
 import { compareDecimal, isVersion } from '../license/versions.ts';
@@ -48,7 +49,5 @@ export function countOf(seats: readonly Seats[]): number {
 /** `25 seats`, or with an adjective `25 open seats`. */
 export function seatsText(seats: readonly Seats[], adjective = ''): string {
   const count = countOf(seats);
-  return [count === Infinity ? 'uncounted' : count, adjective, count === 1 ? 'seat' : 'seats']
-    .filter(Boolean)
-    .join(' ');
+  return [count === Infinity ? 'uncounted' : count, adjective, pluralForm(count, 'seat')].filter(Boolean).join(' ');
 }

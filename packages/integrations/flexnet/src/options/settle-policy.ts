@@ -77,7 +77,7 @@ function loweringText({ feature, amount }: DraftRule, { from, why }: Lowering): 
 
 /** What changes without a rule that the check refuses, as a further sentence. */
 function consequenceOf({ feature, kind, selector }: DraftRule, draft: PolicyDraft): string {
-  if (kind === 'reserve') return ' Others can now get the seats that FlexNet keeps for this line.';
+  if (kind === 'reserve') return ' Others can now get the seats that FlexNet reserves for this line.';
   const forAll = kind === 'max' && selector && draft.find({ feature, kind, selector: { ...selector, name: '*' } });
   return forAll ? ` The limit of line ${forAll.lines[0]} now applies instead.` : '';
 }
@@ -106,7 +106,7 @@ function parseConverted(text: string): PolicyDocument {
     if (!isLicError(error, 'POLICY_INVALID')) throw error;
     const [first] = error.details['issues'] as readonly [PolicyIssue];
     const why = first.message.replace(/^the file /, 'the policy ');
-    throw new LicError('POLICY_INVALID', `The policy converted from this options file is refused: ${why}`, {
+    throw new LicError('POLICY_INVALID', `The policy converted from this options file is invalid: ${why}`, {
       cause: error,
       details: error.details,
     });

@@ -61,7 +61,7 @@ function named(by: Selector['by'], name: string): Subjects {
   if (addresses !== undefined) return internet(name, addresses);
   const doubt = doubtAbout(name, { of: by, hasPatterns: true });
   return name.includes('*') && by !== 'user' && by !== 'host'
-    ? { selectors: [], why: `a policy has wildcards only for users and hosts, not in "${name}"` }
+    ? { selectors: [], why: `a policy supports wildcards only for users and hosts, not in "${name}"` }
     : { selectors: [{ by, name }], ...(doubt && { why: doubt.replace(/\.$/, '') }) };
 }
 

@@ -94,7 +94,7 @@ async function wait(server: Conversation, key: string, { epoch, place: { positio
   if (result?.t === 'denied') throw deniedError(result);
   // Only sessions that are bound get freed seats (guarantee Q3 Queue order).
   server.stay(httpTiming.positionKeptMs);
-  const message = `The checkout has position ${position} in the queue. Repeat the request to keep waiting.`;
+  const message = `The checkout is at position ${position} in the queue. Send the request again to keep waiting.`;
   throw new LicError('QUEUED', message, { retryable: true, details: { position, untilMs } });
 }
 
@@ -110,5 +110,5 @@ function ended({ reason, note }: Partial<NonNullable<WireGrant['ending']>>): Lic
     reason === undefined
       ? 'No seats are held under this key.'
       : `The checkout has ended (${reason}). Stop using its seats and check in.`;
-  return new LicError('ENDED', `${what} A new checkout needs a new key.`, { details: { reason, note } });
+  return new LicError('ENDED', `${what} Use a new key for a new checkout.`, { details: { reason, note } });
 }

@@ -15,10 +15,10 @@ type Reply<Type extends ServerMessage['t']> = Extract<ServerMessage, { t: Type }
 type WithoutId<Message> = Message extends { id: number } ? Omit<Message, 'id'> : never;
 
 const unknownOutcome = (why: string): LicError =>
-  new LicError('UNKNOWN', `${why}, so the request may or may not have been carried out. Repeat it, at any server.`, {
+  new LicError('UNKNOWN', `${why}, so the request may or may not have been processed. Retry it on any server.`, {
     retryable: true,
   });
-const controlMoved = 'Control has moved';
+const controlMoved = 'The leader changed';
 
 /** A request for seats, and whether an administrator has sent it. */
 interface SeatCall {
@@ -94,7 +94,7 @@ export class Conversation {
   async #exchange(message: ClientMessage, isAnswer: (reply: ServerMessage) => boolean): Promise<ServerMessage> {
     if (this.#failure === undefined) this.#connection.deliver(encodeClientMessage(message));
     const reply = await this.#next(httpTiming.replyMsMax, isAnswer);
-    if (reply === undefined) throw unknownOutcome('The server in control has not answered in time');
+    if (reply === undefined) throw unknownOutcome('The leader did not respond in time');
     return reply;
   }
 
@@ -139,7 +139,8 @@ function isOneOf<Type extends ServerMessage['t']>(
 /** The server's error, reworded for HTTP callers if the protocol's message would not help them. */
 export function errorOf({ code, message, retryable, reason, details }: ErrorMessage): LicError {
   if (code === 'UNKNOWN') return unknownOutcome(controlMoved);
-  if (code === 'RESUME') return unknownOutcome('Another request with this key came in between');
-  const text = code === 'NOT_IN_CONTROL' ? 'Control is being decided. Repeat the request, at any server.' : message;
+  if (code === 'RESUME') return unknownOutcome('Another request with the same key arrived in the meantime');
+  const text =
+    code === 'NOT_IN_CONTROL' ? 'A leader election is in progress. Retry the request on any server.' : message;
   return new LicError(code, text, { retryable, details: { ...details, ...(reason !== undefined && { reason }) } });
 }

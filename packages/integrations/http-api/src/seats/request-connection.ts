@@ -41,7 +41,7 @@ export class RequestConnection implements Connection {
 
   /** Ends the connection from the side of the plug-in. */
   leave(): void {
-    this.#finish({ kind: 'reset', message: 'The HTTP request is over.' });
+    this.#finish({ kind: 'reset', message: 'The HTTP request has finished.' });
   }
 
   send(frame: Frame): boolean {
@@ -63,7 +63,7 @@ export class RequestConnection implements Connection {
   }
 
   close(): void {
-    this.#finish({ kind: 'local', message: 'This server has ended the HTTP request.' });
+    this.#finish({ kind: 'local', message: 'The server closed the HTTP request.' });
     this.#owner.onClosed();
   }
 

@@ -1,4 +1,4 @@
-import { LicError } from '@lic/interfaces';
+import { LicError, plural } from '@lic/interfaces';
 import { markReader } from './marks.ts';
 import { cellsIn, type Row, refusal, wordOf } from './read-rows.ts';
 
@@ -75,7 +75,7 @@ export function chooseRows(table: Table, { only = [], ignore = [] }: RowChoice):
   }
   const kept = body.filter((row) => !excluded.has(row));
   if (kept.length === 0 && excluded.size > 0)
-    throw refusal(subject, ['no row has the chosen values', ...exclusions].join('. '));
+    throw refusal(subject, ['no row matches the selected values', ...exclusions].join('. '));
 
   const settled = new Set([...filters.keys(), ...ignored].map(({ index }) => index));
   const open = columns.filter(({ index }) => !used.has(index) && !settled.has(index));
@@ -107,7 +107,8 @@ function filtersOf(
       throw new LicError('INVALID_ARGUMENT', 'Choose rows in the form HEADING=VALUE, such as Status=active,trial.');
     const [column, second] = columnsNamed(heading, columns, subject);
     if (second !== undefined) throw refusal(subject, `two columns have the heading "${heading}". Rename one of them`);
-    if (column.index === keyIndex) throw refusal(subject, "keys are secret, so their column can't choose rows");
+    if (column.index === keyIndex)
+      throw refusal(subject, "keys are secret, so the key column can't be used to select rows");
     filters.set(column, [...(filters.get(column) ?? []), ...cellsIn(list.toLowerCase())]);
   }
   return filters;
@@ -129,7 +130,7 @@ function marksIn(rows: readonly Row[], column: Column, table: Table): MarkedColu
   return {
     heading,
     rows: marked,
-    summary: `The column "${heading}" marks ${rowsText(marked)} as no longer valid. It has ${countsText(rows, column, table)}.`,
+    summary: `The column "${heading}" marks ${rowsText(marked)} as no longer valid. It contains ${countsText(rows, column, table)}.`,
     only: `${heading}=${others.length === 0 || unlisted > 0 ? 'VALUE,…' : values.join(',')}`,
   };
 }
@@ -159,5 +160,5 @@ function cellOf({ cells }: Row, { index }: Column): string {
 }
 
 function rowsText({ length }: readonly Row[]): string {
-  return length === 1 ? '1 row' : `${length} rows`;
+  return plural(length, 'row');
 }

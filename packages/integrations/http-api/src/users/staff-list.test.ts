@@ -28,7 +28,7 @@ it.each([
   ['', 'no names'],
   ['login;team\n;\n', 'no names'],
   ['name,email\nAnn,ann@example.com', '"name" or "email"'],
-  ['ann,admin\nbo,user\ncy,guest', 'no known heading'],
+  ['ann,admin\nbo,user\ncy,guest', 'no recognized heading'],
   ['login\n"ann\nbo', 'row 2 has an unmatched quotation mark'],
   ['name,login\nLee, Ann,ann', 'row 2 has more cells'],
   ['login\n1.23E+11', 'row 2 has "1.23E+11"'],
@@ -134,7 +134,7 @@ it('counts each excluded value', () => {
 it.each([
   [{ only: ['Status'] }, 'HEADING=VALUE'],
   [{ only: ['State=Active'] }, 'no column with the heading "State"'],
-  [{ only: ['Status=Activ'] }, 'no row has the chosen values'],
+  [{ only: ['Status=Activ'] }, 'no row matches the selected values'],
   [{ ignore: ['login'] }, 'is in use'],
 ])('refuses the choice %j', (choice, why) => {
   expect(() => choose(choice)).toThrow(why);
@@ -144,7 +144,7 @@ it.each([
   ['Name,Vorname\nBerg,Ann\nLee,Bo\nBerg,Cy', 'Rows 2, 4 have the name "Berg"'],
   ['login,seats\nann,1\nTotal,1', 'Row 3 looks like a total'],
   ['team,login\na,ann\nSumme:,1', 'Row 3 looks like a total'],
-  ['login,Enabled\nann,True\nb', 'Row 3 may be cut off'],
+  ['login,Enabled\nann,True\nb', 'Row 3 may be truncated'],
 ])('warns of a row of %j', (content, warning) => {
   expect(read(content).warnings).toEqual([expect.stringContaining(warning)]);
 });

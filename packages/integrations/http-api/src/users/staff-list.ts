@@ -46,7 +46,7 @@ interface Column {
 /** The headings of login names, as `wordOf` gives them. They win over the other headings. */
 const loginHeading = /^(?:(?:user|log[io]n|samaccount)(?:names?|id|s)?|uid|benutzer(?:name)?)$/;
 const otherHeading = /^(?:names?|account(?:name)?|e?mail(?:address)?|userprincipalname|upn)$/;
-const chooseColumn = 'Give the column with the user names the heading "login", or choose the column';
+const chooseColumn = 'Rename the user name column to "login", or choose the column';
 
 /**
  * Reads the names in a CSV file, or in a text with one name on each line. Throws `FILE_ENCODING`, and
@@ -76,10 +76,11 @@ export function readStaffList(bytes: Uint8Array, options: StaffListOptions): Sta
   if (encoding === 'Windows-1252' && accented !== undefined)
     warnings.push(`The list was read as Windows-1252. If "${accented}" is wrong, save the list as "CSV UTF-8".`);
   const short = header && shortLastRow(body, header);
-  if (short !== undefined) warnings.push(`Row ${short.number} may be cut off: it has fewer cells than all others.`);
+  if (short !== undefined)
+    warnings.push(`Row ${short.number} may be truncated: it has fewer cells than the other rows.`);
   for (const row of named.filter((one) => looksLikeTotal(one, nameOf(one))))
     warnings.push(
-      `Row ${row.number} looks like a total, but "${nameOf(row)}" counts as a name. If it is none, delete the row.`,
+      `Row ${row.number} looks like a total, but "${nameOf(row)}" is treated as a name. If it is not a name, delete the row.`,
     );
   const doubts = kept.flatMap((row) => doubtOf(nameOf(row), row) ?? []);
 
@@ -96,7 +97,8 @@ export function readStaffList(bytes: Uint8Array, options: StaffListOptions): Sta
 }
 
 function doubtOf(name: string, { number }: Row): string | undefined {
-  if (nullValue.test(name)) return `In row ${number}, "${name}" counts as a name. If it is none, delete the row.`;
+  if (nullValue.test(name))
+    return `In row ${number}, "${name}" is treated as a name. If it is not a name, delete the row.`;
   const doubt = name === '' ? 'the name is missing.' : doubtAbout(name, { of: 'user' });
   return doubt && `In row ${number}, ${doubt}`;
 }
@@ -113,7 +115,7 @@ function namesakeWarnings(rows: readonly Row[], nameOf: (row: Row) => string): s
     const [first, ...more] = group;
     if (more.every(({ cells }) => cells.length > 1 && cells.join() === first.cells.join())) return [];
     const numbers = group.map(({ number }) => number).join(', ');
-    return `Rows ${numbers} have the name "${name}", and so share one key. If they are different people, give each a name of their own.`;
+    return `Rows ${numbers} have the name "${name}", so they share one key. If they are different people, give each a unique name.`;
   });
 }
 
@@ -126,7 +128,7 @@ function columnOf(rows: readonly Row[], { subject, column }: StaffListOptions): 
   const header = candidates.find((row) => headings(row).length > 0);
   if (header === undefined) {
     if (column !== undefined) throw refusal(subject, `it has no column with the heading "${column}"`);
-    if (filled.size > 1) throw refusal(subject, `it has several columns, and no known heading. ${chooseColumn}`);
+    if (filled.size > 1) throw refusal(subject, `it has several columns, but no recognized heading. ${chooseColumn}`);
     const [index = 0] = filled;
     return { index };
   }
@@ -162,6 +164,6 @@ function damageOf(name: string, row: Row, header: Row | undefined): string | und
   if (header !== undefined && hasSurplusCells(row, header)) return 'has more cells than there are headings';
   if (/\p{Cc}/u.test(name)) return 'has a line break or a control character in its name';
   if (name.length > nameCharsMax) return `has a name of more than ${nameCharsMax} characters`;
-  if (lostValue.test(name)) return `has "${name}" in the place of a name. Correct it, and format the column as text`;
+  if (lostValue.test(name)) return `has "${name}" instead of a name. Correct it, and format the column as text`;
   return undefined;
 }

@@ -110,7 +110,10 @@ it('removes the people whom a list lacks, unless the list looks wrong', async ()
     user('remove', '--except', await staff(names), ...flags);
 
   expect(await keepOnly([], '--yes')).toMatchObject({ code: 2, stderr: containing('no names') });
-  expect(await keepOnly(['Ann Lee', 'nightly'], '--yes')).toMatchObject({ code: 2, stderr: containing('names none') });
+  expect(await keepOnly(['Ann Lee', 'nightly'], '--yes')).toMatchObject({
+    code: 2,
+    stderr: containing('none of the people'),
+  });
   expect(await keepOnly(['ann'])).toMatchObject({ code: 2, stderr: containing('3 of the 4 people') });
   expect(await keepOnly(['ann'], '--dry-run')).toMatchObject({ code: 0, stdout: containing('007\n  bo\n  cy') });
   expect(await namesWithKeys()).toHaveLength(5);
