@@ -124,7 +124,7 @@ it('a passphrase is asked for at the terminal, and not shown', async () => {
     expect(await passphraseFor('vendor.key', keyboard)).toBe('secret');
     expect(await newPassphrase(keyboard)).toBe('one');
     await expect(newPassphrase(keyboard)).rejects.toThrow('passphrases do not match');
-    await expect(newPassphrase(keyboard)).rejects.toThrow('is empty');
+    await expect(newPassphrase(keyboard)).rejects.toThrow('must not be empty');
     await expect(passphraseFor('vendor.key', keyboard)).rejects.toMatchObject({ code: 'INTERRUPTED' });
     expect(written.join('')).not.toMatch(/secret|one|two/);
   } finally {

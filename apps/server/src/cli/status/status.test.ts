@@ -67,7 +67,7 @@ it('says who is connected without TLS while servers are switched to it, and from
   expect(text).not.toContain('server-2: ');
   expect(text).not.toContain('server-3: ');
   const nobody = { plain: { clients: 0, servers: [] } };
-  expect(shownFor([nobody, nobody, nobody]).match(/.*TLS.*/g)).toEqual(['All connections use TLS.']);
+  expect(shownFor([nobody, nobody, nobody])).not.toContain('TLS');
 });
 
 it('says that features have expired instead of "In sync" with free seats', () => {

@@ -222,8 +222,7 @@ function untilText(pool: StatusReport['pools'][number], report: StatusReport): s
  * from.
  */
 function connectionTexts(servers: StatusReport['servers']): readonly string[] {
-  const isAllTls = servers.every(({ plain: open }) => open !== undefined && plaintextPeers(open).length === 0);
-  const texts = servers.flatMap(({ name, plain: open, origins = [] }) => {
+  return servers.flatMap(({ name, plain: open, origins = [] }) => {
     const peers = open === undefined ? [] : plaintextPeers(open);
     const pages = origins.map(({ origin, connections }) => `${plain(origin)} (${connections})`);
     return [
@@ -231,7 +230,6 @@ function connectionTexts(servers: StatusReport['servers']): readonly string[] {
       ...(pages.length === 0 ? [] : [`${plain(name)}: web pages: ${pages.join(', ')}`]),
     ];
   });
-  return isAllTls ? ['All connections use TLS.', ...texts] : texts;
 }
 
 function plaintextPeers({ clients, servers }: NonNullable<StatusReport['servers'][number]['plain']>): string[] {

@@ -117,7 +117,7 @@ it('removes the people whom a list lacks, unless the list looks wrong', async ()
   expect(await keepOnly(['ann'])).toMatchObject({ code: 2, stderr: containing('3 of the 4 people') });
   expect(await keepOnly(['ann'], '--dry-run')).toMatchObject({ code: 0, stdout: containing('007\n  bo\n  cy') });
   expect(await namesWithKeys()).toHaveLength(5);
-  expect(await keepOnly(['ann@example.com', '7'])).toMatchObject({ code: 0, stderr: containing('"007" keeps') });
+  expect(await keepOnly(['ann@example.com', '7'])).toMatchObject({ code: 0, stderr: containing('"007" was kept') });
   expect(await namesWithKeys()).toEqual(['007', 'ann', 'nightly']);
 });
 
