@@ -122,7 +122,7 @@ describe('lic init', () => {
     const [source, trial] = [site.folder.at('trial.json'), site.folder.at('trial.lic')];
     await writeFile(source, JSON.stringify(terms));
     await lic('sign', source, '-k', site.folder.at('vendor/vendor.key'), '-o', trial);
-    expect((await site.init(2, '--license', trial)).stderr).toContain('needs no server');
+    expect((await site.init(2, '--license', trial)).stderr).toContain('lists no servers');
   });
 
   it('exits if a prompt gets no answer', async () => {
