@@ -209,7 +209,7 @@ def _lender_of(stored: Message) -> str | None:
 
 def _damaged(path: str) -> LicenseError:
     message = (
-        f"The borrow in {path} is corrupt or from another vendor, and its seats may still be in use. "
+        f"The borrow in {path} is damaged or from another vendor, and its seats may still be in use. "
         "Have an administrator return it (lic return ID), then delete it and borrow again."
     )
     return LicenseError("BORROW_INVALID", message, {"file": path})

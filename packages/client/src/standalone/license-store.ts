@@ -169,6 +169,6 @@ export function parseStore(
   }
   throw new LicError(
     'LICENSE_STORE_INVALID',
-    `${storeName(path)} was modified, is corrupt, or contains other data, such as a borrow. Restore it from a backup, or ask the vendor.`,
+    `${storeName(path)} was modified, is damaged, or contains other data, such as a borrow. Restore it from a backup, or ask the vendor.`,
   );
 }

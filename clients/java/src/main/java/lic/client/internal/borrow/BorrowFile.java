@@ -141,7 +141,7 @@ final class BorrowFile {
         "BORROW_INVALID",
         "The borrow in "
             + FileNames.text(path)
-            + " is corrupt or from another vendor, and its seats may still be in use. Have an"
+            + " is damaged or from another vendor, and its seats may still be in use. Have an"
             + " administrator return it (lic return ID), then delete it and borrow again.",
         Map.of("file", FileNames.text(path)),
         cause);
