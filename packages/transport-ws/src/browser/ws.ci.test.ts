@@ -100,5 +100,5 @@ describe('ws in a browser', () => {
 it('wss serves no address without TLS', async () => {
   const transport = wss()({ runtime, logger: silentLogger });
   expect(transport).toMatchObject({ schemes: ['wss'], withTls: { ws: 'wss' } });
-  await expect(transport.dial('ws://127.0.0.1:0')).rejects.toThrow('write wss://host:port, ');
+  await expect(transport.dial('ws://127.0.0.1:0')).rejects.toThrow('use wss://host:port, ');
 });

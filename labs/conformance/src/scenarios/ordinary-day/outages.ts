@@ -45,7 +45,7 @@ async function errorAfterRestart({ player, hosting, activated }: Customer): Prom
 export const outageScenarios: readonly FakeScenario[] = [
   scenario('a hosted server that has just restarted is not taken for a proxy', async (customer) => {
     const { message } = await errorAfterRestart(customer);
-    expectThat(!/proxy|sign-in/.test(message), `The message blames the network: ${message}`);
+    expectThat(!/proxy|captive portal/.test(message), `The message blames the network: ${message}`);
   }),
 
   scenario('a refresh does not revive the pause of an old outage, which would hide a move', async (customer) => {

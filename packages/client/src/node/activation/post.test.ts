@@ -131,13 +131,13 @@ test('a silent service fails even in a product that is always busy, and the erro
   const failure = ask().catch(errorMessage);
   await once(server, 'request');
   for (let count = 0; count < 12; count++) await block(10_000);
-  expect(await failure).toMatch(/^This program's thread was blocked .* has not answered within 30 s/);
+  expect(await failure).toMatch(/^This program's thread was blocked .* no response within 30 s/);
 });
 
 test('only an answer that a login page may have sent gets the advice to sign in', async () => {
   const { ask } = await service([status(302, { Location: '/login' }), status(500)]);
   expect(await ask().catch(errorMessage)).toContain('If this network has a captive portal, sign in with a browser.');
-  expect(await ask().catch(errorMessage)).not.toContain('sign-in');
+  expect(await ask().catch(errorMessage)).not.toContain('captive portal');
 });
 
 // Other systems have only one loopback address.

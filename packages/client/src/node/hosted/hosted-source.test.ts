@@ -136,7 +136,7 @@ test('a proof for another certificate is refused, and no log or error has it', a
   const error = await checkout().catch((cause: unknown) => cause);
   expect(errorMessage(error)).toContain("although the vendor's service did not reject it");
   expect(errorMessage(error)).toContain('If this network has one, ask your administrator to exempt primary from');
-  expect(errorMessage(error)).not.toContain('sign-in');
+  expect(errorMessage(error)).not.toContain('captive portal');
   expect(logged).not.toEqual([]);
   for (const secret of [first.secret, ...proofs]) expect(JSON.stringify([logged, error])).not.toContain(secret);
 });
