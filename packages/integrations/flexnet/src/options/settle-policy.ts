@@ -84,7 +84,7 @@ function consequenceOf({ feature, kind, selector }: DraftRule, draft: PolicyDraf
 
 /** A reservation that exceeds the seats is not without effect: it gets those that the earlier ones leave. */
 function remarkText({ feature }: DraftRule, message: string): string {
-  return message.endsWith('not reserved yet.')
+  return message.endsWith('are still unreserved.')
     ? `${message} Earlier reservations are served first.`
     : `no effect in "${feature}": ${message}`;
 }
