@@ -158,7 +158,7 @@ describe('a directory as the target', () => {
     await expect(copyOffice(source, file)).rejects.toMatchObject(refusal('USAGE', 'is not a directory'));
     // An earlier office's state would make the copy count as an original.
     put(target.locate('.lic/restores/state.json'), '{}');
-    await expect(copyOffice(source, target)).rejects.toMatchObject(refusal('USAGE', 'has .lic/restores'));
+    await expect(copyOffice(source, target)).rejects.toMatchObject(refusal('USAGE', 'contains .lic/restores'));
     expect(await source.list('licenses')).toEqual([]);
   });
 
