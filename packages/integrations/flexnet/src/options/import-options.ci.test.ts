@@ -280,7 +280,7 @@ INCREMENT fem acme 1.0 31-dec-2030 4 USER_BASED asset_info=lab SIGN="0B 0C"
 
   it('says without a license that it may close seats', () => {
     expect(importOptions(named)?.notes.map(({ why }) => why)).toContainEqual(
-      expect.stringMatching(/closes .*--license/),
+      expect.stringMatching(/denied any other seats.*--license/),
     );
   });
 });
