@@ -8,7 +8,7 @@ import type { CallId, LinkId } from './inputs.ts';
 export type GrantEvent =
   | { readonly type: 'reconnecting' }
   | { readonly type: 'resumed' }
-  | { readonly type: 'moving'; readonly to: string | null; readonly reason: string }
+  | { readonly type: 'moving'; readonly to?: string | null; readonly reason: string }
   | { readonly type: 'lost' }
   | { readonly type: 'ended'; readonly code: EndReason; readonly note?: string };
 
