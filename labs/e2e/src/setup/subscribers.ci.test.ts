@@ -122,7 +122,7 @@ it('admits two machines after the old term has expired, and the second brings th
 
   for (const n of [1, 2]) await runLic(['license', 'pull', '--dir', site.at(`lic${n}`)]);
   const record = await runLic(['customers', 'old', '--office', vendor.directory.path]);
-  expect(record.stdout).toContain('Its triad may still need it for a quorum');
+  expect(record.stdout).toContain('The triad may still need the old machine for a quorum');
   const notices = await until('the notice', async () => {
     const { stdout } = await ask('status');
     return stdout.includes('SERVER_NOT_ADMITTED') && stdout.includes('SERVER_REPLACED') && stdout;

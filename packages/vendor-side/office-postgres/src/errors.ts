@@ -19,11 +19,11 @@ export function errorOf(name: string, { kind, message, codes }: Fault): LicError
     case 'contended':
       return new LicError(
         'OFFICE_BUSY',
-        'Another command is changing the office, or this one took too long. Nothing was changed. Try again.',
+        'Another command is changing the office, or this command took too long. Nothing was changed. Try again.',
       );
     case 'standbyMissing':
       return unavailable(
-        `The database ${name} can't record changes: ${message}. Start a standby, or clear synchronous_standby_names. This change may still take effect when you do.`,
+        `The database ${name} can't record changes: ${message}. Start a standby, or clear synchronous_standby_names. The pending change may then still take effect.`,
         'standby',
       );
     case 'behind':

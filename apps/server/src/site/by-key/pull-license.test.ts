@@ -69,7 +69,7 @@ it.for([
 
   await expect(pullLicense(await triadServer(data.path), 'acme', record)).rejects.toMatchObject({
     code: 'NOT_CONFIRMED',
-    message: expect.stringContaining('saved, but not loaded. It is signed with another key of the vendor.'),
+    message: expect.stringContaining('saved, but not loaded. The new license is signed with a different vendor key.'),
   });
   expect(await readFile(pulledPath(data.path), 'utf8')).toBe(license);
   expect(existsSync(vendorDecisionPath(data.path))).toBe(false);

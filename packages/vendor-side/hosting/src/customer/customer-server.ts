@@ -338,7 +338,10 @@ class RunningCustomer implements CustomerServer {
     const { consensus } = this.#server.inspect();
     // A server that has served can't be replaced as the leader, so any other state is a failure of its storage.
     const hasFailed = this.#phase === 'serving' ? consensus?.state !== 'in-control' : consensus?.state === 'fenced';
-    if (hasFailed) this.#fail(new LicError('STORE_FAILED', consensus?.trouble ?? "The customer's log has stopped."));
+    if (hasFailed)
+      this.#fail(
+        new LicError('STORE_FAILED', consensus?.trouble ?? "The customer's server has stopped writing to its log."),
+      );
     else if (!this.isIdle) this.#isIdleReported = false;
     else if (!this.#isIdleReported)
       this.#reportSoon(() => {

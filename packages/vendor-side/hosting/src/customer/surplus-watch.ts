@@ -92,7 +92,10 @@ export class SurplusWatch {
         await administer({ verb: 'revoke', grants, reason });
         logger.info('surplus grants were revoked', { feature, version, grants: grants.length });
       } catch (error) {
-        logger.warn('surplus grants could not be revoked; retrying at the next pull', { feature, err: error });
+        logger.warn('checkouts in excess of the license could not be revoked; retrying at the next pull', {
+          feature,
+          err: error,
+        });
       }
     }
   }

@@ -23,7 +23,7 @@ export function withAdmins(sendPull: SendPull, parts: AdminPullsParts): SendPull
     if (answer.move === undefined || (await areSignersPresent(body.label, answer, parts))) return answer;
 
     const refusedMove = answer.move.id;
-    parts.logger.warn('a move was rejected because its signer is not an admin', {
+    parts.logger.warn('a move was rejected because the request was not signed by an admin', {
       customer: body.label,
       move: refusedMove,
     });

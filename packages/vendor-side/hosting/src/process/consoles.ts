@@ -183,7 +183,10 @@ function closingWhenUnserved(exchange: HttpExchange): HttpExchange {
   };
 }
 
-const misdirected = { status: 421, text: 'This connection was opened for a different host name. Open a new one.\n' };
+const misdirected = {
+  status: 421,
+  text: 'This connection was opened for a different host name. Open a new connection.\n',
+};
 const noLabel = {
   status: 404,
   text: 'There is no console at this host name. Open the address that your vendor sent you.\n',

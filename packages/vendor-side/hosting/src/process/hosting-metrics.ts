@@ -59,7 +59,7 @@ export const hostingFamilies: readonly Family<HostingFigures>[] = [
   ),
   single(
     'lic_hosting_depositions_total',
-    'Servers that were stopped because another process took over the customer, or the database did not confirm that none had.',
+    'Servers that were stopped because another process took over the customer, or because the database did not confirm ownership.',
     ({ counts }) => counts.depositions,
   ),
   single(
@@ -72,7 +72,11 @@ export const hostingFamilies: readonly Family<HostingFigures>[] = [
     label: 'outcome',
     values: ['served', 'stranger', 'access', 'connections', 'office', 'failed', 'elsewhere', 'unready', 'stopping'],
   }),
-  countedBy('pulls', { help: 'Pulls from the office.', label: 'outcome', values: ['answered', 'failed', 'limited'] }),
+  countedBy('pulls', {
+    help: 'Requests to the office for license updates.',
+    label: 'outcome',
+    values: ['answered', 'failed', 'limited'],
+  }),
   countedBy('failures', {
     help: 'Failures that affect a single customer. The log identifies the customer.',
     label: 'kind',

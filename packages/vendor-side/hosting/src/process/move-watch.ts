@@ -34,7 +34,9 @@ export class MoveWatch {
     this.#pullLater(pulls);
     if (sale.name !== 'fencing' || !(await this.#fenceOthers())) return;
     state.apply({ kind: 'fence', moveId: sale.moveId });
-    logger.info("the customer's server is closed for a move", { move: sale.moveId });
+    logger.info("the customer's server is closed while its seats move to the customer's own servers", {
+      move: sale.moveId,
+    });
     // The answer is put into force in this queue, so nobody may wait for it here.
     void pulls.refresh();
   }
@@ -53,7 +55,9 @@ export class MoveWatch {
       await this.#parts.runner.withTenure((tenure) => tenure.release(undefined));
       return true;
     } catch (error) {
-      this.#parts.logger.warn("the customer's server is not closed for its move yet", { why: errorMessage(error) });
+      this.#parts.logger.warn("the customer's server could not be closed for the move yet", {
+        why: errorMessage(error),
+      });
       return false;
     }
   }

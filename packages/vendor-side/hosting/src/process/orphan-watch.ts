@@ -45,7 +45,7 @@ export class OrphanWatch {
       const labels = await this.#findDue();
       if (!this.#isStopped) await Promise.all(labels.map(adopt));
     } catch (error) {
-      logger.debug('the search for orphaned customers failed', { why: errorMessage(error) });
+      logger.debug('could not check for customers whose hosting process has stopped', { why: errorMessage(error) });
     }
     this.#lookLater();
   }

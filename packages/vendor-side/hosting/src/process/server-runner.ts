@@ -57,12 +57,13 @@ type StartRefusal = TakeRefusal | StateRefusal;
 
 /** Why a server does not start, for the vendor. */
 const startRefusalTexts: Record<StartRefusal, string> = {
-  elsewhere: 'Another process has just taken it over.',
+  elsewhere: 'Another process has just taken over this customer.',
   unready: "See the process's health check.",
   office:
-    'Its license file is missing or belongs to another generation of the hosting secret, or its data was restored, and the office has not responded since.',
-  access: 'Its sale has ended and it has no server that can start, or it has moved to its own servers.',
-  failed: "Its server can't start. See the process's log for details.",
+    "The customer's server is waiting for a response from the office. Its license file is missing or belongs to another generation of the hosting secret, or its data was restored from a backup.",
+  access:
+    "Either the customer's license has ended and its server can't start, or the customer has moved to its own servers.",
+  failed: "The customer's server can't start. See the process's log for details.",
   stopping: 'The process is stopping.',
 };
 

@@ -61,7 +61,7 @@ export class UsageRetention {
       }
     } catch (error) {
       counts.failures.add('retention', 1);
-      logger.warn('the search for old usage files failed', { why: errorMessage(error) });
+      logger.warn('could not check for old usage files', { why: errorMessage(error) });
     }
     if (files > 0) logger.info('old usage files were deleted', { files, keepDays });
     this.#sweepAfter(hostingLimits.retentionEveryMs);

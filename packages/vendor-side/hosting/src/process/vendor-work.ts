@@ -44,7 +44,7 @@ export class VendorWork {
     try {
       await this.#parts.runner.withTenure((tenure) => tenure.release(false));
     } catch (error) {
-      this.#parts.logger.debug('a customer whose sale has ended remains orphaned for now', {
+      this.#parts.logger.debug('could not release the sessions of a customer whose hosted seats have ended', {
         why: errorMessage(error),
       });
     }

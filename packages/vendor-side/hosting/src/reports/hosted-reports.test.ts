@@ -22,8 +22,6 @@ it('ends the process of an estimate that takes too long', async () => {
   );
   const usage = { fileSystem: memoryFileSystem(), folder: 'usage' };
   const { reader } = reports.open({ usage, logger, whileAwake: (work) => work() });
-  await expect(reader.estimate?.({ feature: 'cad', nowMs: 0 })).rejects.toThrow(
-    'The estimate takes longer than 120 s.',
-  );
+  await expect(reader.estimate?.({ feature: 'cad', nowMs: 0 })).rejects.toThrow('The estimate took longer than 120 s.');
   expect(running.isOver).toBe(true);
 });

@@ -121,7 +121,7 @@ export class HostedReports {
       onProgress(progress);
     }
     await running.end();
-    const message = `The estimate takes longer than ${estimateMsMax / 1_000} s. Request a shorter period.`;
+    const message = `The estimate took longer than ${estimateMsMax / 1_000} s. Request a shorter period.`;
     throw new LicError('USAGE_RECORD_UNREADABLE', message);
   }
 

@@ -99,7 +99,7 @@ export class RecordMirror {
     while (copied.bytes < bytes) {
       update.signal.throwIfAborted();
       const slice = await read(file, copied.bytes, Math.min(update.sliceBytes, bytes - copied.bytes));
-      if (slice.length === 0) throw new LicError('EIO', `${name} is shorter than it was.`);
+      if (slice.length === 0) throw new LicError('EIO', `${name} has shrunk since it was last read.`);
       await appendFile(join(directory, name), slice, { mode: 0o600 });
       copied = { bytes: copied.bytes + slice.length, tail: Buffer.from(slice.subarray(-tailBytes)) };
     }

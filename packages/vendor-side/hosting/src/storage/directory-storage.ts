@@ -134,9 +134,12 @@ class DirectoryStorage implements ExclusiveStorage {
     try {
       await renewAnchor(this.#parts, root, this.lossNoticedAtMs);
     } catch (error) {
-      logger.warn('the directory is not writable, so restoring a copy made during this run may go undetected', {
-        why: errorMessage(error),
-      });
+      logger.warn(
+        'the directory is not writable, so if a backup taken during this run is restored, the restore may go undetected',
+        {
+          why: errorMessage(error),
+        },
+      );
     }
     await this.#unlock();
   }

@@ -82,7 +82,7 @@ export function serveRequests(inbox: Inbox, parts: RequestServerParts): { close(
       isFailing = false;
     } catch (error) {
       if (!isClosed && !isFailing)
-        logger.warn('could not respond to requests from commands', { why: errorMessage(error) });
+        logger.warn('could not respond to requests from lic hosting commands', { why: errorMessage(error) });
       isFailing = true;
     }
     if (!isClosed) timer = runtime.setTimer(serveEveryMs, () => void serve(), { keepAlive: false });

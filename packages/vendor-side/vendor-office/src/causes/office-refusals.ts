@@ -48,7 +48,7 @@ export const officeRefusals = {
     page: 'Look under “Customers”.',
   }),
   similarCustomer: ({ customer, similar }: { customer: string; similar: string }) =>
-    `There is no customer ${customer}, but there is ${similar}.`,
+    `There is no customer ${customer}, but there is one named ${similar}.`,
   referenceUsed: ({ reference, order }: { reference: string; order: RecordedOrder }, reader: Reader) => ({
     text: `The reference "${plain(reference)}" belongs to a different order: ${orderText(order, reader)}.`,
     command: 'Nothing was issued. Give this order its own reference.',
@@ -63,7 +63,7 @@ export const officeRefusals = {
         : 'An admin must merge them, under “Waiting”.',
     ].join('\n'),
   noFile: ({ customer }: { customer: string }) => ({
-    command: `The office has no file for ${customer}, whose machines activate with a key: lic office key ${customer}`,
+    command: `The office has no file for ${customer}, whose machines activate with a key. To see the key, run: lic office key ${customer}`,
     page: `The office has no file for ${customer}, whose machines activate with a key.`,
   }),
   sameVendorKey: ({ customer, keyId }: { customer: string; keyId: string }) => ({
@@ -82,8 +82,8 @@ export const officeRefusals = {
   }),
   seatHasNoKey: ({ customer }: { customer: string }) => ({
     text: `${customer} has a single seat and no key. With a key, its product must activate to get renewals,`,
-    command: 'and lic issue no longer writes files. To give it one, add --yes.',
-    page: 'and the office no longer writes files. To give it one, use “Give a key”.',
+    command: 'and lic issue no longer writes files. To assign a key, add --yes.',
+    page: 'and the office no longer writes files. To assign a key, use “Give a key”.',
   }),
   keyOfLostSecret: ({ customer }: { customer: string }) => ({
     text: `The key of ${customer} still works, but was derived from a lost secret.`,

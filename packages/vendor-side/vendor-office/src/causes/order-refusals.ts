@@ -50,7 +50,7 @@ export const orderRefusals = {
   },
   changeOfTrial: ({ customer }: Named) => ({
     text: `${customer} has a trial.`,
-    command: 'Order --product with --for to sell a license, or with --trial for another trial.',
+    command: 'To sell a license, use --product with --for. For another trial, use --product with --trial.',
     page: 'Use “Sell a license”.',
   }),
   trialAfterLicense: ({ customer }: Named) => ({
@@ -85,16 +85,17 @@ export const orderRefusals = {
     page: 'Use “Sell again”.',
   }),
   licenseEnded: { text: 'The license has expired.', command: 'Add --renew TERM.', page: 'Renew it first.' },
-  subscriptionEnded: "The license has expired. It continues with the shop's next period.",
+  subscriptionEnded: 'The license has expired. It will be renewed when the shop reports the next paid period.',
   saleToCustomer: ({ customer }: Named) => ({
     text: `${customer} is already a customer.`,
     command: `Order more with lic issue ${customer}, show the key with lic office key ${customer}, or sell under another name.`,
-    page: `Find them and use “Add” or “Renew”, or enter another name under ${field('customer')}.`,
+    page: `Open that customer and use “Add” or “Renew”, or enter another name under ${field('customer')}.`,
   }),
   noDesktopKey: ({ customer }: Named) => ({
     text: `${customer} has no key for desktops.`,
-    command: 'A new or cancelled customer gets one with lic sell --machines, and a single seat with lic office key.',
-    page: `A new or cancelled customer gets one from a sale with ${field('machines')}, and a single seat with “Give a key”.`,
+    command:
+      'To create one, use lic sell --machines for a new or cancelled customer, or lic office key for a single seat.',
+    page: `To create one, record a sale with ${field('machines')} for a new or cancelled customer, or use “Give a key” for a single seat.`,
   }),
   desktopsOutOfRange: ({ customer, count, countMax }: Named & { count: number; countMax: number }) =>
     `${customer} has ${plural(count, 'desktop')}, but a sale must have 1 to ${countMax}. To remove them all, cancel the sale.`,

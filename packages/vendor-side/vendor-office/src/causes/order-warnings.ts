@@ -62,7 +62,7 @@ export const orderWarnings = {
   unclearRenewedEdition: ({ product, count, isGrowing }: { product: string; count: number; isGrowing: boolean }) => ({
     text: `The subscription has ${product} in ${count} editions, and the one that was bought ${isGrowing ? 'last grows' : 'first shrinks'}.`,
     command: "Add --update to give all seats today's, or use --add with --edition.",
-    page: `For seats of a certain one, use “Add” with an ${field('edition')}.`,
+    page: `To add seats of a specific edition, use “Add” with an ${field('edition')}.`,
   }),
   updatesPermanentToo: ({ quantities }: { quantities: Quantities }, reader: Reader) => ({
     text: `This updates the permanent ${quantitiesText(quantities, reader)} as well as the rented seats.`,

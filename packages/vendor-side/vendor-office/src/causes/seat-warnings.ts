@@ -74,7 +74,7 @@ export const seatWarnings = {
   termOfEitherEdition: ({ term, product }: { term: string; product: string }) => ({
     text: `${sharedTermText(term, product)} Its editions differ in that.`,
     command: 'Give all seats the same one with --update --seats all.',
-    page: "An update to today's catalog gives all seats the same one.",
+    page: 'Updating to the current catalog gives all seats the same edition.',
   }),
   useGoesBack: ({ source, target, higher }: Record<'source' | 'target' | 'higher', PoolName>) =>
     `use that has carried over to ${poolText(source)} goes back to ${poolText(target)}, so ${poolText(higher)} grants as much again.`,
@@ -88,7 +88,7 @@ export const seatWarnings = {
     return {
       text,
       command: 'Use carries over if --update gives all products the same version.',
-      page: "Use carries over if an update to today's catalog gives all products the same version.",
+      page: 'Usage carries over if an update to the current catalog gives all products the same version.',
     };
   },
 } satisfies Wordings;

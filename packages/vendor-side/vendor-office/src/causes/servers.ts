@@ -27,7 +27,7 @@ export const serverWordings = {
   requestedServersLicensed: ({ customer, file }: { customer: string; file: string }) => ({
     text: `Nothing needs to be issued: ${file}, the latest file for ${customer}, already lists these machines.`,
     command: `With a license key, they download it when the customer reruns lic setup on each machine. To send it instead: lic customers ${customer} -o FILE`,
-    page: 'With a license key, they download it when the customer reruns the setup on each machine. Otherwise send the latest file.',
+    page: 'If the customer has a license key, rerunning the setup on each machine downloads the file. Otherwise send the latest file.',
   }),
   requestedServersUnlicensed: (facts: { customer: string; names: readonly string[]; isTriad: boolean }) => ({
     text: `The license of ${facts.customer} does not list ${facts.names.join(' and ')} as requested.`,
@@ -67,7 +67,7 @@ export const serverWordings = {
   unknownLicense: ({ id }: { id: string }) => ({
     text: `The customer has license "${plain(id)}", which this office has not issued to them.`,
     command: 'Its seats would add to the new ones, unless you name it with --supersedes.',
-    page: 'Its seats would add to the new ones.',
+    page: 'The seats of that license would be available in addition to the new ones.',
   }),
   otherVendor: ({ name, vendor }: { name: string; vendor: string }) =>
     `The servers have a license of the vendor ${name}, so they refuse a file of ${vendor}.`,
@@ -126,7 +126,7 @@ export const serverWordings = {
   }) => {
     const advice =
       facts.mayBeNeeded === true
-        ? 'Its triad may still need it for a quorum, and gets no renewal until all new machines are admitted. Ask the customer to admit them as the setup instructs, and to stop this one only after its replacement has joined.'
+        ? 'The triad may still need the old machine for a quorum, and gets no renewal until all new machines are admitted. Ask the customer to admit them as the setup instructs, and to stop the old machine only after its replacement has joined.'
         : 'Ask the customer to stop it.';
     return `The old machine of ${facts.name} (${facts.address}) was replaced on ${facts.replacedOn}, but still pulled updates on ${facts.pulledOn}. Its file is valid ${untilText(facts.until)}. ${advice}`;
   },

@@ -37,7 +37,7 @@ export const waitingOrderWordings = {
     return {
       text: 'This renewal adds no day, but has other quantities than the customer.',
       command: `To change them from today, run lic issue ${customer} ${options.join(' ')}. Then dismiss this order.`,
-      page: `It has ${changes.join(', and ')}. To change them from today, use “Add” or “Reduce”. Then dismiss this order.`,
+      page: `The renewal is for ${changes.join(', and ')}. To change the quantities as of today, use “Add” or “Reduce”. Then dismiss this order.`,
     };
   },
   lowersDesktops: ({ before, after }: { before: number; after: number }) =>

@@ -108,7 +108,7 @@ describe('a copy', () => {
 
     const { notes } = await copyOffice(sample.office.store, target);
     expect(notes).toHaveLength(4);
-    expect(notes.join('\n')).toMatch(/Line 2 of the journal of acme .* copied as it is/);
+    expect(notes.join('\n')).toMatch(/Line 2 of the journal of acme .* copied unchanged/);
     expect(await target.read(customerJournal('acme'))).toEqual(readFileSync(sample.journalPath()));
     expect(await target.readFile('gifts/1.txt')).toBe('gift');
     const rescued = await Promise.all((await target.list('damaged')).map((name) => target.read(`damaged/${name}`)));

@@ -87,7 +87,7 @@ async function* inspected(items: AsyncIterable<StoredItem>, tally: Tally, { fing
       const damage = damageIn(item.lines, item.journal === '' ? 'of editions' : `of ${item.journal}`);
       // Only the source can be repaired with all that finds the journal's key.
       if (damage !== undefined && move) throw new LicError('JOURNAL_INVALID', `${damage} Nothing was moved.`);
-      if (damage !== undefined) tally.notes.push(`${damage} The journal was copied as it is.`);
+      if (damage !== undefined) tally.notes.push(`${damage} The journal was copied unchanged.`);
     } else if (item.document !== catalogName && isConfidential(Buffer.from(item.contents).toString(), fingerprint)) {
       tally.notes.push(`${item.document} was skipped because it contains a private key or the office's secret.`);
       continue;

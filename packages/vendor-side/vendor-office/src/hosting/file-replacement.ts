@@ -49,7 +49,9 @@ export class FileReplacement {
     const { logger } = this.#context;
     const counts = { replaced: 0, left: 0 };
     const outdated = await this.#findOutdated(secret).catch((error: unknown) => {
-      logger.warn('could not read the hosted sales to replace their files', { reason: errorMessage(error) });
+      logger.warn('could not read the records of hosted customers, so their license files were not replaced', {
+        reason: errorMessage(error),
+      });
     });
     // A stop cuts the list short, and the vendor relies on the count in the log.
     if (outdated === undefined || this.#isClosed) return false;
@@ -67,7 +69,7 @@ export class FileReplacement {
         });
       }
     }
-    logger.info('the hosted files were checked against the hosting secret', {
+    logger.info('the license files of hosted customers were checked against the hosting secret', {
       generation: secret.generation,
       ...counts,
     });

@@ -6,7 +6,7 @@ const forAdministration = z
   .optional()
   .catch(undefined)
   .describe(
-    'The caller does not check out a seat, so it receives the hosted-seats record even after the sale has ended.',
+    'Set by callers that do not check out seats. They receive the record for the hosted seats even after the license has ended.',
   );
 
 /** The body of `/v1/activate`. Only a key for desktops needs the machine's host id and name. */
@@ -31,7 +31,7 @@ export const hostedRecordSchema = z.object({
   access: z
     .object({ id: z.string(), secret: z.string() })
     .optional()
-    .describe('The credential that a client proves in its hello message.'),
+    .describe('The credential that a client uses to authenticate in its hello message.'),
   lapse: z
     .object({ reason: z.string(), renewUrl: z.string().optional() })
     .optional()
@@ -50,7 +50,10 @@ export const adminAccessFields = {
     .string()
     .optional()
     .describe(
-      "Hosted seats: the secret of the customer's first administrator. Do not share it with the customer's users.",
+      "For hosted seats, the secret of the customer's first administrator. Do not share it with the customer's users.",
     ),
-  consoleUrl: z.string().optional().describe("Hosted seats whose address has a *: the customer's console."),
+  consoleUrl: z
+    .string()
+    .optional()
+    .describe("The URL of the customer's console. Present only for hosted seats whose address contains a *."),
 };

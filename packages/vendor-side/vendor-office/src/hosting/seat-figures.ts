@@ -109,7 +109,7 @@ export class FigureWriter {
       } catch (error) {
         // A full disk fails every customer's write, so only the first failure is logged.
         if (!this.#isFailing)
-          this.#logger.warn('the figures of hosted seats could not be stored', { reason: errorMessage(error) });
+          this.#logger.warn('usage statistics for hosted seats could not be stored', { reason: errorMessage(error) });
         this.#isFailing = true;
       }
     }

@@ -21,7 +21,8 @@ interface Comparison {
   readonly findings: Findings;
 }
 
-const changedHere = 'The office has its own orders for this customer, so check which side is right.';
+const changedHere =
+  'The office has its own orders for this customer, so check whether the office or the file is correct.';
 const lastDayOf = ({ until }: Goods): Day => dayOf(until ?? undefined);
 
 /** Warns of each sale that the office has in another form than the file. */

@@ -232,7 +232,9 @@ describe('a repeated import', () => {
     expect(await advice()).toEqual(endingIn(...commands.map((command) => `${command} -k FILE`)));
 
     await sample.issue({ renew: '1y' });
-    expect(await advice()).toEqual(endingIn('which side is right.', 'which side is right.'));
+    expect(await advice()).toEqual(
+      endingIn('whether the office or the file is correct.', 'whether the office or the file is correct.'),
+    );
   });
 
   it('still advises a command after a server was replaced, unless that order has changed the seats', async () => {
@@ -243,7 +245,9 @@ describe('a repeated import', () => {
     await sample.issue({ rehost: await machine(4, 'primary') });
     expect(await advice()).toMatchObject([{ message: expect.stringContaining('lic issue acme --cancel') }]);
     await sample.issue({ rehost: await machine(5, 'primary'), renew: '1y' }, { confirmed: true });
-    expect(await advice()).toMatchObject([{ message: expect.stringContaining('which side is right') }]);
+    expect(await advice()).toMatchObject([
+      { message: expect.stringContaining('whether the office or the file is correct') },
+    ]);
   });
 
   it('reports its progress, and finds no difference in the same rows, also after they have expired', async () => {

@@ -146,7 +146,7 @@ function checkNewSale(sale: ListedSale, { catalog, isRestored, findings }: Conte
   }
   if (sale.kind === 'hosted') {
     const message =
-      "The key gives access to seats, but not to the console. Send the customer its administrator's secret, from: lic office admin-secret NAME";
+      "The key gives access to seats, but not to the console. Send the customer the administrator's secret. To see it, run: lic office admin-secret NAME";
     findings.warn(sale, 'NEEDS_ADMINISTRATOR', message);
   }
   if (sale.kind === 'servers' && isRestored) {

@@ -104,7 +104,7 @@ function desktopsIn(rows: readonly CustomerRow[], findings: Findings): number {
     const [first] = group;
     const odd = seatsIn(group) < machines ? first : group.find(({ until }) => until !== first.until);
     if (odd === undefined) continue;
-    const message = `A key gives all its ${machines} desktops the same products for the same term, but this row is for ${odd.seats}. Make the rows match, or give this one a different key.`;
+    const message = `A key gives all its ${machines} desktops the same products for the same term, but this row is for ${odd.seats}. Make the rows match, or give this row a different key.`;
     findings.refuse(odd, 'DESKTOPS_DIFFER', message);
   }
   return machines;

@@ -99,7 +99,7 @@ export const orderSchema = z.strictObject({
           event.until < '9000' &&
           Object.keys(event.products).length > 0 &&
           (event.machines ?? 0) <= machinesMax),
-      `expected products, an end between the start and the year 9000, and at most ${machinesMax} machines`,
+      `expected products, an end date between the start date and the year 9000, and at most ${machinesMax} machines`,
     )
     .optional(),
   /** Takes away all that the customer has, and revokes the licenses. */

@@ -14,5 +14,5 @@ export async function describeClockDifference(store: OfficeStore): Promise<strin
 
   const own = new Date(answeredAtMs).toISOString();
   const shared = new Date(sharedMs).toISOString();
-  return `This machine's clock shows ${own}, and that of ${store.name} shows ${shared}. Correct the one that is wrong.`;
+  return `This machine's clock shows ${own}, but the clock of ${store.name} shows ${shared}. Correct the one that is wrong.`;
 }

@@ -113,7 +113,7 @@ export class Health {
     await this.#startup.secret();
     const state = await office.store.restoreWatch.read();
     if (state === undefined || state.restore?.isApproved === false || this.#startup.isRestoreUnrecorded)
-      this.#conclude('restored', '', `The restore was noticed at ${state?.restore?.at ?? office.store.now()}.`);
+      this.#conclude('restored', '', `The restore was detected at ${state?.restore?.at ?? office.store.now()}.`);
     else this.#conclude('restored', '', undefined);
   }
 

@@ -8,7 +8,7 @@ export const problemTexts = {
   merging: 'git is in the middle of a merge or rebase in the office directory',
   catalog: 'the catalog is invalid',
   secret: "the office's secret can't be read",
-  signer: 'a signer is failing to sign',
+  signer: 'a signer is unable to sign licenses',
   unwritable: "the office can't record changes",
   standby: "the database's commits are waiting for a synchronous standby that is not connected",
   behind: 'the database is missing changes that this service has already seen, or is an old primary',

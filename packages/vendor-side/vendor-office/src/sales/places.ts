@@ -330,7 +330,7 @@ export class Places {
     if (until === undefined) return;
     const advice =
       until === forever
-        ? 'Ask the vendor for an activation slot.'
+        ? 'Ask the vendor for an additional activation.'
         : `An activation slot becomes free on ${dateOf(dayOf(until) + 1)} (UTC).`;
     throw new LicError(
       'NO_PLACES',

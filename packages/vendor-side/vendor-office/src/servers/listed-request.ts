@@ -16,11 +16,13 @@ export const serverRequestSchema = z.object({
   isBlocked: z
     .boolean()
     .optional()
-    .describe("Whether the request can't be accepted until the missing machines have sent theirs."),
+    .describe('Whether the missing machines must send their requests before this one can be accepted.'),
   move: z
     .enum(['waiting', 'accepted'])
     .optional()
-    .describe('Present for a move out of hosted seats. An accepted one can be declined until it is signed.'),
+    .describe(
+      'Present for a move out of hosted seats. An accepted move can still be declined until its license is signed.',
+    ),
   reasons: z.array(z.string()).describe("The order's warnings and notes, or why it can't be issued."),
   causes: z
     .array(z.looseObject({ code: z.string() }))

@@ -35,23 +35,25 @@ const serverListSchema = z.array(z.object({ address: z.string(), key: z.string()
 export const issuedSchema = z.object({
   customer: customerIdSchema,
   license: z.string().describe("the customer's latest file"),
-  vendorKey: z.string().describe('the public key that signed it'),
-  isFirst: z.boolean().describe('whether the customer has never had another license'),
+  vendorKey: z.string().describe('the public key that the license was signed with'),
+  isFirst: z.boolean().describe('whether this is the first license issued to the customer'),
 });
 
 /** The requests that a customer's servers post to the vendor's service, each with its path and Zod schemas. */
 export const serverCalls = {
   sale: {
     path: '/v1/servers/sale',
-    summary: 'Describe the sale of a key for servers',
+    summary: 'Get details of the sale for a server license key',
     body: z.strictObject({ key }),
     answer: z.object({
       vendor: z.string(),
       nowMs: z.number().describe("the service's clock"),
       isIssued: z.boolean(),
-      servers: addresses.describe('the servers of the license, or else of the latest registration'),
+      servers: addresses.describe(
+        'the servers in the license, or those in the latest registration if there is no license yet',
+      ),
       identities: z.array(z.string()).optional().describe("the identity keys of the license's servers, by rank"),
-      moveId: z.string().optional().describe('the move by which the sale left hosted seats, if any'),
+      moveId: z.string().optional().describe('the id of the move from hosted seats to on-premises servers, if any'),
     }),
   },
   register: {
@@ -63,26 +65,24 @@ export const serverCalls = {
   replace: {
     path: '/v1/servers/replace',
     summary:
-      'Request a replacement for the server of a given rank, or three servers in place of a single one, and get the license once it is issued',
+      'Request that one server be replaced, or that a single server become a triad. Returns the license once it is issued',
     body: registrationSchema,
     answer: z.object({
       message: z.string(),
       issued: issuedSchema.optional(),
       former: serverListSchema
         .optional()
-        .describe('with the license: its servers before the last change of their keys'),
+        .describe('returned with the license: the servers it listed before the most recent change of server keys'),
       history: z
         .array(serverListSchema)
         .optional()
         .describe(
-          "with the license: each set of servers that the customer's files have had, oldest first, ending with its own",
+          "returned with the license: every set of servers listed in the customer's license files, from oldest to current",
         ),
       awaited: z
         .array(z.string())
         .optional()
-        .describe(
-          'the addresses of the other machines that have sent a request, or are expected to, and are not yet accepted',
-        ),
+        .describe('the addresses of the other machines whose requests are still expected or not yet accepted'),
     }),
   },
   pull: {
@@ -107,7 +107,7 @@ export const serverCalls = {
         .string()
         .optional()
         .describe(
-          'with inForce, if the vendor has changed the servers since: the file that replaces the next one of them',
+          'the license file for the next server replacement; present only if inForce was sent and the vendor has since changed the servers',
         ),
       replaced: z
         .object({
@@ -116,7 +116,7 @@ export const serverCalls = {
           servers: serverListSchema.describe('the servers in the latest file'),
         })
         .optional()
-        .describe('with inForce, if the latest file no longer lists the server'),
+        .describe('present only if inForce was sent and the latest file no longer lists the server'),
     }),
   },
 } as const;

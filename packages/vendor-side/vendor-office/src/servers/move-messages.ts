@@ -26,13 +26,13 @@ const access = z.object({ id: z.string(), secret: z.string() });
 const admin = z
   .strictObject({ key: identity, proof })
   .optional()
-  .describe('the public key of an administrator with the role admin, and its signature of the other fields');
+  .describe('the public key of an administrator with the admin role, and a signature over the other fields');
 
 /** The requests of a move out of hosted seats, each with its path and Zod schemas. */
 export const moveCalls = {
   moveSale: {
     path: '/v1/move/sale',
-    summary: 'Describe a sale of hosted seats to a machine that wants to take them over',
+    summary: 'Get details of hosted seats before moving them to an on-premises server',
     body: z.strictObject({ key }),
     answer: serverCalls.sale.answer.extend({
       customer: customerIdSchema,
@@ -41,14 +41,18 @@ export const moveCalls = {
       trial: z
         .object({ addresses: z.array(z.string()), access, vendorKeys: z.array(z.string()) })
         .optional()
-        .describe('until a move is accepted: how every holder of the key reaches the hosted server'),
+        .describe(
+          'connection details for the hosted server, available to anyone with the license key until a move is accepted',
+        ),
     }),
   },
   move: {
     path: '/v1/move/register',
     summary: 'Register a server that takes over hosted seats, report its backup, and get the license once it is signed',
     body: registrationSchema.safeExtend({
-      backupOf: moveId.optional().describe('sent by rank 1: the move for which it has verified and stored a backup'),
+      backupOf: moveId
+        .optional()
+        .describe('the id of the move; sent by the first server (rank 1) after it has verified and stored a backup'),
       ledgerVersionMax: z
         .int()
         .min(1)
@@ -70,10 +74,12 @@ export const moveCalls = {
             .optional()
             .describe('the highest ledger version that all new servers support, used for the backup'),
           license: z.string().describe("the hosted server's latest file"),
-          vendorKey: z.string().describe('the public key that signed it'),
+          vendorKey: z.string().describe('the public key that the license was signed with'),
         })
         .optional()
-        .describe('in the state accepted: how rank 1 reaches the hosted server'),
+        .describe(
+          'connection details that the first server (rank 1) uses to reach the hosted server; present in the accepted state',
+        ),
       issued: issuedSchema.optional().describe('in the state signed'),
     }),
   },

@@ -174,7 +174,7 @@ it('waits for a clerk after a restore, and then keeps the wait, since a license 
 
 it('lets only the servers of the last file pull it', async () => {
   await using office = await sold();
-  const refused = refusal('NEEDS_CLERK', 'does not name this server');
+  const refused = refusal('NEEDS_CLERK', 'does not list this server');
   await expect(office.pull(0)).rejects.toMatchObject(refused);
   for (const n of [0, 1, 2]) await office.register(n);
   const rehost = await machine(3);

@@ -23,10 +23,10 @@ export const pullAgeMsMax = 3_600_000;
 /** The document that names a customer's first file ever, whose servers may open without waiting. */
 const firstFileMark = (customer: string): string => `${folders.firstFiles}/${customer.toLowerCase()}`;
 
-const saleEnded = () => new LicError('SALE_ENDED', 'This sale has expired, or was cancelled. Contact the vendor.');
+const saleEnded = () => new LicError('SALE_ENDED', 'This license has expired, or was cancelled. Contact the vendor.');
 
 const notNamed = () =>
-  new LicError('NEEDS_CLERK', "The vendor's latest license does not name this server. Contact the vendor.");
+  new LicError('NEEDS_CLERK', "The vendor's latest license does not list this server. Contact the vendor.");
 
 const listOf = ({ servers }: LicenseEntry) => servers.map(({ address, key }) => ({ address, key }));
 

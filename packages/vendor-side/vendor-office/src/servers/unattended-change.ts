@@ -14,8 +14,8 @@ export function whyNotUnattended(
 ): string | undefined {
   const bringsNew = (fact: (license: License) => string): boolean =>
     after.some((next) => !before.some((old) => fact(old) === fact(next)));
-  if (bringsNew(({ signature }) => signature.keyId)) return 'It is signed with another key of the vendor.';
-  if (bringsNew(({ servers }) => canonicalize(servers))) return 'It changes the servers.';
+  if (bringsNew(({ signature }) => signature.keyId)) return 'The new license is signed with a different vendor key.';
+  if (bringsNew(({ servers }) => canonicalize(servers))) return 'The new license lists different servers.';
 
   const current = (licenses: readonly License[]) =>
     licenses.flatMap(({ features }) => unpackFeatures(features)).filter((one) => featureGraceEndMs(one) > nowMs);
@@ -26,7 +26,7 @@ export function whyNotUnattended(
       // A renewal moves the grace period to its own end, and the servers compare those days.
       .map((next) => worseTerms(old, next).filter((term) => term !== 'graceDays'));
     if (losses[0] !== undefined && losses.every((terms) => terms.length > 0))
-      return `It has worse terms for "${old.name}": ${losses[0].join(', ')}.`;
+      return `The new license has worse terms for "${old.name}": ${losses[0].join(', ')}.`;
   }
   return undefined;
 }

@@ -53,7 +53,7 @@ export function withMachine(all: readonly Machine[], added: Machine, sale: Licen
   if (known?.hasRival === true)
     throw new LicError(
       'REGISTRATION_REPLACED',
-      `${known.replacedBy} sent a later request to replace the same server. If this is the right machine, run the command again. If both are, specify a different server with --replaces.`,
+      `${known.replacedBy} sent a later request to replace the same server. If this is the right machine, run the command again. If both machines are needed, specify a different server with --replaces.`,
     );
   const entered = withRegistration(all, added);
   if (known !== undefined) {

@@ -153,7 +153,7 @@ export function shopRoute(shop: Shop, logger: Logger): Route {
 export function invoiceRoutes(shop: Shop, invoices: UnusableInvoices, logger: Logger): Route[] {
   const report = {
     path: '/v1/invoices/report',
-    summary: "Report a paid invoice that the shop can't use",
+    summary: 'Report a paid invoice that the shop could not process',
     body: invoiceReportSchema,
     answer: shopAnswerSchema.pick({ state: true }),
   };
@@ -166,7 +166,7 @@ export function invoiceRoutes(shop: Shop, invoices: UnusableInvoices, logger: Lo
   const routes = [
     post(report, async (body) => {
       const state = await invoices.report(body);
-      if (state === 'waiting') logger.warn("the shop can't use a paid invoice", orderNames.parse(body));
+      if (state === 'waiting') logger.warn('the shop could not process a paid invoice', orderNames.parse(body));
       return { state };
     }),
     post(withdrawal, async (body) => {

@@ -19,7 +19,8 @@ export const importReportWords = {
   },
   importReduced: {
     title: 'The shop is billing for less than was imported',
-    advice: 'The period is recorded as billed. If the customer should keep more, raise the quantity in the shop.',
+    advice:
+      'The period is recorded as billed. If the customer should keep the imported quantity, increase the quantity in the shop.',
   },
 } as const;
 

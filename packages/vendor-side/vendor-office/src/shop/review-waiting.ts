@@ -23,7 +23,7 @@ export const reviewedOrderSchema = waitingSchema.extend({
   isNewCustomer: z.boolean().optional().describe('The office has no such customer yet.'),
   doubt: doubtSchema
     .optional()
-    .describe('The buyer named in a new subscription, and the existing customers that it may continue.'),
+    .describe('The buyer of a new subscription, and the existing customers that the subscription may belong to.'),
 });
 
 /** A waiting order as a clerk sees it. */

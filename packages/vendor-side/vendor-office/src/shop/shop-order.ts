@@ -73,14 +73,18 @@ export const shopOrderSchema = z.discriminatedUnion('type', [
       buyer: optional(reference),
       subscription,
     })
-    .refine(({ from, until }) => from <= until, { path: ['until'], error: 'expected a day that is not before from' })
+    .refine(({ from, until }) => from <= until, {
+      path: ['until'],
+      error: 'expected a date on or after the "from" date',
+    })
     .refine((period) => period.items === undefined || period.at !== undefined, {
       path: ['at'],
       error: 'expected a timestamp, since the period has items',
     })
     .refine(itemsAddUp, {
       path: ['items'],
-      error: 'expected items that add up to products. With machines, expected each product once on all those desktops',
+      error:
+        'expected items that add up to products. If machines is set, each product must appear once and cover all desktops',
     }),
   z.strictObject({
     type: z.literal('end'),
@@ -113,7 +117,10 @@ export const shopAnswerSchema = z.object({
   state: z.enum(['recorded', 'waiting', 'ignored']),
   key: z.string().optional(),
   ...adminAccessFields,
-  continues: z.string().optional().describe('The earlier customer that the subscription continues, with the same key.'),
+  continues: z
+    .string()
+    .optional()
+    .describe('The existing customer that the subscription was assigned to. The license key stays the same.'),
   problem: z
     .literal('itemsDiffer')
     .optional()

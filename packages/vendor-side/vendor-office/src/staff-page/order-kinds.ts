@@ -16,20 +16,23 @@ const count = html`type="number" min="1"`;
 
 /** The inputs of the forms. Each has the name of its field in the order. */
 export const inputs = {
-  customer: { hint: 'Your short name for them, such as acme', attributes: html`required` },
+  customer: { hint: 'A short name for the customer, such as acme', attributes: html`required` },
   licensee: { hint: 'The name in the license, such as Acme Ltd' },
-  email: { hint: 'Optional: only for finding the customer', attributes: html`inputmode="email" autocomplete="off"` },
+  email: {
+    hint: 'Optional. Used only to search for the customer',
+    attributes: html`inputmode="email" autocomplete="off"`,
+  },
   for: { hint: `${term}, or permanent` },
   renew: { hint: term },
   machines: { hint: 'How many desktops can be activated', attributes: count },
-  addMachines: { hint: 'Added as of today.', attributes: count },
-  reduceMachines: { hint: 'Removed as of today.', attributes: count },
+  addMachines: { hint: 'Added, effective today.', attributes: count },
+  reduceMachines: { hint: 'Removed, effective today.', attributes: count },
   reference: { hint: 'Your order number, if there is one', attributes: html`autocomplete="off"` },
   note: { hint: 'Optional: for the history' },
   start: { hint: 'If not today', attributes: html`type="date"` },
   maintenance: { hint: 'For permanent products, such as 1y' },
   seats: { hint: 'permanent, subscription, rented, all, or their end date' },
-  edition: { hint: 'catalog, or sold: as the customer bought it' },
+  edition: { hint: 'Enter catalog for the current edition, or sold for the edition that the customer bought' },
   termsOf: { hint: 'The product whose terms apply if two products share a feature' },
 } satisfies Partial<Record<keyof typeof fieldLabels, Input>>;
 
@@ -84,7 +87,7 @@ const kinds: Readonly<Record<string, Kind>> = {
   rename: { title: 'Correct the name', help: 'The key and the products stay as they are.', usual: ['licensee'] },
   undo: { title: 'Undo', help: 'This undoes the following order. It remains in the history.' },
   cancel: { title: 'Cancel', help: 'This removes everything the customer has.', fixed: { cancel: true } },
-  merge: { title: 'Merge', help: 'This combines the orders of all copies.', fixed: { merge: true } },
+  merge: { title: 'Merge', help: 'This merges the orders from all copies of the office.', fixed: { merge: true } },
 };
 
 /** The name of a product's input is this, and the product's name. */
@@ -93,7 +96,7 @@ export const quantityPrefix = 'quantity:';
 /** The kind of order that a form is for. Throws `NOT_FOUND`. */
 export function kindOf({ kind = '' }: Fields): Kind {
   const found = Object.hasOwn(kinds, kind) ? kinds[kind] : undefined;
-  if (found === undefined) throw new LicError('NOT_FOUND', 'There is no such kind of order.');
+  if (found === undefined) throw new LicError('NOT_FOUND', 'Unknown order type.');
   return found;
 }
 

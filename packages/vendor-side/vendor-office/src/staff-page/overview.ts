@@ -19,8 +19,9 @@ const [axisY, barHeightMax] = [140, 120];
 const problemTexts: Partial<Record<Problem['kind'], string>> = {
   forked:
     'Copies of the office have issued licenses to this customer independently. An admin must merge them under “Waiting”.',
-  restored: 'The office was restored. New machines on older sales need approval under “Waiting”.',
-  secret: "The office's secret can't be read. The service's log has the details for an admin.",
+  restored:
+    'The office was restored from a backup. New machines for licenses sold before the restore need approval under “Waiting”.',
+  secret: "The office's secret can't be read. An admin can find details in the service's log.",
 };
 
 /** The first view: what waits, the service's problems, the last weeks, what expires, and who has not paid. */

@@ -26,6 +26,7 @@ function messageOf({ code, message, details = {} }: PortRefusal): string {
   if (cause !== undefined) return inWords(cause, 'page');
   if (concerns !== undefined)
     return ['Nothing was recorded because this order requires confirmation:', ...concerns.map(concernText)].join('\n');
-  if (setupFaults.includes(code)) return "The service can't use the office. Its log has the details for an admin.";
+  if (setupFaults.includes(code))
+    return "The service can't use the office. An admin can find details in the service's log.";
   return message;
 }

@@ -26,7 +26,7 @@ export const supportForms: Readonly<Record<string, Handler>> = {
       const { record } = await call('customer', { customer });
       const effect =
         record.isHosted === true
-          ? 'Its connections will be closed, and every machine needs the new key.'
+          ? 'Connections that use it will be closed, and every machine will need the new key.'
           : 'Machines activated with it keep their licenses.';
       const text = `The current key of ${customer} will stop working. ${effect}`;
       return question('Replace the key', text, { fields: { customer }, back: urlOf('customer', { customer }) });

@@ -96,7 +96,7 @@ it('does not call the smaller renewal of an imported subscriber unusable', async
   expect(text).toMatch(/is billing for less than was imported.*compare on 2 desktops/);
   expect(text).not.toContain('when its order arrives');
   const asked = await browser.open('/dismiss-invoice', { customer: 'sub_1', reference: 'import-reduced' });
-  expect(asked.text).toContain('raise the quantity');
+  expect(asked.text).toContain('increase the quantity');
 });
 
 it('offers Renew and Reduce only where the office plans them', async () => {

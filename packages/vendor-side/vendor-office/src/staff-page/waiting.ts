@@ -11,7 +11,10 @@ import { waitingOrderText } from './waiting-order.ts';
 
 const outcomes = new Map([
   ['recorded', "The order was recorded. If it is a sale, the key is on the customer's page."],
-  ['continued', "The subscription continues this customer, whose key works again. You don't need to send anything."],
+  [
+    'continued',
+    "The subscription was assigned to this customer, whose key works again. You don't need to send anything.",
+  ],
   ['separate', 'The customer was recorded. Send the key to the buyer, because the shop did not receive it.'],
   ['waiting', 'The order is still waiting.'],
   ['ignored', 'The order will be ignored.'],
@@ -43,7 +46,7 @@ export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit
     ...approvals.map(({ customer, licensee }) => [
       customerLink(customer, licensee),
       badge('approval', 'warning'),
-      'The office was restored, and may have lost some machines or orders. New machines and changes to hosted seats need approval.',
+      'The office was restored from a backup, so recent activations or orders may have been lost. New machines and changes to hosted seats need approval.',
       may('approve') && button('Approve', 'approve', { customer, subject: customer }),
     ]),
     ...forks.map(({ customer, cause }) => [
@@ -69,7 +72,11 @@ export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit
     body: [
       outcomes.has(done) && notice('good', outcomes.get(done)),
       damaged.map((message) => notice('critical', message)),
-      isRestorePending && notice('warning', 'The office was restored. New machines on older sales need approval.'),
+      isRestorePending &&
+        notice(
+          'warning',
+          'The office was restored from a backup. New machines for licenses sold before the restore need approval.',
+        ),
       more > 0 && notice('info', `Up to ${more} more will appear once these are decided.`),
       card(
         'Decisions',
@@ -110,8 +117,8 @@ function buyerCell(
 function invoiceText({ kind, reference, reason }: UnusableInvoice): Content {
   if (kind === undefined)
     return [
-      html`<b>The buyer has paid, but the shop can't use the invoice</b><small>Reference: ${reference}</small>`,
-      `Reason from the shop: ${reason}\nThe invoice leaves this list when its order arrives.`,
+      html`<b>The buyer has paid, but the shop could not process the invoice</b><small>Reference: ${reference}</small>`,
+      `Reason from the shop: ${reason}\nThe invoice is removed from this list when its order arrives.`,
     ];
   const { title, advice } = importReportWords[kind];
   return [html`<b>${title}</b><small>Reference: ${reference}</small>`, `${reason}\n${advice}`];
@@ -245,7 +252,8 @@ export const waitingForms: Readonly<Record<string, Handler>> = {
   },
 
   async '/approve-all'({ call, fields: { confirmed } }) {
-    const text = 'New machines of all customers can then activate, although the restore may have lost earlier ones.';
+    const text =
+      'New machines of all customers can then activate, although records of earlier activations may have been lost in the restore.';
     if (confirmed === undefined) return question('Approve all customers', text, { fields: {}, back: 'waiting' });
     await call('approveAll', {});
     return redirect('waiting?done=approved');

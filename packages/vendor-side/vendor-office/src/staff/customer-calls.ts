@@ -21,7 +21,7 @@ import { possibleChanges, possibleChangesSchema } from './possible-changes.ts';
 const named = z.strictObject({ customer: z.string() });
 
 const keyInputSchema = named.extend({
-  confirmed: z.boolean().optional().describe('Turns a single seat into a sale for one desktop.'),
+  confirmed: z.boolean().optional().describe('Converts a single-seat license to a license key for one desktop.'),
 });
 
 const keyCall = {
@@ -53,9 +53,11 @@ export const customerCalls = {
     answer: z.object({
       record: objectOfType('CustomerRecord'),
       sale: saleSchema.optional(),
-      changes: possibleChangesSchema.describe('What a clerk can renew or reduce.'),
+      changes: possibleChangesSchema.describe('The items that staff can renew or reduce.'),
       email: z.string().optional(),
-      seatUse: seatUseSchema.optional().describe('The use of hosted seats, once a process has reported it.'),
+      seatUse: seatUseSchema
+        .optional()
+        .describe('Usage of the hosted seats. Absent until a hosting process has reported it.'),
       replacedServers: z
         .array(pullingServerSchema)
         .optional()
@@ -98,7 +100,7 @@ export const customerCalls = {
       }, customer),
   }),
   revoked: call({
-    summary: "List what a product's next release should reject",
+    summary: "List the revoked licenses and keys that a product's next release should reject",
     role: 'viewer',
     input: z.strictObject({}),
     answer: z.object({ licenses: z.array(z.string()), serverKeys: z.array(z.string()) }),
@@ -144,7 +146,7 @@ export const customerCalls = {
     }),
   }),
   machineFile: call({
-    summary: "Sign a desktop's file for the whole term, which needs no service",
+    summary: 'Sign a desktop license file that is valid for the whole term without contacting the service',
     role: 'admin',
     isChange: true,
     input: named.extend({ machine: z.string() }),

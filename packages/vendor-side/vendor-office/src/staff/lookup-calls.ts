@@ -64,19 +64,23 @@ export const lookupCalls = {
     answer: z.object({
       orders: z.array(waitingOrderSchema),
       ordersCount: z.int(),
-      invoices: z.array(unusableInvoiceSchema).describe("The paid invoices that the shop can't use."),
+      invoices: z.array(unusableInvoiceSchema).describe('Paid invoices that the shop could not process.'),
       invoicesCount: z.int(),
-      licensees: z.array(named).describe('The recorded customers of the listed orders, invoices, requests and forks.'),
+      licensees: z
+        .array(named)
+        .describe('The existing customers that the listed orders, invoices, requests and forks refer to.'),
       serverRequests: z.array(serverRequestSchema),
       serverRequestsCount: z.int(),
       approvals: z.array(named),
-      approvalsCount: z.int().describe('Beyond the list, it may count customers who were approved one by one.'),
+      approvalsCount: z
+        .int()
+        .describe('If the list is truncated, this total may include customers who were already approved individually.'),
       isRestorePending: z.boolean(),
       forks: z.array(z.object({ customer: z.string(), fork: z.string(), cause: z.looseObject({ code: z.string() }) })),
       forksCount: z.int(),
       sharedPlaces: z
         .array(sharedPlace)
-        .describe('Occupied activation slots that at least `usedBy` machines have used.'),
+        .describe('Occupied activation slots that have been used by at least `usedBy` machines.'),
       sharedPlacesCount: z.int(),
       damaged: z.array(z.string()),
       damagedCount: z.int(),
@@ -115,7 +119,7 @@ export const lookupCalls = {
     },
   }),
   waitingCount: call({
-    summary: "Count the shop's orders, the invoices and the requests for servers that are waiting for staff review",
+    summary: 'Count the shop orders, invoices and server requests that are waiting for staff review',
     role: 'viewer',
     input: z.strictObject({}),
     answer: z.object({ orders: z.int(), invoices: z.int(), serverRequests: z.int(), total: z.int() }),
@@ -128,7 +132,7 @@ export const lookupCalls = {
     answer: z.object({
       expiring: z.array(objectOfType('Customer')),
       expiringCount: z.int(),
-      overdue: z.array(objectOfType('Customer')).describe('Subscribers whose next period is not paid.'),
+      overdue: z.array(objectOfType('Customer')).describe('Subscribers who have not paid for their next period.'),
       overdueCount: z.int(),
       weeks: z.array(z.object({ from: z.iso.date().describe('A Monday.'), sales: z.int(), activations: z.int() })),
       problems: z.array(objectOfType('Problem')),
@@ -142,7 +146,7 @@ export const lookupCalls = {
       // A signer's error may quote its PIN, so only the log has it.
       const shown = ((await problems?.()) ?? []).map((one) =>
         one.kind === 'signer'
-          ? { ...one, message: "This signer is failing to sign. See the service's log for details." }
+          ? { ...one, message: "This signer is unable to sign licenses. See the service's log for details." }
           : one,
       );
       return {

@@ -43,7 +43,7 @@ export const officeCalls = {
     isChange: true,
     input: z.strictObject({
       text: z.string(),
-      source: z.string().default('text').describe('The name used for the text in error messages.'),
+      source: z.string().default('text').describe('The name that error messages use for the submitted catalog.'),
       base: z
         .string()
         .optional()
@@ -84,11 +84,11 @@ export const officeCalls = {
       })),
   }),
   hostingSecret: call({
-    summary: 'Get the secret of the hosting processes, in the generation that the catalog specifies',
+    summary: 'Get the hosting secret for the generation specified in the catalog',
     role: 'admin',
     isChange: true,
     input: z.strictObject({}),
-    answer: z.object({ secret: z.string().describe("The text of the secret's file."), generation: z.int() }),
+    answer: z.object({ secret: z.string().describe('The contents of the secret file.'), generation: z.int() }),
     async run(_, context) {
       const { generation } = hostingIn(await context.office.catalog());
       const secret = formatHostingSecret((await Secret.load(context.office)).hostingSecret(generation));
@@ -106,7 +106,7 @@ export const officeCalls = {
     run: async (_, { office }) => ({ staff: await new Staff(office.store).list() }),
   }),
   addStaff: call({
-    summary: "Generate a member's token, which replaces an earlier one",
+    summary: "Generate a staff member's token, replacing any previous one",
     role: 'admin',
     isChange: true,
     input: z.strictObject({
@@ -132,7 +132,7 @@ export const officeCalls = {
     },
   }),
   removeStaff: call({
-    summary: 'Remove a member, whose token stops working immediately',
+    summary: 'Remove a staff member and invalidate their token immediately',
     role: 'admin',
     isChange: true,
     input: z.strictObject({ name: memberNameSchema }),
@@ -156,7 +156,7 @@ function graceWarnings({ products }: Catalog): string[] {
   );
   if (names.length === 0) return [];
   return [
-    `A subscriber's servers expire between the last paid day and their next pull, because these products have features without a grace period: ${names.join(', ')}. Give those features graceDays in the catalog, such as 7.`,
+    `A subscriber's license lapses between the last paid day and the next time its servers check for a renewal, because these products have features without a grace period: ${names.join(', ')}. Give those features graceDays in the catalog, such as 7.`,
   ];
 }
 

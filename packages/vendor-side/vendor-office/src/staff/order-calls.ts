@@ -25,7 +25,7 @@ const confirmedOrderSchema = orderSchema.extend({
   confirmed: z
     .union([z.boolean(), digestSchema], 'expected true, or the digest of a plan')
     .optional()
-    .describe('The digest of the plan that was shown. true accepts any warnings.'),
+    .describe('The digest of the plan that was shown. Pass true instead to accept all warnings.'),
 });
 
 const ordering = {
@@ -36,7 +36,9 @@ const ordering = {
 } as const;
 
 /** The field that a sale has besides its order. A preview only validates it. */
-const withEmail = { email: emailSchema.optional().describe("A sale's e-mail address. It is not in the journal.") };
+const withEmail = {
+  email: emailSchema.optional().describe("The customer's e-mail address for a sale. It is not stored in the journal."),
+};
 
 export const waitingOrderSchema = reviewedOrderSchema.extend({ digest: digestSchema });
 
@@ -46,7 +48,7 @@ const waitingName = { customer: z.string(), reference: z.string() };
 export const orderCalls = {
   plan: call({
     ...ordering,
-    summary: 'Preview an order, with the digest that confirms this plan',
+    summary: 'Preview an order, and get the digest needed to confirm it',
     input: orderSchema.extend(withEmail),
     answer: z.object({ plan: objectOfType('IssuePlan'), digest: digestSchema }),
     async run({ email: _email, ...order }, context) {
@@ -56,7 +58,7 @@ export const orderCalls = {
   }),
   find: call({
     ...ordering,
-    summary: "Find what was issued for an order's reference",
+    summary: 'Look up what was issued for an order reference',
     input: orderSchema.extend(withEmail),
     answer: z.object({ issued: objectOfType('IssuedFile').optional() }),
     run: async ({ email: _email, ...order }, { office }) => ({ issued: await office.find(order) }),
@@ -78,7 +80,7 @@ export const orderCalls = {
     run: ({ confirmed, ...order }, context) => new Sales(context.office).sell(order, optionsFor(context, confirmed)),
   }),
   orders: call({
-    summary: "List the shop's orders, the invoices and the requests for servers that are waiting for staff review",
+    summary: 'List the shop orders, invoices and server requests that are waiting for staff review',
     role: 'viewer',
     input: z.strictObject({ customer: z.string().optional() }),
     answer: z.object({
@@ -101,7 +103,8 @@ export const orderCalls = {
     },
   }),
   acceptOrder: call({
-    summary: 'Record a waiting order despite its reasons; with a digest, only if they are still the same',
+    summary:
+      'Accept an order that is waiting for review. If a digest is given, the reasons for the review must not have changed',
     role: 'sales',
     isChange: true,
     input: z.strictObject({
@@ -111,7 +114,7 @@ export const orderCalls = {
         .string()
         .optional()
         .describe(
-          "If it is unclear which customer the order is for: the customer to continue, or the order's own customer to create a new one.",
+          'Used when it is unclear which customer the order is for. Specify an existing customer, or the name in the order to create a new customer.',
         ),
     }),
     answer: shopAnswerSchema,
@@ -136,7 +139,7 @@ export const orderCalls = {
       }, customer),
   }),
   dismissInvoice: call({
-    summary: "Remove an invoice that the shop can't use from the list; a later order for it still counts",
+    summary: 'Dismiss an invoice that the shop could not process. A later order for that invoice is still accepted',
     role: 'sales',
     isChange: true,
     input: z.strictObject(waitingName),
@@ -150,14 +153,17 @@ export const orderCalls = {
   }),
   acceptServers: call({
     summary:
-      'Issue the files for a request for servers, or accept a move out of hosted seats, if it is still as it was listed',
+      'Accept a server request and issue its files, or accept a move out of hosted seats. Fails if the request has changed since it was listed',
     role: 'admin',
     isChange: true,
     input: z.strictObject(waitingName),
     answer: z.object({
       file: z.string().describe('The last file.'),
       files: z.array(z.string()).optional().describe('All files in order, if there are several.'),
-      isMove: z.boolean().optional().describe('Present for a move, whose file the service issues later.'),
+      isMove: z
+        .boolean()
+        .optional()
+        .describe('Present for a move out of hosted seats. The service issues the license file later.'),
     }),
     async run({ customer, reference }, context): Promise<{ file: string; files?: string[]; isMove?: boolean }> {
       const moves = new Moves(context.office);
@@ -171,7 +177,7 @@ export const orderCalls = {
   }),
   declineServers: call({
     summary:
-      'Decline a request for servers, or cancel a move that is not signed; the machines then report the decision',
+      'Decline a server request, or cancel a move whose license is not signed yet. The requesting machines then display the decision',
     role: 'admin',
     isChange: true,
     input: z.strictObject(waitingName),

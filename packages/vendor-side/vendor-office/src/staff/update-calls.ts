@@ -52,7 +52,7 @@ export const updateCalls = {
     },
   }),
   planUpdates: call({
-    summary: 'Preview the update of a product for some customers, with the digest of each plan',
+    summary: 'Preview a product update for selected customers, and get the digest of each plan',
     role: 'sales',
     input: scopeSchema.extend({ customers: z.array(customerIdSchema).max(updatesPerCallMax) }),
     answer: z.object({ done: z.array(plannedSchema), failed: failedSchema }),
@@ -68,7 +68,8 @@ export const updateCalls = {
       ),
   }),
   update: call({
-    summary: 'Update a product for some customers, each only if the plan still has its digest',
+    summary:
+      'Update a product for selected customers. A customer is updated only if the digest of its plan still matches',
     role: 'sales',
     isChange: true,
     input: scopeSchema.extend({

@@ -47,7 +47,7 @@ function gaps(month: string, filed: readonly Statement[]): Finding[] {
 function overlap(statement: Statement, sameMonth: readonly Statement[]): Finding[] {
   const other = sameMonth.find((one) => contradicts(statement, one) || contradicts(one, statement));
   if (other === undefined) return [];
-  const message = `The statement for ${other.month} that was signed at ${minuteText(other.signedAt)} is based on different records: they end with record ${other.head.record}, but this statement's end with record ${statement.head.record}.`;
+  const message = `The statement for ${other.month} that was signed at ${minuteText(other.signedAt)} is based on different records: it ends with record ${other.head.record}, but this statement ends with record ${statement.head.record}.`;
   return [{ code: 'OVERLAP', message }];
 }
 

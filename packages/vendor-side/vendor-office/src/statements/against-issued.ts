@@ -68,7 +68,10 @@ function* licenseFindings({ licenses, key }: Statement, { files, detours, revoke
   const used = [...new Set(licenses.flatMap(({ ids }) => ids))].filter((id) => revoked.licenses.includes(id));
   if (used.length > 0) yield { code: 'REVOKED', message: `The servers used ${listed(used)}, which is revoked.` };
   if (revoked.serverKeys.includes(key))
-    yield { code: 'REVOKED', message: `The server that signed (${key}) was replaced or revoked, but still runs.` };
+    yield {
+      code: 'REVOKED',
+      message: `The server that signed the statement (${key}) was replaced or revoked, but is still running.`,
+    };
 }
 
 /** Whether these licenses had this hash at some time. An id can be signed more than once. */
@@ -111,7 +114,7 @@ function* useFindings({ month, seats, units, licenses }: Statement, { files }: I
     const limit = current.get(pool) ?? loaded.get(pool) ?? 0;
     const [use, what] = 'peak' in row ? [row.peak, 'seats were in use simultaneously'] : [row.used, 'units were used'];
     if (use <= limit) continue;
-    const message = `${row.feature} ${row.version}: ${use} ${what}, but at most ${limit} are licensed, with overdraft.`;
+    const message = `${row.feature} ${row.version}: ${use} ${what}, but at most ${limit} are licensed, including overdraft.`;
     yield { code: 'BEYOND_LICENSE', message };
   }
 }

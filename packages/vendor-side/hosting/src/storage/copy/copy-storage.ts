@@ -138,7 +138,8 @@ async function contentsIfUnfinished(place: ReadPlace, copy: CopyRecord, name: st
 async function finish(target: StoragePlace, copy: CopyRecord, contents: Contents): Promise<CopiedStorage> {
   const { lossNoticedAtMs } = copy;
   await target.change(async (place) => {
-    if (!isUnfinished(place, copy)) throw new LicError('STORE_IN_USE', `Another copy has changed ${target.name}.`);
+    if (!isUnfinished(place, copy))
+      throw new LicError('STORE_IN_USE', `Another copy operation has modified ${target.name}.`);
     await place.setState({ kind: 'live', lossNoticedAtMs });
   });
   return { ...contents, isRestore: lossNoticedAtMs === undefined };

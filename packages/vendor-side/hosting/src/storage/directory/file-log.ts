@@ -185,7 +185,10 @@ export async function writeLog(
 /** Converts a lack of space to `STORE_FULL`. That is right only for a step whose failure leaves the log as it was. */
 function asRefusal(cause: unknown, path: string): unknown {
   if (systemErrorKind(cause) !== 'noSpace') return cause;
-  return new LicError('STORE_FULL', `The disk of ${path} is full. Free some space.`, { retryable: true, cause });
+  return new LicError('STORE_FULL', `The disk that contains ${path} is full. Free some space.`, {
+    retryable: true,
+    cause,
+  });
 }
 
 function writeSeal(file: OpenFile, end: LogEnd): Promise<void> {

@@ -192,7 +192,7 @@ export class Confirmer {
     this.#answeredAtMs = answeredAtMs;
     this.#giveUp?.cancel();
     this.#giveUp = runtime.setTimer(sharedLimits.giveUpAfterMs, () => {
-      logger.error('the storage has not confirmed a write for too long, so all servers are stopped until it does');
+      logger.error('timed out waiting for the storage to confirm a write, so all servers are stopped until it does');
       tenures.giveUpAll();
     });
 

@@ -69,7 +69,9 @@ export async function noteRefusal(
     if (ending === undefined) return;
     await moves.callOff(sale, ending);
     const reason =
-      ending.isOutdated === true ? "a new server's lic is too old" : 'its signer is no admin of the customer';
+      ending.isOutdated === true
+        ? 'the version of lic on a new server is too old'
+        : "the request was not signed by one of the customer's admins";
     logger.warn(`a move was cancelled because ${reason}`, { customer });
   }, customer);
   const sale = await readSale(office.store, customer);
@@ -108,7 +110,7 @@ export async function noteMove(
     if (!isClosed) return writeMove(store, await readMove(store, sale));
     const closed = { moveId, restoreId: await moves.lastRestoreId() };
     await writeMove(store, { ...(await readMove(store, sale)), closed });
-    logger.info('a hosted server is closed for a move', { customer });
+    logger.info('a hosted server was closed so that its seats can be moved', { customer });
   }, customer);
   const sale = await readSale(store, customer);
   return wasHosted(sale) ? sale : known;

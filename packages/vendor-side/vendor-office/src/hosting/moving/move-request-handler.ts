@@ -276,7 +276,7 @@ function assertAccepted({ servers }: MoveEntry, body: MoveBody<'move'>): void {
 
 function calledOff({ by, isSignerRemoved, isOutdated }: Ending): LicError {
   if (isOutdated === true)
-    return new LicError('NEEDS_CLERK', `This move was cancelled because a new server's lic ${tooOld}`);
+    return new LicError('NEEDS_CLERK', `This move was cancelled because the version of lic on a new server ${tooOld}`);
   if (isSignerRemoved === true)
     return new LicError(
       'NEEDS_CLERK',
