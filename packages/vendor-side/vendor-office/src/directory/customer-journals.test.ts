@@ -8,7 +8,7 @@ it("reads no other customer's journal for an add-on or a look-up", async () => {
   await using sample = await SampleOffice.make();
   await sample.first({ studio: 1 });
   await sample.first({ studio: 1 }, { customer: 'Bolt', requests: [await machine(4)] });
-  await expect(sample.first({ studio: 1 }, { customer: 'bolt' })).rejects.toThrow('but there is Bolt');
+  await expect(sample.first({ studio: 1 }, { customer: 'bolt' })).rejects.toThrow('but there is one named Bolt');
   appendFileSync(sample.journalPath('Bolt'), 'damaged\n');
   await sample.issue({ add: { studio: 1 } });
   expect(await sample.office.customer('acme')).toMatchObject({ products: [{ quantity: 2 }] });

@@ -344,7 +344,7 @@ it('an order that makes no sense is refused, and nothing is recorded', async () 
     [{ hostId: machines[0].servers[0]?.hostId }, 'has servers'],
     [{ ...newcomer, trial: 30 }, 'has no servers'],
     [{ customer: 'nobody', renew: '1y' }, 'No license was issued'],
-    [{ ...newcomer, customer: 'ACME' }, 'but there is acme'],
+    [{ ...newcomer, customer: 'ACME' }, 'but there is one named acme'],
     [{ ...newcomer, customer: '../up' }, 'valid directory name'],
     [{ ...newcomer, customer: 'nul' }, 'valid directory name'],
     [{ ...newcomer, start: '2020-01-01' }, 'in the past'],
