@@ -22,15 +22,15 @@ export const noticeCodes = {
   NO_QUORUM: {
     severity: 'critical',
     isPublic: true,
-    meaning: "This server can't find a leader, so it can't grant new checkouts.",
+    meaning: "The server can't find a leader, so it can't grant new checkouts.",
     advice: 'Start the missing servers, or restore connectivity between them.',
   },
   CHECKOUTS_CLOSED: {
     severity: 'info',
     isPublic: true,
     meaning:
-      'After triad formation or recovery, a feature stays closed until any unknown grants have expired. The notice shows when each feature opens.',
-    advice: 'No action is needed. Known sessions keep their seats.',
+      'After a triad is formed or recovered, a feature cannot be checked out until any unrecorded grants have expired. The notice shows when each feature becomes available.',
+    advice: 'No action is needed. Sessions that the servers have a record of keep their seats.',
   },
   SERVER_LOST: {
     severity: 'warning',
@@ -48,7 +48,7 @@ export const noticeCodes = {
   SERVER_JOINING: {
     severity: 'info',
     isPublic: true,
-    meaning: "A new, wiped or just started server can't vote yet.",
+    meaning: "A server that is new, was wiped or has just started can't vote in leader elections yet.",
     advice: "Don't stop any other server until this one has caught up.",
   },
   SERVER_BEHIND: {
@@ -75,7 +75,8 @@ export const noticeCodes = {
   LARGE_MESSAGES_LOST: {
     severity: 'warning',
     isPublic: true,
-    meaning: "Small messages between two servers arrive, but large ones don't. Each large message stalls their link.",
+    meaning:
+      "Small messages between two servers arrive, but large ones don't. Each large message stalls the connection between them.",
     advice:
       'Lower the MTU on both machines to the path MTU, or allow ICMP "fragmentation needed" and "packet too big" through the firewalls.',
   },
@@ -89,7 +90,7 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'Five or more unplanned elections occurred, less than 5 minutes apart and spanning at least a minute. Each restarts the reclaim timeout, so dead clients may keep their seats. The notice clears 5 minutes after the last election.',
+      'There were five or more unplanned leader elections, less than 5 minutes apart, over at least a minute. Each election restarts the reclaim timeout, so dead clients may keep their seats. The notice clears 5 minutes after the last election.',
     advice:
       'Fix the reported cause. Until then, run `lic remove --host HOST` for each dead client. Its seats are freed after one reclaim timeout, even if the elections continue.',
   },
@@ -99,14 +100,14 @@ export const noticeCodes = {
     meaning:
       "The other servers now reject this server's certificate. Existing connections still work, but new ones fail.",
     advice:
-      'Correct its `tls.cert`, or `tls.ca` on the other servers. Then run `lic serve --reread -c CONFIG` on each server that you changed.',
+      'Correct `tls.cert` on the affected server, or `tls.ca` on the other servers. Then run `lic serve --reread -c CONFIG` on each server that you changed.',
   },
   ADDRESS_UNREACHABLE: {
     severity: 'warning',
     isPublic: true,
     meaning: 'A server is running, but is not accepting connections on its advertised address.',
     advice:
-      'Correct `listen` in its configuration, or its addresses in `servers` on all servers, and restart them. If both are right, check the firewalls.',
+      'Correct `listen` on the affected server, or its addresses in `servers` on all servers. Then restart the servers that you changed. If both settings are correct, check the firewalls.',
   },
   ADDRESS_OUTDATED: {
     severity: 'warning',
@@ -118,7 +119,7 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning:
-      "One server rejects another's connection. The severity is `info` if a fully connected server rejects an unknown key.",
+      'A server is rejecting connections from another server. The severity is `info` if the rejected server has an unknown key and all licensed servers are connected.',
     advice: 'Check that both servers have the same license, and that their data directories belong to the same triad.',
   },
   CLIENTS_RELAYED: {
@@ -131,7 +132,8 @@ export const noticeCodes = {
   ROLLED_BACK: {
     severity: 'critical',
     isPublic: true,
-    meaning: 'All servers are running on an older copy of their data. Later grants, borrows and changes are missing.',
+    meaning:
+      'All servers are running on an older copy of their data. Checkouts, borrowed seats and changes since that copy was made are missing.',
     advice:
       'Start any server that is down. If all are up, stop them and restore the newer data directories. If those are lost, run `lic recover --rolled-back`.',
   },
@@ -139,26 +141,29 @@ export const noticeCodes = {
     severity: 'critical',
     isPublic: true,
     meaning:
-      "The servers' logs have diverged, because two servers were restored from older copies and ran without the third. Each keeps its data.",
-    advice: 'Choose one history using the commands in the notice. A copy of the other is kept.',
+      "The servers' logs have diverged, because two servers were restored from older copies and ran without the third. Each server keeps its own data.",
+    advice:
+      'Choose which version of the data to keep, using the commands in the notice. A copy of the other version is saved.',
   },
   NOT_FOLLOWING: {
     severity: 'critical',
     isPublic: true,
     meaning:
       "A server rejects the leader's log entries, because the leader lacks entries that this server has committed. The other two servers were probably restored from older copies.",
-    advice: 'Choose one history using the commands in the notice. A copy of the other is kept.',
+    advice:
+      'Choose which version of the data to keep, using the commands in the notice. A copy of the other version is saved.',
   },
   STATE_DIFFERS: {
     severity: 'critical',
     isPublic: true,
-    meaning: 'Servers have different states at the same log index.',
+    meaning: "The servers' data differs, although they have applied the same log entries.",
     advice: 'Make sure that all servers are running. The diverging server then resyncs automatically.',
   },
   STATE_REFILLED: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'Within the last hour a server disagreed with the others, discarded its state and resynced.',
+    meaning:
+      'Within the last hour, a server found that its state differed from the other servers, so it discarded that state and resynced.',
     advice: "Check that machine's memory and disk. If this happens again, report it with the logs of all servers.",
   },
   IDENTITY_IN_USE: {
@@ -179,14 +184,14 @@ export const noticeCodes = {
     severity: 'critical',
     isPublic: true,
     meaning:
-      'The vendor has replaced a server that is still running. It keeps granting seats, but receives no renewals. This is recorded as an incident.',
+      'The vendor has registered a replacement for a server that is still running. The old server keeps granting seats, but receives no license renewals. This is recorded as an incident.',
     advice:
-      'If this was planned, stop the server once its replacement is serving. Otherwise ask the vendor to undo the replacement, then run `lic license pull` there.',
+      'If this was planned, stop the server once its replacement is serving. Otherwise ask the vendor to undo the replacement, then run `lic license pull` on the old server.',
   },
   SERVER_NOT_ADMITTED: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'The vendor has accepted a new server that the triad has not admitted yet.',
+    meaning: 'The vendor has approved a new server, but it has not been admitted to the triad yet.',
     advice:
       'If the new machine is expected, run `lic license admit KEY` on one of the remaining servers. Otherwise contact the vendor.',
   },
@@ -200,7 +205,7 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'A disk write took longer than 1 s (4 s with `profile: wan`), or the last ten were too slow for a failover. The notice clears once writes are fast again.',
+      'A disk write took longer than 1 s (4 s with `profile: wan`), or the last ten writes were too slow for a timely failover. The notice clears once writes are fast again.',
     advice: "Reduce the load on the disk, or replace it. Don't stop any other server until then.",
   },
   CONTROL_GIVEN_UP: {
@@ -229,7 +234,7 @@ export const noticeCodes = {
     meaning:
       "A running server's log files were removed, moved or replaced. It keeps serving, but may lose its data on restart.",
     advice:
-      'Run `lic backup FILE` before stopping any server. If the files were moved, move them back. If the notice persists and two other servers are healthy, restart this one without its `log` directory. Otherwise stop all servers, move each `log` away, run `lic restore FILE -c CONFIG` on one, and start them all.',
+      'Run `lic backup FILE` before stopping any server. If the files were moved, move them back. If the notice persists and two other servers are healthy, restart the affected server without its `log` directory. Otherwise stop all servers, move their `log` directories elsewhere, run `lic restore FILE -c CONFIG` on one server, and start them all.',
   },
   LOG_LINES_DROPPED: {
     severity: 'warning',
@@ -252,7 +257,8 @@ export const noticeCodes = {
   USAGE_SET_ASIDE: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'A server moved usage records that were damaged or did not match the log to `aside-…` files.',
+    meaning:
+      'A server found usage records that were damaged or did not match the log, and moved them to `aside-…` files.',
     advice: 'Run `lic report verify`, check the disk, and then move those files out of the `usage` directory.',
   },
   USAGE_LOST: {
@@ -265,42 +271,43 @@ export const noticeCodes = {
   USAGE_LIMIT: {
     severity: 'warning',
     meaning:
-      'Hosted seats have exceeded their daily limit of usage records, so frequent checkouts are throttled until midnight UTC.',
+      'Your hosted license service has exceeded its daily limit of usage records, so frequent checkouts are throttled until midnight UTC.',
     advice:
-      'Stop any program that checks out in a loop; the usage report shows who has the most checkouts. If the usage is legitimate, ask the vendor for a higher limit.',
+      'Stop any program that checks out seats in a loop; the usage report shows who has the most checkouts. If the usage is legitimate, ask the vendor for a higher limit.',
   },
   CLOCK_OFF: {
     severity: 'warning',
     isPublic: true,
     meaning:
-      "A server's clock differs from the agreed time by more than 60 s. It becomes the leader only if no other server can.",
+      "A server's clock differs from the time agreed among the servers by more than 60 s. That server becomes the leader only if no other server can.",
     advice: "Correct the server's clock, and check its time service (NTP). `lic time` shows all clocks.",
   },
   TIME_LEAP: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'The clocks jumped forward by more than an hour, and license time did not follow.',
+    meaning:
+      'The server clocks jumped forward by more than an hour, but license time (the time used for expiry checks) was not advanced.',
     advice: 'Check the clocks with `lic time`. If they are correct, run `lic time accept`.',
   },
   FEATURE_ENDING: {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'Features expire or lose seats within 30 days, 7 days or one day (3 days for a monthly license). The notice is critical on the last day, and clears when a renewal with as many seats is loaded.',
+      'Some features will expire or lose seats soon. The notice appears 30 days, 7 days and one day in advance (3 days for a monthly license), and is critical on the last day. It clears when a renewal with at least as many seats is loaded.',
     advice: renew,
   },
   FEATURE_IN_GRACE: {
     severity: 'critical',
     isPublic: true,
     meaning:
-      'Features have expired, and are granted only during their grace period. The severity is `info` if a renewal begins in time.',
+      'Some features have expired, and can be checked out only until their grace period ends. The severity is `info` if a renewal begins in time.',
     advice: renew,
   },
   FEATURE_ENDED: {
     severity: 'critical',
     isPublic: true,
     meaning:
-      'Features have expired. The severity is `info` if a newer version or a suite serves their checkouts, or after 30 days if other features are still valid.',
+      'Some features have expired. The severity is `info` if a newer version or a suite covers them. It also drops to `info` after 30 days if other features are still valid.',
     advice: renew,
   },
   SEATS_LAPSED: {
@@ -314,45 +321,47 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'Features will have no seats until their next licensed period. This is critical for features that have not started, unless they are new and start when others renew.',
+      'Some features will have no seats until their next license period begins. The notice is critical if a feature is not valid yet, unless it is a new feature that starts with the next renewal.',
     advice: 'Ask the vendor for a license that covers the gap, and load it with `lic license add FILE`.',
   },
   LICENSE_SUPERSEDED: {
     severity: 'critical',
     isPublic: true,
     meaning: 'An active license has been superseded by another one. This is recorded as an incident.',
-    advice: 'Load its successor with `lic license add FILE`, or ask the vendor for a license with a new id.',
+    advice: 'Load the newer license with `lic license add FILE`, or ask the vendor for a license with a new id.',
   },
   LICENSE_NOT_LOADED: {
     severity: 'warning',
     isPublic: true,
-    meaning: "A server's license file differs from the active license, or a pulled file is being held back.",
+    meaning:
+      "A server's license file differs from the active license, or a license downloaded from the vendor has not been loaded.",
     advice:
       'If the file is newer, load it with `lic license add FILE`. Otherwise remove it, or replace it with the active license.',
   },
   LICENSE_PULL_FAILING: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'A server has failed to pull renewals for about six hours, or for 25 minutes near an expiry.',
+    meaning:
+      'A server has been unable to download license renewals for about six hours (25 minutes if a license is about to expire).',
     advice: 'Run `lic license pull` on that server to see why. The next successful pull clears the notice.',
   },
   LICENSE_FILE_INVALID: {
     severity: 'warning',
     isPublic: true,
-    meaning: "A server's license file can't be read or verified. The license in the log remains active.",
+    meaning: "A server's license file can't be read or verified. The license that was already loaded remains active.",
     advice: 'Replace the file with a copy from another server, and check its permissions and `vendorKey`.',
   },
   LICENSE_EXCEEDED: {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'More hosted seats are in use than the count and overdraft allow, for example after an add-on expired. After a day, the newest excess grants are revoked.',
+      'More hosted seats are in use than the licensed count and overdraft allow, for example after an add-on expired. After a day, the newest excess grants are revoked.',
     advice: "Close programs that you don't need, or buy more seats. Borrowed seats remain valid until they expire.",
   },
   OVER_RESERVED: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'The policy reserves more seats of a feature than are licensed now, overdraft included.',
+    meaning: 'The policy reserves more seats of a feature than are currently licensed, including overdraft.',
     advice: 'Reduce the reservations in the policy, or add seats.',
   },
   POLICY_STALE: {
@@ -367,13 +376,14 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'All seats of a feature have been in use for `alerts.poolFullFor`. Reported only if alerts are configured.',
+      'All seats of a feature have been in use for `alerts.poolFullFor`. This notice appears only if alerts are configured.',
     advice: '`lic status` shows who holds the seats, and `lic report --feature FEATURE` shows whether more are needed.',
   },
   MANY_DENIALS: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'More requests were denied than `alerts.denials` allows. Reported only if alerts are configured.',
+    meaning:
+      'More requests were denied than `alerts.denials` allows. This notice appears only if alerts are configured.',
     advice: 'Run `lic report` to see what was denied, and `lic explain CODE` for advice.',
   },
   NO_TLS: {
@@ -403,7 +413,8 @@ export const noticeCodes = {
   },
   SECRET_SENT: {
     severity: 'info',
-    meaning: "An older `lic` sent an administrator's secret instead of a signature.",
+    meaning:
+      "An older version of `lic` sent an administrator's secret over the network instead of signing the request with it.",
     advice: 'Update lic on that machine, so that it signs its requests.',
   },
   ALERTS_FAILING: {
@@ -415,20 +426,21 @@ export const noticeCodes = {
   DIRECTORY_FAILING: {
     severity: 'warning',
     meaning:
-      "The directory or one of its groups can't be read, or a server has no `directory` setting. The last known member lists remain active.",
+      "The directory service or one of its groups can't be read, or a server has no `directory` setting. The last known member lists remain active.",
     advice: 'Fix the directory service, or correct the `directory` setting and run `lic serve --reread`.',
   },
   DIRECTORY_UNCONFIRMED: {
     severity: 'warning',
     meaning:
-      'A directory group disappeared, or suddenly lost more than half of its members. Previous members are kept, and only its exclusions apply to new ones.',
+      'A directory group disappeared, or suddenly lost more than half of its members. The previous members are kept. For new members, only the rules that exclude the group apply.',
     advice: 'Fix the group in the directory. If the change is intended, run `lic directory sync --confirm GROUP`.',
   },
   DIRECTORY_INCOMPLETE: {
     severity: 'warning',
     meaning:
-      'A directory group lists entries that are hidden, deleted, renamed or on another server. Only its exclusions still apply to the missing members.',
-    advice: '`lic directory show` lists the entries. Give the account read access, or remove them from the group.',
+      'A directory group lists entries that are hidden, deleted, renamed or on another server. For the missing members, only the rules that exclude the group still apply.',
+    advice:
+      '`lic directory show` lists the entries. Give the directory service account read access to them, or remove them from the group.',
   },
   DIRECTORY_GROUP_MISSING: {
     severity: 'info',
@@ -438,31 +450,32 @@ export const noticeCodes = {
   DIRECTORY_UNREAD: {
     severity: 'critical',
     meaning:
-      "A directory group's members are unknown, for example after restoring a backup made by an older `lic`. Its exclusions apply to everyone.",
+      "A directory group's members are unknown, for example after restoring a backup made by an older `lic`. Until the group is read, rules that exclude it apply to all users.",
     advice: 'Give the leader access to the directory, or remove the group from the policy.',
   },
   KEYS_EXPIRING: {
     severity: 'warning',
-    meaning: 'Personal keys for hosted seats expire within two weeks.',
+    meaning: 'Some personal keys for the hosted license service expire within two weeks.',
     advice: 'Replace the keys that are still needed, and have their users enter the new ones.',
   },
   KEYS_RESTORED: {
     severity: 'warning',
     meaning:
-      'The vendor restored hosted seats within the last two weeks, which may have undone changes to personal keys.',
+      'The vendor restored the hosted license service from a backup within the last two weeks. Recent changes to personal keys may have been lost.',
     advice:
-      'Check the user list, and whether personal keys are required. Redo recent removals and replacements, and reissue missing keys.',
+      'Check the user list and the setting that requires personal keys. Repeat any recent key removals and replacements, and reissue any missing keys.',
   },
   TOO_MANY_CLIENTS: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'Hosted seats have reached 90% of their client limit, or rejected a client within the last day.',
+    meaning:
+      'Your hosted license service has reached 90% of its client limit, or has rejected a client within the last day.',
     advice:
-      "Close programs that don't need a seat, and look for one that opens many clients. If all are needed, contact your vendor.",
+      "Close programs that don't need a seat, and check whether a program is opening many client connections. If all the clients are needed, contact your vendor.",
   },
   OTHER: {
     severity: 'warning',
-    meaning: 'A notice from an older server that does not report codes.',
+    meaning: 'This notice comes from an older server version that does not report notice codes.',
     advice: "See the server's log for details.",
   },
 } as const satisfies Record<string, NoticeCodeEntry>;

@@ -119,10 +119,12 @@ function stateNotices(server: Server, hasQuorum: boolean, servers: readonly Serv
   }
   if (!hasQuorum) return [];
   if (state === 'forming' || state === 'learner' || member !== 'voter')
-    return [notice('SERVER_JOINING', 'The server has no vote yet.')];
+    return [notice('SERVER_JOINING', 'The server cannot vote in leader elections yet.')];
   return state === 'standby' || state === 'in-control' ? [] : [notice('SERVER_TROUBLE', `Its state is ${state}.`)];
 }
 
 function clockNotices({ clockAlarm }: Server): readonly Notice[] {
-  return clockAlarm === true ? [notice('CLOCK_OFF', 'Its clock differs from the agreed time by more than 60 s.')] : [];
+  return clockAlarm === true
+    ? [notice('CLOCK_OFF', "The server's clock differs from the agreed time by more than 60 s.")]
+    : [];
 }

@@ -31,7 +31,7 @@ export const userVerbs = () =>
         }),
     }),
     verb('userAdd', {
-      help: 'Issues personal keys to names that have none. Safe to retry with the same keys',
+      help: 'Issues personal keys to users or jobs that have none. Safe to retry with the same keys',
       role: 'admin',
       fields: {
         users: batchOf(z.strictObject({ name: nameSchema, key: publicKey() })).describe(
@@ -57,7 +57,7 @@ export const userVerbs = () =>
         }),
     }),
     verb('userRemove', {
-      help: 'Removes the personal keys of names, and ends their grants',
+      help: 'Removes the personal keys of users or jobs, and ends their grants',
       role: 'operator',
       fields: { names: batchOf(nameSchema) },
       result: () =>

@@ -64,7 +64,7 @@ it('an expired issuing CA fails the check and degrades the triad, although all l
 it('a certificate without its chain degrades the triad, although its server has links', { timeout }, async () => {
   await install(own);
   await restart(3);
-  await untilStatus(/^Degraded: .*secondary-2: Its certificate at tls:\S+ was rejected \(unable to verify/s);
+  await untilStatus(/^Degraded: .*secondary-2: The server's certificate at tls:\S+ was rejected \(unable to verify/s);
   await follow(terminalAt(3), 'CERTIFICATE_REFUSED', { 'lic serve --reread': { before: installValid } });
   await untilStatus(/^In sync/);
 });
@@ -75,7 +75,9 @@ it('servers that refuse each other say so, and nobody is told to start them', { 
   await install(own);
   expect(await terminalAt(2).lic('serve', '--reread')).toMatchObject({ code: 0 });
   await restart(3);
-  await untilStatus(/^Degraded: .*It is not connected to secondary-.\. The certificate at tls:\S+ was rejected/s);
+  await untilStatus(
+    /^Degraded: .*The server is not connected to secondary-.\. The certificate at tls:\S+ was rejected/s,
+  );
   await follow(terminal, 'LINK_DOWN', { 'lic serve --reread': { before: installValid } });
 
   await install(own);

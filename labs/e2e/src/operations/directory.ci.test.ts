@@ -149,7 +149,7 @@ describe.skipIf(missing)(`groups from OpenLDAP${missing}`, { timeout }, () => {
     const { stdout } = await apply(
       policy.replace('groups:\n', 'groups:\n  more: { directory: contractors, members: [“ida”] }\n'),
     );
-    expect(stdout).toMatch(/Warning.*line 4: the user "“ida”".*line 4: group more: 2 of its entries/s);
+    expect(stdout).toMatch(/Warning.*line 4: the user "“ida”".*line 4: group more: 2 of the group's entries/s);
   });
 
   it('takes 50 000 members while checkouts go on, and keeps them in a backup', { tags: 'long' }, async () => {

@@ -56,7 +56,7 @@ it('leads to servers on etcd, and through its restore', { timeout: 300_000 }, as
 
   // A repair forgets the server's state as a restart does, so only the other servers know of the second loss.
   await restored.stop('SIGKILL');
-  await says(/Restore the service that holds the shared log/);
+  await says(/Make sure that the service that stores the shared log is running/);
   await inFolder(`etcdctl snapshot restore backup.db --data-dir=again ${member.join(' ')}`);
   await using _again = startEtcd('again');
   await says(/^No quorum(?!.*isolated).*fenced/s);

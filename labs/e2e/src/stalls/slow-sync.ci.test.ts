@@ -33,7 +33,7 @@ it('a stand-by with slow syncs is not in sync and not ready, until its disk is f
     expect(await run('drain', String(slow))).toMatchObject({ code: 0 });
     await until('it is not ready', async () => (await ready(slow)) === 503);
     const { stdout } = await run('status');
-    expect(stdout).toMatch(/^Degraded: .*A write to its disk .*\(DISK_SLOW\)/s);
+    expect(stdout).toMatch(/^Degraded: .*A disk write .*\(DISK_SLOW\)/s);
     expect(stdout).not.toContain('Start the server');
     expect(await ready((slow % 3) + 1)).toBe(200);
   } finally {

@@ -265,7 +265,7 @@ export class EtcdEngine<Result> implements Engine {
   suspend(why: string | null): void {
     if (this.#suspended === why) return;
     const { logger } = this.#context;
-    if (why === null) logger.info('the suspension of this server is over');
+    if (why === null) logger.info('this server is no longer suspended');
     else logger.error('this server is suspended', { why });
     this.#suspended = why;
     this.#updateEligibility();

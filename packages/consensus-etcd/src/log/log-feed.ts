@@ -194,7 +194,7 @@ export class LogFeed {
       if (isLost)
         this.#refuse(
           `The log in etcd is not the one that this server has followed up to entry ${next - 1}: an older copy of the cluster may have been ` +
-            'restored, or keys of its namespace deleted. The triad then needs one `lic recover`.',
+            'restored, or keys of its namespace deleted. If so, run `lic recover` once.',
         );
       if (isRewound) this.#rewind(viewOf(keys, outcome));
       if (isLost) return outcome.revision;

@@ -239,7 +239,7 @@ export class RaftEngine<Result> implements Engine {
     if (this.#loop.isStopped) return;
     if (why === null) {
       if (!this.#troubles.clear('suspended')) return;
-      this.#context.logger.info('the suspension of this server is over');
+      this.#context.logger.info('this server is no longer suspended');
       this.#step({ kind: 'unmute' });
       this.#machine.applier.resume();
       return;
@@ -339,7 +339,7 @@ export class RaftEngine<Result> implements Engine {
 
   #syncHistoryTrouble(): void {
     if (this.#guard.isOutvoted || this.#guard.refusedLeader !== undefined)
-      this.#troubles.set('history', 'Its log has diverged from the logs of the other servers.');
+      this.#troubles.set('history', "This server's log has diverged from the logs of the other servers.");
     else this.#troubles.clear('history');
   }
 }

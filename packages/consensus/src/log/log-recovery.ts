@@ -285,7 +285,7 @@ class Recovery {
       const what = `The file is truncated: it has ${short.sizeBytes} bytes instead of ${expected}.`;
       return { file: short.name, offset: short.sizeBytes, what };
     }
-    const what = 'The record at this offset was synced to disk, but is now invalid.';
+    const what = 'The record at this offset was written to disk successfully, but is now corrupt.';
     const next = behind[0];
     const isInLast = this.rest !== undefined && end !== undefined && !this.rest.isSealed && this.rest.isUsed;
     if (last !== undefined && end !== undefined && (isInLast || next?.header !== undefined || next === undefined))

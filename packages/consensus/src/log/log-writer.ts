@@ -157,7 +157,7 @@ export class LogWriter {
       from = next = index + 1;
     }
     if ((vote?.votedFor?.length ?? 0) > votedForCharactersMax)
-      throw storeMisuse(`A member's name must not exceed ${votedForCharactersMax} characters.`);
+      throw storeMisuse(`The name of a cluster member must not exceed ${votedForCharactersMax} characters.`);
     const last = entries.at(-1);
     return {
       vote: vote ?? state.vote,

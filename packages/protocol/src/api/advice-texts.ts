@@ -23,7 +23,7 @@ export function adviceSentence({ kind, pool }: Pick<FeatureUse, 'kind' | 'pool'>
   if (action === 'keep') return recommended === null ? 'Keep this feature.' : `Keep ${count}.`;
   if (pool !== undefined) return `See the advice for ${pool.feature}.`;
   if (reason === 'BLOCKED') return 'Check why people were denied.';
-  if (reason === 'TOO_SHORT') return 'The period is too short for advice.';
+  if (reason === 'TOO_SHORT') return 'The period is too short for a recommendation.';
   return 'No action needed.';
 }
 

@@ -38,7 +38,7 @@ function waitText(missing: readonly string[]): string {
   if (missing.length === 0) return 'All servers are up and about to form the triad.';
   const advice =
     missing.length === 1
-      ? 'Start it, or check the firewall. To form the triad without it, run `lic form`.'
-      : 'Start them, or check the firewall.';
+      ? 'Start that server, or check the firewall. To form the triad without it, run `lic form`.'
+      : 'Start those servers, or check the firewall.';
   return `Waiting for ${missing.join(' and ')}. ${advice}`;
 }

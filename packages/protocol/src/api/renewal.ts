@@ -21,10 +21,10 @@ export const sizingSchema = z.object({
   target: z.number().describe('the percentage of requests that should get a seat immediately'),
   requests: z.int(),
   needed: z.int().describe('the count that met the target in the period, including any overdraft'),
-  growth: z.int().describe('seats to add because demand grows'),
+  growth: z.int().describe('seats to add for growing demand'),
   margin: z.int().describe('seats to add because demand varies from week to week'),
-  present: outcomeSchema.describe('the period with the licensed count'),
-  proposed: outcomeSchema.describe('the period with the recommended count, if there is enough data'),
+  present: outcomeSchema.describe('the outcome for the period with the licensed count'),
+  proposed: outcomeSchema.describe('the outcome for the period with the recommended count, if there is enough data'),
   range: rangeSchema
     .extend({
       estimated: z.int().describe('the part of `needed` that is above the peak'),

@@ -11,7 +11,7 @@ const pageOf = <Row extends z.ZodType>(row: Row) =>
 export const callerSchema = z.object({
   name: z.string().nullable().describe("the administrator's name; null for a caller without a role"),
   role: z.enum(adminRoles).nullable(),
-  seesNames: z.boolean().describe('otherwise users and hosts are `***`'),
+  seesNames: z.boolean().describe('if false, users and hosts are shown as `***`'),
   server: z.string().describe('the name of the responding server'),
   laterRole: z
     .enum(adminRoles)

@@ -63,7 +63,7 @@ export const seatVerbs = {
     input: borrowSchema.omit({ ...ofSession, borrow: true }).extend({ key, ...who, count }),
     output: z.object({
       borrow: borrowedSchema,
-      token: z.string().describe('proves the borrow on its host'),
+      token: z.string().describe('proof that the seats were borrowed for this host'),
       markMs: z.number().describe('products treat any earlier clock reading as this time, UTC milliseconds'),
     }),
   },

@@ -11,7 +11,7 @@ const seatUse = {
 };
 const licensed = z.int().nullable();
 const period = z.string().describe('`2026-12-17` or `2026-12`, in the zone');
-const highestLicensed = licensed.describe('the highest licensed count in it; null: uncounted');
+const highestLicensed = licensed.describe('the highest licensed count in that day or month; null if uncounted');
 const byWeekdayAndHour = z.array(z.array(z.number())).describe('7 weekdays from Monday, each with 24 hours');
 const heat = z
   .object({ mean: byWeekdayAndHour, peak: byWeekdayAndHour })
@@ -235,7 +235,10 @@ export const usageSchema = z.object({
   costs: costsSchema.optional().describe('if the policy has prices; absent with `user` or `group`'),
   cut: z.boolean().describe('a list is truncated: query a single feature, or use `lic report`'),
   skipped: z.int().describe('lines that are not records: `lic report verify` finds them'),
-  isChainBroken: z.boolean().optional().describe('with `check`: `lic report verify` says where'),
+  isChainBroken: z
+    .boolean()
+    .optional()
+    .describe('with `check`: the hash chain is broken; `lic report verify` shows where'),
   missing: z.int().optional().describe('records in missing files; their time counts as unused'),
 });
 
@@ -274,9 +277,9 @@ const userEventSchema = z.object({
   host: z.string(),
   project: z.string().optional(),
   outcome: z.string().optional().describe('why a grant or borrow ended; for a wait `granted`, or why it ended'),
-  code: z.string().optional().describe('of a denial, like the following fields'),
+  code: z.string().optional().describe('the denial code; this field and the following ones are set only for denials'),
   times: z.int().optional().describe('equal denials'),
-  reason: z.string().optional().describe('a sentence that says why, with the count or the rule of that time'),
+  reason: z.string().optional().describe('the reason, including the seat count or rule that applied at the time'),
   rule: z
     .object({ line: z.int(), text: z.string() })
     .optional()

@@ -16,7 +16,7 @@ export function hostedAdminHooks(host: ServerHost): AdminHooks {
       return { hosted: renewUrl === undefined ? {} : { renewUrl } };
     },
     unconfirmedUsageError: (cause) =>
-      new LicError('NOT_READY', "The hosted server can't confirm the usage record. Try again.", {
+      new LicError('NOT_READY', "The hosted server can't confirm that its usage record is up to date. Try again.", {
         cause,
         retryable: true,
       }),

@@ -179,7 +179,8 @@ export class LeadershipTerm {
   async #initialize(): Promise<void> {
     const { propose, clock, license, options, isNew, ledger, versionKnownByAll } = this.#parts;
     // The first entry carries the agreed license time.
-    if (clock.stampMs() === 0) throw new LicError('CLOCKS_DISAGREE', 'The clocks have not agreed yet.', retryable);
+    if (clock.stampMs() === 0)
+      throw new LicError('CLOCKS_DISAGREE', 'The servers have not agreed on the current time yet.', retryable);
     const ledgerVersion = await versionKnownByAll();
     if (ledgerVersion === null && ++this.#versionAsks < versionAsksMax)
       throw new LicError(

@@ -268,8 +268,11 @@ export class SessionService {
     if (this.#components.table.isBoundTo(session, link, epoch) || this.#parts.ledger.session(session) === undefined)
       return true;
     const [code, what] = this.#isSuperseded(session, epoch)
-      ? (['SUPERSEDED', 'This session has a newer connection.'] as const)
-      : (['RESUME', 'The session is not bound to this connection under this epoch: send a resume first.'] as const);
+      ? (['SUPERSEDED', 'A newer connection has taken over this session.'] as const)
+      : ([
+          'RESUME',
+          'The session is not bound to this connection in the given epoch. Send a resume message first.',
+        ] as const);
     link.send(errorReply(code, what, { id }));
     return false;
   }
@@ -285,7 +288,7 @@ export class SessionService {
   #refusesReusedKey(link: ClientLink, message: SessionMessage): boolean {
     const other = mayOpen(message) && isOverHttp(link) ? keyReuseOf(this.#parts.ledger, message) : undefined;
     if (other === undefined) return false;
-    const what = `This key was used for ${other}. Use a new key for each request.`;
+    const what = `This request key was already used for ${other}. Use a new key for each request.`;
     link.send(errorReply('REFUSED', what, { id: message.id, details: { reason: 'KEY_REUSED' } }));
     return true;
   }

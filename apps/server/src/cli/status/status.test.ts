@@ -151,7 +151,7 @@ function shownAlone(first: Partial<ServerInReport>, ...notices: readonly Notice[
 const waiting = { state: 'forming', trouble: "s2 and s3 can't be reached. All servers must be up to form." } as const;
 
 it('prints one line while a new triad waits for its servers, and the notices that waiting does not end', () => {
-  expect(shownAlone(waiting)).toBe('Forming: Waiting for s2 and s3. Start them, or check the firewall.');
+  expect(shownAlone(waiting)).toBe('Forming: Waiting for s2 and s3. Start those servers, or check the firewall.');
   const refused = notice('SERVER_LOST', 'The server does not answer. The certificate at tls://s2:7411 is refused.');
   expect(shownAlone(waiting, noticeAt('s2', refused))).toMatch(/^Forming: .*\n! s2: .*certificate/);
 });

@@ -175,7 +175,7 @@ export class Administrators {
     }
     return new LicError(
       'UNAUTHORIZED',
-      `This is the admin.token of ${this.#context.roster.nameOf(peer)}, and is valid only on that server. Connect to that server, or use an administrator's secret.`,
+      `This is the admin.token of ${this.#context.roster.nameOf(peer)}, which is valid only on that server. Connect to that server, or use an administrator's secret.`,
     );
   }
 
@@ -188,7 +188,7 @@ export class Administrators {
 }
 
 const roleInDoubt =
-  "This server can't read all of its log, so it can't tell whether this secret is still valid. Try another server, or use the admin.token in this server's data directory.";
+  "This server can't read all of its log, so it can't tell whether your secret is still valid. Try another server, or use the admin.token file in this server's data directory.";
 
 const wrongProof =
   'The signature is not valid for this request. It may have been replayed, or belong to another connection. Sign each request separately.';

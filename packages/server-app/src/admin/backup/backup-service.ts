@@ -47,7 +47,11 @@ export class BackupService {
   #snapshot(ledgerVersionMax: number): { readonly head: BackupHead; readonly chunks: Chunks } {
     const { ledger, runtime, roster, self, states } = this.#parts;
     if (ledger.license() === null || states.isHalted)
-      throw new LicError('NOT_READY', 'The servers have no agreed state to back up. See `lic status`.', retryable);
+      throw new LicError(
+        'NOT_READY',
+        'A backup is not possible, because the servers have not agreed on the current state. See `lic status`.',
+        retryable,
+      );
     if (this.#open.size >= backupLimits.openMax)
       throw new LicError('BUSY', `${backupLimits.openMax} backups are in progress. Try again in a minute.`, retryable);
     const snapshot = ledger.snapshotFor(ledgerVersionMax);

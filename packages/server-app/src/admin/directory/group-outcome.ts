@@ -34,20 +34,20 @@ export function decideUpdate(
   const names = unreadable && unreadableText(unreadable);
   if (isShrunken(whole) && !isConfirmed)
     return decision('unconfirmed', {
-      problem: `It would lose ${left} of its ${before} members.`,
+      problem: `The group would lose ${left} of its ${before} members.`,
       ...(names && { names }),
     });
   if (names === undefined) return decision('current');
-  const lost = `Its exclusions still apply to ${someOf(kept.slice(0, namesMax), kept.length)}, who can no longer be found in it.`;
+  const lost = `Rules that exclude the group still apply to ${someOf(kept.slice(0, namesMax), kept.length)}, who can no longer be found in it.`;
   return decision('incomplete', {
-    problem: 'It was read only in part.',
+    problem: 'The group could be read only in part.',
     names: kept.length > 0 ? `${names} ${lost}` : names,
   });
 }
 
 /** A sentence about a group's unreadable entries. */
 export function unreadableText({ count, examples }: UnreadableEntries): string {
-  return `${count} of its entries can't be read: ${someOf(examples, count)}.`;
+  return `${count} of the group's entries can't be read: ${someOf(examples, count)}.`;
 }
 
 function someOf(names: readonly string[], count: number): string {

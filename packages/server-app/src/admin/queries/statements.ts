@@ -39,7 +39,7 @@ export class Statements {
     const held = ledger.pools().filter(({ inUse, metered }) => inUse > 0 && !metered);
     const reader = await this.#reader();
     if (reader.statement === undefined || instance === null || licenseHash === null)
-      throw new LicError('STATEMENT_UNAVAILABLE', 'This server cannot compute statements.');
+      throw new LicError('STATEMENT_UNAVAILABLE', 'This server cannot generate usage statements.');
     const { missing, ...figures } = await reader.statement({ month, newest: { record, hash }, nowMs });
     const recorded = new Set(missing?.pools);
     if (missing !== undefined && held.some(({ feature, version }) => !recorded.has(`${feature} ${version}`)))

@@ -31,18 +31,21 @@ export async function findGivenUp(parts: RejoinPreviewParts, { server: other }: 
     );
   } else {
     if (!fork.isShared)
-      unknown.push(`One side has deleted the usage records up to ${fork.low}, so only later ones were compared.`);
+      unknown.push(
+        `One of the two instances has deleted the usage records up to ${fork.low}, so only later ones were compared.`,
+      );
     unknown.push(...(await readUnshared(parts, fork.low + 1, unshared)));
   }
   const { state } = status.view();
   const hasQuorum = state === 'in-control' || state === 'standby';
   if (!hasQuorum)
     unknown.push(
-      `${own} has no quorum, so it may not know the latest changes on its side. Check this list on each server of that side.`,
+      `${own} has no quorum, so it may be missing the latest changes in its instance. Check this list on each server of that instance.`,
     );
   // A server that has started without a quorum has not applied its log, but its usage files have the grants.
   const seats = hasQuorum || fork === undefined ? heldSeats(parts) : unshared.seats();
-  if (seats.count === countedGrantsMax) unknown.push(`Only the first ${countedGrantsMax} held seats were counted.`);
+  if (seats.count === countedGrantsMax)
+    unknown.push(`Only the first ${countedGrantsMax} checked-out seats were counted.`);
   const sharedRecords = fork?.isShared === true ? fork.low : null;
   return { sharedRecords, seats, ...unshared.lists(), unknown };
 }
@@ -59,7 +62,9 @@ async function readUnshared(
       const page = await usage?.read(next);
       if (page === undefined || next > page.records) return [];
       if (page.lines.length === 0 || next - from >= readRecordsMax)
-        return [`Usage records ${next} to ${page.records} were not read. They will be in the copy.`];
+        return [
+          `Usage records ${next} to ${page.records} were not read. They will be kept in the saved copy of the data.`,
+        ];
       for (const line of page.lines) {
         const record = parseUsageLine(line);
         if (record !== undefined) unshared.add(record);
@@ -86,19 +91,19 @@ const sections = [
   [
     'seats',
     'Held seats',
-    'These grants will end, unless the other side also knows their sessions. Tell these users to save their work and check out again.',
+    'These grants will end, unless the other instance also has a record of their sessions. Tell these users to save their work and check out again.',
   ],
   [
     'borrows',
     'Borrows',
-    'These seats stay usable, but count as free until each user runs `lic borrow FEATURE --present`.',
+    'These borrowed seats remain usable, but the servers count them as free until each user runs `lic borrow FEATURE --present`.',
   ],
   [
     'consumed',
     'Consumed units',
-    'These units will count as unused again. Keep the copy of the usage files for your vendor, or charge them again with `lic consume`.',
+    'These consumed units will be counted as unused. Keep the copy of the usage files for your vendor, or charge them again with `lic consume`.',
   ],
-  ['licenses', 'Changes to licenses', 'Reapply them afterwards with `lic license add` or `lic reload`.'],
+  ['licenses', 'Changes to licenses', 'Reapply these changes afterwards with `lic license add` or `lic reload`.'],
   [
     'policy',
     'Changes to the policy',
@@ -107,9 +112,13 @@ const sections = [
   [
     'administrators',
     'Changes to administrators',
-    'Reapply them afterwards with `lic admin add` and `lic admin remove`. Until then, a removed administrator has access again.',
+    'Reapply these changes afterwards with `lic admin add` and `lic admin remove`. Until then, a removed administrator has access again.',
   ],
-  ['users', 'Changes to named users and personal keys', 'Reapply them afterwards with `lic name` and `lic user`.'],
+  [
+    'users',
+    'Changes to named users and personal keys',
+    'Reapply these changes afterwards with `lic name` and `lic user`.',
+  ],
 ] as const;
 
 /** The lists for people, each with what to do about it. */
@@ -123,6 +132,6 @@ export function givenUpLines(givenUp: GivenUp, { server, join }: Record<'server'
   const heading =
     lists.length > 0
       ? `Nothing is merged. The side of ${server} loses the following:`
-      : `No seats, borrows, consumed units or changes were found on ${server} that ${join} lacks.`;
+      : `${server} has no checkouts, borrowed seats, consumed units or changes that are missing on ${join}.`;
   return [heading, ...lists, ...givenUp.unknown.map((sentence) => `Note: ${sentence}`)];
 }

@@ -58,7 +58,10 @@ export class SignInService {
     return this.#limiter.admit(limitKeyOf(address), async () => {
       const { signIn } = options;
       if (signIn === undefined)
-        throw new LicError('SIGN_IN_NOT_CONFIGURED', 'This server has no `signIn` in its configuration. Use a secret.');
+        throw new LicError(
+          'SIGN_IN_NOT_CONFIGURED',
+          "This server has no `signIn` in its configuration. Use an administrator's secret instead.",
+        );
       // A code works only once, so it is not redeemed unless the sign-in can be registered.
       this.#leader();
       requireSignIns(ledger);
@@ -144,6 +147,10 @@ export class SignInService {
 }
 
 const noLeader = (): LicError =>
-  new LicError('NO_QUORUM', 'Cannot sign in, because there is no known leader. Try again, or use a secret.', {
-    retryable: true,
-  });
+  new LicError(
+    'NO_QUORUM',
+    "Cannot sign in, because there is no known leader. Try again, or use an administrator's secret.",
+    {
+      retryable: true,
+    },
+  );

@@ -13,9 +13,12 @@ export const alertsTest: Verb<'alertsTest'> = async ({ alerts, roster, calls, se
     try {
       const asked = id === self ? alerts.test() : calls.call(id, 'alerts.test', null, sendLimits.testMs + marginMs);
       const results = resultsSchema.parse(await asked);
-      return results.length > 0 ? results : [{ to: null, error: 'Its configuration has no receiver in `alerts`.' }];
+      return results.length > 0
+        ? results
+        : [{ to: null, error: "The server's configuration has no receiver in `alerts`." }];
     } catch (error) {
-      if (isLicError(error, 'METHOD_UNKNOWN')) return [{ to: null, error: 'Its version does not support alerts.' }];
+      if (isLicError(error, 'METHOD_UNKNOWN'))
+        return [{ to: null, error: "The server's version does not support alerts." }];
       return [
         {
           to: null,

@@ -3,8 +3,8 @@ import type { Verb } from './verbs.ts';
 
 export const backup: Verb<'backup'> = async ({ backups }, { next, ledgerVersionMax }) =>
   next === undefined
-    ? { message: 'The first part of a backup.', result: await backups.begin(ledgerVersionMax) }
-    : { message: 'The next part of a backup.', result: await backups.continue(next) };
+    ? { message: 'This is the first part of the backup.', result: await backups.begin(ledgerVersionMax) }
+    : { message: 'This is the next part of the backup.', result: await backups.continue(next) };
 
 export const usageSign: Verb<'usageSign'> = async ({ signer, ledger }) => {
   const { records, unsigned } = await signer.signAll(() => ledger.usage());
@@ -18,12 +18,12 @@ export const rollbackAccept: Verb<'rollbackAccept'> = async ({ clock, ledger, re
   if (clock.pendingLeapMs() !== null)
     throw new LicError(
       'RECOVER_NOT_POSSIBLE',
-      'License time still reflects the older data. Check the clocks with `lic time`, run `lic time accept`, and then rerun this command.',
+      'License time is behind the clocks, because it was restored with the older data. Check the clocks with `lic time`, run `lic time accept`, and then rerun this command.',
     );
   await recover();
   const holdMs = ledger.openingWait()?.longestMs ?? ledger.longestHoldMs();
   return {
-    message: `The loss has been recorded. Checkouts will open within ${Math.ceil(holdMs / 1000)} s, and lost borrows can be presented.`,
+    message: `The data loss has been recorded. Checkouts will open within ${Math.ceil(holdMs / 1000)} s, and users can re-register lost borrowed seats with "lic borrow FEATURE --present".`,
     result: { holdMs },
   };
 };

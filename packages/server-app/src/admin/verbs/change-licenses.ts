@@ -87,7 +87,7 @@ async function carryOut(
   if (request.changeId !== undefined && request.changeId !== changeId)
     throw new LicError(
       'LICENSES_CHANGED',
-      'Nothing has changed: the licenses differ from those of the preview. Preview the change again.',
+      'Nothing has changed: the licenses differ from the ones that were previewed. Preview the change again.',
     );
   const checked = await checkOnPeers(context, incoming);
   const install = { ...licensesOf(next), ...logRules.installFields };

@@ -29,7 +29,7 @@ export const remove: Verb<'remove'> = async (context, { holder, reason }) => {
   const found = await inQuerySlices(context, grantsOf(ledger, holder));
   const grants = found.filter(({ state }) => state === 'active').map(({ id }) => id);
   if (grants.length === 0) {
-    const message = `${holderText(holder)} holds no grant that can be removed. \`lic status\` with a token lists the holders.`;
+    const message = `${holderText(holder)} holds no grant that can be removed. To list the holders, run \`lic status\` as an administrator.`;
     throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_HOLDER', ...holder } });
   }
   await endGrants(context, { grants, reason, as: 'removed' });

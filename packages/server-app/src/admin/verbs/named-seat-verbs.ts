@@ -44,7 +44,10 @@ export const name: Verb<'name'> = async ({ ledger, commit }, { feature, version,
   await commit({ kind: 'name', ...asked });
   const pools = ledger.pools().filter((pool) => pool.feature === feature && pool.named !== undefined);
   const changesLeft = pools.reduce((sum, { named }) => sum + named!.changesLeft, 0);
-  const taken = free === undefined ? '' : `${free} no longer has a seat of "${feature}", and is told to stop.`;
+  const taken =
+    free === undefined
+      ? ''
+      : `${free} no longer has a seat of "${feature}", and the user's programs will be told to stop using it.`;
   const given =
     user === undefined
       ? 'The seat is available to the next user who requests it.'

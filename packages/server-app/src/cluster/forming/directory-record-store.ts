@@ -96,9 +96,13 @@ export class DirectoryRecordStore {
         throw new LicError('OFFER_REFUSED', `This server is joining the instance of ${before.rejoining.server}.`);
       const own = offer.formation.members.find(({ id }) => id === self);
       if (own?.incarnation !== before.incarnation) {
-        throw new LicError('OFFER_OUTDATED', "The offer is not for this server's data directory.", {
-          retryable: true,
-        });
+        throw new LicError(
+          'OFFER_OUTDATED',
+          "The request to form a triad does not match this server's data directory.",
+          {
+            retryable: true,
+          },
+        );
       }
       if (isPartial(before.offer) && before.offeredBy !== from) {
         throw new LicError('OFFER_PENDING', 'An operator instructed this server to form a triad with another server.', {

@@ -26,7 +26,7 @@ export async function transferManually(
 
 function whyNot(to: PeerId | undefined, self: PeerId): string {
   if (to === undefined)
-    return 'No other server can take control now: each is unreachable, behind, drained or stopping.';
+    return 'No other server can take control now: each one is unreachable, behind, drained or stopping.';
   if (to === self) return 'That server is already the leader.';
   return 'That server cannot take control now: it is unreachable, behind, drained or stopping.';
 }

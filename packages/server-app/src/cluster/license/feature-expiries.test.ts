@@ -18,8 +18,8 @@ it.each([
   [30, 'These features expire within 30 days'],
   [7, 'These features expire within 7 days'],
   [1, 'These features expire within a day'],
-  [0, 'These features have expired, and every checkout of them is denied'],
-  [-400, 'These features have expired, and every checkout of them is denied'],
+  [0, "These features have expired, and can't be checked out"],
+  [-400, "These features have expired, and can't be checked out"],
 ])('warns %i days before the expiry', (days, notice) => {
   expect(noticesAt(days)).toEqual([
     `${notice}: compare 12.0 (${days > 0 ? '40 seats until 2026-12-31 UTC' : '2026-12-31 UTC'}). Load a new license with \`lic license add FILE\`.`,
@@ -29,7 +29,7 @@ it.each([
 it('gives no warning earlier, or after the grace period', () => {
   expect(noticesAt(30.1)).toEqual([]);
   expect(noticesAt(-1, 3)).toEqual([expect.stringMatching(/only during their grace period: .*grace until 2027-01-03/)]);
-  expect(noticesAt(-3, 3)).toEqual([expect.stringContaining('every checkout of them is denied')]);
+  expect(noticesAt(-3, 3)).toEqual([expect.stringContaining("can't be checked out")]);
 });
 
 it('counts the features that it does not name', () => {

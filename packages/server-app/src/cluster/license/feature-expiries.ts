@@ -28,10 +28,10 @@ const stages = {
     'These features have expired, and are granted only during their grace period',
   ],
   bridged: ['FEATURE_IN_GRACE', 'info', 'These features are in their grace period until their renewal begins'],
-  ended: ['FEATURE_ENDED', 'critical', 'These features have expired, and every checkout of them is denied'],
+  ended: ['FEATURE_ENDED', 'critical', "These features have expired, and can't be checked out"],
   retired: ['FEATURE_ENDED', 'info', 'These features have expired'],
   gap: ['FEATURE_GAP', 'warning', 'These features will have no seats between two licensed periods'],
-  waiting: ['FEATURE_GAP', 'critical', 'These features have not begun, and every checkout of them is denied'],
+  waiting: ['FEATURE_GAP', 'critical', "These features are not valid yet, and can't be checked out"],
   coming: ['FEATURE_GAP', 'info', 'These new features begin with the next renewal'],
 } as const satisfies Record<string, readonly [NoticeCode, NoticeSeverity, string]>;
 

@@ -37,7 +37,7 @@ export function checkServerExchange(current: License, next: License, members: re
   const nameOf = (key: string): string => current.servers.find((server) => server.key === key)?.name ?? key;
   throw refused(
     `${missing.name} (${missing.key}) has not joined yet, so ${nameOf(leaving)} can't be replaced now. Start ${missing.name}, or load a ` +
-      'license with another server in its place. `lic status` shows when it has a vote.',
+      'license with another server in its place. `lic status` shows when the server can vote.',
   );
 }
 

@@ -92,7 +92,7 @@ function adviceOn({ filesBefore, filesAfter, timeMs }: Sides): string[] {
       : `License ${id} supersedes ${ids.join(', ')}`;
     const startMs = Date.parse(summarizeLicenses([license])[0]?.startsAt ?? '');
     return startMs > timeMs
-      ? `${what} immediately, but does not start until ${startText(startMs)}. Run \`lic license add\` then, or ask the vendor for a license that also covers the time until then.`
+      ? `${what} immediately, but does not start until ${startText(startMs)}. Run \`lic license add\` then, or ask the vendor for a license that also covers the gap.`
       : `${what}. If it was meant to add seats, ask the vendor for a separate license, and load that with \`lic license add\`.`;
   });
 }

@@ -82,7 +82,8 @@ export async function runHandshake(options: HandshakeOptions): Promise<ProvenCon
   const limit = runtime.setTimer(peerLimits.handshakeMsMax, () => {
     inbox.fail(new LicError('HANDSHAKE_TIMEOUT', `No handshake within ${peerLimits.handshakeMsMax} ms.`));
   });
-  const abort = () => inbox.fail(new LicError('HANDSHAKE_ABORTED', 'The handshake is no longer needed.'));
+  const abort = () =>
+    inbox.fail(new LicError('HANDSHAKE_ABORTED', 'The handshake was canceled, because it is no longer needed.'));
   if (options.signal?.aborted) abort();
   else options.signal?.addEventListener('abort', abort, { once: true });
   try {
@@ -160,7 +161,8 @@ async function exchange(
   const check = async (): Promise<void> => {
     const frame = await inbox.next();
     if (frame[0] === frameType.refuse) throw refusedThere(frame, theirs.from);
-    if (frame[0] !== frameType.proof) throw garbage('Expected a proof after the hello.', theirs.from);
+    if (frame[0] !== frameType.proof)
+      throw garbage('Expected an authentication message from the peer after its hello message.', theirs.from);
     if (await scheme.verify(theirs.from, transcript(theirRole, ...agreed), frame.subarray(1))) return;
     const orOpened = certificate.length > 0 ? ', or a proxy intercepts the TLS connection' : '';
     throw new LicError(
@@ -243,7 +245,7 @@ function areRivals(instance: string | null, other: string | null): boolean {
 }
 
 function otherInstance(hello: Hello, instance: string | null): LicError {
-  const message = `The peer belongs to triad instance ${hello.instance}, this server to ${instance}. One of the two data directories belongs to another triad.`;
+  const message = `The peer belongs to triad instance ${hello.instance}, but this server belongs to ${instance}. One of the two data directories belongs to another triad.`;
   return new LicError('OTHER_INSTANCE', message, { details: { peer: hello.from } });
 }
 

@@ -193,6 +193,6 @@ function busy(peer: PeerId): LicError {
 function tooLarge(bytes: number): LicError {
   return new LicError(
     'CALL_TOO_LARGE',
-    `A call of ${bytes} bytes was rejected; the limit is ${callLimits.messageBytesMax}.`,
+    `A request of ${bytes} bytes between servers was rejected; the limit is ${callLimits.messageBytesMax}.`,
   );
 }

@@ -89,13 +89,13 @@ export function encodeHello(hello: Hello): Uint8Array {
 /** Reads a hello. Throws `FRAME_GARBAGE`, or `PROTOCOL_VERSION` if it is one of another version. */
 export function decodeHello(frame: Uint8Array): Hello {
   if (frame[0] !== frameType.hello || !magic.every((byte, at) => frame[1 + at] === byte)) {
-    throw new LicError('FRAME_GARBAGE', 'The first frame is not a peer hello.');
+    throw new LicError('FRAME_GARBAGE', 'The first frame from the peer is not a hello message.');
   }
   const version = frame[1 + magic.length];
   if (version !== peerProtocolVersion) {
     throw new LicError(
       'PROTOCOL_VERSION',
-      `The peer uses version ${String(version)} of the peer protocol, this server version ${peerProtocolVersion}.`,
+      `The peer uses version ${String(version)} of the peer protocol, but this server uses version ${peerProtocolVersion}.`,
       { details: { theirs: version, ours: peerProtocolVersion } },
     );
   }

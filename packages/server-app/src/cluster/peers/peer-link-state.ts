@@ -135,7 +135,10 @@ export class PeerLinkState implements LinkOwner {
     const link = this.#current;
     if (link === undefined || link.bootId !== bootId) return;
     this.#reject(link, false);
-    this.#lose(link, { kind: 'local', message: 'An operator chose to keep another process of this server.' });
+    this.#lose(link, {
+      kind: 'local',
+      message: "An operator chose to keep a different process that has this server's identity.",
+    });
   }
 
   /** This server's triad has formed. Notifies the peer, or closes the link where the peer belongs to another triad. */
@@ -325,7 +328,7 @@ export class PeerLinkState implements LinkOwner {
   #isOfOurs(link: PhysicalLink): boolean {
     const instance = this.#context.self.instance();
     if (instance === null || link.instance === null || link.instance === instance) return true;
-    const message = `${this.endpoint.name} belongs to triad instance ${link.instance}, this server to ${instance}. One of the two data directories belongs to another triad.`;
+    const message = `${this.endpoint.name} belongs to triad instance ${link.instance}, but this server belongs to ${instance}. One of the two data directories belongs to another triad.`;
     this.#context.refusals.note({ peer: link.peer, address: link.remote, code: 'OTHER_INSTANCE', message });
     link.close();
     if (this.#current === link) this.#lose(link, { kind: 'protocol', message });

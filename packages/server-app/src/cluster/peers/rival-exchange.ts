@@ -125,10 +125,11 @@ async function receive<Schema extends z.ZodType>(
   schema: Schema,
 ): Promise<z.infer<Schema>> {
   const frame = await connection.next();
-  if (frame[0] !== frameType.offer) throw new LicError('FRAME_GARBAGE', 'Expected an offer after the proof.');
+  if (frame[0] !== frameType.offer)
+    throw new LicError('FRAME_GARBAGE', 'Expected the other instance to describe itself after authenticating.');
   const { text, signature } = decodeControl(signedOfferSchema, frame);
   const bytes = Buffer.from(text);
   if (!(await connection.verify(bytes, Buffer.from(signature, 'base64url'))))
-    throw new LicError('PROOF_INVALID', 'The offer from another instance has an invalid signature.');
+    throw new LicError('PROOF_INVALID', 'The message from another instance has an invalid signature.');
   return decodeControl(schema, encodeBytes(frameType.offer, bytes));
 }

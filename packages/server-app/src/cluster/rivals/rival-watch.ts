@@ -35,7 +35,7 @@ const rivalLimits = {
   incidentsMax: 32,
 } as const;
 
-const yieldingText = 'This instance denies new checkouts, and keeps its grants and data.';
+const yieldingText = 'This instance denies new checkouts, but keeps its existing grants and data.';
 
 /**
  * Reacts to meetings with other instances of the license (guarantee M9 One instance grants): makes

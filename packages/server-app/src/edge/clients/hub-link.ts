@@ -272,7 +272,11 @@ export class HubLink implements ClientLink, InboxOwner, DenialOwner {
     }
     if (message.t === 'hello') {
       if (!this.#isGreeting) return this.#greet(message);
-      return this.#refuse('HELLO_EXPECTED', 'Only one hello is allowed per connection. Open a new connection.', {});
+      return this.#refuse(
+        'HELLO_EXPECTED',
+        'Only one hello message is allowed per connection. Open a new connection.',
+        {},
+      );
     }
     if (this.isGreeted) {
       this.#badMessages = 0;
@@ -280,7 +284,7 @@ export class HubLink implements ClientLink, InboxOwner, DenialOwner {
       this.#charge(message);
       return this.#parts.handlers.message(this, message);
     }
-    const text = 'A client must send a hello first, and wait for the welcome.';
+    const text = 'A client must first send a hello message, and wait for the welcome message.';
     return this.#refuse('HELLO_EXPECTED', text, message);
   }
 

@@ -3,11 +3,11 @@ import { commandWord, type Notice, type StatusReport } from '@lic/protocol';
 type States = Pick<StatusReport, 'quorum' | 'servers'>;
 
 const unreachableAdvice =
-  'Restore the service that holds the shared log, or access to it. The servers then resume automatically.';
+  'Make sure that the service that stores the shared log is running and reachable. The servers then resume automatically.';
 
 /** The advice of a notice for servers on a shared log, where one server suffices, if it differs from the usual one. */
 export function sharedLogAdvice({ id, code, server }: Notice, { quorum, servers }: States): string | undefined {
-  if (code === 'ROLLED_BACK') return 'Run `lic recover --rolled-back` to accept the loss.';
+  if (code === 'ROLLED_BACK') return 'Run `lic recover --rolled-back` to accept the data loss.';
   if (code === 'OTHER_INSTANCE' || id.startsWith('LINK_REFUSED/OTHER_INSTANCE/'))
     return 'Choose the log to keep. Configure the other servers with that log, and restart them. Their previous log is left unchanged.';
   if (code !== 'NO_QUORUM' && code !== 'SERVER_TROUBLE') return undefined;

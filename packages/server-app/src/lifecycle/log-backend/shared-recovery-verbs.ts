@@ -51,7 +51,7 @@ export class SharedRecoveryVerbs implements RecoveryVerbs {
     }
     return {
       message:
-        'The log now records that it may have lost entries. Sessions that are not in the log have ended. `lic status` shows when each feature opens.',
+        'The possible loss of log entries has been recorded. Sessions that are not in the log have ended. `lic status` shows when each feature opens.',
       result: { server, damage: null },
     };
   }

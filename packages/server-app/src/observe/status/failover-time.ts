@@ -70,7 +70,7 @@ function runningShare(servers: readonly ServerSpeed[]): number {
 }
 
 function diskNotice({ name, writeMs }: ServerSpeed): Notice {
-  return noticeAt(name, notice('DISK_SLOW', `Writes to its disk take ${writeMs} ms on average. ${consequence}`));
+  return noticeAt(name, notice('DISK_SLOW', `Disk writes take ${writeMs} ms on average. ${consequence}`));
 }
 
 function pathNotice(other: string, { roundTripMs }: NamedPath, timing: ConsensusTiming): Notice {

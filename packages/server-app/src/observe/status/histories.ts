@@ -71,12 +71,12 @@ export function notFollowingNotices({
   const leader = status.consensus?.status().localLog?.refusedLeader;
   if (leader === undefined) return [];
   const [own, other] = [roster.nameOf(peers.self), roster.nameOf(leader)];
-  const text = `It rejects log entries from ${other}, which lacks entries that this server has committed. Seats may be granted twice.`;
+  const text = `This server rejects log entries from ${other}, which lacks entries that were committed here. Seats may be granted twice.`;
   return [notice('NOT_FOLLOWING', text, { advice: choiceAdvice([keepOne(own), keepQuorum(other, own)]) })];
 }
 
 function choiceAdvice(ways: readonly string[]): string {
-  return `Choose one history; the other is kept as a copy. ${ways.join(' ')}`;
+  return `Choose one history to keep; a copy of the other is saved. ${ways.join(' ')}`;
 }
 
 function keepOne(name: string): string {

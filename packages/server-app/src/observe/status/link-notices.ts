@@ -16,7 +16,8 @@ const explanations: Record<LinkFailureReason, (failure: ReportedFailure, server:
   }),
   timeout: ({ address }) => ({
     text: `Connections to ${address} time out.`,
-    advice: 'Check that its machine is up, and that the network and the firewall allow the servers to connect.',
+    advice:
+      "Check that the server's machine is up, and that the network and the firewall allow the servers to connect.",
   }),
   name: ({ address, detail }) => ({
     text: `The hostname in ${address} does not resolve: ${detail}.`,
@@ -75,13 +76,13 @@ export function lostNotice(server: string, { error, waitedMs, failure }: Silence
     );
   return lost(
     `The server is connected, but did not respond within ${waitedMs / 1_000} s.`,
-    'Check whether it is paused, overloaded, or waiting for its disk, and check the network to it.',
+    'Check whether the server is paused, overloaded, or waiting for its disk, and check the network to it.',
   );
 }
 
 /** The notice at a server that has no link to `peer`, although both answer the server that makes the report. */
 export function linkDownNotice(peer: string, failure: ReportedFailure | undefined): Notice {
-  const text = `It is not connected to ${peer}.`;
+  const text = `The server is not connected to ${peer}.`;
   if (failure === undefined) return notice('LINK_DOWN', text, { about: peer });
   // "Start the server" would be wrong: both servers run.
   const { text: why, advice } = explainFailure(failure, peer);

@@ -63,7 +63,7 @@ function unreachable({ to, losesLargeMessages }: NamedPath, failure: ReportedFai
 export function largeMessageNotices(paths: readonly NamedPath[]): readonly Notice[] {
   const lossy = paths.filter(({ losesLargeMessages }) => losesLargeMessages);
   return pairNotices(lossy, (other) => {
-    const text = `Small messages between it and ${other} arrive, but large ones don't.`;
+    const text = `Small messages between this server and ${other} arrive, but large ones don't.`;
     return notice('LARGE_MESSAGES_LOST', text, { about: other });
   });
 }

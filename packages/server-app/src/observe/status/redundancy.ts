@@ -78,10 +78,10 @@ function lagNotices(server: KnownServer | undefined, leaderIndex: number, isUnma
   if (server.isConfirmed === false)
     return [notice('SERVER_JOINING', "The server has started, but can't vote until the others confirm its log.")];
   const entries = leaderIndex - server.lastApplied;
-  if (entries > caughtUpEntriesMax) return [notice('SERVER_BEHIND', `It is ${entries} log entries behind.`)];
+  if (entries > caughtUpEntriesMax) return [notice('SERVER_BEHIND', `The server is ${entries} log entries behind.`)];
   // A server's own index says nothing about whose entries it has. A full or slow disk has a notice of its own.
   if (!isUnmatched || !takesPart(server)) return [];
-  return [notice('SERVER_BEHIND', 'It has not acknowledged any entry from the leader in the current term.')];
+  return [notice('SERVER_BEHIND', 'The server has not acknowledged any entry from the leader in the current term.')];
 }
 
 /** One notice for a pair of servers, or one for each wrong address. Servers up to 0.4.0 don't report their links. */

@@ -14,7 +14,7 @@ export function noticesOfServer(server: KnownServer, inForce: string | null): re
   const notices: Notice[] = [];
   if (closed.length > 0) notices.push(unreachableNotice(server));
   if (refusal !== undefined) {
-    const text = `Its certificate at ${refusal.address} was rejected (${refusal.detail}). A restarted server would be unable to connect to it.`;
+    const text = `The server's certificate at ${refusal.address} was rejected (${refusal.detail}). A restarted server would be unable to connect to it.`;
     notices.push(notice('CERTIFICATE_REFUSED', text));
   }
   return [...notices, ...own];

@@ -67,7 +67,7 @@ export class CommitWatch implements Proposing {
     const waitedMs = activeClock.runningMs({ startedMs: sinceMs, endedMs: runtime.monotonic() });
     if (waitedMs < stalledMs) return [];
     const seconds = Math.floor(waitedMs / 1_000);
-    const text = `It is the leader and has pending writes, but has committed none for ${seconds} s.`;
+    const text = `This server is the leader and has pending writes, but has committed none for ${seconds} s.`;
     return [notice('COMMITS_STALLED', text)];
   }
 }

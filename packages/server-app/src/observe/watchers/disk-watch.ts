@@ -87,12 +87,12 @@ export class DiskWatch extends PeriodicTask {
       const seconds = (activeClock.runningMs(write) / 1_000).toFixed(1);
       const duration = write === this.#last ? `took ${seconds} s` : `has not completed after ${seconds} s`;
       notices.push(
-        notice('DISK_SLOW', `A write to its disk ${duration}. Writes should take at most ${harmlessMs / 1_000} s.`),
+        notice('DISK_SLOW', `A disk write ${duration}. Writes should take at most ${harmlessMs / 1_000} s.`),
       );
     }
     if (this.#stepDown !== undefined && runtime.monotonic() - this.#stepDown.atMs < stepDownNoticeMs) {
       const when = new Date(this.#stepDown.wallMs).toISOString().slice(0, 19).replace('T', ' ');
-      const text = `It stepped down as leader on ${when} UTC, because a write to its disk took more than ${limit}.`;
+      const text = `The server stepped down as leader on ${when} UTC, because a disk write took more than ${limit}.`;
       notices.push(notice('CONTROL_GIVEN_UP', text));
     }
     return notices;

@@ -32,7 +32,7 @@ export class LogFilesWatch extends PeriodicTask {
     return [
       notice(
         'LOG_FILES_LOST',
-        `Some of its log files were removed or replaced: ${files}. It may lose its data on restart.`,
+        `Some of the server's log files were removed or replaced: ${files}. The server may lose its data on restart.`,
       ),
     ];
   }

@@ -29,7 +29,8 @@ export class BorrowRequests {
     const { id } = message;
     if (!proposer.isInForce(link, id, { what: 'To borrow', version: termsVersion })) return;
     if (message.t === 'return' && !this.#mayReturn(link, message.borrow)) {
-      const what = 'Too many attempts from your address to return unknown borrows. Try again later.';
+      const what =
+        'Too many attempts from your address to return borrowed seats that the server has no record of. Try again later.';
       link.send(errorReply('BUSY', what, { id }));
       return;
     }

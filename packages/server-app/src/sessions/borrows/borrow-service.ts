@@ -83,14 +83,15 @@ export class BorrowService {
     const { borrow, user, host, feature, version, count, sinceMs, untilMs } = token;
     if (!this.#isOfThisTriad(token.licenses)) {
       const message =
-        'This borrow was issued by other servers: its license lists none of these. Present it to the servers that issued it.';
+        'This seat was borrowed from other servers: its license lists none of the servers in this triad. Present it to the servers that issued it.';
       throw new LicError('BORROW_REFUSED', message, { details: { reason: 'BORROW_OTHER_TRIAD' } });
     }
     // The instance shows that the borrow is from before a recovery: license time may have been behind then. Only an
     // accepted rollback keeps the instance, and license time is not behind in that case.
     const isSinceRecovery = token.instance === this.#instance && sinceMs >= (ledger.summary().recoveredAtMs ?? 0);
     if (isSinceRecovery && ledger.borrow(borrow) === undefined) {
-      const message = 'This triad has lost no data, so the borrow was returned or has expired. Borrow again.';
+      const message =
+        'The borrowed seat was already returned or has expired; the servers have not lost any data. Borrow the seat again.';
       throw new LicError('BORROW_REFUSED', message, { details: { reason: 'BORROW_NOT_LOST' } });
     }
     await this.#commit({ kind: 'acceptBorrow', borrow, user, host, feature, version, count, sinceMs, untilMs });

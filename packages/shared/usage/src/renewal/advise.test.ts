@@ -101,7 +101,7 @@ it.each([
   ['denied by the policy', 'Check why people were denied.'],
   ['lapsed', 'No action needed.'],
   ['lapsed and missed', 'Renew with 2 seats.'],
-  ['new and scarce', 'The period is too short for advice.'],
+  ['new and scarce', 'The period is too short for a recommendation.'],
 ])('has one sentence for a feature %s', (name, sentence) => {
   const use = advised(name);
   expect(adviceSentence(use, use.advice!)).toBe(sentence);

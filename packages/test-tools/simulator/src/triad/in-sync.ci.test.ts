@@ -14,7 +14,9 @@ it('a restarted stand-by is neither ready nor in sync while it is far behind', a
   cluster.network.setLatency({ minMs: 100, maxMs: 100 }, { from: third.name, to: first.name });
   await cluster.during(third.start());
   expect(await readinessFor(2_000, cluster, third)).toEqual([false]);
-  expect(await verdict(cluster)).toEqual(degradedBy(/^SERVER_BEHIND secondary-2: It is 1\d{3} log entries behind/));
+  expect(await verdict(cluster)).toEqual(
+    degradedBy(/^SERVER_BEHIND secondary-2: The server is 1\d{3} log entries behind/),
+  );
   cluster.network.setLatency({ minMs: 1, maxMs: 1 }, { from: third.name, to: first.name });
   expect(await readinessFor(5_000, cluster, third)).toEqual([false, true]);
   expect(await verdict(cluster)).toEqual(inSync);

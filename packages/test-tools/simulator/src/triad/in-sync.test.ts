@@ -15,7 +15,7 @@ describe('a slow disk', () => {
       if (load === 'busy') await (await cluster.session(cluster.server(1))).hold();
       expect(await readinessFor(12_000, cluster, slow)).toEqual([true, false]);
       for (let step = 0; step < 2; step++) {
-        expect(await verdict(cluster)).toEqual(degradedBy(/^DISK_SLOW secondary-2: A write to its disk/));
+        expect(await verdict(cluster)).toEqual(degradedBy(/^DISK_SLOW secondary-2: A disk write/));
         expect(await readinessFor(22_000, cluster, slow)).toEqual([false]);
       }
       expect(await isReady(cluster, cluster.server(2))).toBe(true);
@@ -56,7 +56,9 @@ describe('a slow disk', () => {
     expect(await verdict(cluster)).toEqual({
       degraded: false,
       notices: [
-        expect.stringMatching(/^CONTROL_GIVEN_UP primary: It stepped down as leader on .* UTC, because a write/),
+        expect.stringMatching(
+          /^CONTROL_GIVEN_UP primary: The server stepped down as leader on .* UTC, because a disk write/,
+        ),
       ],
     });
   });

@@ -218,7 +218,7 @@ it('says in the status and in the log of each server that a feature expires, and
   expect((await cluster.status(cluster.server(2))).notices).toEqual([expect.stringContaining(soon)]);
   expect(isLogged(soon)).toEqual([1, 1, 1]);
   await cluster.run(70_000);
-  const over = 'every checkout of them is denied: compare 12.0';
+  const over = "can't be checked out: compare 12.0";
   expect((await cluster.status(cluster.server(2))).notices).toEqual([expect.stringContaining(over)]);
   expect(isLogged(over)).toEqual([1, 1, 1]);
 });

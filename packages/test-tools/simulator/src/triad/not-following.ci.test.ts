@@ -29,7 +29,9 @@ describe('a server that drops the appends of two servers from copies without a h
   it('is no stand-by, and raises one critical notice, also after a restart', async () => {
     const { cluster, good } = await lateThird();
     for (let starts = 0; starts < 2; starts++) {
-      expect(await verdict(cluster)).toEqual(degradedBy(/^NOT_FOLLOWING secondary-2: It rejects log entries from /));
+      expect(await verdict(cluster)).toEqual(
+        degradedBy(/^NOT_FOLLOWING secondary-2: This server rejects log entries from /),
+      );
       expect(noticesOf(await cluster.status(good))).toMatchObject([{ code: 'NOT_FOLLOWING', severity: 'critical' }]);
       expect([good.state, await isReady(cluster, good)]).toEqual(['fenced', false]);
       good.kill();
@@ -83,7 +85,9 @@ describe('a stand-by', () => {
     });
     isMute = true;
     await changeLeader(cluster);
-    expect(await verdict(cluster)).toEqual(degradedBy(/^SERVER_BEHIND secondary-2: It has not acknowledged any entry/));
+    expect(await verdict(cluster)).toEqual(
+      degradedBy(/^SERVER_BEHIND secondary-2: The server has not acknowledged any entry/),
+    );
     isMute = false;
     await cluster.run(3_000);
     expect(await verdict(cluster)).toEqual(inSync);

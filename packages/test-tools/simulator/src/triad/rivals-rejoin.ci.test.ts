@@ -266,7 +266,9 @@ describe('the preview', () => {
 
     const reverse = await previewOf(cluster, 3, 1);
     expect(reverse.givenUp?.sharedRecords).toBe(givenUp?.sharedRecords);
-    expect(reverse.lines).toEqual([expect.stringMatching(/^No seats, borrows, consumed units or changes/)]);
+    expect(reverse.lines).toEqual([
+      expect.stringMatching(/^\S+ has no checkouts, borrowed seats, consumed units or changes/),
+    ]);
     expect(await Promise.all(cluster.servers.map(copiesOf))).toEqual([[], [], []]);
   });
 
@@ -304,7 +306,7 @@ describe('the advice', () => {
       'These are separate instances: secondary-2 (recovered at TIME UTC); primary and secondary-1. ' +
         'To keep the data of secondary-2, run `lic repair primary --join secondary-2` on primary, and then `lic repair secondary-1 --join secondary-2` on secondary-1. ' +
         'To keep the data of primary and secondary-1, run `lic repair secondary-2 --join primary` on secondary-2. ' +
-        'Each command first lists what its server would give up, and keeps a copy.',
+        'Each command first lists the data that its server would lose, and saves a copy of that data.',
     ]);
   });
 });

@@ -176,7 +176,7 @@ describe('an intact shared log', () => {
     for (const { name } of cluster.servers) cluster.service.cutOff(name);
     await cluster.run(5_000);
     const advice = await adviceOf(cluster);
-    expect(advice['NO_QUORUM']).toContain('Restore the service that holds the shared log');
+    expect(advice['NO_QUORUM']).toContain('Make sure that the service that stores the shared log is running');
     expect(advice[`SERVER_TROUBLE@${cluster.server(2).name}`]).toContain('the shared service does not answer');
   });
 });
