@@ -73,8 +73,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: hosting, instance: d, kind: spread }
             exp_annotations:
-              summary: A balancer spreads one customer over d and other processes, which disconnects its clients.
-              description: Let each balancer hash by the TLS name, with the same list of processes. The log has the customer's label.
+              summary: A load balancer spreads one customer over d and other processes, which disconnects its clients.
+              description: Configure each load balancer to hash by TLS server name (SNI), with the same list of processes. The log shows the customer's label.
 
   - name: a usage record that grows too fast, or can't be pruned, has an alert
     interval: 1m

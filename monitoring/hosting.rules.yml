@@ -8,8 +8,8 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: The hosting process {{ $labels.instance }} does not answer.
-          description: Unless another process serves them, holders lose their seats when their leases end, by default after five minutes. Read its log.
+          summary: The hosting process {{ $labels.instance }} is not responding.
+          description: Unless another process takes over, clients lose their seats when their leases expire, by default after five minutes. Check the process's log.
 
       - alert: LicHostingStorageFailing
         expr: lic_hosting_problems{kind="storage"} > 0
@@ -17,7 +17,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} can't write to its storage, so it grants no seats."
-          description: Its log has the cause, such as a failed disk, or a database without a primary or a standby.
+          description: Check the process's log for the cause, such as a failed disk, or a database without a primary or a standby.
 
       # On PostgreSQL only a refused write shows the problem, so it comes and goes while few customers work.
       - alert: LicHostingStorageFull
@@ -25,14 +25,14 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The storage of {{ $labels.instance }} is full, so checkouts fail."
-          description: Give its disk more space. Don't restart the processes, because holders keep their seats only while they stay connected.
+          description: Add disk space. Don't restart the processes, because clients keep their seats only while they stay connected.
 
       - alert: LicHostingCustomerFailing
         expr: increase(lic_hosting_failures_total{kind=~"server|storage|license"}[10m]) > 0
         labels: { severity: critical }
         annotations:
-          summary: "A customer of {{ $labels.instance }} is not served, or lacks its newest license."
-          description: The log has the customer's label and the cause. lic hosting recover repairs a damaged log.
+          summary: "A customer of {{ $labels.instance }} is not being served, or is missing its latest license."
+          description: Check the log for the customer's label and the cause. lic hosting recover repairs a damaged log.
 
       - alert: LicHostingOfficeFailing
         expr: >-
@@ -41,65 +41,65 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} gets no answer from the office, so new customers and changes wait."
-          description: Its log has the reason. Check the office's service, --office-url and --secret.
+          summary: "{{ $labels.instance }} gets no response from the office, so new customers and changes are delayed."
+          description: The process's log shows the reason. Check the office's service, --office-url and --secret.
 
       - alert: LicHostingOfficeOutdated
         expr: increase(lic_hosting_failures_total{kind="outdated"}[30m]) > 0
         for: 35m
         labels: { severity: warning }
         annotations:
-          summary: "The office's answers are older than those that {{ $labels.instance }} has stored."
-          description: The office was restored, or reads from a lagging replica. Repeat the lost orders.
+          summary: "The office's responses are older than those that {{ $labels.instance }} has stored."
+          description: The office was restored, or reads from a lagging replica. Re-enter the lost orders.
 
       - alert: LicHostingClockLeapt
         expr: lic_hosting_problems{kind="clock"} > 0
         labels: { severity: warning }
         annotations:
-          summary: The clock of {{ $labels.instance }} has leapt.
-          description: If it is wrong, correct it now, because license time follows after ten minutes.
+          summary: The clock of {{ $labels.instance }} has jumped.
+          description: If the clock is wrong, correct it now, because license time adopts the new time after ten minutes.
 
       - alert: LicHostingCommitsLost
         expr: lic_hosting_problems{kind="lostCommits"} > 0
         labels: { severity: critical }
         annotations:
           summary: "The database of {{ $labels.instance }} has lost commits or was restored, so no process serves seats."
-          description: Start one process with --restored now, before the holders' leases end.
+          description: Start one process with --restored now, before the clients' leases expire.
 
       - alert: LicHostingVersionTooOld
         expr: lic_hosting_problems{kind="version"} > 0
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} lacks the ledger version of the other processes, so it takes no customer."
+          summary: "{{ $labels.instance }} does not support the ledger version of the other processes, so it accepts no customers."
           description: Upgrade lic on that machine.
 
       - alert: LicHostingClockDiffers
         expr: lic_hosting_problems{kind="clockDiffers"} > 0
         labels: { severity: critical }
         annotations:
-          summary: "The clock of {{ $labels.instance }} differs from the database's, so it takes no further customer."
-          description: Correct that machine's clock. If all processes say this, correct the database's.
+          summary: "The clock of {{ $labels.instance }} differs from the database's, so the process accepts no more customers."
+          description: Correct that machine's clock. If all processes report this, correct the database's.
 
       - alert: LicHostingCustomerSpread
         expr: lic_hosting_problems{kind="spread"} > 0
         labels: { severity: warning }
         annotations:
-          summary: "A balancer spreads one customer over {{ $labels.instance }} and other processes, which disconnects its clients."
-          description: Let each balancer hash by the TLS name, with the same list of processes. The log has the customer's label.
+          summary: "A load balancer spreads one customer over {{ $labels.instance }} and other processes, which disconnects its clients."
+          description: Configure each load balancer to hash by TLS server name (SNI), with the same list of processes. The log shows the customer's label.
 
       - alert: LicHostingCustomerSlowed
         expr: increase(lic_hosting_slowed_requests_total[10m]) > 0
         labels: { severity: warning }
         annotations:
-          summary: "A customer of {{ $labels.instance }} has passed the daily limit of its usage record, so its checkouts are slowed."
-          description: The log has the customer's label. Ask it to stop the program that loops, or raise --usage-daily-mb.
+          summary: "A customer of {{ $labels.instance }} has exceeded the daily limit of its usage record, so its checkouts are throttled."
+          description: The log shows the customer's label. Ask the customer to stop the looping program, or raise --usage-daily-mb.
 
       - alert: LicHostingRetentionFailing
         expr: increase(lic_hosting_failures_total{kind="retention"}[7h]) > 0
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} could not delete old usage records."
-          description: The log has the cause. The process tries again every six hours.
+          description: Check the log for the cause. The process retries every six hours.
 
       # The log warns 30 days ahead. This rule waits longer, because many certificates are renewed automatically at that time.
       - alert: LicHostingCertificateEnding
@@ -114,4 +114,4 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The certificate of {{ $labels.instance }} has expired.
-          description: Browsers refuse the customers' consoles. Replace the files of --tls-cert and --tls-key, and send SIGHUP.
+          description: Browsers reject the customers' consoles. Replace the files of --tls-cert and --tls-key, and send SIGHUP.

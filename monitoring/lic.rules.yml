@@ -7,15 +7,15 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: The license server {{ $labels.instance }} does not answer.
-          description: lic status says why.
+          summary: The license server {{ $labels.instance }} is not responding.
+          description: Run lic status for details.
 
       - alert: LicNoQuorum
         expr: count by (job) (up{job=~"lic(-.*)?"}) unless on (job) lic_quorum == 1
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: No server of {{ $labels.job }} is in control, so no seat is granted.
+          summary: "{{ $labels.job }} has no leader, so no seats can be granted."
           description: Start the missing servers, or restore connectivity between them.
 
       - alert: LicServerTakesNoPart
@@ -24,7 +24,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} is running, but is not part of the quorum."
-          description: lic status says why.
+          description: Run lic status for details.
 
       # It fires whatever notices are acknowledged, and also for a server that never gets its vote.
       - alert: LicDegraded
@@ -33,20 +33,20 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }} may not survive the loss of one more server."
-          description: lic status says why. Stop no server meanwhile.
+          description: Run lic status for details. Don't stop any server until this is resolved.
 
       - alert: LicFailover
         expr: sum by (job) (increase(lic_failovers_total[10m])) > 0
         labels: { severity: info }
         annotations:
-          summary: Control of {{ $labels.job }} has moved in a failover.
-          description: Seats were kept. Read the log of the server that had control.
+          summary: The leader of {{ $labels.job }} changed in a failover.
+          description: Seats were kept. Check the log of the previous leader.
 
       - alert: LicFrequentFailovers
         expr: sum by (job) (increase(lic_failovers_total[1h])) > 3.5
         labels: { severity: warning }
         annotations:
-          summary: Control of {{ $labels.job }} has failed over more than three times within an hour.
+          summary: The leader of {{ $labels.job }} has failed over more than three times within an hour.
           description: Look for a slow disk, network or machine. Distant servers need a slower profile.
 
       - alert: LicSlowCommits
@@ -63,7 +63,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} often blocks its event loop for more than 0.1 s."
-          description: Give it a dedicated CPU, and check that its machine does not swap.
+          description: Give the server a dedicated CPU, and check that its machine is not swapping.
 
       - alert: LicDiskLow
         expr: lic_disk_free_bytes < 2^30
@@ -71,7 +71,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has less than 1 GiB free for its data."
-          description: Free some space, or limit the usage record with usage.keepDays. Delete nothing in the log directory.
+          description: Free some space, or limit the usage record with usage.keepDays. Don't delete anything in the log directory.
 
       - alert: LicClockOffset
         expr: max by (job) (abs(lic_clock_offset_seconds)) > 10
@@ -86,7 +86,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} uses more than 80 % of its file descriptors."
+          summary: "{{ $labels.instance }} uses more than 80% of its file descriptors."
           description: Raise LimitNOFILE of its service. Each client needs one.
 
       # Notices with a rule of their own are left out. The others keep their severity.
@@ -95,7 +95,7 @@ groups:
         for: 5m
         annotations:
           summary: "{{ $labels.job }} has the notice {{ $labels.code }}."
-          description: lic status shows it, and what to do.
+          description: Run lic status to see the notice and what to do.
 
   - name: lic-seats
     rules:
@@ -117,7 +117,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Features of {{ $labels.job }} expire or lose seats within 30 days.
-          description: lic status names them. Load a new license with lic license add.
+          description: Run lic status to list them. Load a new license with lic license add.
 
       - alert: LicFeaturesEndThisWeek
         expr: count by (job) (lic:feature_days_left > 0 <= 7)
@@ -125,7 +125,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: Features of {{ $labels.job }} expire or lose seats within 7 days.
-          description: lic status names them. Load a new license with lic license add.
+          description: Run lic status to list them. Load a new license with lic license add.
 
       - alert: LicPoolFull
         expr: lic:seats_in_use >= (lic:seats_licensed > 0)
@@ -133,14 +133,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: All seats of {{ $labels.feature }} {{ $labels.version }} have been in use for 30 minutes.
-          description: lic status shows who holds them, and lic report whether more are needed.
+          description: Run lic status to see who holds the seats, and lic report to see whether more are needed.
 
       - alert: LicUnitsLow
         expr: max by (job, feature, version) (lic_units_used / (lic_units_licensed > 0) and on (job, instance) lic_role{role="in-control"} == 1) > 0.9
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: More than 90 % of the units of {{ $labels.feature }} {{ $labels.version }} are used.
+          summary: More than 90% of the units of {{ $labels.feature }} {{ $labels.version }} are used.
           description: lic status shows when they reset. Ask the vendor for more if that is too late.
 
       - alert: LicManyDenials
@@ -149,4 +149,4 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.job }} denies more than 10 requests per minute."
-          description: lic_denials_total has features and codes, and lic explain CODE says what to do.
+          description: See lic_denials_total for the features and codes, and run lic explain CODE for advice.

@@ -63,17 +63,19 @@ def check_token(token: Token, trust: Trust, host: str, request: Message, now_ms:
         message = f"The borrow is for host {fields['host']}, not {host}. Use it there, or return it."
         raise LicenseError("BORROW_OTHER_HOST", message)
     if why := trust.revocation(token.license, fields["server"]):
-        raise LicenseError("LICENSE_REVOKED", f"The borrow cannot be used: {why}. Ask the vendor for a new license.")
+        message = f"The borrowed seat cannot be used: {why}. Ask the vendor for a new license."
+        raise LicenseError("LICENSE_REVOKED", message)
     claim = Claim("borrow", {"count": fields["count"], **request}, fields)
     coverage = check_coverage(token.license.entitlements, claim, now_ms, [])
     if isinstance(coverage, NotCovered):
         details = {"reason": coverage.reason, "feature": fields["feature"]}
-        raise Denied("NOT_COVERED", f"The license does not cover the borrow. {coverage.message}", details)
+        raise Denied("NOT_COVERED", f"The license does not cover the borrowed seat. {coverage.message}", details)
     return coverage
 
 
 def unusable(code: str, why: str) -> LicenseError:
-    return LicenseError(code, f"The borrow cannot be used: {why}. Borrow again while a license server is reachable.")
+    message = f"The borrowed seat cannot be used: {why}. Borrow again while a license server is reachable."
+    return LicenseError(code, message)
 
 
 def _is_signed(fields: Message) -> bool:

@@ -31,7 +31,7 @@ it('the demo continues a signed history, whose jobs keep their seats, and starts
 
   expect(await lic('triad', '--demo', 'small')).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining('runs already'),
+    stderr: expect.stringContaining('is already running'),
   });
   expect(await triad.stopAll()).toBe(0);
   expect(await lic('triad')).toMatchObject({ code: 2, stderr: expect.stringContaining('contains demo') });

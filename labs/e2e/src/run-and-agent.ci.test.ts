@@ -211,7 +211,7 @@ it('moves a program to its own seat when its agent is killed or stopped', { time
       }
       expect(await stopped).toBe(signal === 'SIGTERM' ? 0 : null);
       // A killed agent's seat is taken until its hold has passed.
-      await run.line('has a seat of brief again');
+      await run.line('has regained a seat of brief');
       const [after] = await held(1);
       expect(after?.id).not.toBe(before?.id);
       expect(await run.stop('SIGTERM')).toBe(3);

@@ -333,8 +333,7 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
 
   #requireVendorKey(): void {
     if (this.#trust.isByLicense) return;
-    const message =
-      "Borrowing needs the vendor's public key, since tokens can't be verified without it. Pass vendorKey to createClient.";
+    const message = "Borrowing needs the vendor's public key to verify tokens. Pass vendorKey to createClient.";
     throw invalid('vendorKey', message);
   }
 

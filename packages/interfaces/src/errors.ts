@@ -59,5 +59,7 @@ export function errorMessage(error: unknown): string {
 
 /** The error for a request beyond a limit of concurrent requests. */
 export function tooManyRequests(): LicError {
-  return new LicError('BUSY', 'Too many such requests are in progress. Try again shortly.', { retryable: true });
+  return new LicError('BUSY', 'Too many requests of this type are in progress. Try again shortly.', {
+    retryable: true,
+  });
 }

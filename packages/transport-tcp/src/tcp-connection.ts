@@ -133,7 +133,7 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame, Fram
   }
 
   endUnfinished(): void {
-    this.#fail('protocol', `${this.remote.address} sent a partial frame, and too many frames are incomplete`);
+    this.#fail('protocol', `${this.remote.address} sent a partial frame while too many frames were incomplete`);
   }
 
   send(frame: Frame): boolean {
@@ -260,7 +260,7 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame, Fram
     // This side has called `close`, so errors of the network do not matter.
     if (!this.#isOpen) this.#finish(closedHere);
     else if (error === undefined)
-      this.#finish({ kind: 'reset', message: `the connection to ${this.remote.address} is gone` });
+      this.#finish({ kind: 'reset', message: `the connection to ${this.remote.address} was lost` });
     else
       this.#finish({
         kind: 'reset',

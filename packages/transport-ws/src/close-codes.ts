@@ -16,5 +16,5 @@ export function endByCode(code: number, remote: string): CloseReason {
   const isOrderly = orderlyCodes.has(code) || (code >= applicationCodeMin && code !== abortCode);
   return isOrderly
     ? { kind: 'orderly', message: `${remote} closed the connection` }
-    : { kind: 'reset', message: `the connection to ${remote} is gone (WebSocket code ${code})` };
+    : { kind: 'reset', message: `the connection to ${remote} was lost (WebSocket code ${code})` };
 }

@@ -183,7 +183,7 @@ describe('ws listener', () => {
       await once(plainClient, 'open');
       socketOf(plainClient).write(oneByte(1) + oneByte(0).repeat(fragments), 'latin1');
     }
-    await expect.poll(() => ends[0]?.message, { timeout: 60_000 }).toContain('too many messages are incomplete');
+    await expect.poll(() => ends[0]?.message, { timeout: 60_000 }).toContain('too many messages were incomplete');
     for (const plainClient of plainClients) plainClient.terminate();
     await listener.close();
   });

@@ -10,7 +10,7 @@ const portMax = 65_535;
 /** The expected form of an address, for errors. */
 export function addressExpected(): string {
   const added = plugIns().schemes.map((scheme) => `, ${scheme}://`);
-  return `expected tcp://host:port${added.join('')}, tls://, ws:// or wss://, an IPv6 host in brackets`;
+  return `expected tcp://host:port${added.join('')}, tls://, ws:// or wss:// (with an IPv6 address in brackets)`;
 }
 
 /** Whether a transport of a custom build serves this address. */

@@ -28,7 +28,7 @@ const webhookSchema = (file: z.ZodType<string, string>) =>
     })
     .refine(({ format, routingKeyFile }) => (format === 'pagerduty') === (routingKeyFile !== undefined), {
       path: ['routingKeyFile'],
-      error: 'expected with `format: pagerduty`, and with no other format',
+      error: 'required with `format: pagerduty`, and not allowed with other formats',
     });
 
 const emailSchema = (file: z.ZodType<string, string>) =>
@@ -59,7 +59,7 @@ const emailSchema = (file: z.ZodType<string, string>) =>
         .meta({
           default: "the machine's name",
           description:
-            "The host name in the SMTP greeting. If the machine's name has no domain, the default is its IP address or, over loopback, its name in the domain of `from`.",
+            "The host name in the SMTP greeting. If the machine's name has no domain, the default is its IP address. Over loopback, it is the name plus the domain of `from`.",
         }),
       starttls: z.boolean().optional().meta({
         default: '`true`, except on loopback',
@@ -92,7 +92,7 @@ export const alertsSchema = (file: z.ZodType<string, string>) =>
     after: durationSchema(dayMs)
       .prefault('1m')
       .describe(
-        'How long a notice must last before an alert is sent, and how long it must be gone before the alert is resolved.',
+        'How long a notice must persist before an alert is sent. The alert is resolved once the notice has been absent for the same time.',
       ),
     ignore: z
       .array(

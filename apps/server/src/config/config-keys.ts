@@ -80,7 +80,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
           description:
             'The signed license file, or several files whose licenses are combined. One file may also contain several concatenated licenses (`cat a.lic b.lic`). ' +
             'The files are loaded at first start, and by `lic reload` without arguments. Otherwise the license in the log is active, and the server updates the files to match it: ' +
-            'a license is written to the file that held it or the license it supersedes. A new license goes to an empty file, or else to the last file. A file whose license was removed is emptied.',
+            'each license is written to the file that contained it or its predecessor. A new license goes to an empty file, or else to the last file. A file whose license was removed is emptied.',
         }),
       vendorKey: z
         .union([key.transform((one) => [one]), z.array(key).min(1)], {
@@ -115,7 +115,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
             .string()
             .refine(
               (text) => parseAddressRanges([text]) !== undefined,
-              'expected an IP address, or a range whose bits after the prefix are 0, such as 10.1.0.0/16',
+              'expected an IP address, or a CIDR range with zero host bits, such as 10.1.0.0/16',
             ),
         )
         .optional()
@@ -137,7 +137,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
           type: 'list of origins',
           default: 'all',
           description:
-            'The [web pages](../guides/product/clients.md#web-pages) that may connect, such as `https://app.example.com`. Pages served by the servers themselves may always connect. Without this key any page may connect, but no other page may send administrative requests.',
+            "The [web pages](../guides/product/clients.md#web-pages) that may connect, such as `https://app.example.com`. Pages served by the servers themselves may always connect. If unset, any page may connect, but only the servers' own pages may send administrative requests.",
         }),
       servers: z
         .array(
@@ -220,7 +220,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
       snapshotEntries: z.int().min(10).optional().meta({
         default: '16 384',
         description:
-          'Log entries between snapshots, at least 10. The interval grows if snapshots exceed 1 MiB. The servers stagger their snapshots.',
+          'The number of log entries between snapshots, at least 10. The interval grows if snapshots exceed 1 MiB. The servers stagger their snapshots.',
       }),
       usage: z
         .strictObject({

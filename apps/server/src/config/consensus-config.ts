@@ -22,7 +22,7 @@ const etcdSchema = (file: z.ZodType<string, string>) =>
       }),
       namespace: z
         .string()
-        .regex(/^[\w.-]+(\/[\w.-]+)*$/, 'expected letters, digits, ".", "_", "-", and "/" between them')
+        .regex(/^[\w.-]+(\/[\w.-]+)*$/, 'expected letters, digits, ".", "_" and "-", with "/" as a separator')
         .default('lic')
         .describe(
           "Prefix of this triad's keys in etcd. Use the same prefix on all its servers, and a different prefix for each triad on a cluster.",
@@ -52,7 +52,7 @@ const etcdSchema = (file: z.ZodType<string, string>) =>
       if (username !== undefined && passwords !== 1) refuse('username', 'expected password or passwordFile as well');
       if (username === undefined && passwords > 0) refuse('username', 'expected a user name for the password');
       if (tls !== undefined && endpoints.every((endpoint) => endpoint.startsWith('http:')))
-        refuse('tls', 'expected https endpoints, or no tls');
+        refuse('tls', 'expected https endpoints when tls is set');
     });
 
 /** The key `consensus`; `file` is the schema of a path. */

@@ -38,7 +38,7 @@ it.each([
 });
 
 const etcd = { kind: 'etcd', endpoints: ['http://etcd1:2379'] };
-const address = 'expected tcp://host:port, tls://, ws:// or wss://, an IPv6 host in brackets';
+const address = 'expected tcp://host:port, tls://, ws:// or wss:// (with an IPv6 address in brackets)';
 const duration = 'expected a duration such as 250ms, 60s, 5m or 24h';
 
 it.each([
@@ -53,8 +53,8 @@ it.each([
   [{ vendorKey: 5 }, 'vendorKey: got 5; expected a key or path, or a list of them'],
   [{ data: '$STATE_DIRECTORY' }, 'variables are not expanded'],
   [{ dta: 1 }, 'dta: unknown key, got 1; expected one of license, vendorKey'],
-  [{ trustedProxies: ['::1', 'proxy'] }, 'trustedProxies[1]: got "proxy"; expected an IP address, or a range'],
-  [{ trustedProxies: ['10.1.2.3/8'] }, 'trustedProxies[0]: got "10.1.2.3/8"; expected an IP address, or a range'],
+  [{ trustedProxies: ['::1', 'proxy'] }, 'trustedProxies[1]: got "proxy"; expected an IP address, or a CIDR range'],
+  [{ trustedProxies: ['10.1.2.3/8'] }, 'trustedProxies[0]: got "10.1.2.3/8"; expected an IP address, or a CIDR range'],
   [{ directory: { url: 'ldap://r:pw@dc1', base: 'dc=a' } }, 'got a value that may be secret; expected ldaps://HOST'],
   [{ directory: { url: 'ldap://dc1', base: 'dc=a', bindPw: 'pw' } }, 'directory.bindPw: unknown key; expected'],
   [{ directory: { url: 'ldap://dc1', base: 'a.com' } }, 'expected a distinguished name'],
@@ -83,7 +83,10 @@ it.each([
   [{ consensus: { ...etcd, namespace: 'a//b' } }, 'consensus.namespace: got "a//b"; expected letters, digits'],
   [{ consensus: { ...etcd, username: 'lic' } }, 'consensus.username: got "lic"; expected password or passwordFile'],
   [{ consensus: { ...etcd, password: 'x' } }, 'consensus.username: missing; expected a user name for the password'],
-  [{ consensus: { ...etcd, tls: { ca: 'x' } } }, 'consensus.tls: got {"ca":"x"}; expected https endpoints, or no tls'],
+  [
+    { consensus: { ...etcd, tls: { ca: 'x' } } },
+    'consensus.tls: got {"ca":"x"}; expected https endpoints when tls is set',
+  ],
   [
     { consensus: { kind: 'etcd', endpoints: ['https://a:1'], tls: { cert: 'x' } } },
     'consensus.tls: got {"cert":"x"}; expected cert and key, or neither',

@@ -51,7 +51,7 @@ export const signInSchema = (file: z.ZodType<string, string>) =>
       .string()
       .min(1)
       .default('preferred_username')
-      .describe('The claim with the name that actions are recorded under. If absent, `sub` is used.'),
+      .describe('The claim that provides the user name for recorded actions. If absent, `sub` is used.'),
     rolesClaim: z
       .string()
       .min(1)

@@ -19,7 +19,7 @@ it.each(['FEATURE_ENDING', 'FEATURE_IN_GRACE', 'FEATURE_ENDED', 'FEATURE_GAP', '
     const one = notice(code, 'A license is needed.');
     expect(adviceWithPaths(one, paths, 'on')).toMatch(/automatically.*`sudo lic license pull`/);
     expect(adviceWithPaths(one, paths, 'manual')).toMatch(/`sudo lic license pull`.*`lic license add FILE`/);
-    expect(adviceWithPaths(one, paths, 'on').includes('the days without seats')).toBe(code === 'FEATURE_GAP');
+    expect(adviceWithPaths(one, paths, 'on').includes('that covers the gap')).toBe(code === 'FEATURE_GAP');
     expect(adviceWithPaths(one, paths, 'none')).toBe(one.advice);
     expect(adviceWithPaths({ ...one, advice: 'Nothing needs to be done.' }, paths, 'on')).not.toContain('pull');
   },

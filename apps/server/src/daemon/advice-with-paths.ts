@@ -10,7 +10,7 @@ const byKeyCommand = /lic license (?:pull|admit [^`]+)/;
 
 /** The advice for a license that has to be replaced, if the server knows the way to its vendor. */
 function renewalAdvice(code: string, pulls: PullMode, dueText: string | undefined): string | undefined {
-  const wanted = code === 'FEATURE_GAP' ? 'a license for the days without seats' : 'a new license';
+  const wanted = code === 'FEATURE_GAP' ? 'a license that covers the gap' : 'a new license';
   const order =
     dueText === undefined
       ? `Order ${wanted} from the vendor`

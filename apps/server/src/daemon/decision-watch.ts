@@ -68,7 +68,7 @@ export class DecisionWatch implements IncidentSource {
     const joining = this.#joining();
     const [next] = joining;
     if (next === undefined) return given;
-    const advice = `${acceptanceText(joining)} Begin with \`lic license admit ${next.key}\`, and order a renewal unless you have one.`;
+    const advice = `${acceptanceText(joining)} Begin with \`lic license admit ${next.key}\`, and order a renewal if you have not already done so.`;
     return { ...given, advice };
   }
 

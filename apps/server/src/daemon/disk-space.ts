@@ -22,6 +22,6 @@ export class DiskSpace {
 
   notices(minMiB: number): readonly Notice[] {
     const freeMiB = Math.floor((this.freeBytes ?? Infinity) / mebibyte);
-    return freeMiB < minMiB ? [notice('DISK_LOW', `Its data disk has ${freeMiB} MiB free.`)] : [];
+    return freeMiB < minMiB ? [notice('DISK_LOW', `The server's data disk has ${freeMiB} MiB free.`)] : [];
   }
 }

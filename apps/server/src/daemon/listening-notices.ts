@@ -55,7 +55,7 @@ export class ListeningNotices {
     return [
       notice(
         'NO_TLS',
-        `It is listening without TLS on ${open.join(' and ')}: anyone on the network path can read and modify the traffic.`,
+        `The server is listening without TLS on ${open.join(' and ')}: anyone on the network path can read and modify the traffic.`,
         { advice: `Set ${lines.map((line) => `\`${line}\``).join(' and ')} in its configuration, and restart it.` },
       ),
     ];

@@ -44,7 +44,9 @@ export class PullLoop {
 
   notices(): readonly Notice[] {
     const isFailing = this.mode === 'on' && keepsFailing(this.#state);
-    return isFailing ? [notice('LICENSE_PULL_FAILING', 'Its license pulls from the vendor keep failing.')] : [];
+    return isFailing
+      ? [notice('LICENSE_PULL_FAILING', 'The server has repeatedly failed to pull licenses from the vendor.')]
+      : [];
   }
 
   /** Looks now and then periodically. Never rejects. */

@@ -20,6 +20,7 @@ export function noteLapse(answer: string): void {
 /** Throws the error of a connection. After a lapse, a refusal must not blame the key that the service has just accepted. */
 export function throwWithLapse(error: unknown): never {
   if (!hasLapsed || !isLicError(error, 'ACCESS_REFUSED')) throw error;
-  const message = 'These hosted seats have ended, and the vendor no longer provides reports for them.';
+  const message =
+    'The subscription for these hosted seats has ended, and the vendor no longer provides reports for them.';
   throw new LicError('SALE_ENDED', message, { cause: error });
 }

@@ -35,7 +35,8 @@ static bool has_only_known_fields(const struct json *object) {
 }
 
 static bool refuse(lic_error *error, const char *code, const char *why) {
-  return fail(error, code, "The borrow cannot be used: %s. Borrow again while a license server is reachable.", why);
+  return fail(error, code, "The borrowed seat cannot be used: %s. Borrow again while a license server is reachable.",
+              why);
 }
 
 static struct license *verify_licenses(const struct json *texts, const struct trust *trust, lic_error *error) {
@@ -114,7 +115,8 @@ bool token_check(const struct token *token, const struct token_check *check, str
   }
   lic_error cause;
   if (!trust_check_revoked(check->trust, token->license, token->server_key, &cause)) {
-    return fail(error, cause.code, "The borrow cannot be used: %s. Ask the vendor for a new license.", cause.message);
+    return fail(error, cause.code, "The borrowed seat cannot be used: %s. Ask the vendor for a new license.",
+                cause.message);
   }
   struct claim claim = {.kind = CLAIM_BORROW, .wanted = check->wanted, .offer = &token->offer, .now_ms = check->now_ms};
   struct refusal refusal;

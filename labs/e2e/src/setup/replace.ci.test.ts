@@ -97,7 +97,7 @@ it('replaces a dead server with the line of the first set-up, once the vendor an
   const next = /license admit \S+/.exec(await rekeyed.line('license admit'))?.[0] ?? '';
   expect(await runLic([...next.split(' '), '--dir', site.at('lic3'), '--yes'])).toMatchObject({ code: 0 });
   await rekeyed.line(ready);
-  expect(rekeyed.lines.join()).not.toContain('change this entry');
+  expect(rekeyed.lines.join()).not.toContain('update this "servers" entry');
 });
 
 it('grows a single server into a new triad, which starts only once that server has stopped', async () => {

@@ -38,7 +38,7 @@ export class BorrowedGrants {
     isUndecided = (error: unknown): boolean => isLicError(error, 'NO_SERVER') || isLicError(error, 'NO_QUORUM'),
   ): Promise<Grant> {
     const unusable = (error: unknown): undefined => {
-      this.#parts.logger.debug('the borrow cannot be used', { reason: errorMessage(error) });
+      this.#parts.logger.debug('the borrowed seat cannot be used', { reason: errorMessage(error) });
     };
     const borrow = await this.#borrowFor(store, wanted).catch(unusable);
     try {

@@ -44,12 +44,12 @@ export async function verifiedBorrow(text: string, check: BorrowCheck): Promise<
   if (revoked !== undefined)
     throw new ClientError(
       'LICENSE_REVOKED',
-      `The borrow cannot be used: ${revoked}. Ask the vendor for a new license.`,
+      `The borrowed seat cannot be used: ${revoked}. Ask the vendor for a new license.`,
     );
   const request = { feature: token.feature, count: token.count, ...check.request };
   const context = { nowMs: check.nowMs ?? token.sinceMs, held: new SeatTally() };
   const coverage = checkCoverage(entitlementsOf(licenses), { kind: 'borrow', request, answer: token }, context);
   if (coverage.isCovered) return { token, coverage };
-  const message = `The license does not cover the borrow. ${coverage.message}`;
+  const message = `The license does not cover the borrowed seat. ${coverage.message}`;
   throw new ClientError('NOT_COVERED', message, { reason: coverage.reason, feature: token.feature });
 }

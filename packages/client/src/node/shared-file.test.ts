@@ -48,7 +48,7 @@ function pausingWriter(directory: string, pauseMs: number, onPause: () => 'idle'
 }
 
 test.for([
-  ['idle', 3, /^Other processes kept .* busy for 60 s/],
+  ['idle', 3, /^Other processes kept .* locked for 60 s/],
   ['blocked', 7, /^This program's thread was blocked/],
 ] as const)(
   'a writer that is %s and never gets the lock gives up after %i pauses',

@@ -115,7 +115,7 @@ export class SharedFile {
       if (waitedMs >= 3 * this.#patienceMs)
         throw new LicError(
           'STORE_IN_USE',
-          `${stopwatch.advice()}Other processes kept ${this.#path} busy for ${Math.round(waitedMs / 1000)} s. Try again.`,
+          `${stopwatch.advice()}Other processes kept ${this.#path} locked for ${Math.round(waitedMs / 1000)} s. Try again.`,
           { retryable: true },
         );
       await sleep(this.#runtime, this.#backoffMs(count));

@@ -9,7 +9,7 @@ const explanations: Partial<Record<DenialCode, string>> = {
   NO_SEATS: 'Close another program that uses it on this machine, or ask the vendor for more seats.',
   NOT_NAMED: 'The feature is licensed for named users, and this user has no seat. Ask the vendor for more seats.',
   TOO_MANY_SESSIONS: 'Too many programs are using this license at the same time.',
-  TOO_MANY_CONSUMPTIONS: 'There were too many consumptions within a few minutes. Consume more units per request.',
+  TOO_MANY_CONSUMPTIONS: 'Too many requests for units were made in a few minutes. Consume more units per request.',
 };
 
 interface Circumstances {

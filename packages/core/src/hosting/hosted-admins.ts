@@ -5,12 +5,12 @@ const publicKey = z.string().max(200);
 
 /** What a move depends on: the public keys of a customer's admins, and its ledger's version. It names nobody. */
 export const hostedAdminsSchema = z.object({
-  atMs: z.int().min(0).describe('when the process has read the keys'),
-  officeKey: publicKey.optional().describe("the office's `adminKey` that the customer's server has added last"),
+  atMs: z.int().min(0).describe('when the hosting process read the keys'),
+  officeKey: publicKey.optional().describe("the office's `adminKey` that the customer's server added most recently"),
   ledgerVersionMin: z
     .int()
     .optional()
-    .describe('the ledger version that new servers need, if that of 0.7.0 is too low'),
+    .describe('the minimum ledger version for new servers, if higher than that of lic 0.7.0'),
   keys: z
     .array(
       z.object({

@@ -47,8 +47,15 @@ export const hostingPull = {
   body: z.object({
     label: labelSchema,
     identity: z.string().max(200).describe("the public identity key of the customer's server"),
-    knownFile: z.int().optional().describe('the `file` that the process has, so that the answer can leave it out'),
-    receipt: z.string().max(2_000).optional().describe('the `receipt` of the answer that the process has stored'),
+    knownFile: z
+      .int()
+      .optional()
+      .describe('the `file` that the hosting process already has, so that the response can omit it'),
+    receipt: z
+      .string()
+      .max(2_000)
+      .optional()
+      .describe('the `receipt` of the response that the hosting process has stored'),
     startId: z
       .string()
       .regex(/^[\w-]{16,64}$/, 'expected a random id in base64url')
@@ -57,7 +64,7 @@ export const hostingPull = {
     figures: hostedFiguresSchema
       .optional()
       .catch(undefined)
-      .describe("sent by the process that has run the customer's server; invalid ones count as absent"),
+      .describe("sent by the hosting process that ran the customer's server; invalid values are ignored"),
     isSecretCheck: z
       .boolean()
       .optional()
@@ -67,7 +74,7 @@ export const hostingPull = {
     admins: hostedAdminsSchema
       .optional()
       .catch(undefined)
-      .describe('who may move the customer out; an invalid report counts as absent'),
+      .describe('the administrators who may move the customer to its own servers; an invalid report is ignored'),
     refusedMove: z
       .string()
       .max(64)
@@ -90,7 +97,7 @@ export const hostingPull = {
     license: z.string().optional().describe('the text of that file, unless it is `knownFile`'),
     vendorKeys: z.array(z.string()).describe('the public keys with which the service signs'),
     accessIds: z.array(z.string()).describe('the access ids that are valid'),
-    hasEnded: z.boolean().describe('whether the sale has expired with its grace, or was cancelled'),
+    hasEnded: z.boolean().describe('whether the sale was cancelled, or has expired and its grace period is over'),
     isFirstStart: z.boolean().describe("whether the office has recorded `startId` as the customer's first start ever"),
     adminKey: z
       .string()
@@ -109,7 +116,7 @@ export const hostingPull = {
     move: z
       .object({ id: z.string(), isSigned: z.boolean() })
       .optional()
-      .describe("present while the customer moves out, and permanently once its own servers' license is signed"),
+      .describe("present during the customer's move to its own servers, and permanently once their license is signed"),
   }),
 } as const;
 

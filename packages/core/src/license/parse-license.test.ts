@@ -194,7 +194,7 @@ describe('parseLicense', () => {
   it('reports only the version for a later file format', () => {
     const issues = issuesOf(() => parseLicense('{"lic":2,"products":[]}'));
     expect(issues).toEqual([
-      { path: 'lic', problem: 'a file format that this version of lic does not know', expected: '1', got: '2' },
+      { path: 'lic', problem: 'a file format that this version of lic does not support', expected: '1', got: '2' },
     ]);
   });
 

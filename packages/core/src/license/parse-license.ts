@@ -36,7 +36,7 @@ const checkLicenseFields = (value: unknown): License => {
   // problem.
   const format = typeof value === 'object' && value !== null && 'lic' in value ? value.lic : 1;
   if (typeof format === 'number' && format !== 1) {
-    const problem = 'a file format that this version of lic does not know';
+    const problem = 'a file format that this version of lic does not support';
     throw licenseInvalid('license', [{ path: 'lic', problem, expected: '1', got: show(format) }]);
   }
   return checkFields('license', licenseSchema, value);

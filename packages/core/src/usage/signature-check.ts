@@ -165,7 +165,7 @@ export class SignatureCheck {
         ...facts,
         among: [Math.min(from, signed), signed],
         code: 'REWRITTEN',
-        message: `${server ?? 'A server'} signed different records. Among ${recordsText(Math.min(from, signed), signed)} at least one was changed, added or removed, and the hashes were recomputed.`,
+        message: `${server ?? 'A server'} signed records that differ from these. Among ${recordsText(Math.min(from, signed), signed)} at least one was changed, added or removed, and the hashes were recomputed.`,
         expected: `record ${signed} with hash ${head}`,
         found: hash ?? 'no such record before the signature',
       };

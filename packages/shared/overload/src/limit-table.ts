@@ -20,7 +20,7 @@ export const limitTable = {
   connections: {
     reservedMax: [
       1_000,
-      'connections of a port that are reserved for all but the busiest address',
+      'connections per port that are reserved for addresses other than the busiest one',
       "that address's new connections are reset",
     ],
     reservedShareMax: [0.2, "the reserve, as a fraction of the port's `connectionsMax`", tuning],
@@ -35,20 +35,28 @@ export const limitTable = {
   },
   handshakes: {
     perIterationMax: [2, 'TLS handshakes that begin in one event-loop iteration', waits],
-    inFlightMax: [32, 'handshakes of clients in flight', waits],
-    peersInFlightMax: [8, 'handshakes of other servers in flight', waits],
+    inFlightMax: [32, 'concurrent handshakes with clients', waits],
+    peersInFlightMax: [8, 'concurrent handshakes with other servers', waits],
     countedMsMax: [250, 'how long a handshake counts as in flight', 'the next one begins'],
     freshMsMax: [
       3_000,
       'the age of a waiting connection',
       'the connection is served last, since its client may time out soon',
     ],
-    givingUpMsMax: [6_000, 'the age up to which a client may time out', 'the connection alternates with fresh ones'],
+    givingUpMsMax: [
+      6_000,
+      'the connection age up to which a client may still time out',
+      'old and new connections are served alternately',
+    ],
     helloBytesMax: [16 * KiB, 'data sent before the handshake', closed],
   },
   reads: {
     sliceMsMax: [10, 'reading from clients in one event-loop iteration', 'all client sockets pause'],
-    socketsPerMs: [500, 'sockets that add 1 ms to that time, since pausing them takes time', tuning],
+    socketsPerMs: [
+      500,
+      'the number of sockets per 1 ms added to `sliceMsMax`, since pausing sockets takes time',
+      tuning,
+    ],
     readsPerCheck: [8, 'reads between two checks of the clock', tuning],
     bytesPerCheck: [8 * KiB, 'bytes between two checks of the clock', tuning],
     resumedMin: [8, 'sockets that resume in the first iteration after a pause; the number then doubles', waits],
@@ -58,14 +66,14 @@ export const limitTable = {
       "a socket's credit: bytes that are parsed immediately",
       'further bytes are parsed at low priority',
     ],
-    creditPerByte: [2, 'credit that each byte of a complete message earns, which covers its framing', tuning],
-    readBytesMin: [64, 'the minimum credit that a read costs', tuning],
-    parseBytesMin: [2 * KiB, 'the smallest piece that is parsed', tuning],
+    creditPerByte: [2, 'credit earned per byte of a complete message, to allow for framing', tuning],
+    readBytesMin: [64, 'the minimum credit charged for a read', tuning],
+    parseBytesMin: [2 * KiB, 'the minimum chunk size for parsing', tuning],
     parseMsMax: [0.25, 'the time slice of a socket without credit', 'the next socket is parsed'],
   },
   messages: {
     sliceMsMax: [3, 'handling of client messages in one event-loop iteration', waits],
-    longSliceMsMax: [10, 'the same for clients with a session, and from `storm.longSliceQueueMin` on', waits],
+    longSliceMsMax: [10, 'the same for clients with a session, and once `storm.longSliceQueueMin` is reached', waits],
     inFlightMax: [1_024, 'requests in flight across all clients', waits],
     withoutSessionInFlightMax: [4, 'requests in flight of a connection without a session', waits],
   },
@@ -98,7 +106,7 @@ export const limitTable = {
     delayMsMax: [750, 'the delay of a denial, since clients reconnect after 1 s without a response', 'it is sent'],
     catchUpMs: [
       4_000,
-      "how long a connection's denials are continuously delayed, since its client would consider the server unresponsive",
+      "how long a connection's denials may be delayed continuously, so that its client does not consider the server unresponsive",
       'all are sent',
     ],
     delayedMax: [
@@ -106,18 +114,26 @@ export const limitTable = {
       "delayed denials per connection, matching a client library's limit on requests in flight",
       'its requests wait, and only the rate limits end a delay',
     ],
-    allCharsMax: [32 * MiB, 'delayed denials of all connections', 'those of the oldest holder are sent'],
+    allCharsMax: [32 * MiB, 'delayed denials of all connections', 'those of the longest-waiting connection are sent'],
   },
   memory: {
-    unfinishedBytesMax: [256 * MiB, 'incomplete frames of one port', 'the oldest holder is closed'],
-    unparsedBytesMax: [64 * MiB, 'unparsed bytes per port', 'the oldest holder is closed'],
+    unfinishedBytesMax: [
+      256 * MiB,
+      'incomplete frames of one port',
+      'the connection that has been buffering longest is closed',
+    ],
+    unparsedBytesMax: [64 * MiB, 'unparsed bytes per port', 'the connection that has been buffering longest is closed'],
     inboxCharsMax: [
       64 * KiB,
       'waiting messages of a connection with a session',
       'the connection is not read (backpressure)',
     ],
     smallInboxCharsMax: [2 * KiB, 'waiting messages of a connection without a session', 'the connection is not read'],
-    allInboxCharsMax: [32 * MiB, 'all inboxes that are larger than a small one', 'the oldest holder is closed'],
+    allInboxCharsMax: [
+      32 * MiB,
+      'the total of all inboxes larger than `smallInboxCharsMax`',
+      'the connection that has been buffering longest is closed',
+    ],
     messageOverheadChars: [32, 'the overhead counted per waiting message', tuning],
   },
   quotas: {
@@ -128,7 +144,7 @@ export const limitTable = {
       'a checkout is granted or denied immediately',
     ],
     requestsPerConnection: [64, 'requests in flight of a connection with a session', waits],
-    unreadChars: [128 * MiB, 'unread responses and HTTP bodies', 'the largest holder is closed'],
+    unreadChars: [128 * MiB, 'unread responses and HTTP bodies', 'the connection with the most unread data is closed'],
   },
   lowPriority: {
     totalShare: [0.5, 'all kinds of low-priority work together', 'the shares below shrink in proportion'],
@@ -141,7 +157,11 @@ export const limitTable = {
     historyShare: [0.1, 'usage histories', waits],
     parsingShare: [0.03, 'parsing for the sockets of one port that have no credit', waits],
     burstMs: [20, 'the accumulated pause of one kind of work', 'the work pauses'],
-    pauseMsMax: [250, 'one pause, since a task may have waited for a disk or a process', 'the work continues'],
+    pauseMsMax: [
+      250,
+      'the length of one pause, since the measured time of a task may include waiting for a disk or a process',
+      'the work continues',
+    ],
     sliceMsMax: [5, 'one time slice of long work, such as a reload preview or metrics', 'other work runs'],
     searchSliceMsMax: [0.5, 'one time slice of a search, which anyone may start', 'other work runs'],
   },
@@ -171,18 +191,22 @@ export const limitTable = {
   },
   failedAttempts: {
     freeMax: [10, 'invalid administrator secrets from one address', '`answers` applies'],
-    answers: [{ perSecond: 1, burst: 10 }, 'delayed responses to its further failures', busy],
+    answers: [{ perSecond: 1, burst: 10 }, 'delayed responses to further failed attempts from that address', busy],
     delayedMax: [128, 'delayed responses for all addresses, counted in `messages.inFlightMax`', busy],
     forgottenMs: [600_000, 'the time since the last failure of an address', 'its count is reset'],
   },
   signIns: {
     address: [{ perSecond: 2, burst: 60 }, 'requests from one address to start or finish a sign-in', busy],
-    pending: [{ allMax: 64, perKeyMax: 16, busyPerKeyMax: 2 }, 'those waiting for the identity provider', busy],
+    pending: [
+      { allMax: 64, perKeyMax: 16, busyPerKeyMax: 2 },
+      'sign-in requests waiting for the identity provider',
+      busy,
+    ],
   },
   borrows: {
     unknownPerAddressMax: [
       5_000,
-      'returns of unknown borrows from one address within the longest reclaim timeout, since the ledger remembers each',
+      'requests from one address to return unknown borrowed seats, within the longest reclaim timeout; the ledger stores each one',
       busy,
     ],
   },
@@ -202,7 +226,7 @@ export const limitTable = {
       'clients that resume within `withinMs` after a failover, or that wait for a handshake on a standby',
       'the server is overloaded; a standby serves only handshakes older than `handshakes.givingUpMsMax`',
     ],
-    withinMs: [4_000, 'the time window for those resumes', tuning],
+    withinMs: [4_000, 'the time window in which resuming clients are counted', tuning],
     waitMsMin: [100, 'the longest wait of a client for its handshake, read or message', 'the server is overloaded'],
     longSliceQueueMin: [128, 'connections with waiting messages', 'longer slices put more commands into each commit'],
     disconnectedSessionsMin: [
@@ -219,12 +243,24 @@ export const limitTable = {
     graceRefillShare: [0.1, 'the rate at which that budget refills for timeouts, relative to real time', tuning],
     reconnectMs: [2, 'the estimated server time per reconnecting client', tuning],
     tlsReconnectMs: [8, 'the same with TLS', tuning],
-    spreadMsMin: [500, 'the estimate for all clients', 'clients that only hold seats spread their reconnects'],
-    spreadFactor: [3, 'the time over which they spread them, as a multiple of the estimate', tuning],
-    announcedMsMin: [5_000, 'the estimate for all clients', 'clients are told, and wait longer for a busy server'],
+    spreadMsMin: [
+      500,
+      'the estimated time for all clients to reconnect',
+      'clients that only hold seats spread their reconnects',
+    ],
+    spreadFactor: [
+      3,
+      'the period over which clients spread their reconnects, as a multiple of the estimated time',
+      tuning,
+    ],
+    announcedMsMin: [
+      5_000,
+      'the estimated time for all clients to reconnect',
+      'clients are notified, and wait longer for a busy server',
+    ],
     reconnectsPerLease: [
       4,
-      'how many times the estimate for connected clients must fit into a lease',
+      'the minimum lease, as a multiple of the estimated time for connected clients to reconnect',
       'all leases are extended',
     ],
   },

@@ -198,7 +198,7 @@ export class EngineConsensus<Result> implements Consensus<Result> {
     if (this.#isStopped) return consensusErrors.rejected(stopping);
     if (bytes > commandBytesMax)
       return consensusErrors.rejected(`it is ${bytes} bytes long; the limit is ${commandBytesMax}`);
-    if (signal?.aborted) return consensusErrors.rejected('its caller had already given up');
+    if (signal?.aborted) return consensusErrors.rejected('the caller had already canceled it');
     if (this.#engine === undefined || this.#engine.controlTerm === 0) return this.#notLeaderError();
     const { inFlightBytesMax, inFlightMax } = this.#setup;
     if (this.#proposals.bytes + bytes > inFlightBytesMax)

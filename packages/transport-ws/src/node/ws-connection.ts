@@ -135,7 +135,7 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
   }
 
   endUnfinished(): void {
-    this.#fail('protocol', `${this.remote.address} sent a partial message, and too many messages are incomplete`);
+    this.#fail('protocol', `${this.remote.address} sent a partial message while too many messages were incomplete`);
   }
 
   #holdUnfinished(chunkBytes: number): void {

@@ -158,7 +158,7 @@ describe('a channel', { timeout }, () => {
     [{ email: { ...email, ehlo: 'a\r\nRSET' } }, 'alerts.email.ehlo'],
     [{ webhooks: [{ url: 'https://example.com', format: 'gchat' }] }, '"google-chat"'],
     [{ webhooks: [{ url: 'https://example.com', format: 'pagerduty' }] }, 'routingKeyFile: missing'],
-    [{ webhooks: [{ url: 'https://example.com', routingKeyFile: 'secret' }] }, 'with no other format'],
+    [{ webhooks: [{ url: 'https://example.com', routingKeyFile: 'secret' }] }, 'not allowed with other formats'],
     [{ ca: 'secret' }, 'alerts.ca'],
     [{ ignore: ['POOL_EMPTY'] }, 'the code of a notice'],
   ])('refuses an invalid configuration (%#)', async (alerts, words) => {

@@ -146,7 +146,7 @@ describe('an error answer', () => {
 
   it('passes on the pause that it asks for', async () => {
     expect(await refusal(503, 'busy', { 'retry-after': '90' })).toMatchObject({
-      message: 'It answered 503 Service Unavailable: busy (It requested a retry after 90 s.)',
+      message: 'It answered 503 Service Unavailable: busy (The receiver requested a retry after 90 s.)',
       details: { retryAfterMs: 90_000 },
     });
     expect(await refusal(429, '')).toMatchObject({ details: { retryAfterMs: 0 } });

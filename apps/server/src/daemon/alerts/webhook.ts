@@ -58,7 +58,7 @@ function refusal({ url, format, token, routingKey }: Webhook, response: Incoming
   const askedMs = retryAfterMs(headers, runtime.now());
   const message = [
     body === '' ? `It answered ${status}.` : `It answered ${status}: ${body}`,
-    ...(askedMs ? [`(It requested a retry after ${Math.ceil(askedMs / 1_000)} s.)`] : []),
+    ...(askedMs ? [`(The receiver requested a retry after ${Math.ceil(askedMs / 1_000)} s.)`] : []),
     ...(statusCode === 400 && format === 'json' ? ['(The webhook may need a `format`.)'] : []),
   ];
   // A rate limit passes, even if the receiver does not say when.

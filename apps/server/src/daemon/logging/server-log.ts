@@ -42,6 +42,6 @@ export function droppedLineNotices(dropped: () => number, clock: Pick<Runtime, '
     const count = dropped();
     if (count > seen.count) seen = { count, atMs: clock.monotonic() };
     if (clock.monotonic() - seen.atMs >= droppedNoticeMs) return [];
-    return [notice('LOG_LINES_DROPPED', `It has dropped ${count} of its log lines since it started.`)];
+    return [notice('LOG_LINES_DROPPED', `The server has dropped ${count} of its log lines since it started.`)];
   };
 }

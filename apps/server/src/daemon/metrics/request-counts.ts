@@ -24,7 +24,7 @@ export class RequestCounts {
 export const requestFamilies: readonly Family<RequestCounts>[] = [
   {
     name: 'lic_requests_total',
-    help: 'Checkouts, borrows and consumptions that this server has granted or denied.',
+    help: 'Checkout, borrow and metered-use requests that this server has granted or denied.',
     labels: ['result'],
     samples: ({ granted, denied }) => [
       [granted, 'granted'],
@@ -33,7 +33,7 @@ export const requestFamilies: readonly Family<RequestCounts>[] = [
   },
   {
     name: 'lic_denials_total',
-    help: `Denials by this server. The feature is ${otherFeatures} for names that are not licensed, and beyond ${denialSeriesMax} series.`,
+    help: `Denials by this server. The feature label is ${otherFeatures} for unlicensed features, and once there are ${denialSeriesMax} series.`,
     labels: ['feature', 'code'],
     samples: ({ denials }) => denials.values(),
   },

@@ -54,7 +54,7 @@ export const serverFamilies: readonly Family<ServerReadings>[] = [
   ),
   perPool(
     'lic_checkouts_waiting',
-    'Checkouts in the queue that this version could serve.',
+    'Queued checkouts that this version of the feature could satisfy.',
     ofSeats(({ queued }) => queued),
   ),
   perPool('lic_units_licensed', 'Units of a metered feature for the current period.', ofUnits(licensed)),
@@ -98,7 +98,7 @@ export const serverFamilies: readonly Family<ServerReadings>[] = [
   single('lic_ready', '1 if /ready returns 200.', ({ isReady }) => isReady),
   single(
     'lic_checkouts_open',
-    '0 while checkouts are closed after forming or recovery.',
+    '0 while checkouts are suspended after the first start or a recovery.',
     ({ summary }) => summary.isOpen,
   ),
   single('lic_drained', '1 if this server is drained.', ({ isDrained }) => isDrained),

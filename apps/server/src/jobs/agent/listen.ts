@@ -68,7 +68,7 @@ async function makeSafeDirectory(directory: string): Promise<void> {
   if (isOurs && !isOpen) return;
   throw new LicError(
     'AGENT_SOCKET',
-    `The directory ${directory} ${isOurs ? 'is writable for everybody' : 'belongs to another user'}, so it is not safe for the agent's socket. Choose another path with --socket or LIC_AGENT.`,
+    `The directory ${directory} ${isOurs ? 'is world-writable' : 'belongs to another user'}, so it is not safe for the agent's socket. Choose another path with --socket or LIC_AGENT.`,
   );
 }
 

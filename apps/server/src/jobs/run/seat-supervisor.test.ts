@@ -46,7 +46,7 @@ it('requests the seat again if the servers reclaimed it as dead', async () => {
   for (const grant of [0, 1]) {
     pool.grants[grant]?.tell('ended', { code: 'reclaimed' });
     await world.settle();
-    expect([pool.inUse, told.at(-1)]).toEqual([1, 'warn the program has a seat of compare again']);
+    expect([pool.inUse, told.at(-1)]).toEqual([1, 'warn the program has regained a seat of compare']);
   }
   await supervisor.giveBack();
   expect([pool.inUse, told.length]).toEqual([0, 4]);

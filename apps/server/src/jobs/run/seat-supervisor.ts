@@ -125,7 +125,7 @@ export class SeatSupervisor {
       else if (this.#over.signal.aborted) await outcome.giveBack();
       else {
         this.#keep(outcome);
-        this.#parts.warn(`the program has a seat of ${feature} again`);
+        this.#parts.warn(`the program has regained a seat of ${feature}`);
       }
     } catch (error) {
       if (!this.#over.signal.aborted) this.#lose(`${what}, and no other seat is available: ${String(error)}`);

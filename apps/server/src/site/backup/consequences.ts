@@ -17,7 +17,7 @@ export function consequencesOf(
   const keysBefore = new Set(ledger.license()?.servers.map(({ key }) => key));
   const laterBorrows = license.servers.some(({ key }) => keysBefore.has(key))
     ? 'count as free until their users run lic borrow FEATURE --present'
-    : "count as free, and can't be presented to servers with new keys";
+    : "count as free, and can't be registered with servers that have new keys";
   const { earlier, othersInMs } = ledger.openingTimesAfterRecovery();
   const hold = hash === licenseHash ? `${Math.ceil(othersInMs / 1000)} s` : 'one maximum reclaim timeout';
   const sooner = earlier.length > 0 ? ', or sooner for features with shorter leases' : '';
@@ -25,7 +25,7 @@ export function consequencesOf(
     `Seats granted since then may be in use, so checkouts open ${hold} after startup${sooner}. Clients that hold those seats are told that their grants have ended.`,
     has('borrow') && `Seats borrowed since then stay usable, but ${laterBorrows}.`,
     has('borrow') &&
-      'Borrows returned since then occupy their seats again until they expire or an operator returns them.',
+      'Borrowed seats returned since then count as borrowed again until they expire or an operator returns them.',
     has('metered') && 'Metered units used since then count as unused. Notify the vendor.',
     has('named') && 'Named seats revert to their owners in the backup.',
     'The policy, drained servers and administrators revert to the backup. Reapply later changes, especially lic admin remove.',
@@ -34,6 +34,6 @@ export function consequencesOf(
       ? "The backup's license is active. Add later ones with lic license add."
       : `License ${license.id} from the license file replaces the one in the backup.`,
     nowMs - licenseTimeMs > clockRules.leapMs &&
-      "License time continues from the backup. It jumps to the servers' clocks after 10 minutes, or immediately with lic time accept.",
+      "License time continues from the backup. It catches up with the servers' clocks after 10 minutes, or immediately with lic time accept.",
   ].filter((text) => text !== false);
 }

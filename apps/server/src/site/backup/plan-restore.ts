@@ -96,7 +96,7 @@ async function checkAllGone(
   );
   if (running.length > 0)
     throw notPossible(
-      `These servers are running and have data: ${running.join(', ')}. Two servers resync an empty one automatically, and a single server can continue with lic recover. ` +
+      `These servers are running and have data: ${running.join(', ')}. If two servers have data, they resync an empty one automatically. If only one does, run lic recover on it. ` +
         'To restore the backup anyway, stop them and move their data directories aside.',
     );
   return answers.flatMap(({ name, welcome }) => (welcome === undefined ? [name] : []));

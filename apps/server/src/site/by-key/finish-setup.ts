@@ -31,7 +31,7 @@ const pollMs = 250;
 const secretBytes = 32;
 const starting = 'Waiting for this server to start.';
 const delayAfterMove =
-  'Checkouts open at least six minutes after the first server starts, once no hosted seats are in use.';
+  'Checkouts resume once no hosted seats are in use, but no sooner than six minutes after the first server starts.';
 /** The refusals of a triad whose leader is just changing. */
 const transientCodes: ReadonlySet<string> = new Set(['NOT_READY', 'NOT_IN_CONTROL', 'NO_QUORUM', 'BUSY']);
 

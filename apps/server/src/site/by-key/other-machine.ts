@@ -21,7 +21,7 @@ export async function otherMachineAdvice(path: string, config: ServerConfig): Pr
   const setup = `${typedCommand()} setup ${quoted(record.url)} KEY --servers ${quoted(list ?? 'HOSTS')}`;
   const isService = first === debianFirstConfig;
   const line = isService ? `sudo ${setup}` : `${setup} --dir ${quoted(dirname(first))}`;
-  return `To request this machine's registration, run this with your license key, and with this machine's address in the list: ${line}`;
+  return `To register this machine, run the following command with your license key, and include the machine's address in the list: ${line}`;
 }
 
 /** Adds that advice to an error with the code `HOST_ID_MISMATCH`. Any other error is returned as it is. */

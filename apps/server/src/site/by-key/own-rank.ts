@@ -100,7 +100,7 @@ async function ownIndex(addresses: readonly string[], as: string | undefined): P
   if (count === 1) return matches.indexOf(true);
   const list = addresses.map(endpointOf).join(', ');
   throw usageError(
-    `${as === undefined ? 'This machine' : `--as ${as}`} matches ${count === 0 ? 'none' : 'several'} of ${list}. Specify its entry with --as ADDRESS.`,
+    `${as === undefined ? 'This machine' : `--as ${as}`} matches ${count === 0 ? 'none' : 'several'} of ${list}. Specify this machine's entry with --as ADDRESS.`,
   );
 }
 

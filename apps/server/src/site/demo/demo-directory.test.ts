@@ -15,7 +15,7 @@ describe('the demo', () => {
   it("leaves a directory alone that is not a demo's", async () => {
     await using directory = await TemporaryDirectory.make();
     await writeFile(directory.at('license.json'), 'a real license');
-    await expect(prepare(directory.path)).rejects.toThrow('holds something other than a demo');
+    await expect(prepare(directory.path)).rejects.toThrow('contains files that are not from a demo');
     expect(await readdir(directory.path)).toEqual(['license.json']);
   });
 

@@ -48,7 +48,8 @@ Each start of the demo replaces its keys, licenses and data.
  */
 export async function prepareDemoDirectory(options: DemoOptions, size: SiteSize): Promise<DemoDirectory> {
   const foreign = foreignKeys.find((key) => key in options.overrides);
-  if (foreign !== undefined) throw usageError(`--set ${foreign} can't be used with --demo, which has its own.`);
+  if (foreign !== undefined)
+    throw usageError(`--set ${foreign} can't be used with --demo, which sets that key itself.`);
   const directory = resolve(options.directory);
   await claim(directory);
   const nowMs = runtime.now();
@@ -63,11 +64,11 @@ async function claim(directory: string): Promise<void> {
   const isEmpty = !(await exists(directory)) || (await readdir(directory)).length === 0;
   if (!isEmpty && !(await exists(paths.demoMark)))
     throw usageError(
-      `${typed(directory)} holds something other than a demo, and is left alone. Name a new directory with --dir.`,
+      `${typed(directory)} contains files that are not from a demo, so it was not changed. Specify a new directory with --dir.`,
     );
   await makeTriadDirectory(directory);
   if (!(await new SystemHostLocks(silentLogger).acquire(`demo ${await realpath(directory)}`)))
-    throw new LicError('ALREADY_RUNNING', `The demo in ${typed(directory)} runs already. Stop it first.`);
+    throw new LicError('ALREADY_RUNNING', `The demo in ${typed(directory)} is already running. Stop it first.`);
   await replaceFile(paths.demoMark, markText);
   await checkNotRunning(directory, sampleTerms.servers);
   const own = [...sampleTerms.servers.map(({ name }) => paths.server(name)), paths.license, paths.vendor];

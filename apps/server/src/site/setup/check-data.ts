@@ -55,7 +55,7 @@ async function nearestDirectory(path: string): Promise<string> {
 
 async function refusal(error: unknown, verb: string, path: string): Promise<LicError> {
   const code = errorCode(error);
-  const advice = code === 'EROFS' ? 'It is on a read-only file system.' : await ownerAdvice(path);
+  const advice = code === 'EROFS' ? 'The file system is read-only.' : await ownerAdvice(path);
   return new LicError(code, `This user can't ${verb} ${path}. ${advice}`);
 }
 

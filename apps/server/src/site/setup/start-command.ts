@@ -10,7 +10,7 @@ import { quoted } from '../../system/shell-words.ts';
  * For servers that start with empty data directories and without `--new` (guarantee M1 Forming).
  */
 export const openingDelayNote =
-  'After a first start, checkouts open a little more than one lease later (73 s by default), because clients might still hold seats from earlier servers.';
+  'After the first start, checkouts are delayed for slightly longer than one lease (73 s by default), because clients might still hold seats from earlier servers.';
 
 /** The systemd unit of this configuration. A container has the Debian package's paths, but not its units. */
 export function unitOf(

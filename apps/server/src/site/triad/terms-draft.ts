@@ -6,7 +6,7 @@ import * as z from 'zod';
 const draftSchema = z.looseObject({
   servers: z
     .array(z.looseObject(licenseServerSchema.pick({ rank: true, name: true }).shape))
-    .min(1, 'there are none to run. A product opens a license without servers directly, with openLicense')
+    .min(1, 'there are no servers to run. A product opens a standalone license directly, with openLicense')
     .max(licenseLimits.serversMax),
 });
 

@@ -31,9 +31,7 @@ export function splitSeats(
   const local = [...machines].map(([ids, own]): LocalSeats => {
     for (const one of own) noteHost(one, singleSeatNote, notes);
     return {
-      hostId: inOneLine(
-        `FILL IN: the hostId that "lic identity" prints on the machine of ${ids.slice(0, idCharsMax)}`,
-      ),
+      hostId: inOneLine(`FILL IN: the hostId that "lic identity" prints on the machine of ${ids.slice(0, idCharsMax)}`),
       seats: own.map((one) => withoutServerKeywords(one, notes)),
     };
   });
@@ -58,7 +56,7 @@ function withoutServerKeywords(seats: Seats, notes: Notes): Seats {
   attributes.delete('HOSTID');
   for (const [key, { line }] of attributes) {
     if (!serverKeywords.includes(key)) continue;
-    notes.add(line, key, 'Left out: this keyword is for servers, and the line becomes a license without servers.');
+    notes.add(line, key, 'Left out: this keyword is for servers, but the line becomes a license without servers.');
     attributes.delete(key);
   }
   return { ...seats, entry: { ...seats.entry, attributes } };

@@ -94,7 +94,7 @@ export function noteOverlaps(
       if (rule.lines.join() !== other.lines.join())
         addNote(
           rule.lines[0]!,
-          `a seat of "${feature}" whose holder also matches line ${other.lines[0]} counts against both reservations. In FlexNet it counts against one, so more seats stay reserved there.`,
+          `a seat of "${feature}" whose holder also matches line ${other.lines[0]} counts against both reservations. FlexNet counts it against only one, and so keeps more seats reserved.`,
         );
   }
 }

@@ -54,6 +54,6 @@ export function spanOf({ from, to, zone: name = 'UTC' }: Range): TimeSpan {
   const zone = new Zone(name);
   const fromMs = from === undefined ? Number.NEGATIVE_INFINITY : zone.startMs(from);
   const toMs = to === undefined ? Number.POSITIVE_INFINITY : zone.startMs(to, 1);
-  if (fromMs >= toMs) throw new LicError('BAD_MESSAGE', `The time from ${from} to ${to} ends before it begins.`);
+  if (fromMs >= toMs) throw new LicError('BAD_MESSAGE', `The period from ${from} to ${to} ends before it begins.`);
   return { fromMs, toMs };
 }

@@ -65,7 +65,7 @@ it('judges the whole period by the count at its end', async () => {
   const story = full().deny(31, 'cy', 'cad').license(50, { name: 'cad', count: 9 });
   const { pool, outcomes } = await estimateOf(story, { fewer: 7 });
   expect(outcomes).toEqual(['2: 1, 1, 0', '9: 0, 0, 0']);
-  expect(pool?.assumptions.at(-1)).toContain('The count changed');
+  expect(pool?.assumptions.at(-1)).toContain('The licensed count changed');
 });
 
 it('agrees with the advice, and keeps the overdraft with every count', async () => {

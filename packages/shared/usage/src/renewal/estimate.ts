@@ -128,10 +128,10 @@ function assumptionsOf({ kind, licensed, counts, overdraft }: Counted): string[]
     `Checkouts are assumed to start and end at their recorded times. With fewer ${seats}, real waits would be longer, because delayed work also finishes later.`,
     `A denied checkout has no recorded duration. It is assumed to last as long as other checkouts, and retries from the same host count as one request.`,
     `The record does not include people who never tried because they knew that no ${seats} were free.`,
-    ...(overdraft === undefined ? [] : [`The overdraft of ${overdraft} is added to every count.`]),
+    ...(overdraft === undefined ? [] : [`The overdraft of ${overdraft} is added to every seat count.`]),
     ...(counts.length > 1
       ? [
-          `The count changed in this period. Each estimate assumes one count for the whole period, such as the final ${countText(licensed, unitOf(kind))}.`,
+          `The licensed count changed in this period. Each estimate assumes one count for the whole period, such as the final ${countText(licensed, unitOf(kind))}.`,
         ]
       : []),
   ];

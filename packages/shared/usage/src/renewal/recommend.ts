@@ -5,24 +5,24 @@ import { countText, hoursText, peopleText, percentText, unitOf } from './wording
 /** The reasons for a recommended count. docs/reference/advice.md lists them. */
 export const adviceReasons = {
   UNUSED: 'The feature was neither used nor requested.',
-  SHORT: 'So many requests waited or were denied that the count misses the target.',
+  SHORT: 'So many requests waited or were denied that the licensed count does not meet the service target.',
   ABOVE_COUNT: 'There were no shortages, but the count has since been reduced and is too low for the earlier usage.',
-  GROWING: 'The count met the target, but will miss it if demand keeps growing.',
+  GROWING: 'The licensed count met the service target, but will fall short if demand keeps growing.',
   RARELY_SHORT:
-    'People waited or were denied, but the count meets the target, or misses it by an amount that may be due to chance.',
+    'Some users waited or were denied, but the licensed count meets the service target or misses it only within the margin of error.',
   RESERVED: 'People were denied only because free seats were reserved. Check the policy before you buy.',
-  SPARE: 'A lower count meets the target, with a margin. Metered units are counted as for `USED_UP`.',
-  ENOUGH: 'The count matches the usage.',
-  NAMED_SHORT: 'People could not get a named seat. The advised count covers them and the active owners.',
-  NAMED_IDLE: 'Some named seats are unassigned or unused. The advised count is the number of active owners.',
+  SPARE: 'A lower count would meet the service target, with a margin. Metered units are counted as for `USED_UP`.',
+  ENOUGH: 'The licensed count matches the usage.',
+  NAMED_SHORT: 'Some users could not get a named seat. The recommended count covers them and the active named users.',
+  NAMED_IDLE: 'Some named seats are unassigned or unused. The recommended count is the number of active named users.',
   USED_UP:
-    'Metered units ran out, or will at this rate. The advised count is the demand for one license period, plus 10%.',
+    'Metered units ran out, or will at this rate. The recommended count is the demand for one license period, plus 10%.',
   UNCOUNTED: 'The feature is in use and has no seat limit.',
   COVERED: 'The feature has no seats of its own. See the advice for its suite or token pool.',
   BLOCKED: 'The feature was not used, but people were denied for a reason other than its count, such as the policy.',
   LAPSED: 'The feature expired or was removed, and has not been requested since.',
   LAPSED_WANTED:
-    'The feature expired or was removed, and people were denied. The advised count is its earlier peak, or else the number of those people.',
+    'The feature expired or was removed, and people were denied. The recommended count is its earlier peak, or else the number of people denied.',
   TOO_SHORT: 'The period has fewer than 28 days of records in which the feature was licensed.',
 } as const;
 

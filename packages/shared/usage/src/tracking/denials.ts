@@ -51,7 +51,7 @@ function sentenceOf({ code, feature }: Denied, { id, terms, level, count }: Gaug
     case 'NOT_INCLUDED':
       return 'The policy allowed the feature only for other clients.';
     case 'MAX_REACHED':
-      return 'A limit of the policy was reached.';
+      return 'A policy limit was reached.';
     case 'KEY_REMOVED':
       return 'The personal key had been removed.';
     case 'KEY_EXPIRED':
@@ -61,7 +61,7 @@ function sentenceOf({ code, feature }: Denied, { id, terms, level, count }: Gaug
     case 'KEY_REQUIRED':
       return 'The client used the license key while personal keys were required.';
     case 'KEY_OTHER_USER':
-      return 'The program had started under another name than that of its personal key.';
+      return 'The program was started under a user name that does not match its personal key.';
     default:
       return undefined;
   }

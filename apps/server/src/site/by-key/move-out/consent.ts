@@ -17,7 +17,7 @@ const consequences = [
   'used units, administrators and usage record.',
   '  - Once the vendor has accepted, checkouts pause for at least six minutes.',
   '  - Seats in use may be lost.',
-  '  - Your own servers ignore personal keys and lic user require. Every key, even a removed one, then leads to them,',
+  '  - Your own servers ignore personal keys and lic user require. Every key, even a removed one, then directs products to them,',
   '    and anyone who can reach them can check out seats under whatever name the program reports.',
   '  - Until the license is signed, you can cancel by rerunning this command with --call-off. After that, the move cannot be undone.',
 ];

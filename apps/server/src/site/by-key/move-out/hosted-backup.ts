@@ -66,7 +66,7 @@ export class HostedBackup {
     const kept = join(dirname(path), 'hosted-seats.backup.gz');
     await rename(this.#file, kept);
     print(plain(`${plan.name} starts from that backup, which stays in ${kept} until you delete it.`));
-    print('Checkouts open this long after its start:');
+    print('The server accepts checkouts this long after its start:');
     for (const line of describeOpeningTimes(backup.ledger.openingTimesAfterRecovery())) print(plain(`  ${line}`));
   }
 

@@ -37,8 +37,8 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
       return ['The backup was ignored because a server with newer data is still running.'];
     case 'recover':
       return [
-        `Only ${endpointOf(advice.on)} still has the triad's data, and it has no quorum. If another server is only stopped, start it.`,
-        `Otherwise run this first, on ${endpointOf(advice.on)}. Checkouts open after the longest reclaim timeout:`,
+        `Only ${endpointOf(advice.on)} still has the triad's data, and it has no quorum. If another server is merely stopped, start it.`,
+        `Otherwise, first run the following command on ${endpointOf(advice.on)}. Checkouts resume after the longest reclaim timeout:`,
         `  ${recoverCommand(advice.on, layout)}`,
         'After that, and once the vendor has accepted, confirm each new machine there with lic license admit.',
       ];
@@ -74,7 +74,7 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
       return [stopOwnText(advice)];
     case 'keepStopped':
       return [
-        `${listed(advice.addresses)} must not serve again, even after a reboot. Run there: sudo systemctl disable --now ${unitOf(layout.config) ?? 'lic'}`,
+        `${listed(advice.addresses)} must stay stopped, even after a reboot. Run there: sudo systemctl disable --now ${unitOf(layout.config) ?? 'lic'}`,
       ];
     case 'repeatSetup':
       return [`Waiting for ${listed(advice.on)} to receive the vendor's latest file. Rerun this command there.`];
@@ -84,7 +84,7 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
       ];
     case 'noSurvivor':
       return [
-        `No server with the triad's data responds at ${listed(advice.addresses, 'or')}. If one is only stopped, start it.`,
+        `No server with the triad's data responds at ${listed(advice.addresses, 'or')}. If one is merely stopped, start it.`,
         'If one is running, check the firewalls, and confirm this machine there:',
         `  ${admitCommand(advice.key, layout.dir)}`,
       ];
@@ -130,7 +130,7 @@ export function admitCommand(key: string, dir: string | undefined): string {
 export function addressChange(server: Pick<LicenseServer, 'name' | 'address'>): string[] {
   const addresses = addressServers(server.address, [server], true).flatMap((one) => one.addresses);
   return [
-    'Once it has joined, change this entry of "servers" on each other server that still has the old address, and restart only one at a time:',
+    'Once the new server has joined, update this "servers" entry on every other server that still has the old address. Restart them one at a time:',
     `  - name: ${server.name}`,
     `    addresses: [${addresses.map((one) => (one.includes('[') ? `"${one}"` : one)).join(', ')}]`,
   ];
@@ -152,7 +152,7 @@ export function adviceByMail(
     `  ${account}${typedCommand()} request ${words.map(quoted).join(' ')}`,
     `Send that file, and tell the vendor that this machine ${wish}. Once the vendor has issued the license,`,
     ...(licensed.length === 1
-      ? ['stop the single server. If that is on this machine, move all its files but identity.key away,']
+      ? ['stop the single server. If it runs on this machine, move all its files except identity.key elsewhere,']
       : ['confirm it on one of the other servers:', `  ${admitCommand(identity.publicKey, dir)}`]),
     `and rerun this command with --servers ${servers.map(endpointOf).join()} as its list.`,
   ].join('\n');

@@ -111,7 +111,7 @@ it('names lic recover before the admissions if one old server remains', async ()
   const text = printed.flatMap((advice) => adviceText(advice, { config: '/srv/config.yaml', dir: '/srv' })).join('\n');
   const keys = [4, 5].map((n) => site.at(address(n))?.identity.publicKey);
   expect(text).toMatch(new RegExp(`recover --yes --servers .*admit ${keys[0]} .*admit ${keys[1]} `, 's'));
-  expect(text).toContain('on each other server that still has the old address');
+  expect(text).toContain('on every other server that still has the old address');
 });
 
 it('says beforehand what a new triad loses, and restores the backup on one machine only', async () => {
