@@ -58,7 +58,9 @@ it('warns without a token that the survivor accepts', async () => {
   await using terminal = await ClusterTerminal.withToken(cluster, cluster.server(1), [cluster.server(3)]);
   const { code, stderr } = await terminal.lic('recover');
   expect(code).toBe(2);
-  expect(stderr).toContain('Opening times: unknown, because this needs a token that secondary-2 accepts.');
+  expect(stderr).toContain(
+    'The wait before checkouts resume is unknown, because a token that secondary-2 accepts is required.',
+  );
   expect(stderr).toContain(stayStopped);
 });
 
@@ -81,7 +83,7 @@ it('does not tell anybody to stop a server while there is a quorum', async () =>
   expect(stderr).not.toContain('Warning');
 
   const rollback = await terminal.lic('recover', '--rolled-back');
-  expect(rollback.stderr).toContain('Checkouts reopen this long after the recovery:');
+  expect(rollback.stderr).toContain('Time from the recovery until checkouts resume:');
   expect(rollback.stderr).toContain('Warning: no response from secondary-1, which may have newer data.');
   expect(rollback.stderr).not.toMatch(/stopped|twice/);
 });
@@ -102,7 +104,7 @@ it('lets the servers of a shared log run', async () => {
   await cluster.run(5_000);
   const { stderr } = await terminal.lic('recover', leader.name);
   expect(stderr).toContain(`${leader.name} would continue from the shared log:`);
-  expect(stderr).toContain('Checkouts reopen this long after the recovery:');
+  expect(stderr).toContain('Time from the recovery until checkouts resume:');
   expect(stderr).not.toMatch(/--join|Warning|refused/);
 });
 
@@ -115,7 +117,7 @@ it('shows no opening times from a ledger that is newer than the restored shared 
   restore();
   await cluster.until('all to be fenced', () => cluster.servers.every(({ state }) => state === 'fenced'));
   const { stderr } = await terminal.lic('recover', 'primary');
-  expect(stderr).toContain('Opening times: unknown until primary has applied its log.');
+  expect(stderr).toContain('The wait before checkouts resume is unknown until primary has applied its log.');
 });
 
 it('lic form warns of the absent server', async () => {

@@ -19,7 +19,9 @@ describeLastWithoutRecoveryPreview((released) => {
     const preview = await recover();
     expect(preview.code).toBe(2);
     expect(preview.stderr).toContain('License on secondary-2:\n  lic-test, issued ');
-    expect(preview.stderr).toContain('Opening times: unknown, because secondary-2 runs an older version.');
+    expect(preview.stderr).toContain(
+      'The wait before checkouts resume is unknown, because secondary-2 runs an older version.',
+    );
     expect(preview.stderr).toContain(warning);
 
     // After a first recovery, this one would be refused.

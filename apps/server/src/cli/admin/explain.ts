@@ -50,7 +50,7 @@ function explainCode(code: DenialCode, { json }: ExplainOptions): number {
     const of = source === 'server' ? 'the servers' : `the ${source}`;
     print(`${style('bold', code)}: ${explanation}`);
     print(`Decided by ${of}${field === undefined ? '' : ` (${field})`}.`);
-    print(retryable ? 'The same request may succeed later.' : 'Retrying will not help until that changes.');
+    print(retryable ? 'The same request may succeed later.' : 'Retrying will not help until the cause is resolved.');
   }
   return 0;
 }

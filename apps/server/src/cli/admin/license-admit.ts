@@ -171,7 +171,7 @@ async function load(admission: Of<'load'>, task: Task): Promise<number> {
   showPreview(previewSchema.parse(tried));
   if (remaining.length > 0 && licenses.every((one) => licenseEndMs(one) <= nowMs))
     print(
-      'This file has expired because it still lists a replaced server. The renewal is loaded when the last new server is admitted.',
+      'This file has expired because it still lists a replaced server. The renewed license will be loaded when the last new server is admitted.',
     );
   if (down !== undefined) printError(plain(downWarning(down)));
   if (yes !== true && !(await isConfirmed())) {

@@ -158,7 +158,9 @@ function showDetails(preview: Preview, { request, files = [] }: Change, json: bo
   if (lossCount > namedFeaturesMax) printError(`  and ${plural(lossCount - namedFeaturesMax, 'more feature')}`);
   // `lic license add` ignores a superseded license, so only a reload goes back to one.
   if (superseded !== undefined)
-    printError("The vendor's statement shows a superseded license as an INCIDENT. Ask the vendor for a corrected one.");
+    printError(
+      'Loading a superseded license is reported as an INCIDENT in the usage statement for the vendor. Ask the vendor for a corrected license.',
+    );
   else if (request.verb === 'reload' && removed.length > 0) {
     printError(plain(`A reload replaces all licenses, so it would unload ${removed.join(', ')}. You probably meant:`));
     printError(plain(`  lic license add ${files.length === 0 ? 'FILE' : files.map(typed).join(' ')}`));

@@ -16,9 +16,9 @@ export interface RecoveryPreview {
 }
 
 const wait =
-  'Checkouts of each feature stay closed for its longest reclaim timeout, because clients may still be using seats that are missing from the log.';
+  'New checkouts of each feature are blocked for its longest reclaim timeout, because clients may still be using seats that are missing from the log.';
 const borrows =
-  'Borrows that are missing from the log count as free until their users run `lic borrow FEATURE --present`.';
+  'Borrowed seats that are missing from the log count as free until their users run `lic borrow FEATURE --present`.';
 const damage = 'If the data directory is damaged, log entries after the damaged point are lost.';
 
 /** The preview of `lic recover SERVER`. */
@@ -68,11 +68,15 @@ function triadConsequences(survey: RecoverySurvey): readonly string[] {
     'Running servers with an older copy or a diverged history save a copy of their log and are resynced.',
     `Any other server that has data must stay stopped until it rejoins with \`lic repair SERVER --join ${commandWord(name)}\`.`,
     mayBeShared &&
-      'With a shared log such as etcd, the same applies to entries lost there, and the other servers rejoin after `lic repair SERVER`.',
+      "With a shared log such as etcd, entries lost from that log can't be recovered either, and the other servers rejoin after `lic repair SERVER`.",
   ].filter((text) => text !== false);
 }
 
-const singleConsequences = [`${damage} Sessions from that part are closed (reason: recovered).`, wait, borrows];
+const singleConsequences = [
+  `${damage} Sessions recorded in the lost entries are closed (reason: recovered).`,
+  wait,
+  borrows,
+];
 
 const sharedConsequences = [
   'Lost log entries cannot be restored. Seats they granted may still be in use, and those sessions are closed (reason: recovered).',
@@ -105,12 +109,14 @@ function licenseLines({ name, licenses }: RecoverySurvey): readonly string[] {
 }
 
 function openingLines({ name, preview }: RecoverySurvey): readonly string[] {
-  if ('whyUnknown' in preview) return [`Opening times: unknown, because ${preview.whyUnknown}.`];
+  if ('whyUnknown' in preview) return [`The wait before checkouts resume is unknown, because ${preview.whyUnknown}.`];
   const { opening, unappliedEntries } = preview;
   if (opening === undefined)
-    return [`Opening times: unknown until ${name} has applied its log. After the recovery, \`lic status\` shows them.`];
+    return [
+      `The wait before checkouts resume is unknown until ${name} has applied its log. After the recovery, \`lic status\` shows it.`,
+    ];
   const lines = [
-    'Checkouts reopen this long after the recovery:',
+    'Time from the recovery until checkouts resume:',
     ...describeOpeningTimes(opening).map((line) => `  ${line}`),
   ];
   if (unappliedEntries === 0) return lines;

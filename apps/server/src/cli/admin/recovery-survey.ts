@@ -55,7 +55,7 @@ async function ask(
     return verbResults.recoveryPreview.parse(result);
   } catch (error) {
     if (!isLicError(error)) throw error;
-    if (error.code === 'UNAUTHORIZED') return { whyUnknown: `this needs a token that ${name} accepts` };
+    if (error.code === 'UNAUTHORIZED') return { whyUnknown: `a token that ${name} accepts is required` };
     const { code } = error;
     return {
       whyUnknown: isUnknownCommand(error) ? `${name} runs an older version` : `the request failed with ${code}`,

@@ -26,12 +26,12 @@ export function stayStoppedWarning({ silent, running = [], survivor, unit }: Sil
     running.length > 0
       ? `  Still running: ${running.join(' and ')} responded to this command, but can't be reached from ${survivor}.`
       : `  No response from ${names}. From here, a network failure looks the same as a stopped server.`,
-    `  Servers that still run with their old data can grant the same seats as ${survivor}.`,
+    `  Servers that are still running with their old data can grant the same seats as ${survivor}.`,
     `  Hint: services start at boot. Keep ${isOne ? 'the' : 'each'} machine off, or disable its service${otherUnit}:`,
     `    sudo systemctl disable --now ${unit ?? 'lic'}`,
     isOne
       ? '  To bring it back, start it, and run this command with its own admin token:'
-      : '  Together they have a quorum, so bring them back one at a time. Start each server, and run its command with its own admin token:',
+      : '  Together these servers could form their own quorum, so bring them back one at a time. Start each server, and run its command with its own admin token:',
     ...silent.map((name) => `    lic repair ${commandWord(name)} --join ${commandWord(survivor)}`),
     '  A server without data only needs to be started.',
   ];

@@ -20,7 +20,9 @@ export async function listenForRedirect(loopbackUrl: string, state: string): Pro
       const isExpected = parameters.get('state') === state;
       response.writeHead(isExpected ? 200 : 404, { 'content-type': 'text/plain; charset=utf-8', connection: 'close' });
       if (isExpected)
-        response.end('You can close this tab. lic login shows the result.', () => resolve(String(parameters)));
+        response.end('You can close this tab. The result is shown in your terminal.', () =>
+          resolve(String(parameters)),
+        );
       else response.end('This is not the sign-in that lic login is waiting for.');
     });
   });

@@ -18,14 +18,15 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   const loadRecovery = () => import('../admin/recovery.ts');
   const loadPolicy = () => import('../admin/policy.ts');
 
-  admin('drain <server>', 'prevent a server (name or rank) from being the leader until undrained').action(
-    (server, options) => send({ verb: 'drain', server }, options),
-  );
+  admin(
+    'drain <server>',
+    'prevent a server, given by name or rank, from being the leader until you run lic undrain',
+  ).action((server, options) => send({ verb: 'drain', server }, options));
   admin('undrain <server>', 'let a drained server become the leader again').action((server, options) =>
     send({ verb: 'undrain', server }, options),
   );
-  admin('transfer [server]', 'transfer leadership, by default to the best other server').action((to, options) =>
-    send({ verb: 'transfer', ...(to === undefined ? {} : { to }) }, options),
+  admin('transfer [server]', 'transfer leadership, by default to the most suitable other server').action(
+    (to, options) => send({ verb: 'transfer', ...(to === undefined ? {} : { to }) }, options),
   );
 
   const licenses = addCommand('license', 'add, pull, list, save and remove the active licenses');
@@ -43,25 +44,37 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   );
   licenses
     .command('pull')
-    .description("on a server: fetch the vendors' latest files, and load those that need no approval")
+    .description(
+      'download the latest license files from your vendors, and load those that need no approval; run this on a server',
+    )
     .option('--dir <dir>', 'the directory passed to lic setup')
-    .addOption(new Option('-c, --config <file>', 'pull only for the server with this configuration').conflicts('dir'))
-    .option('--proxy <url>', 'use only this HTTP proxy (LIC_PROXY; default: the one from lic setup, else HTTPS_PROXY)')
-    .option('--saved', "don't contact the vendor; load a previously deferred file if it is due")
+    .addOption(
+      new Option(
+        '-c, --config <file>',
+        'download licenses only for the server that uses this configuration file',
+      ).conflicts('dir'),
+    )
+    .option(
+      '--proxy <url>',
+      'use only this HTTP proxy (LIC_PROXY; default: the proxy given to lic setup, or HTTPS_PROXY if there is none)',
+    )
+    .option('--saved', "don't contact the vendor; only load a license file that was downloaded earlier and is now due")
     .option('--json', 'print one JSON line per vendor')
     .action(runs(() => import('../servers/license-pull.ts'), 'pullLicenses'));
   licenses
     .command('admit <key>')
-    .description("on a server: fetch and confirm the vendor's file in which this identity key replaces another server")
-    .option('--dir <dir>', 'the directory that lic setup was given')
-    .option('--proxy <url>', 'as in lic license pull')
-    .option('--yes', "don't ask")
+    .description(
+      "admit the replacement server with this identity key by downloading and confirming the vendor's new license file; run this on an existing server",
+    )
+    .option('--dir <dir>', 'the directory passed to lic setup')
+    .option('--proxy <url>', 'the HTTP proxy to use, as in lic license pull')
+    .option('--yes', "don't ask for confirmation")
     .action(runs(() => import('../admin/license-admit.ts'), 'admitServer'));
   licenseCommand('list', "list the active licenses, and each feature's seats over time").action(
     runs(loadInForce, 'listLicenses'),
   );
   licenseCommand('get [id...]', 'print or save the signed files of active licenses (default: all)')
-    .option('-o, --out <path>', 'a new file for all licenses, or a directory for one file each')
+    .option('-o, --out <path>', 'save all licenses in this new file, or in separate files if the path is a directory')
     .action(runs(loadInForce, 'getLicenses'));
   withChangeOptions(licenseCommand('remove <id...>', 'remove active licenses from all servers')).action(
     runs(loadChanges, 'removeLicenses'),
@@ -73,14 +86,14 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   admin('revoke <grant...>', 'revoke grants')
     .option('--reason <text>', 'the reason shown to the client', 'revoked by an administrator')
     .action((grants, options) => send({ verb: 'revoke', grants, reason: options.reason }, options));
-  admin('remove', 'revoke all grants of a dead session, a user, a host, or a user on a host')
-    .option('--session <id>', "a client's session id, as shown by lic status --json with a token")
-    .option('--user <user>', 'this user, on any host unless --host is given')
-    .option('--host <host>', 'this host, with any user unless --user is given')
+  admin('remove', 'revoke all grants held by a dead session, a user, a host, or a user on a specific host')
+    .option('--session <id>', "a client's session id, as shown to administrators by lic status --json")
+    .option('--user <user>', "revoke this user's grants, on all hosts unless --host is given")
+    .option('--host <host>', 'revoke the grants on this host, for all users unless --user is given')
     .option('--reason <text>', 'the reason shown to the client', 'removed by an administrator')
     .action(runs(loadAdmin, 'remove'));
-  admin('name [feature] [user]', 'list the owners of named seats, or change an owner (with a user or --free)')
-    .option('--free <user>', "unassign this user's seat and tell the client to stop")
+  admin('name [feature] [user]', 'list the owners of named seats, assign a seat to a user, or unassign one with --free')
+    .option('--free <user>', "unassign this user's seat and tell the client to stop using it")
     .option('--version <version>', 'the feature version, if several versions have named seats')
     .action(runs(() => import('../admin/name.ts'), 'name'));
 
@@ -90,12 +103,15 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   const loadAdministrators = () => import('../admin/administrators.ts');
   adminCommand('add <name>', 'add an administrator on all servers, and print their secret')
     .addOption(
-      new Option('--role <role>', "the administrator's role (helpdesk: see names, revoke, remove, assign named seats)")
+      new Option(
+        '--role <role>',
+        "the administrator's role (helpdesk can see user names, revoke grants, remove sessions and assign named seats)",
+      )
         .choices(roles)
         .default('viewer'),
     )
     .option('--expires <duration>', 'how long access lasts, such as 90d (default: no expiry)')
-    .option('-o, --out <file>', 'a new file for the secret (default: print it)')
+    .option('-o, --out <file>', 'write the secret to this new file instead of printing it')
     .action(runs(loadAdministrators, 'addAdministrator'));
   adminCommand('list', 'list the administrators, and who is signed in').action(
     runs(loadAdministrators, 'listAdministrators'),
@@ -109,28 +125,34 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
 
   const loadLogin = () => import('../console/login.ts');
   withClientOptions(
-    addCommand('login', "sign in to the site's identity provider or hosted seats, so commands need no secret"),
+    addCommand(
+      'login',
+      'sign in through your identity provider, or to a hosted license service, so that later commands need no secret',
+    ),
   )
     .option(
       '--token-file <file>',
-      "for hosted seats: a file with the administrator's secret (LIC_ADMIN_TOKEN; default: prompt)",
+      "for hosted seats: a file containing the administrator's secret (LIC_ADMIN_TOKEN; default: prompt for it)",
     )
     .option('--device', 'show a code to enter on another device, for a machine without a browser')
     .option('--no-open', 'print the URL instead of opening a browser')
     .action(runs(loadLogin, 'login'));
   withClientOptions(addCommand('logout', 'sign out after lic login')).action(runs(loadLogin, 'logout'));
 
-  admin('acknowledge <notice>', 'acknowledge a notice (code or id) for everyone, until it changes')
-    .option('--note <text>', 'why no action is needed')
+  admin(
+    'acknowledge <notice>',
+    'acknowledge a notice, given by code or id, for all administrators until the notice changes',
+  )
+    .option('--note <text>', 'a note explaining why no action is needed')
     .option('--undo', 'withdraw the acknowledgement')
     .action((notice, { undo, note, ...options }) =>
       send({ verb: 'acknowledge', notice, ...(undo && { undo }), ...(note !== undefined && { note }) }, options),
     );
 
   const alerts = addCommand('alerts', 'test webhook and e-mail alerts');
-  withAdminOptions(alerts.command('test').description('have every server send a test alert to its receivers')).action(
-    runs(() => import('../admin/alerts.ts'), 'testAlerts'),
-  );
+  withAdminOptions(
+    alerts.command('test').description('have every server send a test alert to its configured recipients'),
+  ).action(runs(() => import('../admin/alerts.ts'), 'testAlerts'));
 
   const policy = addCommand('policy', 'show, check and change the seat allocation policy');
   const policyCommand = <Usage extends string>(usage: Usage, description: string) =>
@@ -139,13 +161,20 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     runs(loadPolicy, 'checkPolicy'),
   );
   policyCommand('apply <file>', 'check a policy and apply it on all servers')
-    .option('--if-revision <revision>', 'fail unless this revision, from lic policy show, is still active')
+    .option(
+      '--if-revision <revision>',
+      'apply the policy only if this revision (see lic policy show) is still the active one',
+    )
     .action(runs(loadPolicy, 'applyPolicy'));
   policyCommand('show', 'print the active policy').action(runs(loadPolicy, 'showPolicy'));
   policyCommand('explain <user> <feature>', 'show which rule applies to a user, and why')
-    .option('--host <host>', "the client's host (default: where the user has a seat)")
+    .option('--host <host>', "the client's host (default: the host where the user holds a seat)")
     .option('--display <display>', "the client's display")
-    .option('--address <address>', "the client's address (default: where the user has a seat)", ipAddress)
+    .option(
+      '--address <address>',
+      "the client's IP address (default: the address where the user holds a seat)",
+      ipAddress,
+    )
     .option('--project <project>', "the client's project")
     .option('--product <product>', "the client's product")
     .action(runs(loadPolicy, 'explainPolicy'));
@@ -156,11 +185,13 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     runs(loadDirectory, 'showDirectory'),
   );
   withAdminOptions(
-    directory.command('sync').description('read the members now (exit code 1: not all groups were synced)'),
+    directory
+      .command('sync')
+      .description('sync group members from the directory now (exit code 1 if any group was not synced)'),
   )
     .option(
       '--confirm <group...>',
-      "confirm that these policy groups were deleted, lost most of their members, or lost members who can't be found",
+      "accept a suspicious change to these policy groups: the group was deleted, most of its members were removed, or some members can't be found",
     )
     .action(runs(loadDirectory, 'syncDirectory'));
   directory.command('read', { hidden: true }).action(runs(() => import('../servers/read-groups.ts'), 'readGroups'));
@@ -168,16 +199,23 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   withSeatOptions(
     admin(
       'explain <code-or-feature...>',
-      'explain a denial code, or predict the result of a checkout (exit code 1: denied)',
+      'explain a denial code, or predict the result of a checkout (exit code 1 if denied)',
     ),
   )
     .option('--user <user>', 'the user to check (default: you)')
-    .option('--host <host>', 'the host to check (default: where --user has a seat, else this machine)')
-    .option('--project <project>', 'the project to request seats for, matched by policy rules')
-    .option('--product <product>', 'the requesting product, matched by policy rules')
-    .option('--address <address>', "the client's address (default: where the user has a seat on that host)", ipAddress)
+    .option(
+      '--host <host>',
+      'the host to check (default: the host where --user holds a seat, or this machine if there is none)',
+    )
+    .option('--project <project>', 'the project name to use when matching policy rules')
+    .option('--product <product>', 'the product name to use when matching policy rules')
+    .option(
+      '--address <address>',
+      "the client's IP address (default: the address from which the user holds a seat on that host)",
+      ipAddress,
+    )
     .action(runs(() => import('../admin/explain.ts'), 'explain'));
-  admin('time', 'show license time and the clocks of all servers')
+  admin('time', 'show the time used for licensing, and the system clock of each server')
     .addArgument(
       new Argument('[accept]', 'advance license time to the time that the servers agree on').choices(['accept']),
     )
@@ -185,11 +223,11 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
 
   admin(
     'repair [server]',
-    'resync a server whose log is damaged or was restored from an older copy, or reopen its failed disk',
+    'resync a server whose log is damaged or was restored from an older copy, or make it retry its disk after a disk failure',
   )
     .option(
       '--join <server>',
-      "instead, set aside the server's log and usage files, and join this other server's instance",
+      "instead of resyncing, move the server's log and usage files aside, and join the triad that this other server belongs to",
     )
     .option('--yes', 'confirm --join; otherwise only a preview is shown')
     .action(runs(loadRecovery, 'repair'));
@@ -198,11 +236,11 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     .option('--yes', 'confirm the action; otherwise only a preview is shown')
     .option(
       '--keep [boot]',
-      'instead of recovering, keep one of two processes with the same identity, selected by its address in --servers or by this boot id',
+      'if two server processes have the same identity, choose which one to keep instead of recovering; specify its boot id here, or its address with --servers',
     )
     .option(
       '--rolled-back',
-      'if all servers are running from older copies of their data directories: record the loss, and continue with all of them',
+      'accept the data loss and resume service after the data directories of all servers were rolled back to older copies',
     )
     .action(runs(loadRecovery, 'recover'));
   admin('backup <file>', 'copy the ledger, license, policy and usage record from running servers into one file').action(

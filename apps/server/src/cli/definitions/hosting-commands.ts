@@ -10,27 +10,38 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
   const commands = addCommand('hosting', "run the license servers of a vendor's hosted customers");
   commands
     .command('serve')
-    .description('serve the hosted seats of all customers, alone or alongside other processes')
-    .requiredOption('--office-url <url>', 'the URL of lic office serve')
+    .description('serve the hosted seats of all customers, as a single process or as one of several')
+    .requiredOption('--office-url <url>', "the URL of the vendor's service (lic office serve)")
     .requiredOption('--secret <file>', 'the file written by lic office hosting-secret')
-    .addOption(dataOption("a directory for the customers' data, or a postgres:// URL shared by processes"))
-    .option('--listen <host:port>', 'the address for clients, with TLS; port 0 selects a free one', '127.0.0.1:7443')
+    .addOption(
+      dataOption(
+        "a directory for the customers' data, or the postgres:// URL of a database that several processes can share",
+      ),
+    )
+    .option(
+      '--listen <host:port>',
+      'the address to listen on for TLS connections from clients; port 0 selects a free port',
+      '127.0.0.1:7443',
+    )
     .option(
       '--tls-cert <file>',
       "also serve the customers' consoles, with this PEM certificate chain; SIGHUP reloads it",
     )
-    .option('--tls-key <file>', "that certificate's private key")
+    .option('--tls-key <file>', 'the private key for --tls-cert')
     .option('--http-listen <host:port>', 'also serve /health and /metrics, on this address')
     .option('--trusted-proxy <range>', 'a load balancer whose PROXY header is trusted (repeatable)', collect)
     .option('--metrics-from <range>', 'addresses that may read /metrics (repeatable; default: loopback)', collect)
     .option('--usage-keep-days <n>', 'delete usage records after this many days (default: keep them)', wholeNumber)
     .option(
       '--usage-daily-mb <n>',
-      "throttle a customer's checkouts after this many MB of records per day, plus 0.2 per seat (default: 50)",
+      "the daily limit on a customer's usage records, in MB (default: 50); each seat adds 0.2 MB, and checkouts are throttled above the limit",
       wholeNumber,
     )
-    .option('--restored', "declare a restore that can't be detected, such as from a VM snapshot")
-    .option('--json', 'print single-line JSON once listening')
+    .option(
+      '--restored',
+      "indicate that the data was restored in a way that lic can't detect, such as from a VM snapshot",
+    )
+    .option('--json', 'print one line of JSON when ready to accept connections')
     .action(runs(() => import('../hosting/serve.ts'), 'serve'));
 
   const loadMaintenance = () => import('../hosting/maintenance.ts');
@@ -40,26 +51,30 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
       .description(description)
       .addOption(dataOption('the directory or database used by lic hosting serve'))
       .option('--json', 'print single-line JSON');
-  onStorage('recover', 'let one customer continue with the readable part of its damaged log')
-    .argument('<label>', "the customer's label, from the process's log or lic customers NAME")
+  onStorage('recover', "recover a customer's hosted server from the readable part of its damaged log")
+    .argument('<label>', "the customer's label, as shown in the hosting log or by lic customers NAME")
     .option('--yes', 'confirm the recovery; otherwise only a preview is shown')
     .action(runs(loadMaintenance, 'recover'));
-  onStorage('time', 'show or correct the license time of the processes and their customers')
+  onStorage('time', 'show or correct the time that the hosting processes and their customers use for licensing')
     .addArgument(
-      new Argument('[action]', 'advance license time to the clock, or set it back').choices(['accept', 'reset']),
+      new Argument('[action]', 'accept advances license time to the system clock, and reset sets it back').choices([
+        'accept',
+        'reset',
+      ]),
     )
     .option(
       '--customer <label>',
-      "also show this customer's time, and limit a reset to it; lic customers NAME shows the label",
+      "also show this customer's license time, and reset only this customer; find the label with lic customers NAME",
     )
     .option('--yes', 'confirm a reset; otherwise only a preview is shown')
     .action(runs(loadMaintenance, 'time'));
-  onStorage('unknown', 'list pools that are unknown to the office, awaiting approval, or closed').action(
-    runs(() => import('../hosting/unknown-pools.ts'), 'unknown'),
-  );
-  onStorage('close', 'stop serving a pool that is unknown to the office')
+  onStorage(
+    'unknown',
+    'list hosted seat pools that have no matching sale in the office, are awaiting approval, or are closed',
+  ).action(runs(() => import('../hosting/unknown-pools.ts'), 'unknown'));
+  onStorage('close', 'stop serving a hosted seat pool that has no matching sale in the office')
     .argument('<label>', "the pool's label, from lic hosting unknown")
-    .option('--yes', 'confirm the closing; otherwise only a preview is shown')
+    .option('--yes', 'confirm that the pool should be closed; otherwise only a preview is shown')
     .action(runs(loadMaintenance, 'close'));
   onStorage('reopen', 'serve a closed pool again')
     .argument('<label>', "the pool's label, from lic hosting unknown")
@@ -70,10 +85,18 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     .action(runs(loadMaintenance, 'erase'));
   commands
     .command('copy')
-    .description('back up all hosted seats while in service, or move them to a directory or a database')
+    .description(
+      "back up all hosted customers' data while the service is running, or move it to another directory or database",
+    )
     .argument('<source>', 'a directory, or a URL that begins with postgres://')
-    .argument('<target>', 'a directory or a database with no hosted seats, or the source of an earlier move')
-    .option('--move', 'retire the source, whose processes must be stopped, so that the target needs no recovery')
+    .argument(
+      '<target>',
+      'a directory or database that contains no hosting data yet, or that the data was previously moved from',
+    )
+    .option(
+      '--move',
+      'move the data and retire the source, so that the target needs no recovery; stop all hosting processes first',
+    )
     .option('--json', 'print single-line JSON')
     .action(runs(() => import('../hosting/copy.ts'), 'copy'));
 }

@@ -17,38 +17,41 @@ export function addLicenseCommands({ addCommand, runs }: CommandLine): void {
     .option('--explain', 'also show the machine attributes that the host id is derived from')
     .option('--json', 'print single-line JSON')
     .action(runs(keys, 'identity'));
-  addCommand('sign <terms>', 'sign terms (JSON or YAML) into a license file')
-    .requiredOption('-k, --key <file>', "the vendor's private key; with --signer, the public key")
+  addCommand('sign <terms>', 'create a signed license file from a terms file (JSON or YAML)')
+    .requiredOption('-k, --key <file>', "the vendor's private key, or the public key if --signer is used")
     .option('--signer <command>', 'a command that reads the bytes to sign from standard input and prints the signature')
     .requiredOption('-o, --out <file>', 'the license file to write')
     .option('--id <id>', "the license's id (default: a random one)")
     .option('--json', 'print single-line JSON')
     .action(runs(keys, 'sign'));
-  addCommand('inspect <files...>', 'show and verify license files, and their seats over time')
-    .option('--key <key>', "the vendor's public key, or its file; if omitted, the signature is not checked")
+  addCommand('inspect <files...>', 'show and verify license files, and list their seat counts over time')
+    .option('--key <key>', "the vendor's public key, or a file containing it; if omitted, the signature is not checked")
     .option('--json', 'print single-line JSON')
     .action(runs(() => import('../licenses/inspect.ts'), 'inspect'));
   addCommand('install <file>', "verify a license, and install it for its vendor's products on this machine")
-    .option('--vendor-key <key>', "the vendor's public key, or its file (LIC_VENDOR_KEY)")
-    .option('--machine', 'install it for all users (the default for root)')
-    .addOption(new Option('--user', 'install it only for this user').conflicts('machine'))
+    .option('--vendor-key <key>', "the vendor's public key, or a file containing it (LIC_VENDOR_KEY)")
+    .option('--machine', 'install the license for all users (the default for root)')
+    .addOption(new Option('--user', 'install the license only for the current user').conflicts('machine'))
     .option('--json', 'print single-line JSON')
     .action(runs(() => import('../licenses/install.ts'), 'install'));
   addCommand('activate <url> <key>', "use a license key to get this machine's license or hosted seats from the vendor")
-    .option('--vendor-key <key>', "accept only this vendor public key, or its file (default: the service's keys)")
+    .option(
+      '--vendor-key <key>',
+      'the only vendor public key to trust, or a file containing it (default: the keys that the service provides)',
+    )
     .option(
       '--proxy <url>',
-      'use only this HTTP proxy: http://[user:password@]host:port (LIC_PROXY; default: try HTTPS_PROXY)',
+      'use only this HTTP proxy: http://[user:password@]host:port (LIC_PROXY; by default, HTTPS_PROXY is tried)',
     )
-    .option('--machine', 'activate it for all users (the default for root)')
-    .addOption(new Option('--user', 'activate it only for this user').conflicts('machine'))
+    .option('--machine', 'activate the license for all users (the default for root)')
+    .addOption(new Option('--user', 'activate the license only for the current user').conflicts('machine'))
     .option('--json', 'print single-line JSON')
     .action(runs(() => import('../licenses/activate.ts'), 'activate'));
 
   const imports = addCommand('import', 'convert files from another license server');
   imports
     .command('flexnet <files...>')
-    .description('convert FlexNet license files to terms')
+    .description('convert FlexNet license files to a terms file for lic sign')
     .option('-o, --out <terms>', 'the file to write (default: standard output)')
     .option('--json', 'print single-line JSON: the terms, and notes on anything not converted')
     .action(runs(() => import('../licenses/import-flexnet.ts'), 'importFlexnet'));
@@ -58,7 +61,7 @@ export function addLicenseCommands({ addCommand, runs }: CommandLine): void {
     .option('-o, --out <policy>', 'the policy to write (default: standard output)')
     .option(
       '--license <license>',
-      'the FlexNet license file; used to expand packages, spell feature names and find rules that have no effect',
+      'the FlexNet license file; used to expand packages, correct the spelling of feature names and find rules that have no effect',
     )
     .option('--json', 'print single-line JSON')
     .action(runs(() => import('../licenses/import-options.ts'), 'importFlexnetOptions'));

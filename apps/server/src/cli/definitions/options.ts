@@ -75,13 +75,16 @@ export const withServerOptions = optionSet((command) =>
   command
     .option(
       '--servers <list>',
-      'hosts or addresses, comma-separated (LIC_SERVERS; default: from /etc/lic or a local lic triad)',
+      'a comma-separated list of server hosts or addresses (LIC_SERVERS; default: the servers configured in /etc/lic or by a local lic triad)',
     )
-    .option('--activation <url|id>', 'use hosted seats from this vendor service or activation (LIC_ACTIVATION)')
-    .option('--vendor-key <key>', "the vendor's public key, or its file (LIC_VENDOR_KEY)")
+    .option(
+      '--activation <url|id>',
+      "use hosted seats, identified by the URL of the vendor's service or by a license id (LIC_ACTIVATION)",
+    )
+    .option('--vendor-key <key>', "the vendor's public key, or a file containing it (LIC_VENDOR_KEY)")
     .option(
       '--dir <dir>',
-      'a local lic setup or lic triad directory to read addresses, vendor key and admin tokens from',
+      'read the server addresses, vendor key and admin tokens from this directory, created by lic setup or lic triad',
     )
     .option('--ca <file>', 'CA certificates (PEM) for verifying tls and wss servers (LIC_CA)')
     .option('--proxy <url>', 'connect through this HTTP proxy: http://[user:password@]host:port (LIC_PROXY)'),
@@ -96,7 +99,7 @@ export const withClientOptions = optionSet((command) =>
 export const withAdminOptions = optionSet((command) =>
   withClientOptions(command).option(
     '--token-file <file>',
-    "a file with an administrator's secret or the server's admin token (LIC_ADMIN_TOKEN)",
+    "a file containing an administrator's secret or the server's admin token (LIC_ADMIN_TOKEN)",
   ),
 );
 
@@ -105,8 +108,15 @@ export const withOwnSeatOptions = optionSet((command) =>
   command
     .option('--count <n>', 'the number of seats', wholeNumber, 1)
     .option('--version <version>', 'the lowest acceptable version (default: any)')
-    .option('--released-at <date>', 'the release date of the product, for licenses with supportedUntil', date)
-    .option('--display <display>', "the display of the user's session, for licenses and policies that use it"),
+    .option(
+      '--released-at <date>',
+      "the release date of the product, which is checked against the license's supportedUntil date",
+      date,
+    )
+    .option(
+      '--display <display>',
+      "the user's display name (such as an X11 display), for licenses and policies that depend on it",
+    ),
 );
 
 /** Records the order of `--feature`, `--count` and `--count-min` in the option `countArguments`, for `featureCounts`. */
@@ -122,12 +132,12 @@ export const withSeatOptions = optionSet((command) =>
   withCountOrder(withOwnSeatOptions(command))
     .option(
       '--count-min <n>',
-      'the fewest seats to accept if fewer than --count are free (default: --count)',
+      'the minimum number of seats to accept if the full --count is not available (default: --count)',
       wholeNumber,
     )
     .option(
       '--share-key <key>',
-      'a value chosen by the product, such as a project or document, for licenses that share seats by key',
+      'a key such as a project or document name; if the license shares seats by key, checkouts with the same key share a seat',
     ),
 );
 
@@ -142,5 +152,5 @@ export const onlyOption = () =>
 export const ignoreOption = () =>
   new Option(
     '--ignore <heading>',
-    'use the rows that this column marks as revoked, disabled or similar (repeatable)',
+    'ignore this status column, and include rows even if it marks them as revoked, disabled or similar (repeatable)',
   ).argParser<string[]>(collect);

@@ -12,15 +12,15 @@ const withSourceOptions = optionSet((command) =>
 );
 const withSpanOptions = optionSet((command) =>
   command
-    .option('--from <date>', 'from this day, or from a timestamp such as 2026-12-17T08:00Z', date)
-    .option('--to <date>', 'until the end of this day, or until a timestamp', date)
+    .option('--from <date>', 'the start of the period: a date, or a timestamp such as 2026-12-17T08:00Z', date)
+    .option('--to <date>', 'the end of the period: a date (inclusive), or a timestamp', date)
     .option('--zone <zone>', 'the time zone for dates, such as Europe/Berlin (default: UTC)'),
 );
-const target = 'recommend seat counts that serve this percentage of requests immediately (default: 99)';
+const target = 'recommend enough seats to grant this percentage of requests without waiting (default: 99)';
 const csvFile = 'the CSV file to write (default: standard output)';
 const withSelectionOptions = optionSet((command) =>
   withSpanOptions(withSourceOptions(command))
-    .option('--feature <feature>', 'this feature only (repeatable)', collect)
+    .option('--feature <feature>', 'include only this feature (repeatable)', collect)
     .option('--mask', 'replace user and host names with pseudonyms'),
 );
 
@@ -33,21 +33,27 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
   );
   withSelectionOptions(report)
     .addOption(
-      new Option('--per <period>', 'the period by which peaks are listed')
+      new Option('--per <period>', 'list peak usage per day, month or year')
         .choices(['day', 'month', 'year'])
         .default('month'),
     )
     .option('--target <percent>', target, targetPercent)
     .option('--reasons', 'explain each recommendation')
-    .option('--user <user>', "this user's shares, waits and denials only, without recommendations or costs")
-    .option('--group <group>', 'the same for a policy group, with its members at the time')
+    .option(
+      '--user <user>',
+      "show only this user's share of usage, waits and denials, without recommendations or costs",
+    )
+    .option('--group <group>', 'like --user, but for a policy group, based on its membership at the time of use')
     .addOption(new Option('--sort <column>', 'how to sort the features').choices(sortColumns).default('advice'))
-    .option('--csv <table>', 'write one table with all rows as CSV, such as features, users or groupCosts')
+    .option('--csv <table>', 'write the specified table in full as CSV; tables include features, users and groupCosts')
     .option('-o, --out <file>', csvFile)
-    .option('--verify', 'read all records and verify their signatures (default: for small records, and with --json)')
+    .option(
+      '--verify',
+      'read all records and verify their signatures (the default if there are few records, or with --json)',
+    )
     .option('--no-verify', 'use the summaries stored on the servers or in a directory')
     .addOption(
-      new Option('--acts', 'list administrative actions and their authors instead').conflicts([
+      new Option('--acts', 'list administrative actions and who performed them, instead of usage').conflicts([
         'user',
         'group',
         'csv',
@@ -59,29 +65,32 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
   const loadFeature = () => import('../reports/feature-reports.ts');
   withSpanOptions(withAdminOptions(report.command('curve <feature> [directory]')))
     .description('print the seats in use, the licensed count and the queue over time (default: the last day)')
-    .option('--steps <n>', 'the maximum number of steps (default: 50, or 700 for CSV and JSON)', wholeNumber)
+    .option('--steps <n>', 'the maximum number of time intervals (default: 50, or 700 for CSV and JSON)', wholeNumber)
     .option('--csv', 'write CSV')
     .option('-o, --out <file>', csvFile)
     .action(runs(loadFeature, 'reportCurve'));
   withSpanOptions(withAdminOptions(report.command('estimate <feature> [directory]')))
-    .description('estimate waits and denials with more or fewer seats (default: several counts)')
+    .description('estimate waits and denials with more or fewer seats (by default, for several seat counts)')
     .option('--target <percent>', target, targetPercent)
-    .option('--more <n>', 'with this many more seats or tokens', wholeNumber)
-    .option('--fewer <n>', 'with this many fewer', wholeNumber)
+    .option('--more <n>', 'estimate the effect of adding this many seats or tokens', wholeNumber)
+    .option('--fewer <n>', 'estimate the effect of removing this many seats or tokens', wholeNumber)
     .action(runs(loadFeature, 'reportEstimate'));
   withSourceOptions(report.command('verify [path...]'))
     .description(
-      'check that no record was changed, added or removed, and report the first invalid record (exit code 1)',
+      'check that no usage record was changed, added or removed; if one was, report the first invalid record and exit with code 1',
     )
     .option(
       '--known <record:hash>',
-      'a record that an earlier check reported as the newest, and that must still exist (repeatable)',
+      'check that this record, reported as the newest by an earlier verification, still exists (repeatable)',
       collect,
     )
-    .option('--require-signed', 'exit with 1 unless all records are signed by a vendor-licensed server')
+    .option(
+      '--require-signed',
+      'exit with code 1 unless all records are signed by a server that the vendor has licensed',
+    )
     .action(runs(load, 'verifyReport'));
   withSelectionOptions(report.command('export [path...]'))
-    .description('write the records as JSON Lines, byte for byte, or as CSV')
+    .description('export the usage records in their original JSON Lines format, or as CSV')
     .addOption(new Option('--format <format>', 'the format').choices(['jsonl', 'csv']).default('jsonl'))
     .option('--bom', 'begin CSV with a byte order mark, which Excel needs to recognise UTF-8')
     .option('-o, --out <file>', 'the file to write (default: standard output)')
@@ -93,7 +102,7 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
     .argument('[argument]')
     .action(runs(() => import('../reports/read-usage.ts'), 'readUsage'));
   withAdminOptions(
-    addCommand('console', 'open the console in a browser on this machine, through a verified connection'),
+    addCommand('console', 'open the console in a browser on this machine, using a verified connection to the servers'),
   )
     .option('--port <port>', 'the port on 127.0.0.1 (default: a free one)', port)
     .option('--no-open', 'only print the URL')

@@ -18,8 +18,8 @@ import {
 
 const withPolicyOptions = optionSet((command) =>
   command
-    .option('--project <project>', 'the project to request seats for, matched by policy rules')
-    .option('--product <product>', 'the product that uses the seats, matched by policy rules'),
+    .option('--project <project>', 'the project name to use when matching policy rules')
+    .option('--product <product>', 'the product name to use when matching policy rules'),
 );
 
 /** A command that runs a program exits with a code of its own after a usage error, which programs rarely use. */
@@ -31,17 +31,23 @@ const asProxy = <Declared extends CommandUnknownOpts>(command: Declared): Declar
 const withVendorOption = optionSet((command) =>
   command.option(
     '--vendor <name>',
-    "also use this vendor's environment variable and settings files, as its products do",
+    "also read this vendor's environment variable and settings files, as the vendor's products do",
   ),
 );
 
 const withLocalOptions = optionSet((command) =>
   withVendorOption(command)
-    .option('--local-licenses', 'accept licenses without servers; with --vendor, including those from lic install')
-    .option('--trial <file>', 'a license without servers, as shipped with a product; sets the default for --vendor')
+    .option(
+      '--local-licenses',
+      'accept licenses that need no server; with --vendor, this includes licenses installed by lic install',
+    )
+    .option(
+      '--trial <file>',
+      'a license file that needs no server, such as a trial shipped with a product; --vendor defaults to its vendor',
+    )
     .option(
       '--license-store <file>',
-      "the store for licenses without servers (default: the one the vendor's products use)",
+      "the state file for licenses that need no server (default: the file that the vendor's products use)",
     ),
 );
 
@@ -54,51 +60,60 @@ const withPurposeOptions = optionSet((command) =>
 const withBorrowFile = optionSet((command) =>
   withVendorOption(command).option(
     '--file <file>',
-    'the borrow file (default: a file named after the feature, in the directory LIC_BORROWS)',
+    'the borrow file (default: a file named after the feature, in the directory set by LIC_BORROWS)',
   ),
 );
 
 /** Declares the commands that show, take and return seats. */
 export function addSeatCommands({ addCommand, runs }: CommandLine): void {
   withClientOptions(
-    addCommand('status', 'show the servers, seats and seat holders (exit code 1: no seats can be granted)'),
+    addCommand('status', 'show the servers, seats and seat holders (exit code 1 if no seats can be granted)'),
   )
-    .option('--token-file <file>', 'the admin token, to show users and hosts (LIC_ADMIN_TOKEN)')
+    .option(
+      '--token-file <file>',
+      'a file containing the admin token, which is needed to show users and hosts (LIC_ADMIN_TOKEN)',
+    )
     .addOption(new Option('--lmstat', "print in the format of FlexNet's lmstat -a, with all holders").conflicts('json'))
     .addOption(
-      new Option('--all', 'list the triads of all vendors at the site (exit code 1: one cannot grant seats)').conflicts(
-        'lmstat',
-      ),
+      new Option(
+        '--all',
+        'list the triads of all vendors at the site (exit code 1 if any of them cannot grant seats)',
+      ).conflicts('lmstat'),
     )
     .addOption(
       new Option(
         '-c, --config <file>',
-        'read the site from this server configuration instead of querying a server; implies --all',
+        'read the list of triads from this server configuration instead of querying a server; implies --all',
       )
         .implies({ all: true })
         .conflicts(['servers', 'dir', 'lmstat']),
     )
     .action(runs(() => import('../status/status.ts'), 'status'));
 
-  withServerOptions(addCommand('lmstat', "emulate FlexNet's lmstat for schedulers and monitors (exit code 1: no data)"))
-    .option('--token-file <file>', 'the admin token, to show users and hosts (LIC_ADMIN_TOKEN)')
+  withServerOptions(
+    addCommand('lmstat', "emulate FlexNet's lmstat for schedulers and monitors (exit code 1 if no data is available)"),
+  )
+    .option(
+      '--token-file <file>',
+      'a file containing the admin token, which is needed to show users and hosts (LIC_ADMIN_TOKEN)',
+    )
     .option('-a, --all', 'show the seats and holders of all features')
     .option('-A, --active', 'show the features that have seats in use')
     .option('-c, --license <list>', 'the servers: PORT@HOST, addresses or license files (LM_LICENSE_FILE)')
-    .option('-f, --feature [feature]', 'show the seats and holders of this feature, or of all')
-    .option('-i, --info [feature]', 'list the seats and expiry dates of this feature, or of all')
+    .option('-f, --feature [feature]', 'show the seats and holders of this feature (default: all features)')
+    .option('-i, --info [feature]', 'list the seats and expiry dates of this feature (default: all features)')
     .option('-s, --server [host]', 'has no effect: all servers are always shown')
-    .option('-S, --vendor [vendor]', "show the seats and holders of this vendor's features, or of all")
+    .option('-S, --vendor [vendor]', "show the seats and holders of this vendor's features (default: all vendors)")
     .option('-t, --timeout <seconds>', 'how long to wait for a connected server to respond', wholeNumber)
-    .option('--lm', 'also -lm: the state of the servers, which is always shown')
-    .option('--vd', 'also -vd: the state of the vendor daemon, which is always shown')
+    .option('--lm', 'has no effect: the server status is always shown (-lm is also accepted)')
+    .option('--vd', 'has no effect: the vendor daemon status is always shown (-vd is also accepted)')
     .option('--no-user-info', 'omit holders and queues')
     .option('-v, --version', 'print the version without contacting a server')
     .action(runs(() => import('../status/lmstat.ts'), 'lmstat'));
 
   const checkout = addCommand(
     'checkout <feature...>',
-    'check out seats and hold them until interrupted; multiple features are all-or-nothing (exit code 1: denied, or a grant ended)',
+    'check out seats and hold them until interrupted; multiple features are granted together or not at all (exit code 1 if the checkout is denied or a seat is lost)',
   );
   withPurposeOptions(withSeatOptions(withClientOptions(checkout))).action(
     runs(() => import('../seats/checkout.ts'), 'checkout'),
@@ -108,22 +123,22 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
     .usage('--feature <feature> [options] -- <command> [args...]')
     .requiredOption(
       '--feature <feature>',
-      'the feature (repeatable: all-or-nothing); give one --count for all features, or one after each',
+      'the feature (repeatable); multiple features are granted together or not at all. Specify --count once for all of them, or after each --feature',
       collect,
     );
   withPurposeOptions(withSeatOptions(withServerOptions(asProxy(run))))
     .addOption(
       new Option(
         '--on-lost <what>',
-        'what to do if the seat is permanently lost: only warn, send SIGTERM, or send SIGTERM and then SIGKILL',
+        'what to do if the seat is permanently lost: warn prints a warning, stop sends SIGTERM, and kill sends SIGTERM and then SIGKILL',
       )
         .choices(['warn', 'stop', 'kill'])
         .default('stop'),
     )
-    .option('--grace <seconds>', 'with --on-lost kill: seconds between the two signals', seconds, 10)
+    .option('--grace <seconds>', 'with --on-lost kill: seconds to wait between SIGTERM and SIGKILL', seconds, 10)
     .option(
       '--offline <seconds>',
-      'how long the program may continue after its lease expires while no server responds (default: no limit)',
+      'if no server responds, how long the program may keep running after its lease expires (default: no limit)',
       seconds,
     )
     .option('--verbose', 'also report events that need no action, such as a leader change')
@@ -136,7 +151,7 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
     .usage('--feature <feature> [options] -- <command> [args...]')
     .requiredOption(
       '--feature <feature>',
-      'the feature (repeatable: all-or-nothing); give one --count for all features, or one after each',
+      'the feature (repeatable); multiple features are granted together or not at all. Specify --count once for all of them, or after each --feature',
       collect,
     );
   withPolicyOptions(withCountOrder(withOwnSeatOptions(withServerOptions(asProxy(book)))))
@@ -146,27 +161,27 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
   const loadAgent = () => import('../seats/agent.ts');
   const agent = addCommand(
     'agent [command...]',
-    "hold seats for this user's short-lived programs; with a command, only while that command runs",
+    "hold seats for this user's short-lived programs; if a command is given, the agent runs only until it exits",
   );
   withVendorOption(withServerOptions(agent))
     .option(
       '--socket <path>',
-      'the socket, or on Windows the named pipe, to listen on (default: LIC_AGENT, else one in a private directory; with a command, a temporary socket)',
+      'the socket (named pipe on Windows) to listen on. Defaults to LIC_AGENT if set, or to a socket in a private directory. If a command is given, the default is a temporary socket',
     )
     .option(
       '--keep <seconds>',
-      'reuse seats for other jobs for this long after they were granted; 0 checks each seat in immediately',
+      'how long after checkout a seat may be reused for other jobs; with 0, each seat is checked in as soon as its job ends',
       seconds,
       0,
     )
-    .option('--json', 'print single-line JSON once listening')
+    .option('--json', 'print one line of JSON when ready to accept connections')
     .usage('[options] [-- <command> [args...]]')
     .enablePositionalOptions()
     .passThroughOptions()
     .action(runs(loadAgent, 'agent'));
   agent
     .command('status')
-    .description('show what an agent holds, and for how many jobs (exit code 1: no agent running)')
+    .description("show an agent's seats and the number of jobs using them (exit code 1 if no agent is running)")
     .option('--socket <path>', "the agent's socket")
     .option('--json', 'print single-line JSON')
     .action(runs(loadAgent, 'agentStatus'));
@@ -174,25 +189,36 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
   const loadBorrowing = () => import('../seats/borrow.ts');
   const borrow = addCommand(
     'borrow [feature]',
-    "borrow seats for offline use; without a feature, list this machine's borrows",
+    'borrow seats for offline use; if no feature is given, list the seats borrowed on this machine',
   );
   withBorrowFile(withOwnSeatOptions(withClientOptions(borrow)))
     .option('--for <duration>', 'how long to borrow, such as 8h or 5d')
-    .option('--until <time>', 'when the borrow expires, such as 2026-12-24T18:00Z', moment)
-    .option('--present', 'after a recovery, present existing borrows to the servers instead of borrowing')
+    .option('--until <time>', 'when the borrowed seats expire, such as 2026-12-24T18:00Z', moment)
+    .option(
+      '--present',
+      'after a server recovery, re-register the seats already borrowed on this machine instead of borrowing more',
+    )
     .action(runs(loadBorrowing, 'borrow'));
   const giveBack = addCommand(
     'return <feature-or-id>',
-    'return a borrow; if its machine is lost, use an admin token and the id from a report',
+    'return borrowed seats; if the borrowing machine is lost, use an admin token and the borrow id shown in a report',
   );
   withBorrowFile(withAdminOptions(giveBack)).action(runs(loadBorrowing, 'giveBack'));
 
   withLocalOptions(
-    withClientOptions(addCommand('consume <feature>', 'consume units of a metered feature (exit code 1: denied)')),
+    withClientOptions(addCommand('consume <feature>', 'consume units of a metered feature (exit code 1 if denied)')),
   )
     .option('--count <n>', 'the number of units', wholeNumber, 1)
-    .option('--count-min <n>', 'the fewest units to accept if fewer than --count are left', wholeNumber)
+    .option(
+      '--count-min <n>',
+      'the minimum number of units to accept if the full --count is not available',
+      wholeNumber,
+    )
     .option('--version <version>', 'the lowest acceptable version (default: any)')
-    .option('--released-at <date>', 'the release date of the product, for licenses with supportedUntil', date)
+    .option(
+      '--released-at <date>',
+      "the release date of the product, which is checked against the license's supportedUntil date",
+      date,
+    )
     .action(runs(() => import('../seats/consume.ts'), 'consume'));
 }

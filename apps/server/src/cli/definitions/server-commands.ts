@@ -7,39 +7,57 @@ import { collect, ipAddress, port } from './options.ts';
 export function addServerCommands({ addCommand, runs }: CommandLine): void {
   addCommand(
     'setup <url> <key>',
-    "register this machine with the vendor's license key, and configure and start its server",
+    'register this machine with the vendor using a license key, then configure and start its license server',
   )
     .option(
       '--servers <list>',
-      'host or host:port of each server by rank, comma-separated (default: prompt, or only this machine in scripts)',
+      'the servers in rank order, as a comma-separated list of host or host:port. If omitted, lic prompts for them; without a terminal, it uses only this machine',
     )
-    .option('--as <address>', "this machine's entry in the list (default: the one matching a local address)")
+    .option(
+      '--as <address>',
+      "this machine's entry in the server list (default: the entry that matches a local address)",
+    )
     .option(
       '--replaces <address>',
-      'the server that this machine replaces (default: infer from the addresses, or prompt)',
+      'the server that this machine replaces (by default, lic infers it from the addresses or asks you)',
     )
     .option('--backup <file>', 'a backup to start from, if none of the old servers remains')
     .option('--dir <dir>', 'keep all files in this directory, and serve in the foreground')
     .option('--name <name>', "the name of an additional vendor's directory and service (default: the vendor name)")
     .option(
       '--proxy <url>',
-      'reach the vendor only through this HTTP proxy, also in later pulls (LIC_PROXY; default: try HTTPS_PROXY)',
+      'always contact the vendor through this HTTP proxy, including for later license downloads (LIC_PROXY; by default, HTTPS_PROXY is tried)',
     )
-    .option('--pull', 'let the server pull renewals automatically (default: as before, else on unless offline)')
-    .option('--no-pull', "don't let it")
-    .option('--offline', "write the request for the vendor's page without trying to connect")
-    .option('--answer <file>', "finish with the file from the vendor's page")
-    .option('--token-file <file>', "with a key for hosted seats: an admin's secret (LIC_ADMIN_TOKEN; default: prompt)")
+    .option(
+      '--pull',
+      'download renewals automatically. By default, an existing server keeps its setting, and a new server downloads them unless it is set up offline',
+    )
+    .option('--no-pull', "don't download renewals automatically")
+    .option('--offline', "don't connect to the vendor; write a request file to upload on the vendor's web page")
+    .option('--answer <file>', "complete an offline setup with the answer file from the vendor's web page")
+    .option(
+      '--token-file <file>',
+      "a file containing an administrator's secret, needed if the key is for hosted seats (LIC_ADMIN_TOKEN; default: prompt for it)",
+    )
     .option('-y, --yes', 'move hosted seats to your own servers without prompting')
-    .option('--call-off', 'cancel that move, if the license is not yet signed')
+    .option(
+      '--call-off',
+      'cancel a move from hosted seats to your own servers, if the new license has not been signed yet',
+    )
     .action(runs(() => import('../servers/setup.ts'), 'setup'));
-  addCommand('init', 'check and write the configuration of a server; at a terminal, prompt for missing values')
-    .option('-c, --config <file>', 'the configuration to write', 'lic.yaml')
+  addCommand('init', "check and write a server's configuration, prompting for missing values if run in a terminal")
+    .option('-c, --config <file>', 'the configuration file to write', 'lic.yaml')
     .option('--license <file>', 'the signed license, or a backup that contains it')
-    .option('--vendor-key <key>', "the vendor's public key, or its file (LIC_VENDOR_KEY)")
-    .option('--servers <list>', "host or host:port of each server by rank, comma-separated (default: the license's)")
-    .option('--identity <file>', "this server's identity key (default: identity.key beside the configuration)")
-    .option('--data <dir>', 'the data directory (default: data beside the configuration; /var/lib/lic for /etc/lic)')
+    .option('--vendor-key <key>', "the vendor's public key, or a file containing it (LIC_VENDOR_KEY)")
+    .option(
+      '--servers <list>',
+      'the servers in rank order, as a comma-separated list of host or host:port (default: the addresses in the license)',
+    )
+    .option('--identity <file>', "this server's identity key (default: identity.key next to the configuration file)")
+    .option(
+      '--data <dir>',
+      'the data directory (default: "data" next to the configuration file, or /var/lib/lic if that file is in /etc/lic)',
+    )
     .option('--bind <address>', 'listen on this IP address only (default: all interfaces)', ipAddress)
     .option('--no-web', "don't open a second port for the console, metrics and web pages")
     .option('--force', 'replace an existing configuration, and write it even if a check fails')
@@ -47,19 +65,25 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     .action(runs(() => import('../servers/init.ts'), 'init'));
   addCommand('site', 'serve several vendors on the same machines')
     .command('add <license>')
-    .description("configure and start another vendor's server on this machine, with free ports and the site's settings")
-    .requiredOption('--vendor-key <key>', "that vendor's public key, or its file")
-    .option('-c, --config <file>', "the configuration of this machine's first vendor", debianFirstConfig)
+    .description(
+      "configure and start another vendor's server on this machine, using free ports and the existing server's settings",
+    )
+    .requiredOption('--vendor-key <key>', "the new vendor's public key, or a file containing it")
+    .option(
+      '-c, --config <file>',
+      "the configuration file of the first vendor's server on this machine",
+      debianFirstConfig,
+    )
     .option('--name <name>', 'the name of the new directory and service (default: the vendor name)')
     .option(
       '--servers <list>',
-      'host:port of each server by rank, comma-separated (default: free ports on the same hosts)',
+      'the servers in rank order, as a comma-separated list of host:port (default: free ports on the same hosts)',
     )
     .option(
       '--data <dir>',
-      'the data directory (default: data beside the new configuration; /var/lib/lic/NAME for /etc/lic)',
+      'the data directory (default: "data" next to the new configuration file, or /var/lib/lic/NAME if that file is under /etc/lic)',
     )
-    .option('--no-start', "don't enable and start the service of the Debian package")
+    .option('--no-start', "don't enable or start the systemd service (Debian package)")
     .option('--force', 'replace an existing configuration, and write it even if a check fails')
     .option('--json', 'print single-line JSON')
     .action(runs(() => import('../servers/site-add.ts'), 'siteAdd'));
@@ -67,7 +91,7 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     .option('-c, --config <file>', 'the configuration, in YAML or JSON', 'lic.yaml')
     .option(
       '--new',
-      'declare that no client holds seats from earlier servers, so that checkouts open immediately; use on all servers, at first start only',
+      'allow checkouts immediately, because no client still holds seats from previous servers; use this on every server, but only the first time it starts',
     )
     .option('--check', 'check the configuration without starting or changing anything')
     .addOption(
@@ -76,14 +100,14 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
         'make the running server reload its configuration, as SIGHUP does, and show the result',
       ).conflicts(['check', 'new']),
     )
-    .option('--json', 'print single-line JSON once listening')
+    .option('--json', 'print one line of JSON when ready to accept connections')
     .addOption(new Option('--exit-with-parent', 'exit when standard input closes').hideHelp())
     .action(runs(() => import('../servers/serve.ts'), 'serve'));
-  addCommand('triad', "run a license's servers on this machine as separate processes")
+  addCommand('triad', 'run all the servers of a license on this machine, as separate processes')
     .addOption(
       new Option(
         '--demo [size]',
-        'run a sample site with a month of history and live clients, regenerated at each start: full has 600 users, small has 60 who keep their seats, and year has 5 million records (takes minutes and 1.5 GB); --dir defaults to lic-demo, and --base-port to 7511',
+        'run a sample site with live clients and a month of history, regenerated at each start. The full size has 600 users; small has 60, who keep their seats. The year size has 5 million records, and needs several minutes and 1.5 GB. In a demo, --dir defaults to lic-demo and --base-port to 7511',
       )
         .choices(['full', 'small', 'year'])
         .preset('full')
@@ -92,38 +116,38 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--terms <file>',
-      'terms to sign on first use, with a vendor key generated in the directory (default: a sample with the features compare and merge)',
+      'a terms file to sign at first start with a generated vendor key (default: sample terms with the features "compare" and "merge")',
     )
     .option(
       '--license <file>',
-      'a license signed elsewhere (repeatable); its identity keys must be at DIR/<name>/identity.key',
+      "an existing signed license (repeatable); each server's identity key must be in DIR/<name>/identity.key",
       collect,
     )
     .option(
       '--vendor-key <key>',
-      'the public key that verifies that license, or its file (default: DIR/vendor/vendor.pub, else LIC_VENDOR_KEY)',
+      'the public key for verifying --license, or a file containing it (default: DIR/vendor/vendor.pub if it exists, otherwise LIC_VENDOR_KEY)',
     )
     .option('--dir <dir>', 'directory for keys, licenses, data and logs', 'lic-triad')
     .option(
       '--base-port <port>',
-      'rank r listens on port + 10·(r−1) for tls, and on the next port for wss; may change between starts',
+      "the first server's tls port; each further server adds 10, and wss uses the tls port plus 1. You can change it between starts",
       port,
       7411,
     )
-    .option('--tls', 'only tls and wss (default: the same ports also accept tcp and ws)')
-    .option('--no-tls', 'only tcp and ws')
+    .option('--tls', 'accept only tls and wss connections (by default, the same ports also accept tcp and ws)')
+    .option('--no-tls', 'accept only unencrypted tcp and ws connections')
     .addOption(
       new Option('--set <key=value>', 'set a configuration key on every server (repeatable)')
         .argParser(collect)
         .default([], 'none'),
     )
-    .option('--json', 'print single-line JSON once ready')
+    .option('--json', 'print one line of JSON when the servers are ready')
     .addOption(new Option('--exit-with-parent', 'exit when standard input closes').hideHelp())
     .action(runs(() => import('../servers/triad.ts'), 'triad'));
   addCommand(
     'test-server [features...]',
-    "run a server for a product's tests, with features written as NAME or NAME=COUNT",
+    'run a license server for testing a product; specify each feature as NAME or NAME=COUNT',
   )
-    .option('--terms <file>', 'also license the features of these terms, with all their fields')
+    .option('--terms <file>', 'also serve the features in this terms file, with all their settings')
     .action(runs(() => import('../servers/test-server.ts'), 'testServer'));
 }

@@ -2,11 +2,15 @@ import type { CommandLine } from './command-line.ts';
 import { optionSet } from './options.ts';
 
 const withConfig = optionSet((command) =>
-  command.option('-c, --config <file>', 'the vendors and their servers', '/etc/lic/slurm.yaml'),
+  command.option(
+    '-c, --config <file>',
+    'the configuration file that lists the vendors and their servers',
+    '/etc/lic/slurm.yaml',
+  ),
 );
 
 const withMunge = optionSet((command) =>
-  command.option('--munge-socket <path>', "the socket of munged, if it is not MUNGE's default"),
+  command.option('--munge-socket <path>', 'the path of the munged socket, if it differs from the MUNGE default'),
 );
 
 /** Declares the hooks and the loop for Slurm. */
@@ -14,10 +18,10 @@ export function addSlurmCommands({ addCommand, runs }: CommandLine): void {
   const load = () => import('../seats/slurm.ts');
   const slurm = addCommand('slurm', 'book the seats of Slurm jobs before they start');
   withConfig(slurm.command('loop'))
-    .description("hold the bookings of running jobs, and keep Slurm's free seat counts accurate")
+    .description("hold the seats booked for running jobs, and keep Slurm's free seat counts accurate")
     .action(runs(load, 'loop'));
   withMunge(withConfig(slurm.command('prolog')))
-    .description("for PrologSlurmctld: wait until the job's seats are booked (exit code 1: not booked)")
+    .description("for PrologSlurmctld: wait until the job's seats are booked (exit code 1 if they could not be booked)")
     .action(runs(load, 'prolog'));
   withMunge(slurm.command('task-prolog'))
     .description("for TaskProlog: set LIC_BOOKING in the task's environment")

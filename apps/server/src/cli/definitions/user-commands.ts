@@ -11,27 +11,32 @@ export function addUserCommands({ addCommand, runs, send }: CommandLine): void {
     withAdminOptions(users.command(usage).description(description));
 
   userCommand('add [user]', 'issue a personal key, and print it once')
-    .option('--from <file>', 'a staff list in CSV: issue a key to each user without one')
+    .option('--from <file>', "issue a key to each user in this CSV staff list who doesn't have one")
     .option('--column <heading>', columnHelp)
     .addOption(onlyOption())
     .addOption(ignoreOption())
-    .option('--job', 'the key is for an automated job, so lic user remove --except keeps it')
+    .option('--job', 'mark the key as belonging to an automated job, so that lic user remove --except keeps it')
     .option('--expires <duration>', 'how long the key is valid, such as 90d (default: no expiry)')
     .addOption(new Option('--replace', "replace the user's key; seats in use are unaffected").conflicts('from'))
-    .option('-o, --out <file>', 'a new file for the key, or with --from for a CSV of names and keys')
+    .option('-o, --out <file>', 'write the key to this new file; with --from, the file is a CSV list of names and keys')
     .action(runs(() => import('../admin/users/add-users.ts'), 'addUsers'));
   userCommand('list', 'list users with keys, their expiry dates and seats in use').action(
     runs(() => import('../admin/users/list-users.ts'), 'listUsers'),
   );
   userCommand('remove [user...]', 'remove personal keys, and revoke their grants')
-    .option('--except <file>', 'a staff list in CSV: remove everyone not on it, except jobs')
+    .option('--except <file>', 'remove all users who are not in this CSV staff list; keys of automated jobs are kept')
     .option('--column <heading>', columnHelp)
     .addOption(onlyOption())
     .addOption(ignoreOption())
     .option('--dry-run', 'with --except: only print who would be removed')
     .option('--yes', 'with --except: proceed even if more than half of all users would be removed')
     .action(runs(() => import('../admin/users/remove-keys.ts'), 'removeKeys'));
-  userCommand('require', 'set whether seats need a personal key')
-    .addArgument(new Argument('<state>', 'on: the license key can no longer check out seats').choices(['on', 'off']))
+  userCommand('require', 'set whether checkouts require a personal key')
+    .addArgument(
+      new Argument('<state>', 'if on, the shared license key can no longer be used to check out seats').choices([
+        'on',
+        'off',
+      ]),
+    )
     .action((state, options) => send({ verb: 'userRequire', isRequired: state === 'on' }, options));
 }

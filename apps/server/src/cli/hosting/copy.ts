@@ -32,11 +32,11 @@ export async function copy(from: string, to: string, { move: isMove = false, jso
 
 function* adviceOn(isMove: boolean, isRestore: boolean): Generator<string> {
   if (isMove) {
-    yield 'Start the processes on the target now. Clients keep their seats if the processes start before their leases expire.';
+    yield 'Start the hosting processes on the target now. Clients keep their seats if the processes start before their leases expire.';
     yield 'The source is retired. Its data, including user names, remains until you delete it or move back to it.';
   } else {
     yield 'The copy contains user names, but not the hosting secret.';
-    yield 'Never serve both copies: each would grant all seats.';
+    yield 'Never serve both copies, because every seat could be granted twice.';
   }
   if (isRestore)
     yield 'The target is treated as restored: after its first process starts, new checkouts wait for the longest reclaim timeout.';

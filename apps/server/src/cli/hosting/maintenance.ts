@@ -29,13 +29,13 @@ const timeVerbs = { show: 'time', accept: 'timeAccept', reset: 'timeReset' } as 
 
 const recoveryConsequences = [
   "The customer's connections will be closed, and its log will be truncated at the point of damage.",
-  'Grants, borrows, used units, and policy or administrator changes after that point will be lost.',
+  'Grants, borrowed seats, consumed units, and policy or administrator changes after that point will be lost.',
   'New checkouts of each feature will wait for its longest reclaim timeout, because clients may still be using lost grants.',
 ];
 const erasureConsequences = [
   "The customer's log, documents and usage record will be permanently deleted.",
   'This is allowed only if the office reports that the sale has ended, or if the pool is unknown to the office and you have closed it.',
-  'If the customer renews, it starts without its policy, borrows and used units. Existing backups still contain the data.',
+  'If the customer renews later, the policy, borrowed seats and consumed units will not be restored. Existing backups still contain the data.',
 ];
 const closingConsequences = [
   'If the pool is unknown to the office, its connections will be closed, and its users and administrators will be rejected.',
@@ -45,7 +45,7 @@ const closingConsequences = [
 const resetConsequences = [
   'Each affected server will restart, and its clients will resume their sessions.',
   'License time will be set back where it is ahead, so features that expired by mistake become valid again.',
-  'Anything that ended in the meantime is not restored, and borrows keep their dates.',
+  'Anything that expired in the meantime is not restored, and borrowed seats keep their expiry dates.',
 ];
 
 /** `lic hosting recover LABEL`: lets a customer continue with the readable part of its log. */
@@ -60,7 +60,9 @@ export async function recover(label: string, options: ConfirmedOptions): Promise
   }
   const { damage, lastIndex, keptAt } = salvage;
   print(plain(damage ?? 'The log is not damaged.'));
-  print(lastIndex === 0 ? 'The customer starts with an empty log.' : `The log is kept up to entry ${lastIndex}.`);
+  print(
+    lastIndex === 0 ? "The customer's server starts with an empty log." : `The log is kept up to entry ${lastIndex}.`,
+  );
   if (keptAt !== null) print(`The damaged file is kept as ${plain(keptAt)}.`);
   print(`${label} is being served again. New checkouts resume after the longest reclaim timeout.`);
   return 0;
@@ -113,7 +115,7 @@ export async function time(action: 'accept' | 'reset' | undefined, options: Time
     printTime(result);
   }
   if (result.silentProcesses > 0) {
-    const advice = 'If any of them has only lost its database connection, restart it.';
+    const advice = 'If any of these processes has only lost its database connection, restart it.';
     printError(`Processes that stopped recently or are not responding: ${result.silentProcesses}. ${advice}`);
   }
   for (const failure of result.failed) printError(plain(`${failure.label} was not corrected: ${failure.reason}`));
@@ -149,5 +151,5 @@ function printTime({ licenseTime, clock, pendingLeapMs, customerTime }: HostingT
   print(`The customer's license time is ${customerTime}.`);
   const aheadMinutes = minutesAhead(customerTime, licenseTime);
   if (aheadMinutes > 0)
-    print(`That is ${aheadMinutes} min ahead. To set it back, run lic hosting time reset with --customer.`);
+    print(`That time is ${aheadMinutes} min ahead. To set it back, run lic hosting time reset with --customer.`);
 }

@@ -23,7 +23,7 @@ export async function unknown(options: StorageOptions): Promise<number> {
   const { pools, checked } = await requestPools(mailboxes, runtime);
   const ok = pools.every(({ office }) => office !== 'unanswered');
   if (options.json === true) print(JSON.stringify({ ok, checked, pools }));
-  else if (pools.length === 0) print(`The office knows all pools. Pools checked: ${checked}.`);
+  else if (pools.length === 0) print(`Every pool has a matching sale in the office. Pools checked: ${checked}.`);
   else printPools(pools);
   return ok ? 0 : 1;
 }
@@ -43,7 +43,7 @@ function printPools(pools: readonly ListedPool[]): void {
 
 function adviceFor({ label, state, office, reason }: ListedPool): string {
   if (reason !== undefined) return `${label}: ${reason}`;
-  if (office === 'known') return 'To reopen a closed pool whose sale is known, run lic hosting reopen LABEL.';
+  if (office === 'known') return 'To reopen a closed pool that has a matching sale, run lic hosting reopen LABEL.';
   if (state === 'closed' || state === 'movedOut')
     return 'To remove the data of an unknown pool that is closed or has moved out, run lic hosting erase LABEL.';
   return 'Re-enter each unknown sale with its reference, or close its pool with lic hosting close LABEL.';

@@ -45,6 +45,6 @@ function scopeFor(key: string, options: InstallOptions): ReturnType<typeof scope
   if (scope !== 'machine') return 'user';
   throw new LicError(
     'LICENSE_KEY_WRONG_KIND',
-    'This is a personal key, so all users of this machine would check out seats under its name. Run lic activate with --user from the account that runs the product.',
+    "This is a personal key, so all users of this machine would check out seats under its owner's name. Run lic activate with --user from the account that runs the product.",
   );
 }

@@ -29,8 +29,8 @@ export async function importFlexnet(
   }
   if (options.out === undefined) print(JSON.stringify(terms, null, 2));
   for (const path of files)
-    print(`Wrote ${path}. Fill in the missing fields, then: lic sign ${path} -k vendor.key -o acme.lic`);
-  if (files.length > 0) print("To sell a key instead, copy the features into your office's catalog.");
+    print(`Wrote ${path}. Fill in the missing fields, then run: lic sign ${path} -k vendor.key -o acme.lic`);
+  if (files.length > 0) print("To sell license keys instead of files, copy the features into your office's catalog.");
   if (options.out === undefined && moreTerms.length > 0)
     printError(
       `This file needs more than one license. Use -o FILE to write the other terms files too (${moreTerms.length} more).`,

@@ -43,8 +43,9 @@ function* adviceOn({ hasSecret, isRestore }: CopiedOffice, source: OfficeStore, 
   yield isRestore
     ? 'The copy is treated as a restore: new machines on existing sales must wait for lic office approve, and existing staff tokens are invalid.'
     : `The copy is not treated as a restore${isMoved ? '' : ', because the office has neither license keys nor staff'}.`;
-  if (!isMoved) yield 'The source is still open. Never serve both: each would hand out all activation slots.';
+  if (!isMoved)
+    yield 'The source is still open. Never serve both copies, because every activation slot could be used twice.';
   else yield 'The source is permanently closed; its data is kept for inspection. Restart its services on the target.';
   if (isMoved && source instanceof OfficeDirectory)
-    yield 'If the source is in git, commit and push its journal.jsonl, which closes the clones too.';
+    yield 'If the source is in git, commit and push its journal.jsonl so that its clones are closed too.';
 }

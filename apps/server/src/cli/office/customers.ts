@@ -162,7 +162,9 @@ function printRecord({ record, sale, email, seatUse, replacedServers = [] }: Cal
     Label: sale?.label === undefined ? [] : [sale.label],
     'Last file': record.sale === undefined ? [`${file}, signed with key ${keyId}`] : [],
     Replaced: replacedServers.map((server) => causeInWords({ code: 'replacedServerPulls', ...server }, 'command')),
-    Restored: sale?.needsApproval ? [`this copy serves ${waitingPart} only after: lic office approve ${customer}`] : [],
+    Restored: sale?.needsApproval
+      ? [`this copy of the office serves ${waitingPart} only after you run: lic office approve ${customer}`]
+      : [],
   };
   for (const [label, lines] of Object.entries(facts))
     for (const [at, line] of lines.entries()) print(plain(`${(at === 0 ? label : '').padEnd(11)}${line}`));

@@ -149,7 +149,7 @@ async function deliver(issued: IssuedFile, options: IssueOptions, api: StaffApi)
       print(
         "If the file removes anything or has a different signing key, the customer's administrator must confirm it.",
       );
-      print(`To get it now, the customer runs on a server: sudo lic license pull (offline: ${next} FILE)`);
+      print(`To get it now, the customer can run this on a server: sudo lic license pull (offline: ${next} FILE)`);
     }
   }
   if (out !== options.out) printError(`Note: ${options.out} was not written. A cancellation has no file to send.`);

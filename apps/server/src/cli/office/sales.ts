@@ -52,16 +52,16 @@ export function printAdminAccess({
 
 function consoleLine(consoleUrl: string | undefined): string {
   return consoleUrl === undefined
-    ? `Console, with the URL of your service (lic office serve): ${consoleCommand}`
+    ? `To open the console, run this with the URL of your service (lic office serve): ${consoleCommand}`
     : `Console: ${consoleUrl}`;
 }
 
 function nextStepAfter({ hosted, machines }: CallInput<'plan'>): string {
   if (hosted === true)
-    return 'The customer enters it in your product, on any number of machines. They share the seats that you host (lic hosting serve).';
+    return 'The customer enters the key in your product, on any number of machines. They share the seats that you host (lic hosting serve).';
   return machines === undefined
-    ? 'Send it with the URL of your service (lic office serve).\nThe customer runs on one server, or on each of three: sudo lic setup URL KEY --servers HOST[,HOST,HOST]'
-    : 'The customer enters it in your product, which gets its license from your service (lic office serve).';
+    ? 'Send the key with the URL of your service (lic office serve).\nThe customer runs this command on a single server, or on each of three: sudo lic setup URL KEY --servers HOST[,HOST,HOST]'
+    : 'The customer enters the key in your product, which gets its license from your service (lic office serve).';
 }
 
 /** Options of `lic office key`. */
@@ -120,7 +120,7 @@ export async function release(customer: string, machine: string, { office }: Off
   print(plain(`Released ${machine}.`));
   if (held === undefined) return 0;
   print(
-    `Its file may keep working ${held.heldUntil ? `until ${held.heldUntil}` : 'permanently'}, and the release counts as an early move.`,
+    `The machine's license file may keep working ${held.heldUntil ? `until ${held.heldUntil}` : 'permanently'}, and the release counts as an early move.`,
   );
   if (held.isOffline)
     print(
@@ -143,7 +143,9 @@ export async function file(customer: string, machine: string, options: FileOptio
   const { license, keyId, until } = await api.call('machineFile', { customer, machine }, signer);
   await writeOutput(out, license);
   print(plain(`Wrote ${out}, signed with the key ${keyId}. The customer installs it in the product on ${machine}.`));
-  print(`It works ${until === null ? 'permanently' : `until ${until}`} without your service, and can't be recalled.`);
+  print(
+    `The file works ${until === null ? 'permanently' : `until ${until}`} without your service, and can't be recalled.`,
+  );
   return 0;
 }
 
@@ -156,7 +158,7 @@ export async function approve(
   await using api = await openStaffApi({ office });
   await (customer === undefined ? api.call('approveAll', {}) : api.call('approve', { customer }));
   print(
-    `New machines of ${customer ?? 'all customers'} can now activate with a service that runs on this copy of the office.`,
+    `New machines of ${customer ?? 'all customers'} can now activate through a service that uses this copy of the office.`,
   );
   return 0;
 }

@@ -39,7 +39,10 @@ it('lic office orders says what a clerk can do about the refund of an imported p
 });
 
 it.each([
-  [['--continue', 'sub_1'], /^The order is recorded.\nsub_2 continues sub_1, which keeps its key/],
+  [
+    ['--continue', 'sub_1'],
+    /^The order is recorded.\nsub_2 is now linked to the existing customer sub_1, whose key is unchanged/,
+  ],
   [['--new'], /^The order is recorded. Its key is /],
 ])('lic office orders decides a doubtful return with %j', async (choice, outcome) => {
   await using directory = await TemporaryDirectory.make();

@@ -92,7 +92,7 @@ export async function orders(customer: string | undefined, options: OrdersOption
       answer.state === 'waiting'
         ? `To see why the order is waiting: lic office orders ${answer.continues}`
         : "You don't need to send anything.";
-    print(`${customer} continues ${answer.continues}, which keeps its key. ${next}`);
+    print(`${customer} is now linked to the existing customer ${answer.continues}, whose key is unchanged. ${next}`);
   }
   return 0;
 }
@@ -102,9 +102,9 @@ function describeInvoices(invoices: CallResult<'orders'>['invoices'] = []): stri
     const dismissal = `lic office orders ${customer} --dismiss ${reference}`;
     if (kind === undefined)
       return [
-        `${customer} ${reference}: a paid invoice of ${licensee} that the shop can't use, since ${at.slice(0, 10)}`,
+        `${customer} ${reference}: a paid invoice of ${licensee} that the shop could not process, listed since ${at.slice(0, 10)}`,
         `  Reason from the shop: ${reason}`,
-        `  It leaves this list when its order arrives. To dismiss it: ${dismissal}`,
+        `  The invoice is removed from this list when its order arrives. To dismiss it: ${dismissal}`,
       ];
     const { title, advice } = importReportWords[kind];
     return [

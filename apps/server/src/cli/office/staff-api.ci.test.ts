@@ -191,7 +191,7 @@ it("writes a desktop's file for the whole term, in the office and at its service
   const write = (options: string) => run(`office file solo ${machine?.id} -o ${at('pc.lic')} --office ${options}`);
   expect((await write(at('served'))).stderr).toContain('-k FILE');
   for (const options of [`${at('served')} -k ${at('vendor.key')}`, url]) {
-    expect((await write(options)).stdout).toContain('It works permanently');
+    expect((await write(options)).stdout).toContain('The file works permanently');
     expect(JSON.parse(readFileSync(at('pc.lic'), 'utf8'))).toMatchObject({ id: machine?.licenseId });
   }
   expect((await run(`office changes --office ${url}`)).stdout).toMatch(/ann.*for the whole term/);

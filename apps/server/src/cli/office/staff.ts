@@ -14,7 +14,7 @@ export async function add(
   const member = await api.call('addStaff', { name, role, expires });
   print(json === true ? JSON.stringify({ ok: true, ...member }) : member.token);
   printError(
-    `Give this token to ${name}, to use as LIC_OFFICE_TOKEN. It is valid until ${member.expires} and can't be shown again. Any earlier token of ${name} no longer works.`,
+    `Give this token to ${name}, to use as LIC_OFFICE_TOKEN. It is valid until ${member.expires} and can't be shown again. Any earlier token for ${name} no longer works.`,
   );
   return 0;
 }

@@ -32,7 +32,9 @@ export async function update(product: string, options: UpdateOptions): Promise<n
   const chosen = plans.filter(({ warnings }) => despiteWarnings || warnings.length === 0);
   const isSigned = chosen.some((one) => one.isSigned);
   if (isSigned && key === undefined && !api.isRemote)
-    throw usageError("Some customers get a new file. Specify the vendor's key with -k FILE, or use --dry-run.");
+    throw usageError(
+      "Some customers need a new license file. Specify the vendor's key with -k FILE, or use --dry-run.",
+    );
   if (chosen.length > 0 && !yes && !(await isConfirmed(chosen.length))) {
     printError('Nothing was updated. To update without a prompt, add --yes.');
     return 2;

@@ -56,12 +56,13 @@ export function borrow(feature: string | undefined, options: BorrowCliOptions): 
 export function giveBack(what: string, options: BorrowFileOptions & ServerListOptions): Promise<number> {
   if (/^b[1-9]\d*$/.test(what) && options.file === undefined) {
     // The servers in LIC_SERVERS may have another borrow with this id.
-    if (options.vendor !== undefined) throw usageError('To return a borrow by its id, use --servers, not --vendor.');
+    if (options.vendor !== undefined) throw usageError('To return borrowed seats by id, use --servers, not --vendor.');
     return admin({ verb: 'return', borrow: what }, options);
   }
   return attempt(options, async () => {
     const store = fileBorrowStore(borrowPath(what, options));
-    if ((await store.load()) === undefined) throw usageError(`No borrow found in ${borrowPath(what, options)}.`);
+    if ((await store.load()) === undefined)
+      throw usageError(`No borrowed seats found in ${borrowPath(what, options)}.`);
     await using client = await seatClient(options);
     await client.returnBorrow(store);
     say(options, { returned: true }, `Returned: the seats of ${plain(what)} are no longer borrowed.`);
@@ -93,14 +94,14 @@ async function take(feature: string, options: BorrowCliOptions): Promise<void> {
     const giving = `lic return ${plain(feature)}${fileOption} gives ${pluralForm(count, 'it', 'them')} back`;
     if (earlyReturn === undefined) print(`${giving}.`);
     else if (earlyReturn === 'never')
-      print(style('yellow', 'The license does not allow this borrow to be returned before it expires.'));
+      print(style('yellow', 'The license does not allow these borrowed seats to be returned early.'));
     else print(`${giving}, unless the license's limit on early returns has been reached; see lic status.`);
   }
 }
 
 function clockWarning(aheadMs: number, leftMs: number): string {
   const difference = `${left(Math.abs(aheadMs) + 30_000)} ${aheadMs > 0 ? 'ahead of' : 'behind'}`;
-  return `This machine's clock is ${difference} the license servers'. The borrow has ${left(leftMs)} left. Correct the clock if it is wrong.`;
+  return `This machine's clock is ${difference} the license servers' clock. The borrowing period has ${left(leftMs)} left. Correct the clock if it is wrong.`;
 }
 
 async function present(feature: string, options: BorrowCliOptions): Promise<void> {
@@ -125,7 +126,9 @@ function expiryOf(options: BorrowCliOptions): { readonly for: number } | { reado
 async function list(options: BorrowCliOptions): Promise<number> {
   const vendorKey = (await resolveVendorKey(options)) ?? (await hostedSeatsOf(forSeats(options)))?.vendorKey;
   if (vendorKey === undefined)
-    throw usageError("Borrows can't be verified without the vendor's key. Use --vendor-key KEY, or LIC_VENDOR_KEY.");
+    throw usageError(
+      "Borrowed seats can't be verified without the vendor's key. Use --vendor-key KEY, or LIC_VENDOR_KEY.",
+    );
   const files = options.file === undefined ? await filesIn(borrowDirectory()) : [options.file];
   const rows = [];
   for (const file of files) rows.push({ file, ...(await inspectBorrow(file, vendorKey)) });
@@ -139,7 +142,7 @@ async function list(options: BorrowCliOptions): Promise<number> {
         })),
       }),
     );
-  else if (rows.length === 0) print(`No borrows found in ${borrowDirectory()}.`);
+  else if (rows.length === 0) print(`No borrowed seats found in ${borrowDirectory()}.`);
   else
     printTable(
       ['FEATURE', 'VERSION', 'SEATS', 'UNTIL', 'LEFT'],
@@ -190,7 +193,9 @@ function borrowDirectory(): string {
   const home = homeDirectory();
   // Not a temporary directory: a borrow whose file is lost keeps its seats until it expires.
   if (home === undefined)
-    throw usageError('This user has no home directory for borrows. Set LIC_BORROWS to a directory, or use --file.');
+    throw usageError(
+      'This user has no home directory in which to store borrowed seats. Set LIC_BORROWS to a directory, or use --file.',
+    );
   return join(home, '.local', 'share', 'lic', 'borrows');
 }
 

@@ -35,7 +35,7 @@ it('the commands and HTTP show a limit on early returns, and keep to it', async 
   const file = (feature: string) => ['--file', folder.at(`${feature}.borrow`)];
   const borrow = async (feature: string) =>
     (await triad.lic('borrow', feature, '--for', '1h', ...file(feature))).stdout;
-  expect(await borrow('compare')).toContain('does not allow this borrow to be returned before it expires');
+  expect(await borrow('compare')).toContain('does not allow these borrowed seats to be returned early');
   expect(await borrow('merge')).toContain('limit on early returns');
   expect(await triad.lic('return', 'merge', ...file('merge'))).toMatchObject({ code: 0 });
   await borrow('merge');

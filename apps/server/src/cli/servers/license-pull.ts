@@ -59,7 +59,7 @@ async function loadSaved({ path }: LocalServer): Promise<Loaded> {
   using _account = await actAsOwnerOf(dirname(path));
   const server = await OwnServer.of(path);
   const file = pulledPath(server.config.data);
-  if (!existsSync(file)) return { changed: false, message: 'No pulled license file is pending.' };
+  if (!existsSync(file)) return { changed: false, message: 'No downloaded license file is waiting to be loaded.' };
   return await loadUnattended(server, await readFile(file, 'utf8'), { isSaved: true });
 }
 

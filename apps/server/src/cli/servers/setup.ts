@@ -198,7 +198,7 @@ async function writeRequest(request: ServerBody<'register'>, url: string): Promi
   print(plain(`This machine is server ${request.rank} of: ${request.servers.join(', ')}`));
   print(plain(`Wrote ${path}, which contains your key. Submit each server's request at ${url}`));
   print(
-    'The last request returns lic-answer.json. Then rerun this command on each server with --answer lic-answer.json',
+    'After the last request, the page returns lic-answer.json. Then rerun this command on each server with --answer lic-answer.json',
   );
   return 1;
 }

@@ -100,8 +100,8 @@ export async function triad(options: TriadOptions): Promise<number> {
   }
   say('Stopping the standbys, then the leader …');
   await stopAll(processes, prepared);
-  const next = options.demo === undefined ? 'continues with' : 'replaces';
-  say(`Stopped. The data stays in ${typed(prepared.directory)}; the same command ${next} it.`);
+  const next = options.demo === undefined ? 'reuses' : 'replaces';
+  say(`Stopped. The data stays in ${typed(prepared.directory)}; rerunning the command ${next} it.`);
   return 0;
 }
 
@@ -219,7 +219,7 @@ function showReady(
       'check out a seat and hold it',
     ],
     'token' in prepared
-      ? [`${typedCommand()} report --dir ${dir}`, 'what to cancel, what to buy']
+      ? [`${typedCommand()} report --dir ${dir}`, 'see which licenses to cancel or buy']
       : [`${typedCommand()} console --dir ${dir}`, 'open the console as an administrator'],
     [
       `${process.platform === 'win32' ? 'taskkill /f /pid' : 'kill -9'} ${pid}`,

@@ -81,9 +81,11 @@ function adviceAfterFailure(
 ): string[] {
   if (from === undefined) {
     return out === undefined
-      ? ['The key above may or may not be valid. To be sure of a valid key, rerun the command with --replace.']
+      ? [
+          'The key above may or may not be valid. To get a key that is known to be valid, rerun the command with --replace.',
+        ]
       : [
-          `The key in ${out} may or may not be valid. To be sure of a valid key, rerun the command with --replace and a different file.`,
+          `The key in ${out} may or may not be valid. To get a key that is known to be valid, rerun the command with --replace and a different file.`,
         ];
   }
   const keep = `Keep ${out}, which contains ${keysText(issued + uncertain)}, and rerun the command with a different file.`;

@@ -103,7 +103,7 @@ function printRemoval(removal: Removal, options: AdminOptions): void {
       grants.map(({ user, host, feature, count, id }) => [user, host, feature, String(count), id]),
     );
     printRemainder(
-      'These borrows stay valid until they expire:',
+      'These borrowed seats stay valid until they expire:',
       ['USER', 'HOST', 'FEATURE', 'SEATS', 'UNTIL'],
       borrows.map(({ user, host, feature, count, until }) => [user, host, feature, String(count), momentText(until)]),
     );

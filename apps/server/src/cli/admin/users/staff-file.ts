@@ -40,8 +40,8 @@ export async function readStaffFile(
   if (markedRows.length > 0)
     printError(
       marked === 'skip'
-        ? 'These marked rows are skipped:'
-        : 'These marked rows still count as staff, and keep their keys:',
+        ? 'These rows are marked as inactive and were skipped:'
+        : 'These rows are marked as inactive, but the users still count as staff and keep their keys:',
     );
   for (const row of markedRows) printError(`  ${plain(row)}`);
   return marked === 'skip' ? list.unmarkedNames : names;

@@ -16,18 +16,18 @@ const zeroDate = /^(?:0|-1|0000-00-00.*|0001-01-01.*)$/;
 const lastZeroDay = '1970-01-01';
 const mayMeanNever = {
   problem:
-    'it is a zero date such as 1970-01-01, which often means "never". If so, add --map "until:VALUE=permanent" with the text of the cell as VALUE',
+    'the value is a zero date such as 1970-01-01, which often means "never". If so, add --map "until:VALUE=permanent" with the text of the cell as VALUE',
 };
 const expected = 'expected a date such as 2027-12-31, or permanent';
 
 /** Reads a license's last day. A time and its zone are dropped, so the day is the one that the cell shows. */
 export function readLastDay(cell: string, order: DateOrder | undefined): LastDay {
   if (permanent.test(cell)) return { day: null };
-  if (cell === '') return { problem: 'it is empty. If that means permanent, add --default until=permanent' };
+  if (cell === '') return { problem: 'the cell is empty. If that means permanent, add --default until=permanent' };
   if (zeroDate.test(cell)) return mayMeanNever;
   const [, seconds] = unixTime.exec(cell) ?? [];
   if (seconds !== undefined) return readDay(new Date(Number(seconds) * 1000).toISOString());
-  if (shortYear.test(cell)) return { problem: 'its year has only two digits. Save the dates with four-digit years' };
+  if (shortYear.test(cell)) return { problem: 'the year has only two digits. Save the dates with four-digit years' };
   const text = cell.replace(/^(2\d{3})(\d\d)(\d\d)$/, '$1-$2-$3').replaceAll(/[年月日]/g, ' ');
   if (/^\d+(?:[.,]\d+)?$/.test(text)) return { problem: `it is a number: ${expected}` };
   return yearLast.test(text) ? readInOrder(text, order) : readDay(text);
@@ -39,16 +39,16 @@ function readInOrder(text: string, order: DateOrder | undefined): LastDay {
   if ('problem' in dmy && 'problem' in mdy) return mdy === mayMeanNever ? mdy : dmy;
   if (order !== undefined) {
     const reading = order === 'dmy' ? dmy : mdy;
-    return 'day' in reading ? reading : { problem: `its day and month contradict --date-order ${order}` };
+    return 'day' in reading ? reading : { problem: `the day and month contradict --date-order ${order}` };
   }
   if ('problem' in dmy) return mdy;
   if ('problem' in mdy || dmy.day === mdy.day) return dmy;
-  return { problem: 'its day and month could be in either order. Add --date-order dmy or --date-order mdy' };
+  return { problem: 'the day and month could be in either order. Add --date-order dmy or --date-order mdy' };
 }
 
 function readDay(text: string): LastDay {
   const iso = readDate(text).iso ?? readDate(withEnglishMonth(text)).iso;
-  if (iso === undefined) return { problem: `it is not a valid date: ${expected}` };
+  if (iso === undefined) return { problem: `the value is not a valid date: ${expected}` };
   if (iso.slice(0, 10) <= lastZeroDay) return mayMeanNever;
   // Databases write the year 9999 for "never".
   return { day: iso.startsWith('9999') ? null : iso.slice(0, 10) };

@@ -9,7 +9,7 @@ const kept = z
   .string()
   .refine(
     (cell) => !lostValue.test(cell),
-    'a spreadsheet has replaced it with a rounded number or an error. Restore it, and format the column as text',
+    'a spreadsheet has replaced the value with a rounded number or an error. Restore the original value, and format the column as text',
   );
 const needed = kept.min(1, 'it is empty');
 const optional = kept.transform((cell) => (placeholder.test(cell) ? undefined : cell));
@@ -29,7 +29,7 @@ function hasSeveralKeys(cell: string): boolean {
 
 const key = optional.refine(
   (cell) => cell === undefined || !hasSeveralKeys(cell),
-  'it seems to contain several keys. Give each its own row. If it is one key, remove its spaces, line breaks and dashes',
+  'the cell seems to contain several keys. Give each its own row. If it is one key, remove its spaces, line breaks and dashes',
 );
 
 /** `25.00` is a formatted 25, but `25.000` is 25 000 in many countries. */
