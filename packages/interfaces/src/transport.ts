@@ -213,7 +213,7 @@ export interface Listener {
 /**
  * Carries frames. `dial` and `listen` reject with a `LicError` that names the address:
  * - `ADDRESS_INVALID`: not an address of this transport.
- * - `DIAL_REFUSED`: nobody listens there. Retryable.
+ * - `DIAL_REFUSED`: connection refused. Retryable.
  * - `DIAL_TIMEOUT`: neither accepted nor refused in time. Retryable.
  * - `DIAL_FAILED`: any other failure. Retryable.
  * - `LISTEN_FAILED`: the address is in use, or not permitted.

@@ -171,7 +171,7 @@ function addressesFrom(resolver: Resolver, host: string): Promise<HostAddress[]>
 const advice = "check this machine's name servers";
 
 const unknownName = (host: string, cause: unknown): LicError =>
-  failure('name-unknown', `the name ${host} does not resolve: no such host`, cause);
+  failure('name-unknown', `the name ${host} does not resolve: the DNS resolver found no such host`, cause);
 
 const resolverFailed = (host: string, cause: unknown): LicError =>
   failure('resolver-failed', `the DNS resolver failed to look up ${host} (${errorMessage(cause)}); ${advice}`, cause);

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { importOptions } from './import-options.ts';
 
 const page = readFileSync(new URL('../../../../../docs/reference/flexnet.md', import.meta.url), 'utf8');
-const section = page.slice(page.indexOf('\n## Options files'));
+const section = page.slice(page.indexOf('\n## FlexNet options files'));
 const block = (kind: string): string => new RegExp(`\`\`\`${kind}\n(.*?)\`\`\``, 's').exec(section)?.[1] ?? '';
 
 it('docs/reference/flexnet.md shows the result of importing its options file', () => {

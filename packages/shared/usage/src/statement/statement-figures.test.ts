@@ -155,7 +155,7 @@ it('parses few records before the month, but notices if one of them was changed'
   expect(parse.mock.calls.length).toBeLessThan(20);
   parse.mockRestore();
   const edit = (texts: string[]) => texts.with(200, texts[200]!.replace('"inUse":200', '"inUse":1'));
-  await expect(november(records, { isOneFile: true, edit })).rejects.toThrow('damaged');
+  await expect(november(records, { isOneFile: true, edit })).rejects.toThrow('corrupted');
 });
 
 it('has the same figures if it parses every record, as it does for the first of a file', { tags: 'slow' }, async () => {

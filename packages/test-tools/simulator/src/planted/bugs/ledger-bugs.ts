@@ -6,7 +6,7 @@ const ledger = 'packages/core/src/ledger';
 export const ledgerBugs: readonly PlantedBug[] = [
   {
     name: 'two-servers-exchanged',
-    what: 'A reload may exchange the identities of two servers at once.',
+    what: 'A reload may exchange the identities of two servers at the same time.',
     breaks: ['I1'],
     focus: { faults: [], actions: ['reload'] },
     patches: [
@@ -135,7 +135,7 @@ export const ledgerBugs: readonly PlantedBug[] = [
   },
   {
     name: 'revoke-frees-at-once',
-    what: "A revoked grant's seats are free at once, while its client works on.",
+    what: "A revoked grant's seats are free immediately, while its client works on.",
     breaks: ['I3', 'rules'],
     focus: { faults: [], actions: ['revoke'] },
     patches: [

@@ -98,8 +98,8 @@ export const replicationBugs: readonly PlantedBug[] = [
       },
       {
         file: `${core}/roles.ts`,
-        find: '  invariant(term > state.term || state.role',
-        replace: "  if (state.role === 'leader') return false;\n  invariant(term > state.term || state.role",
+        find: '  invariant(\n    term > state.term || state.role',
+        replace: "  if (state.role === 'leader') return false;\n  invariant(\n    term > state.term || state.role",
       },
     ],
   },

@@ -163,7 +163,7 @@ export const sessionBugs: readonly PlantedBug[] = [
   },
   {
     name: 'head-not-awaited',
-    what: 'In a new term a queue is served at once, past a head that has had no time to resume.',
+    what: 'In a new term a queue is served immediately, past a head that has had no time to resume.',
     breaks: ['queue'],
     focus: {
       faults: ['crash', 'clientPause', 'cutClient'],
@@ -209,7 +209,7 @@ export const sessionBugs: readonly PlantedBug[] = [
   },
   {
     name: 'time-leaps',
-    what: 'License time follows a leap of all clocks at once.',
+    what: 'License time follows a leap of all clocks at the same time.',
     breaks: ['I7'],
     focus: { faults: ['clockLeap'], everyMs: 3_000, actions: [] },
     patches: [
