@@ -59,11 +59,12 @@ const emailSchema = (file: z.ZodType<string, string>) =>
         .meta({
           default: "the machine's name",
           description:
-            "The host name in the SMTP greeting. If the machine's name has no domain, the default is its IP address. Over loopback, it is the name plus the domain of `from`.",
+            "The host name in the SMTP greeting. If the machine's name has no domain, the default is its IP address. For a mail server on loopback, it is the machine's name plus the domain of `from`.",
         }),
       starttls: z.boolean().optional().meta({
         default: '`true`, except on loopback',
-        description: 'Whether `smtp` must switch to TLS. With `false` the messages and the password are not encrypted.',
+        description:
+          'Whether an `smtp://` connection must switch to TLS. If `false`, the messages and the password are not encrypted.',
       }),
       username: z.string().min(1).optional().describe('The SMTP user name.'),
       passwordFile: file.optional().describe('A file with the SMTP password.'),
@@ -101,13 +102,17 @@ export const alertsSchema = (file: z.ZodType<string, string>) =>
           .refine((code) => Object.hasOwn(noticeCodes, code), 'expected the code of a notice, such as POOL_FULL'),
       )
       .default([])
-      .describe('Codes of [notices](notices.md) that are not sent.'),
+      .describe('Codes of [notices](notices.md) for which no alerts are sent.'),
     poolFullFor: durationSchema(30 * dayMs)
       .prefault('30m')
-      .describe('How long a feature may have no free seat before a notice is raised.'),
+      .describe('How long all seats of a feature may be in use before a notice is raised.'),
     denials: z
       .strictObject({
-        count: z.int().min(0).default(100).describe('The number of denials tolerated.'),
+        count: z
+          .int()
+          .min(0)
+          .default(100)
+          .describe('The number of denials allowed within the time window before a notice is raised.'),
         within: durationSchema(dayMs).prefault('10m').describe('The time window in which denials are counted.'),
       })
       .prefault({})
@@ -117,7 +122,7 @@ export const alertsSchema = (file: z.ZodType<string, string>) =>
       .min(0)
       .default(200)
       .describe(
-        'A notice is raised when the disk of `data` has less free space than this, even if there are no receivers.',
+        'A notice is raised when free space on the disk that holds `data` falls below this value, even if no alert receivers are configured.',
       ),
   });
 

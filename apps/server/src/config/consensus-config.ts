@@ -18,7 +18,7 @@ const etcdSchema = (file: z.ZodType<string, string>) =>
       endpoints: z.array(z.string().refine(isEndpoint, 'expected http://host:port or https://host:port')).min(1).meta({
         type: 'URLs',
         description:
-          'Client addresses of all members of the cluster, `http://host:port` or `https://host:port`. They need the [JSON gateway](../operations/etcd.md#versions-and-the-json-gateway).',
+          'Client addresses of all members of the cluster, `http://host:port` or `https://host:port`. The members must have the [JSON gateway](../operations/etcd.md#versions-and-the-json-gateway) enabled.',
       }),
       namespace: z
         .string()
@@ -33,7 +33,7 @@ const etcdSchema = (file: z.ZodType<string, string>) =>
             .optional()
             .describe("CA certificates (PEM) that signed the cluster's certificates. Default: the public CAs."),
           cert: file.optional().describe("This server's client certificate, PEM, if the cluster requires one."),
-          key: file.optional().describe('The private key of that certificate, PEM.'),
+          key: file.optional().describe('The private key (PEM) for the client certificate.'),
         })
         .refine(({ cert, key }) => (cert === undefined) === (key === undefined), 'expected cert and key, or neither')
         .optional()
@@ -44,7 +44,7 @@ const etcdSchema = (file: z.ZodType<string, string>) =>
         .optional()
         .describe('The user name, if the cluster requires authentication. Needs `password` or `passwordFile`.'),
       password: z.string().optional().describe("The user's password."),
-      passwordFile: file.optional().describe('A file with the password.'),
+      passwordFile: file.optional().describe('A file containing the password of the etcd user.'),
     })
     .superRefine(({ endpoints, tls, username, password, passwordFile }, context) => {
       const refuse = (key: string, message: string): void => context.addIssue({ code: 'custom', path: [key], message });

@@ -21,7 +21,7 @@ export const directorySchema = (file: z.ZodType<string, string>) =>
         .meta({
           type: 'URL, or a list of them',
           description:
-            'The server, such as `ldaps://dc1.example.com`. Several are tried in order. `ldap://` always uses StartTLS.',
+            'The URL of the directory server, such as `ldaps://dc1.example.com`. If you list several, they are tried in order. `ldap://` always uses StartTLS.',
         }),
       base: z
         .string()
@@ -43,7 +43,7 @@ export const directorySchema = (file: z.ZodType<string, string>) =>
         .meta({
           default: 'by the server',
           description:
-            'The attribute with the login name. It is `sAMAccountName` in Active Directory, and `uid` elsewhere.',
+            'The attribute that contains the login name. The default is `sAMAccountName` in Active Directory, and `uid` elsewhere.',
         }),
       every: durationSchema(dayMs).prefault('5m').describe('The interval between syncs. At most `24h`.'),
     })

@@ -35,9 +35,12 @@ export const signInSchema = (file: z.ZodType<string, string>) =>
         (text) => isConfidentialUrl(text) && !text.includes('/.well-known/'),
         'expected an https URL without /.well-known/openid-configuration, such as https://login.example.com/realms/acme',
       )
-      .meta({ type: 'URL', description: "The provider's issuer. Requires `https`, except on loopback." }),
+      .meta({
+        type: 'URL',
+        description: 'The issuer URL of the identity provider. Requires `https`, except on loopback.',
+      }),
     clientId: z.string().min(1).describe("lic's client id at the provider."),
-    clientSecretFile: file.optional().describe("A file with the client's secret, unless it is a public client."),
+    clientSecretFile: file.optional().describe('A file containing the client secret. Omit it for a public client.'),
     ca: file.optional().describe("Additional CA certificates (PEM) for verifying the provider's certificate."),
     scopes: z
       .array(z.string().regex(/^[!#-[\]-~]+$/, 'expected one scope, without spaces'))
@@ -57,7 +60,7 @@ export const signInSchema = (file: z.ZodType<string, string>) =>
       .min(1)
       .default('groups')
       .describe(
-        'The claim with groups or roles, in the ID token or else at the userinfo endpoint. Dots select nested fields: `realm_access.roles`.',
+        'The claim that lists the groups or roles of a user. It is read from the ID token or, if absent there, from the userinfo endpoint. Use dots for nested fields, as in `realm_access.roles`.',
       ),
     roles: z
       .strictObject({
@@ -76,7 +79,10 @@ export const signInSchema = (file: z.ZodType<string, string>) =>
       .string()
       .refine(isLoginRedirect, 'expected an http URL on loopback, such as http://127.0.0.1:7400/callback')
       .default('http://127.0.0.1/callback')
-      .meta({ type: 'URL', description: 'The redirect URI of `lic login`. Without a port, a free one is used.' }),
+      .meta({
+        type: 'URL',
+        description: 'The redirect URI of `lic login`. If the URI has no port, a free port is used.',
+      }),
   });
 
 /** The checked key `signIn`. */

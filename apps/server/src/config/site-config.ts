@@ -9,7 +9,8 @@ export const siteConfigSchema = (file: z.ZodType<string, string>, key: z.ZodType
   z.strictObject({
     first: file.optional().meta({
       default: 'this file; `/etc/lic/config.yaml` for `/etc/lic/NAME/config.yaml`',
-      description: "The configuration of this machine's first vendor. `lic site add` writes this key.",
+      description:
+        "The configuration file of the first vendor's server on this machine. `lic site add` writes this key.",
     }),
     others: z
       .array(
@@ -18,11 +19,13 @@ export const siteConfigSchema = (file: z.ZodType<string, string>, key: z.ZodType
           servers: z
             .array(z.string().refine(isDialable, { error: addressExpected }))
             .min(1)
-            .meta({ type: 'addresses', description: 'One address of each server.' }),
+            .meta({ type: 'addresses', description: 'One address for each server of the triad.' }),
           vendorKey: key.meta({ type: 'key or path', description: "That vendor's public key." }),
         }),
       )
       .max(siteTriadsMax)
       .optional()
-      .describe("Triads on other machines. They are read from the first vendor's configuration."),
+      .describe(
+        "Triads that run on other machines. This list is read from the configuration of the first vendor's server.",
+      ),
   });

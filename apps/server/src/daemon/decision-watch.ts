@@ -52,7 +52,7 @@ export class DecisionWatch implements IncidentSource {
     const notices: Notice[] = [];
     const replacement = this.#replacement();
     if (replacement !== undefined) {
-      const advice = `${plannedAdvice(replacement)} Otherwise ask the vendor to undo it, and then run \`lic license pull\` there.`;
+      const advice = `${plannedAdvice(replacement)} Otherwise ask the vendor to undo it, and then run \`lic license pull\` on the replaced server.`;
       notices.push(notice('SERVER_REPLACED', replacementText(replacement), { advice }));
     }
     const joining = this.#joining();

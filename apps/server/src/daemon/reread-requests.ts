@@ -64,7 +64,7 @@ export async function requestReread(data: string, runtime: Runtime): Promise<Rer
     if (errorCode(error) !== 'EEXIST')
       throw new LicError(
         'ADMIN_FAILED',
-        `Could not write the request. Run this as the server's user or as an administrator: ${errorMessage(error)}`,
+        `Could not write the request. Run this command as the server's user or as an administrator: ${errorMessage(error)}`,
       );
   });
   const untilMs = runtime.monotonic() + rereadMsMax;

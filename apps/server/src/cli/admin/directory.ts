@@ -60,7 +60,7 @@ function showGroups({ groups }: Report): void {
   const incomplete = troubled.filter(({ isIncomplete }) => isIncomplete === true);
   if (incomplete.length > 0)
     print(
-      `Give the account read access to those entries, or remove them from the group. ${confirmation(incomplete)} stops excluding users who can't be found.`,
+      `Give the directory account read access to those entries, or remove them from the group. Running ${confirmation(incomplete)} stops excluding users who can't be found.`,
     );
 }
 

@@ -237,7 +237,7 @@ function notReadyError(state: Exclude<Triad['state'], 'ready'>, server: OwnServe
     case 'noQuorum':
       return new LicError(
         'NO_QUORUM',
-        `This server has no quorum. If another server is only stopped, start it. If both others are lost, run this first, and then rerun this command: ${server.commandLine('recover', '--yes')}`,
+        `This server has no quorum. If another server is only stopped rather than lost, start it. If both others are lost, run this first, and then rerun this command: ${server.commandLine('recover', '--yes')}`,
       );
   }
 }

@@ -16,7 +16,7 @@ export interface RecoveryPreview {
 }
 
 const wait =
-  'New checkouts of each feature are blocked for its longest reclaim timeout, because clients may still be using seats that are missing from the log.';
+  'New checkouts of each feature are blocked until its longest reclaim timeout has passed, because clients may still be using seats that are missing from the log.';
 const borrows =
   'Borrowed seats that are missing from the log count as free until their users run `lic borrow FEATURE --present`.';
 const damage = 'If the data directory is damaged, log entries after the damaged point are lost.';
@@ -83,7 +83,7 @@ const sharedConsequences = [
   wait,
   borrows,
   'Other fenced servers rejoin after `lic repair SERVER`.',
-  'If the log was restored into another cluster, the old cluster must stay stopped. Servers that use it can grant the same seats.',
+  'If the log was restored into another cluster, the old cluster must stay stopped. Otherwise, servers that use it can grant the same seats.',
 ];
 
 const rollbackConsequences = [

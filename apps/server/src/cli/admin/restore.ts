@@ -55,7 +55,7 @@ export async function restore(file: string, options: RestoreOptions): Promise<nu
     for (const name of setAside) print(`  ${plain(name)}`);
     if (yes)
       print(
-        `\nDo not restore any other server, or both would grant the same seats. Start this server first, then the others with empty data directories:\n\n  ${next}`,
+        `\nDo not restore any other server, or both servers would grant the same seats. Start this server first, then the others with empty data directories:\n\n  ${next}`,
       );
     printWarning(warning);
     if (!yes) printError('\nNothing has changed. To proceed, rerun the command with --yes.');

@@ -37,7 +37,10 @@ export async function signInByRedirect(
   { loginRedirect, open }: { readonly loginRedirect: string; readonly open: boolean },
 ): Promise<SignedIn> {
   if (!isLoginRedirect(loginRedirect))
-    throw new LicError('BAD_MESSAGE', 'The server specified a redirect to another machine.');
+    throw new LicError(
+      'BAD_MESSAGE',
+      'Sign-in was stopped because the server specified a redirect to another machine.',
+    );
   const [state, verifier] = [randomText(), randomText()];
   using redirect = await listenForRedirect(loginRedirect, state);
   const { uri } = redirect;

@@ -227,7 +227,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   )
     .option(
       '--join <server>',
-      "instead of resyncing, move the server's log and usage files aside, and join the triad that this other server belongs to",
+      "instead of resyncing, move the server's log and usage files aside, and make it join the instance (the running copy of the triad) that this other server belongs to",
     )
     .option('--yes', 'confirm --join; otherwise only a preview is shown')
     .action(runs(loadRecovery, 'repair'));
@@ -240,7 +240,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     )
     .option(
       '--rolled-back',
-      'accept the data loss and resume service after the data directories of all servers were rolled back to older copies',
+      'if all servers are running on older copies of their data directories, record the data loss and continue from those copies',
     )
     .action(runs(loadRecovery, 'recover'));
   admin('backup <file>', 'copy the ledger, license, policy and usage record from running servers into one file').action(

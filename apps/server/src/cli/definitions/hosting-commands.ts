@@ -34,7 +34,7 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     .option('--usage-keep-days <n>', 'delete usage records after this many days (default: keep them)', wholeNumber)
     .option(
       '--usage-daily-mb <n>',
-      "the daily limit on a customer's usage records, in MB (default: 50); each seat adds 0.2 MB, and checkouts are throttled above the limit",
+      "the daily limit on a customer's usage records, in MB (default: 50); the limit grows by 0.2 MB per seat, and checkouts are throttled once it is exceeded",
       wholeNumber,
     )
     .option(
@@ -95,7 +95,7 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--move',
-      'move the data and retire the source, so that the target needs no recovery; stop all hosting processes first',
+      'move the data and retire the source, so that the target needs no recovery; first stop the hosting processes that use the source',
     )
     .option('--json', 'print single-line JSON')
     .action(runs(() => import('../hosting/copy.ts'), 'copy'));

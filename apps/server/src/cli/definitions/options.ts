@@ -115,7 +115,7 @@ export const withOwnSeatOptions = optionSet((command) =>
     )
     .option(
       '--display <display>',
-      "the user's display name (such as an X11 display), for licenses and policies that depend on it",
+      "the display of the user's session (such as the X11 display :0), for licenses and policies that depend on it",
     ),
 );
 
@@ -137,7 +137,7 @@ export const withSeatOptions = optionSet((command) =>
     )
     .option(
       '--share-key <key>',
-      'a key such as a project or document name; if the license shares seats by key, checkouts with the same key share a seat',
+      'a key such as a project or document name; if the license shares seats by key, checkouts can share a seat only if their keys match',
     ),
 );
 
@@ -152,5 +152,5 @@ export const onlyOption = () =>
 export const ignoreOption = () =>
   new Option(
     '--ignore <heading>',
-    'ignore this status column, and include rows even if it marks them as revoked, disabled or similar (repeatable)',
+    "don't treat rows as inactive because of values in this column, such as revoked or disabled (repeatable)",
   ).argParser<string[]>(collect);

@@ -30,7 +30,7 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--pull',
-      'download renewals automatically. By default, an existing server keeps its setting, and a new server downloads them unless it is set up offline',
+      'download renewals automatically. This is the default for a first setup, unless --offline or --answer is given. A rerun keeps the previous setting',
     )
     .option('--no-pull', "don't download renewals automatically")
     .option('--offline', "don't connect to the vendor; write a request file to upload on the vendor's web page")
@@ -91,7 +91,7 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     .option('-c, --config <file>', 'the configuration, in YAML or JSON', 'lic.yaml')
     .option(
       '--new',
-      'allow checkouts immediately, because no client still holds seats from previous servers; use this on every server, but only the first time it starts',
+      'allow checkouts immediately. Use this only if no client still holds seats from previous servers, and pass it to every server at its first start only',
     )
     .option('--check', 'check the configuration without starting or changing anything')
     .addOption(

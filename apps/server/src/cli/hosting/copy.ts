@@ -36,7 +36,7 @@ function* adviceOn(isMove: boolean, isRestore: boolean): Generator<string> {
     yield 'The source is retired. Its data, including user names, remains until you delete it or move back to it.';
   } else {
     yield 'The copy contains user names, but not the hosting secret.';
-    yield 'Never serve both copies, because every seat could be granted twice.';
+    yield 'Never serve both copies at the same time, because every seat could be granted twice.';
   }
   if (isRestore)
     yield 'The target is treated as restored: after its first process starts, new checkouts wait for the longest reclaim timeout.';

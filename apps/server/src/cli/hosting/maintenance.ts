@@ -30,7 +30,7 @@ const timeVerbs = { show: 'time', accept: 'timeAccept', reset: 'timeReset' } as 
 const recoveryConsequences = [
   "The customer's connections will be closed, and its log will be truncated at the point of damage.",
   'Grants, borrowed seats, consumed units, and policy or administrator changes after that point will be lost.',
-  'New checkouts of each feature will wait for its longest reclaim timeout, because clients may still be using lost grants.',
+  'New checkouts of each feature will wait for its longest reclaim timeout, because clients may still be using seats that are missing from the log.',
 ];
 const erasureConsequences = [
   "The customer's log, documents and usage record will be permanently deleted.",
@@ -44,7 +44,7 @@ const closingConsequences = [
 ];
 const resetConsequences = [
   'Each affected server will restart, and its clients will resume their sessions.',
-  'License time will be set back where it is ahead, so features that expired by mistake become valid again.',
+  'License time will be set back wherever it is ahead of the system clock, so features that expired by mistake become valid again.',
   'Anything that expired in the meantime is not restored, and borrowed seats keep their expiry dates.',
 ];
 

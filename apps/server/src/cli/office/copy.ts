@@ -45,7 +45,8 @@ function* adviceOn({ hasSecret, isRestore }: CopiedOffice, source: OfficeStore, 
     : `The copy is not treated as a restore${isMoved ? '' : ', because the office has neither license keys nor staff'}.`;
   if (!isMoved)
     yield 'The source is still open. Never serve both copies, because every activation slot could be used twice.';
-  else yield 'The source is permanently closed; its data is kept for inspection. Restart its services on the target.';
+  else
+    yield 'The source is permanently closed; its data is kept for inspection. Restart its services on the target office.';
   if (isMoved && source instanceof OfficeDirectory)
     yield 'If the source is in git, commit and push its journal.jsonl so that its clones are closed too.';
 }

@@ -120,7 +120,7 @@ export async function release(customer: string, machine: string, { office }: Off
   print(plain(`Released ${machine}.`));
   if (held === undefined) return 0;
   print(
-    `The machine's license file may keep working ${held.heldUntil ? `until ${held.heldUntil}` : 'permanently'}, and the release counts as an early move.`,
+    `The machine's license file may keep working ${held.heldUntil ? `until ${held.heldUntil}` : 'permanently'}, so the release counts as an early move to another machine.`,
   );
   if (held.isOffline)
     print(
@@ -158,7 +158,7 @@ export async function approve(
   await using api = await openStaffApi({ office });
   await (customer === undefined ? api.call('approveAll', {}) : api.call('approve', { customer }));
   print(
-    `New machines of ${customer ?? 'all customers'} can now activate through a service that uses this copy of the office.`,
+    `New machines belonging to ${customer ?? 'all customers'} can now activate through a service that uses this copy of the office.`,
   );
   return 0;
 }

@@ -62,7 +62,7 @@ function showSales({ sales, existing, warnings }: ImportPlan): void {
   const names = shortList(existing.map(({ customer }) => customer));
   print(`The office already has ${plural(existing.length, 'sale')} from the file, which will be skipped: ${names}.\n`);
   const differing = warnings.filter(({ code }) => code === 'SALE_DIFFERS').length;
-  if (differing > 0) print(`The file differs from the office in ${differing} of them. See the warnings.\n`);
+  if (differing > 0) print(`The file differs from the office in ${differing} of these sales. See the warnings.\n`);
 }
 
 function tableRowsOf({ customer, licensee, kind, rows }: Sale): string[][] {

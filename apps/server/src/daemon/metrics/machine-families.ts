@@ -32,10 +32,14 @@ export const machineFamilies: readonly Family<Awaited<ReturnType<typeof readMach
   single('lic_log_bytes', 'Size of the log and its snapshots; absent with a shared log.', ({ logBytes }) => logBytes),
   single(
     'lic_disk_free_bytes',
-    'Free space on the disk of the data directory.',
+    'Free space on the disk that holds the data directory.',
     ({ disk }) => disk && disk.bavail * disk.bsize,
   ),
-  single('lic_disk_size_bytes', 'Size of that disk.', ({ disk }) => disk && disk.blocks * disk.bsize),
+  single(
+    'lic_disk_size_bytes',
+    'Size of the disk that holds the data directory.',
+    ({ disk }) => disk && disk.blocks * disk.bsize,
+  ),
   single(
     'lic_dropped_log_lines_total',
     'Log lines that could not be written to standard error.',
@@ -45,9 +49,9 @@ export const machineFamilies: readonly Family<Awaited<ReturnType<typeof readMach
   single('process_resident_memory_bytes', 'Resident memory.', () => process.memoryUsage.rss()),
   single('process_start_time_seconds', 'Process start time, in Unix time.', () => startSeconds),
   single('process_open_fds', 'Open file descriptors, on Linux.', (machine) => machine.openFiles),
-  single('process_max_fds', 'The limit of open file descriptors, on Linux.', (machine) => machine.openFilesMax),
+  single('process_max_fds', 'Maximum number of open file descriptors, on Linux.', (machine) => machine.openFilesMax),
   single('nodejs_heap_size_used_bytes', 'Used JavaScript heap.', ({ heap }) => heap.used_heap_size),
-  single('nodejs_heap_size_limit_bytes', 'The limit of the JavaScript heap.', ({ heap }) => heap.heap_size_limit),
+  single('nodejs_heap_size_limit_bytes', 'Maximum size of the JavaScript heap.', ({ heap }) => heap.heap_size_limit),
 ];
 
 async function directoryBytes(directory: string): Promise<number> {

@@ -57,7 +57,7 @@ export const serverFamilies: readonly Family<ServerReadings>[] = [
     'Queued checkouts that this version of the feature could satisfy.',
     ofSeats(({ queued }) => queued),
   ),
-  perPool('lic_units_licensed', 'Units of a metered feature for the current period.', ofUnits(licensed)),
+  perPool('lic_units_licensed', 'Licensed units of a metered feature for the current period.', ofUnits(licensed)),
   perPool(
     'lic_units_used',
     'Units that were used in the current period.',

@@ -71,7 +71,7 @@ async function checkOwner(data: string): Promise<void> {
   const { uid } = await stat(directory);
   if (process.geteuid?.() === 0 && uid !== 0)
     throw notPossible(
-      `${directory} belongs to the user with id ${uid}. Run this as that user, for example with sudo -u lic.`,
+      `${directory} belongs to the user with id ${uid}. Run this command as that user, for example with sudo -u lic.`,
     );
 }
 

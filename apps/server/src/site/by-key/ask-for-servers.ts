@@ -31,7 +31,7 @@ export async function askForServers(
   using questions = new Questions(keyboard);
   if (keyboard.isTTY === true)
     printError(
-      "Enter one server, or a triad's three servers in rank order. Only the vendor can change the machines later.",
+      "Enter one server, or a triad's three servers in rank order. Changing the machines later requires the vendor's approval.",
     );
   return await questions.ask({
     text: 'Host names that your users connect to, separated by commas',

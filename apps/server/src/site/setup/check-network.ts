@@ -145,7 +145,10 @@ export async function checkServers(
       warning('servers', `The license does not list a server ${name}, so this entry is ignored.`),
     ),
     ...unserved.map((address) =>
-      warning('servers', `This build has no transport for ${address}. Use the vendor's build, or set \`servers\`.`),
+      warning(
+        'servers',
+        `This build of lic has no transport for ${address}. Use the vendor's build, or set \`servers\`.`,
+      ),
     ),
     ...unbound.map((address) =>
       warning(

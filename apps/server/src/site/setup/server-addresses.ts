@@ -39,7 +39,7 @@ export function addressServers(
   const endpoints = addressed.flatMap(({ addresses }) => addresses.map(withoutScheme));
   const twice = endpoints.find((endpoint, at) => endpoints.indexOf(endpoint) !== at);
   if (twice === undefined) return addressed;
-  const hint = hasWeb ? ' Each uses its port and the next one, unless --no-web is given.' : '';
+  const hint = hasWeb ? ' Each uses its port and the next higher port, unless --no-web is given.' : '';
   throw usageError(`Two servers would listen on ${twice}.${hint}`);
 }
 

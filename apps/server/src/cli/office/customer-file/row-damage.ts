@@ -23,7 +23,7 @@ export function damagedRows(body: readonly Row[], form: FileForm): Map<Row, stri
     else if (row === body.at(-1) && isCutOff(row, body, form))
       damaged.set(
         row,
-        'The last row seems to be truncated. Export the file again. If the row is complete, give it a cell for each heading, and end it with a line break.',
+        'The last row seems to be truncated. Export the file again. If the row is complete, make sure it has a cell for each heading, and end it with a line break.',
       );
   }
   return damaged;

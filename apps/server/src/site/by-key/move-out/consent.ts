@@ -15,7 +15,7 @@ export interface MoveOptions {
 const consequences = [
   'This key is for hosted seats. The command moves them to your own servers, with their policy, named users, borrows,',
   'used units, administrators and usage record.',
-  '  - Once the vendor has accepted, checkouts pause for at least six minutes.',
+  '  - Once the vendor has accepted the move, checkouts pause for at least six minutes.',
   '  - Seats in use may be lost.',
   '  - Your own servers ignore personal keys and lic user require. Every key, even a removed one, then directs products to them,',
   '    and anyone who can reach them can check out seats under whatever name the program reports.',

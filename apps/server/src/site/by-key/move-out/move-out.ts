@@ -21,7 +21,8 @@ type MoveTask = SetupTask & MoveOptions & { readonly backup?: string };
 
 /** Leads a machine from a key for hosted seats to a server that is ready to start. Each step may be repeated. */
 export async function moveOut(task: MoveTask, sale: TimedSale): Promise<Arrived> {
-  if (task.backup !== undefined) throw usageError('Moving hosted seats creates its own backup. Omit --backup.');
+  if (task.backup !== undefined)
+    throw usageError('A backup is created automatically when hosted seats are moved. Omit --backup.');
   const taken = task.site.find(({ vendor }) => vendor === sale.vendor);
   if (taken !== undefined)
     throw usageError(
@@ -63,7 +64,7 @@ async function register(task: MoveTask, sale: TimedSale, secret: string): Promis
           return waitIfTransient(error);
         }
         progress.backupOf = step.moveId;
-        return 'Reporting the backup to the vendor.';
+        return "Reporting the backup to the vendor's service.";
       case 'wake':
         await new HostedServer(step.hosted, secret, task).wake();
         return answer.message;

@@ -40,7 +40,7 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
         `Only ${endpointOf(advice.on)} still has the triad's data, and it has no quorum. If another server is merely stopped, start it.`,
         `Otherwise, first run the following command on ${endpointOf(advice.on)}. Checkouts resume after the longest reclaim timeout:`,
         `  ${recoverCommand(advice.on, layout)}`,
-        'After that, and once the vendor has accepted, confirm each new machine there with lic license admit.',
+        'After that, once the vendor has accepted the request, confirm each new machine there with lic license admit.',
       ];
     case 'exchangeStalled':
       return [
@@ -68,7 +68,7 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
       ];
     case 'stopOldServers':
       return [
-        `The vendor has accepted. Waiting for you to stop the old ${pluralForm(advice.addresses.length, 'server')} at ${listed(advice.addresses)}.`,
+        `The vendor has accepted the request. Waiting for you to stop the old ${pluralForm(advice.addresses.length, 'server')} at ${listed(advice.addresses)}.`,
       ];
     case 'stopOwnServer':
       return [stopOwnText(advice)];
@@ -94,7 +94,7 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
 function newLedgerText({ after, hasBackup }: Extract<Advice, { kind: 'newLedger' }>): string[] {
   const cause =
     after === 'singleServer'
-      ? 'The single server must stop once the vendor has accepted, and all seats in use are lost.'
+      ? 'The single server must stop once the vendor has accepted the request, and all seats in use are lost.'
       : 'If none of the old servers remains, a new triad forms, and all seats in use are lost.';
   if (hasBackup) return [`${cause} The backup is restored, and all later changes are lost.`];
   return [
@@ -108,7 +108,7 @@ function stopOwnText({ path, address, isOld }: Extract<Advice, { kind: 'stopOwnS
     return `The server at ${endpointOf(address)} must be restarted with the vendor's latest file or the backup. Stop it (with Ctrl-C if it runs in this terminal), and rerun this command.`;
   const unit = unitOf(path);
   const how = unit === undefined ? '' : `: sudo systemctl stop ${unit}`;
-  return `The vendor has accepted. Waiting for you to stop the old server at ${endpointOf(address)}${how}`;
+  return `The vendor has accepted the request. Waiting for you to stop the old server at ${endpointOf(address)}${how}`;
 }
 
 const withSudo = (command: string, dir: string | undefined): string =>
