@@ -38,7 +38,7 @@ export function permissionOfPage(backend: ApiBackend, { headers, isEncrypted }: 
 export const originRefused = ({ headers }: HttpExchange): LicError =>
   new LicError(
     'ORIGIN_REFUSED',
-    `The web page ${headers['origin']} is not allowed to make this request. To allow it, add it to \`origins\` in each server's configuration.`,
+    `The web page ${headers['origin']} is not allowed to make this request. To allow it, add that origin to \`origins\` in each server's configuration.`,
   );
 
 /** Authenticates the caller, and checks the role if a verb needs one. A token that is sent is always checked. */

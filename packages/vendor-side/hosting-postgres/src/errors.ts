@@ -17,7 +17,7 @@ export function errorOf(name: string, { kind, message, codes }: Fault): LicError
     case 'behind':
       return failed(`${cause} Start the newer primary. If there is none, start one process with --restored.`);
     case 'severalPrimaries':
-      return failed(`${cause} Stop the server that should not be a primary.`);
+      return failed(`${cause} Stop the database server that should not be a primary.`);
     case 'full':
       return failed(`${cause} Allow more connections, or lower pool_max_conns in the URL.`);
     case 'diskFull':

@@ -32,7 +32,7 @@ export function errorOf(name: string, { kind, message, codes }: Fault): LicError
         'behind',
       );
     case 'severalPrimaries':
-      return unavailable(`${cause} Stop the server that should not be a primary.`, 'primaries');
+      return unavailable(`${cause} Stop the database server that should not be a primary.`, 'primaries');
     case 'full':
       return unavailable(`${cause} Allow more connections, or lower pool_max_conns in the URL.`);
     case 'diskFull':

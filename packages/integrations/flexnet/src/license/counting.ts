@@ -62,7 +62,7 @@ function unpack(seats: readonly Seats[], packages: readonly Package[], notes: No
         notes.add(
           line,
           keyword,
-          `No PACKAGE ${own.name} has version ${own.version}: it is licensed without components.`,
+          `No PACKAGE ${own.name} has version ${own.version}, so the package is licensed without components.`,
         );
       return [own];
     }

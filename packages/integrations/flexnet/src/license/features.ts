@@ -79,7 +79,7 @@ function readPool(pool: readonly Part[], notes: Notes): readonly LicenseFeature[
       notes.add(
         entry.line,
         entry.keyword,
-        `The dates differ from those of the other seats of ${name} ${version}. These seats are in a separate terms file. Sign it and load it with the first.`,
+        `The dates differ from those of the other seats of ${name} ${version}. These seats are in a separate terms file. Sign that file too, and load both licenses.`,
       );
     return [
       {
@@ -103,7 +103,7 @@ function withoutNodeLocked(pool: readonly Part[], notes: Notes): readonly Part[]
     notes.add(
       part.entry.line,
       part.entry.keyword,
-      `Left out: ${part.name} is uncounted in this line, but only for its HOSTID. In lic it would make the counted seats unlimited too.`,
+      `Left out: ${part.name} is uncounted in this line, but only for its HOSTID. lic puts all seats of the feature in one pool, so this line would make the counted seats unlimited too.`,
     );
   return pool.filter((part) => !isNodeLocked(part));
 }
@@ -180,7 +180,7 @@ function readCommon(parts: readonly Part[], notes: Notes): Partial<LicenseFeatur
 function noteVersions(seats: readonly Seats[], notes: Notes): void {
   const odd = seats.find(({ version }) => !isPlainVersion(version));
   if (odd === undefined) return;
-  const why = `lic compares versions number by number, not as decimals: 1.10 is newer than 1.9. The product must request as many digits as the license has (${odd.version}).`;
+  const why = `lic compares versions number by number, not as decimals: 1.10 is newer than 1.9. The product must request a version with as many digits as the one in the license (${odd.version}).`;
   notes.add(odd.entry.line, odd.entry.keyword, why);
 }
 

@@ -75,8 +75,8 @@ function singleSeatNote(text: string, { kind, ids }: HostIds): string {
   return [
     `The seats were locked to ${text}, and become a single seat: a license without servers, for one machine.`,
     ...(kind === 'dongle' ? ['lic does not support dongles, so the seat no longer moves with one.'] : []),
-    ...(kind === 'user' ? ['It is valid for all users and displays of that machine.'] : []),
-    'Fill in the hostId that "lic identity" prints there; a FlexNet host id does not work.',
+    ...(kind === 'user' ? ['The license is valid for all users and displays of that machine.'] : []),
+    'Fill in the hostId that "lic identity" prints on that machine; a FlexNet host id does not work.',
     ...(ids.length > 1 ? ['If these ids belong to several machines, sign the terms once for each.'] : []),
     optIn,
   ].join(' ');

@@ -36,7 +36,7 @@ export function readServers(records: readonly FlexnetRecord[], notes: Notes): Li
     const server = serverAt(first.value, readPort(others, notes), servers);
     servers.push(server);
     if (!server.address.includes(first.value) || /^(?:this_host|any)$/.test(host)) {
-      const why = `${first.value} is not an address that clients can reach. Put the host name into the server's address.`;
+      const why = `${first.value} is not an address that clients can reach. Use the host name in the server's address.`;
       notes.add(line, 'SERVER', why);
     }
     const id =

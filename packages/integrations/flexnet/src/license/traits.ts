@@ -111,7 +111,11 @@ function readVendorData(word: Word | undefined, notes: Notes): string | undefine
   const text = word === undefined ? undefined : inOneLine(word.value);
   if (word === undefined || text === undefined || text === '') return undefined;
   if (text.length <= licenseLimits.vendorDataCharsMax) return text;
-  notes.add(word.line, 'VENDOR_STRING', `Left out: it is longer than ${licenseLimits.vendorDataCharsMax} characters.`);
+  notes.add(
+    word.line,
+    'VENDOR_STRING',
+    `Left out: the value is longer than ${licenseLimits.vendorDataCharsMax} characters.`,
+  );
   return undefined;
 }
 

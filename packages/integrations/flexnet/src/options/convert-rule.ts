@@ -95,7 +95,7 @@ function reserve(
   { selectors, isOneGroup }: Subjects,
 ): void {
   if (count === 0) {
-    addNote('left out: it reserves nothing.');
+    addNote('left out: this line reserves nothing.');
     return;
   }
   if (selectors.some(({ name }) => name === '*')) {

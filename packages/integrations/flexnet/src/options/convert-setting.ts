@@ -39,7 +39,7 @@ export function convertSetting(conversion: Conversion, written: number): void {
   }
   if (kind === 'keep')
     addNote(
-      'in lic, this many seats must stay free when one is borrowed. In FlexNet they may be in use, as long as they are not borrowed.',
+      'in lic, this many seats must stay free when a seat is borrowed. In FlexNet those seats may be in use, as long as they are not borrowed.',
     );
   for (const feature of features) {
     const before = draft.find({ feature, kind });

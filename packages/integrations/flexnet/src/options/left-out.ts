@@ -5,7 +5,7 @@ const reasons: Readonly<Record<string, string>> = {
   DEBUGLOG: 'a policy does not control logging. Set "logLevel" in the configuration of each server.',
   AUTOMATIC_REREAD: 'lic does not reread licenses automatically. Use "lic license add".',
   FQDN_MATCHING:
-    'lic compares the full host name that the client reports. Write it in the policy as "lic status" shows it.',
+    'lic compares the full host name that the client reports. In the policy, write the name exactly as "lic status" shows it.',
   DAEMON_SELECT_TIMEOUT: 'this setting applies only to the FlexNet daemon.',
   MAX_CONNECTIONS: 'a policy limits seats, not connections.',
 };

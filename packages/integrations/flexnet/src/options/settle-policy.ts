@@ -72,7 +72,7 @@ function usableSeats({ message }: PolicyIssue): number {
 }
 
 function loweringText({ feature, amount }: DraftRule, { from, why }: Lowering): string {
-  return `reserves ${amount} of the ${from} seats of "${feature}": ${why} Others can now get the rest.`;
+  return `reserves ${amount} of the ${from} seats of "${feature}": ${why} Other users can now check out the remaining seats.`;
 }
 
 /** What changes without a rule that the check refuses, as a further sentence. */

@@ -65,7 +65,7 @@ export class ClientRoom {
   notices(): readonly Notice[] {
     const { clientsMax } = this;
     const clients = Math.max(this.#sessions, this.#connections);
-    const use = `These hosted seats allow at most ${clientsMax} clients at a time, and currently have ${clients}.`;
+    const use = `These hosted seats allow at most ${clientsMax} clients at a time, and currently have ${clients} connected.`;
     if (this.#runtime.monotonic() < this.#refusedAtMs + roomLimits.refusalShownMs)
       return [notice('TOO_MANY_CLIENTS', `A client was rejected in the last 24 hours. ${use}`)];
     return clients >= roomLimits.warningShare * clientsMax ? [notice('TOO_MANY_CLIENTS', use)] : [];

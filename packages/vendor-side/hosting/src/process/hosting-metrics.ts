@@ -68,7 +68,7 @@ export const hostingFamilies: readonly Family<HostingFigures>[] = [
     ({ counts }) => counts.slowedRequests,
   ),
   countedBy('connections', {
-    help: 'New connections, by whether they were accepted or why they were rejected.',
+    help: 'New connections, by outcome: accepted, or the reason for rejection.',
     label: 'outcome',
     values: ['served', 'stranger', 'access', 'connections', 'office', 'failed', 'elsewhere', 'unready', 'stopping'],
   }),

@@ -15,7 +15,7 @@ function whyClosed(sale: SaleState['name'], renewUrl: string | undefined): strin
     case 'moving':
       return 'These hosted seats are moving to your own servers.';
     case 'movedOut':
-      return 'These hosted seats have moved to your own servers. Use the console there.';
+      return 'These hosted seats have moved to your own servers. Use the console on those servers.';
     default:
       return 'These hosted seats are closed. Contact the vendor.';
   }

@@ -115,7 +115,7 @@ export async function sendRequest(
     const waitedMs = runtime.monotonic() - startMs;
     if ((!isServed || waitedMs > takeMsMax) && (!isPosted || (await mailbox.withdraw(letter)))) {
       if (!isServed) return undefined;
-      const message = `${mailbox.name} did not accept the request. It has exited, or is busy with another command's request.`;
+      const message = `${mailbox.name} did not accept the request. The process has exited, or is busy with another command's request.`;
       throw new LicError('NOT_READY', message);
     }
     if (!isServed || waitedMs > answerMsMax)

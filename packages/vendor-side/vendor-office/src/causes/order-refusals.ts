@@ -46,7 +46,7 @@ export const orderRefusals = {
   },
   startWithoutProducts: {
     command: '--start requires --add, --renew, --maintenance or --reduce.',
-    page: `${field('start')} applies to products, and desktops change immediately. Enter a term or a quantity, or leave ${field('start')} empty.`,
+    page: `${field('start')} applies only to products; the number of desktops changes immediately. Enter a term or a quantity, or leave ${field('start')} empty.`,
   },
   changeOfTrial: ({ customer }: Named) => ({
     text: `${customer} has a trial.`,
@@ -72,7 +72,7 @@ export const orderRefusals = {
       file === undefined
         ? `This order changes nothing for ${customer}. Use --renew or --add. To see the key: lic office key ${customer}`
         : `This order changes nothing for ${customer}, whose latest file is ${file}. Use --renew, --add or --rehost. To get that file again: lic customers ${customer} -o FILE`,
-    page: `This order changes nothing for ${customer}. Enter what should change.`,
+    page: `This order changes nothing for ${customer}. Enter at least one change.`,
   }),
   noProducts: { text: 'The order has no products.', command: '', page: 'Enter a quantity.' },
   noProductsOrTerm: {

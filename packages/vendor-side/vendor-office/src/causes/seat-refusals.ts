@@ -36,7 +36,7 @@ export const seatRefusals = {
   }),
   updateOfNoSeats: ({ seats }: { seats: string }) => ({
     command: `--seats ${seats} matches none of the customer's seats.`,
-    page: `The value ${seats} under ${field('seats')} matches none of the customer's seats.`,
+    page: `The customer has no seats with the term or end date that you entered under ${field('seats')} (${seats}).`,
   }),
   addOnAfterEnd: ({ until }: { until: string }) => ({
     text: `The license expires on ${until} UTC, before the add-on starts.`,
@@ -72,7 +72,7 @@ export const seatRefusals = {
   maintenanceWithoutPermanent: {
     text: 'Maintenance is for permanent products, and this order has none.',
     command: 'Use --for permanent.',
-    page: `Leave ${field('maintenance')} empty, or sell them with the ${field('for')} permanent.`,
+    page: `Leave ${field('maintenance')} empty, or enter permanent under ${field('for')}.`,
   },
   maintenanceOfNoSeats: ({ seats }: { seats: string }, reader: Reader) =>
     `${reader === 'command' ? `--seats ${seats}` : `The value ${seats} under ${field('seats')}`} matches no permanent seats. A date must be the last day of their maintenance.`,

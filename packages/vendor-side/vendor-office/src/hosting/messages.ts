@@ -6,7 +6,7 @@ const forAdministration = z
   .optional()
   .catch(undefined)
   .describe(
-    'Set by callers that do not check out seats. They receive the record for the hosted seats even after the license has ended.',
+    'Set by callers that do not check out seats. These callers receive the connection details for the hosted seats even after the license has ended.',
   );
 
 /** The body of `/v1/activate`. Only a key for desktops needs the machine's host id and name. */
@@ -14,7 +14,7 @@ export const keyRequestSchema = activateRequestSchema.partial({ hostId: true, na
   hosted: z
     .boolean()
     .optional()
-    .describe('The product supports hosted seats. If not set, hostId and name are required.'),
+    .describe('Whether the product supports hosted seats. If not set, hostId and name are required.'),
   forAdministration,
 });
 
@@ -24,9 +24,9 @@ export const tokenRequestSchema = refreshRequestSchema.extend({ forAdministratio
 /** The answer to the activation or refresh of a key for hosted seats. */
 export const hostedRecordSchema = z.object({
   kind: z.literal('hosted'),
-  licenseId: z.string().describe('Identifies the activation. It stays the same when the key is replaced.'),
+  licenseId: z.string().describe('The id of the activation, which stays the same when the license key is replaced.'),
   ...activationRecordSchema.pick({ licensee: true, issuedAtMs: true, paidUntilMs: true, refreshAtMs: true }).shape,
-  token: z.string().describe('Used to refresh the record until the key is replaced.'),
+  token: z.string().describe('The token for refreshing this activation. Valid until the license key is replaced.'),
   addresses: z.array(z.string()).describe("The addresses of the customer's server."),
   access: z
     .object({ id: z.string(), secret: z.string() })
@@ -35,9 +35,7 @@ export const hostedRecordSchema = z.object({
   lapse: z
     .object({ reason: z.string(), renewUrl: z.string().optional() })
     .optional()
-    .describe(
-      'Why the sale has ended, and where to renew. Only a request with forAdministration receives such a record.',
-    ),
+    .describe('Why the license has ended, and where to renew it. Returned only if the request sets forAdministration.'),
 });
 
 export type KeyRequest = z.infer<typeof keyRequestSchema>;

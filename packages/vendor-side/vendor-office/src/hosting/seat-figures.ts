@@ -15,7 +15,11 @@ const clockLeadMsMax = 3_600_000;
 
 /** The Zod schema of a {@link SeatUse}. */
 export const seatUseSchema = z.object({
-  at: z.string().describe('When the figures were collected. Not updated by later pulls that report the same figures.'),
+  at: z
+    .string()
+    .describe(
+      'When the figures were collected. This time does not change if the hosted server reports the same figures again.',
+    ),
   features: z.array(
     z.object({
       feature: z.string(),
@@ -24,7 +28,7 @@ export const seatUseSchema = z.object({
       surplus: z
         .object({ seats: z.int(), since: z.string() })
         .optional()
-        .describe('The number of seats in use beyond the count plus overdraft, and when the excess began.'),
+        .describe('The number of seats in use beyond the licensed count plus overdraft, and when the excess began.'),
       peak: z.int().describe('Peak number of seats in use in the last 30 days.'),
       denials: z.int().describe('Number of denials in the last 30 days.'),
     }),

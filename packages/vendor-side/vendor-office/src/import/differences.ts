@@ -77,7 +77,7 @@ function otherDifferences({ name, kind, licensee, email }: ListedSale, held: Kno
 
 function difference(subject: string, inFile: string | undefined, here: string | undefined): string[] {
   if (inFile === undefined || here === undefined || inFile === here) return [];
-  return [`${subject}: ${inFile} in the file, and ${here} here.`];
+  return [`${subject}: ${inFile} in the file, and ${here} in the office.`];
 }
 
 function adviceOn(sale: ListedSale, held: Known, { known, today, hasProblems }: Comparison): string[] {
@@ -149,7 +149,8 @@ export function warnOfExcluded(excluded: readonly ExcludedRow[], comparison: Com
     const warn = (text: string): void => findings.warn(row, 'KEY_STILL_WORKS', `The row is excluded, but ${text}`);
     if (row.key === undefined) {
       const running = known.importedFrom(row).filter((one) => one.isRunning && !keptLines.has(one));
-      for (const { customer } of running) warn(`${customer} was imported under its name, and has a key that works.`);
+      for (const { customer } of running)
+        warn(`${customer} was imported under the name in this row, and has a key that works.`);
       continue;
     }
     const holder = known.holderOf(row.key);

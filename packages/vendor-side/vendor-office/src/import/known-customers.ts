@@ -86,7 +86,7 @@ export class KnownCustomers {
       matches.set(sale, namesake);
       claimed.add(customer);
       if (sale.oldKey !== undefined) {
-        const message = `The office already has ${customer} with a different key and will not change it. This row's key will not work.`;
+        const message = `The office already has ${customer} with a different key and will not change that key. This row's key will not work.`;
         findings.warn(sale, 'CUSTOMER_EXISTS', message);
       }
     }
@@ -162,7 +162,7 @@ function checkOwner(sale: ListedSale, { customer, importedAs, shopNames }: Known
     const message = `The office's customer ${customer} uses or previously used this key. Remove the row if that is the same customer; otherwise clear the cell.`;
     findings.refuse(sale, 'KEY_SHARED', message);
   } else if (subscription !== undefined && !isConnected) {
-    const message = `The office already has this key for ${customer} and will not change it. The import does not link it to this subscription.`;
+    const message = `The office already has this key for ${customer} and will not change it. The import does not link the key to this subscription.`;
     findings.warn(sale, 'CUSTOMER_EXISTS', message);
   }
 }

@@ -132,7 +132,7 @@ function checkNewSale(sale: ListedSale, { catalog, isRestored, findings }: Conte
     }
     if (row.hasServers === true) {
       const message =
-        "This customer's servers already have a license, so a new sale would give it a second pool. Remove the row, or move the whole office with lic office copy --move.";
+        "This customer's servers already have a license, so a new sale would give the customer a second pool. Remove the row, or move the whole office with lic office copy --move.";
       findings.refuse(row, 'SERVERS_ISSUED', message);
     }
   }

@@ -37,7 +37,7 @@ export async function issueFirstFile(
     if (licenses.some(({ servers }) => servers.length > 0))
       throw new LicError(
         'NO_PLACES',
-        'Servers are already registered for this license key. Ask the vendor to replace one.',
+        'Servers are already registered for this license key. To replace a server, contact the vendor.',
       );
     const at = await reachedNow(office.store);
     assertRunning(sale, at);
@@ -56,7 +56,7 @@ export async function issueFirstFile(
       if (!isLicError(cause, 'NOT_CONFIRMED')) throw cause;
       // The warnings may name other customers.
       const message =
-        'The vendor must confirm these servers, for example because one is in another license. Send the vendor the files created by lic request.';
+        'The vendor must confirm these servers, for example because one of them is listed in another license. Send the vendor the files created by lic request.';
       throw new LicError('NEEDS_CLERK', message, { cause });
     });
     await context.remember(customer);

@@ -19,7 +19,10 @@ export const activateRequestSchema = z.object({
 
 /** What a refresh says about its machine. A malformed field counts as absent, so that it costs nobody a license. */
 export const hostReportSchema = z.object({
-  hostId: hostIdSchema.optional().catch(undefined).describe("The machine's current host id. It is never signed."),
+  hostId: hostIdSchema
+    .optional()
+    .catch(undefined)
+    .describe("The machine's current host id. This value is never written into a signed license."),
   cardsVary: activateRequestSchema.shape.cardsVary.catch(undefined),
 });
 
@@ -45,7 +48,7 @@ export const activationRecordSchema = z.object({
   fileEndsAtMs: z
     .int()
     .optional()
-    .describe('When the file stops working unless it is refreshed. Absent if it never expires.'),
+    .describe('When the license file expires unless it is refreshed. Absent if it never expires.'),
   refreshAtMs: z.int(),
   urgentAtMs: z.int(),
 });
@@ -56,11 +59,14 @@ export const saleSchema = z.object({
   licensee: z.string(),
   vendor: z.string(),
   kind: z.enum(['desktops', 'servers', 'hosted']),
-  label: z.string().optional().describe("Identifies a hosted server in its process's storage and in its addresses."),
+  label: z
+    .string()
+    .optional()
+    .describe("The label that identifies a hosted server in the hosting storage and in the server's addresses."),
   products: z.string(),
   paidUntil: z.iso.date().nullable().describe('The last paid day. Null if permanent or cancelled.'),
-  hasEnded: z.boolean().describe('The sale has expired, or was cancelled or revoked.'),
-  needsApproval: z.boolean().describe('New machines require staff approval because the office was restored.'),
+  hasEnded: z.boolean().describe('Whether the license has expired, or was cancelled or revoked.'),
+  needsApproval: z.boolean().describe('Whether new machines require staff approval because the office was restored.'),
   servers: z.array(
     z.object({ rank: z.int(), name: z.string(), address: z.string(), key: z.string(), hostId: z.string().optional() }),
   ),
@@ -72,17 +78,23 @@ export const saleSchema = z.object({
       hostId: z.string(),
       licenseId: z.string(),
       activatedAt: z.string(),
-      isOffline: z.boolean().describe('The machine has a file for the whole term, so only staff can release it.'),
+      isOffline: z
+        .boolean()
+        .describe(
+          'Whether the machine has a license file for the whole term, in which case only staff can release the machine.',
+        ),
       isReleased: z.boolean(),
       usedBy: z
         .int()
         .optional()
-        .describe('The minimum number of machines that have used this activation slot. Present only if more than one.'),
+        .describe(
+          'A lower bound on the number of machines that have used this activation slot. Present only if more than one.',
+        ),
       heldUntil: z.iso
         .date()
         .nullable()
         .optional()
-        .describe("The last day on which a released machine's file is valid. Null if it never expires."),
+        .describe("The last day on which a released machine's license file is valid. Null if it never expires."),
     }),
   ),
 });

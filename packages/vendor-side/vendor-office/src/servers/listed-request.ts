@@ -6,7 +6,7 @@ const serverSchema = z.object({ address: z.string(), key: z.string(), hostId: z.
 export const serverRequestSchema = z.object({
   at: z.string(),
   customer: z.string(),
-  reference: z.string().describe('Changes when the servers or the warnings change.'),
+  reference: z.string().describe('Identifies the request. The value changes when the servers or the warnings change.'),
   summary: z.string(),
   servers: z.array(serverSchema).describe('The requesting machines, with their identity keys.'),
   missing: z
@@ -21,9 +21,11 @@ export const serverRequestSchema = z.object({
     .enum(['waiting', 'accepted'])
     .optional()
     .describe(
-      'Present for a move out of hosted seats. An accepted move can still be declined until its license is signed.',
+      "Present if the request moves hosted seats to the customer's own servers. An accepted move can still be declined until its license is signed.",
     ),
-  reasons: z.array(z.string()).describe("The order's warnings and notes, or why it can't be issued."),
+  reasons: z
+    .array(z.string())
+    .describe("The order's warnings and notes, or the reason why the license can't be issued."),
   causes: z
     .array(z.looseObject({ code: z.string() }))
     .optional()

@@ -87,7 +87,7 @@ export const serverCalls = {
   },
   pull: {
     path: '/v1/servers/pull',
-    summary: "Get the latest file for a server's customer",
+    summary: 'Get the latest license file for the customer that owns a server',
     body: z.strictObject({
       vendor: z.string().max(200),
       customer: customerIdSchema,
@@ -102,7 +102,7 @@ export const serverCalls = {
       ...proved,
     }),
     answer: z.object({
-      license: z.string().describe('the latest file that lists the server'),
+      license: z.string().describe('the latest license file that lists the server'),
       next: z
         .string()
         .optional()

@@ -14,12 +14,17 @@ export const pullingServerSchema = z.object({
   address: z.string(),
   key: z.string(),
   replacedOn: z.iso.date(),
-  pulledOn: z.iso.date().describe("The date of the server's last pull."),
-  until: z.iso.date().optional().describe("The last day on which the server's file is valid. Absent if permanent."),
+  pulledOn: z.iso.date().describe('The date on which the server last checked for license updates.'),
+  until: z.iso
+    .date()
+    .optional()
+    .describe("The last day on which the server's license file is valid. Absent if permanent."),
   mayBeNeeded: z
     .boolean()
     .optional()
-    .describe("The server's triad is still running and needs its vote until its replacement has joined."),
+    .describe(
+      "Whether the triad is still running and needs this server's vote until the replacement server has joined.",
+    ),
 });
 
 /** A replaced server that still pulls. */

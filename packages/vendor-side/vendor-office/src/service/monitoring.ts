@@ -93,7 +93,7 @@ export function metricsRoute(
   return {
     method: 'get',
     path: '/metrics',
-    summary: 'Read the metrics for Prometheus',
+    summary: 'Get the metrics in Prometheus format',
     async respond(exchange) {
       if (!mayRead(exchange))
         throw new LicError('FORBIDDEN', 'Metrics are available only to the addresses in --metrics-from.');

@@ -93,7 +93,7 @@ function overview({ key = '', sale }: PageState, catalog: Catalog | undefined) {
 
 function releaseQuestion(question: NonNullable<PageState['question']>, key: string) {
   const { id, name, heldUntil, earlyMoves, held, blockedUntil } = question;
-  const moves = `Your license allows ${earlyMoves} at a time, and ${held} ${pluralForm(held, 'is', 'are')} in use now.`;
+  const moves = `The number of moves is limited to ${earlyMoves} at a time, and ${held} ${pluralForm(held, 'is', 'are')} in use now.`;
   return html`<h2>Release ${plain(name)}?</h2>
   <p>The product stops working on that machine by ${heldUntil} UTC, unless you activate it there again.</p>
   ${earlyMoves > 0 && html`<p>Until then, the release uses up one move to another machine. ${moves}</p>`}

@@ -18,9 +18,12 @@ const doubtSchema = z.object({
 
 export const reviewedOrderSchema = waitingSchema.extend({
   digest: z.string(),
-  losses: z.array(causeSchema).optional().describe('What accepting the order would remove today. Absent if unknown.'),
-  isBlocked: z.boolean().optional().describe("The order can't be accepted in the current state."),
-  isNewCustomer: z.boolean().optional().describe('The office has no such customer yet.'),
+  losses: z
+    .array(causeSchema)
+    .optional()
+    .describe('What the customer would lose if the order were accepted today. Absent if unknown.'),
+  isBlocked: z.boolean().optional().describe("True if the order can't currently be accepted."),
+  isNewCustomer: z.boolean().optional().describe("True if the order's customer does not exist in the office yet."),
   doubt: doubtSchema
     .optional()
     .describe('The buyer of a new subscription, and the existing customers that the subscription may belong to.'),

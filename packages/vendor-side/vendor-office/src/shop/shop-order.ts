@@ -125,7 +125,7 @@ export const shopAnswerSchema = z.object({
     .literal('itemsDiffer')
     .optional()
     .describe(
-      "The period is waiting because one key can't cover its items together with the subscription's other items.",
+      "The paid period is held for review because a single license key can't cover both its items and the subscription's other items.",
     ),
 });
 

@@ -35,7 +35,7 @@ export const invoiceReportSchema = invoiceNamesSchema.extend({
 });
 
 export const unusableInvoiceSchema = z.object({
-  at: z.iso.datetime().describe('The time of the first report.'),
+  at: z.iso.datetime().describe('When the shop first reported the invoice.'),
   customer: customerIdSchema,
   reference: z.string(),
   licensee: z.string().optional(),

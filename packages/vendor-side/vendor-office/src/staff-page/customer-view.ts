@@ -13,12 +13,12 @@ import { waitingCard } from './waiting.ts';
 /** What the view says after a change. Its URL has only the name, so a link can't put words on the page. */
 const outcomes = new Map([
   ['sale', 'The sale was recorded. Send the key to the customer.'],
-  ['order', 'The order was recorded. The machines will download it with their key.'],
+  ['order', 'The order was recorded. The machines will download the updated license with their key.'],
   [
     'file',
-    'The order was recorded. Servers set up with a key will download it; otherwise, send the customer the latest file.',
+    'The order was recorded. Servers set up with a key will download the updated license; otherwise, send the customer the latest file.',
   ],
-  ['hosted', 'The order was recorded. The hosted server will receive it within ten minutes.'],
+  ['hosted', 'The order was recorded. The hosted server will receive the updated license within ten minutes.'],
   ['cancel', 'The license was cancelled. Files that were already sent work until they expire.'],
   ['release', 'The machine was released.'],
   ['replace-key', 'The key was replaced. Show the new one, and send it to the customer.'],
@@ -146,7 +146,7 @@ function machines({ customer, machines: all, places }: Sale, { may }: Visit): Co
     isReleased
       ? [
           badge('released'),
-          html`<small>Its file may keep working ${heldUntil ? `until ${heldUntil}` : 'permanently'}.</small>`,
+          html`<small>Its license file may keep working ${heldUntil ? `until ${heldUntil}` : 'permanently'}.</small>`,
         ]
       : [
           badge('active'),

@@ -54,7 +54,7 @@ interface Kind {
 const kinds: Readonly<Record<string, Kind>> = {
   sell: {
     title: 'Sell',
-    help: 'If you enter a number of desktops, each desktop gets all products. Otherwise, the key is for floating seats.',
+    help: 'If you enter a number of desktops, each desktop gets all products. Otherwise, the license key is for floating seats.',
     quantities: 'products',
     desktops: 'machines',
     usual: ['customer', 'licensee', 'email', 'for'],

@@ -74,6 +74,6 @@ export class ProviderSignIn {
     const role = roles.findLast((one) => values[one]?.some((value) => claimed.includes(value)));
     if (role !== undefined) return { name, role, subject: token.subject };
     const why = whyNoRole(token.claims, rolesClaim, "the service's --sign-in-role");
-    throw new LicError('FORBIDDEN', `${name} has no role in this office. Ask its admin for one. ${why}`);
+    throw new LicError('FORBIDDEN', `${name} has no role in this office. Ask an admin to assign one. ${why}`);
   }
 }

@@ -27,6 +27,6 @@ function messageOf({ code, message, details = {} }: PortRefusal): string {
   if (concerns !== undefined)
     return ['Nothing was recorded because this order requires confirmation:', ...concerns.map(concernText)].join('\n');
   if (setupFaults.includes(code))
-    return "The service can't use the office. An admin can find details in the service's log.";
+    return "The service can't use the office's data. An admin can find details in the service's log.";
   return message;
 }

@@ -19,8 +19,8 @@ const outcomes = new Map([
   ['waiting', 'The order is still waiting.'],
   ['ignored', 'The order will be ignored.'],
   ['dismissed', 'The invoice was dismissed.'],
-  ['issued', 'The file was issued, and the new machines will download it. The customer does the rest.'],
-  ['moving', 'The move was accepted. The hosted server will close, and the new machines will do the rest.'],
+  ['issued', 'The file was issued, and the new machines will download it. The customer completes the remaining steps.'],
+  ['moving', 'The move was accepted. The hosted server will close, and the new machines will complete the move.'],
   ['calledOff', 'The move was cancelled. The hosted server will reopen within ten minutes.'],
   ['declined', 'The request was declined.'],
   ['approved', 'New machines can activate again.'],
@@ -60,7 +60,7 @@ export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit
     ...sharedPlaces.map(({ customer, licensee, machine, name, usedBy }) => [
       customerLink(customer, licensee),
       badge('shared activation slot', 'warning'),
-      `At least ${usedBy} machines have used the activation slot of ${name}, which is typical of cloned images. A virtual machine whose hardware changed looks the same.`,
+      `At least ${usedBy} machines have used the activation slot of ${name}, which is typical of cloned images. A virtual machine whose hardware changed can also cause this.`,
       may('release') && button('Release', 'release', { customer, machine, subject: name }),
     ]),
   ];

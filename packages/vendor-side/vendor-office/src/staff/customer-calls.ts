@@ -61,7 +61,7 @@ export const customerCalls = {
       replacedServers: z
         .array(pullingServerSchema)
         .optional()
-        .describe('The replaced servers that still pull updates.'),
+        .describe('The servers that were replaced but still check for license updates.'),
     }),
     async run({ customer }, { office }) {
       const record = await office.customer(customer);
@@ -171,7 +171,7 @@ export const customerCalls = {
     run: ({ text, source }, { office, clerk }) => office.checkStatement(text, source, { by: clerk.name }),
   }),
   approve: call({
-    summary: "Let a customer's new machines activate after a restore",
+    summary: 'Allow a customer to activate new machines after a restore from backup',
     role: 'admin',
     isChange: true,
     input: named,
@@ -184,7 +184,7 @@ export const customerCalls = {
       }, customer),
   }),
   approveAll: call({
-    summary: "Let all customers' new machines activate after a restore",
+    summary: 'Allow all customers to activate new machines after a restore from backup',
     role: 'admin',
     isChange: true,
     input: z.strictObject({}),

@@ -65,7 +65,7 @@ export const orderCalls = {
   }),
   issue: call({
     ...ordering,
-    summary: "Record an order, and sign the customer's next file",
+    summary: "Record an order, and sign the customer's new license file",
     isChange: true,
     input: confirmedOrderSchema.omit({ sale: true }),
     answer: objectOfType('IssuedFile'),
@@ -159,11 +159,13 @@ export const orderCalls = {
     input: z.strictObject(waitingName),
     answer: z.object({
       file: z.string().describe('The last file.'),
-      files: z.array(z.string()).optional().describe('All files in order, if there are several.'),
+      files: z.array(z.string()).optional().describe('All issued license files in order, if there are several.'),
       isMove: z
         .boolean()
         .optional()
-        .describe('Present for a move out of hosted seats. The service issues the license file later.'),
+        .describe(
+          "Present if the request moves hosted seats to the customer's own servers. The service issues the license file later.",
+        ),
     }),
     async run({ customer, reference }, context): Promise<{ file: string; files?: string[]; isMove?: boolean }> {
       const moves = new Moves(context.office);

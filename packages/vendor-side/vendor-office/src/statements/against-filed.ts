@@ -71,6 +71,6 @@ function chainBreak(earlier: readonly Statement[], later: readonly Statement[]):
 /** Reports a change of instance, unless a recovery after the earlier statement explains it. */
 function secondInstance(earlier: Statement, later: Statement): Finding[] {
   if (earlier.instance === later.instance || later.recoveryLog.some(({ at }) => at > earlier.signedAt)) return [];
-  const message = `Instance ${earlier.instance} signed at ${minuteText(earlier.signedAt)}, and instance ${later.instance} at ${minuteText(later.signedAt)}, with no recovery in between.`;
+  const message = `Instance ${earlier.instance} signed a statement at ${minuteText(earlier.signedAt)}, and instance ${later.instance} at ${minuteText(later.signedAt)}, with no recovery in between.`;
   return [{ code: 'SECOND_INSTANCE', message }];
 }

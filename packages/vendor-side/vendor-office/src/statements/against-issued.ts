@@ -49,7 +49,10 @@ function* ownFindings(statement: Statement, { files, nowMs }: Issued): Generator
       ? { code: 'SECOND_INSTANCE', message: `The servers detected another instance of their license in ${month}.` }
       : { code: 'INCIDENT', message: `The servers recorded ${code} ${times === 1 ? 'once' : `${times} times`}.` };
   if (Date.parse(signedAt) > nowMs + dayMs)
-    yield { code: 'CLOCK_AHEAD', message: `The statement was signed at ${minuteText(signedAt)}, in the future.` };
+    yield {
+      code: 'CLOCK_AHEAD',
+      message: `The statement was signed at ${minuteText(signedAt)}, which is in the future.`,
+    };
 }
 
 function* licenseFindings({ licenses, key }: Statement, { files, detours, revoked }: Issued): Generator<Finding> {

@@ -44,7 +44,10 @@ export async function copyStorage(
   { runtime, isMove }: CopyOptions,
 ): Promise<CopiedStorage> {
   if (`${target.name}${sep}`.startsWith(`${source.name}${sep}`))
-    throw new LicError('STORE_MISUSE', `${target.name} is the source, or is inside it. Specify a different target.`);
+    throw new LicError(
+      'STORE_MISUSE',
+      `${target.name} is the same as the source location, or is inside it. Specify a different target.`,
+    );
   const found = await source.read(async ({ state }) => state);
   if (isMove && found?.kind === 'retired') {
     const contents = await target.read((place) => contentsIfUnfinished(place, found.copy, target.name));

@@ -102,7 +102,7 @@ async function hasMagic(file: OpenFile, path: string): Promise<boolean> {
   if (found === magic) return true;
   const version = magicPattern.exec(found)?.[1];
   if (version === undefined) return false;
-  throw new LicError('STORE_VERSION', `${path} has format version ${version}. Start the version of lic that wrote it.`);
+  throw new LicError('STORE_VERSION', `${path} has format version ${version}. Use the version of lic that wrote it.`);
 }
 
 /** The first record has no chunk, so that even a snapshot without chunks keeps its position. */

@@ -30,7 +30,7 @@ export async function readPlaceState(fileSystem: FileSystem, root: string): Prom
   const json = parseJson(bytes);
   const found = formatSchema.safeParse(json).data?.format ?? format;
   if (found !== format)
-    throw new LicError('STORE_VERSION', `${root} has format version ${found}. Start the version of lic that wrote it.`);
+    throw new LicError('STORE_VERSION', `${root} has format version ${found}. Use the version of lic that wrote it.`);
   const closed = closedSchema.safeParse(json).data;
   if (closed !== undefined) return closed;
   const state = stateSchema.safeParse(json).data;

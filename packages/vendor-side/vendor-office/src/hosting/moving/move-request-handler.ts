@@ -233,7 +233,7 @@ export class MoveRequestHandler {
       'FORBIDDEN',
       adminKey === undefined
         ? 'Every user knows the license key, so moving hosted seats also requires the secret of an administrator with the admin role.'
-        : "This is not the current secret of an administrator with the admin role, according to the hosted server's last report. If that administrator is new, rerun the command in a minute. The vendor can replace the first administrator's secret.",
+        : "The secret you entered is not the current secret of an administrator with the admin role, according to the hosted server's last report. If that administrator is new, rerun the command in a minute. The vendor can replace the first administrator's secret.",
     );
   }
 
