@@ -11,13 +11,13 @@ import { userVerbs } from './user-verbs.ts';
 import { denialSchema, id128Schema, nameSchema } from './values.ts';
 import * as facts from './verb-facts.ts';
 
-const drainedName = nameSchema.describe('a name or rank; required with several servers');
+const drainedName = nameSchema.describe('a server name or rank; required if there are several servers');
 const policyText = z.string().max(protocolLimits.policyCharsMax).describe('the policy file');
 const reason = z.string().min(1).max(256).describe('sent to the clients');
 const licenseTexts = z.string().max(protocolLimits.reloadBytesMax);
 const licenseChange = {
   dryRun: z.boolean().optional().describe('all servers verify the licenses without loading them'),
-  changeId: nameSchema.optional().describe('from a dry run; confirms only that change'),
+  changeId: nameSchema.optional().describe('the id returned by a dry run; confirms only the previewed change'),
 };
 const yes = z.boolean().optional().describe('confirms any loss of seats or grants');
 
@@ -40,7 +40,9 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
       help: 'Transfers leadership',
       role: 'operator',
       fields: {
-        to: nameSchema.optional().describe('a name or rank, by default the best other server'),
+        to: nameSchema
+          .optional()
+          .describe('a server name or rank; by default the most suitable other server is chosen'),
       },
       result: () => z.object({ inControl: z.int().describe('the rank'), name: z.string() }),
     }),
@@ -135,7 +137,10 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
           ...facts.matchingRules().shape,
           priority: z.number(),
           priorityRule: facts.rule().optional(),
-          pools: z.array(facts.servingPool()).optional().describe('the suites and token pools that could serve it'),
+          pools: z
+            .array(facts.servingPool())
+            .optional()
+            .describe('the suites and token pools that could provide the feature'),
           ...facts.location(),
           groups: z.array(facts.userGroup()).optional(),
           lines: facts.lines(),
@@ -154,7 +159,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
       result: facts.directoryReport,
     }),
     verb('directoryConfirm', {
-      help: 'Syncs, accepting that some groups were deleted or lost most of their members',
+      help: 'Syncs the directory and confirms that some groups were deleted or lost most of their members',
       role: 'admin',
       fields: {
         groups: z.array(nameSchema).min(1).max(policyLimits.directoryGroupsMax).describe('groups of the policy'),
@@ -162,7 +167,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
       result: facts.directoryReport,
     }),
     verb('remove', {
-      help: 'Ends all grants of a dead holder',
+      help: 'Releases all seats held by a client that is no longer running',
       role: 'operator',
       fields: {
         holder: z
@@ -209,7 +214,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
       help: 'Returns a borrow on behalf of its client, which is not notified and may use the seats until the borrow expires',
       role: 'operator',
       fields: {
-        borrow: nameSchema.describe('its id in reports, such as `b12`'),
+        borrow: nameSchema.describe('the id shown in reports, such as `b12`'),
       },
       result: () =>
         z.object({
@@ -237,7 +242,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
       role: 'operator',
       fields: {
         feature: nameSchema,
-        version: nameSchema.optional().describe('if several versions have named users'),
+        version: nameSchema.optional().describe('the feature version, if several versions have named users'),
         free: nameSchema.optional().describe('the user who loses a seat'),
         user: nameSchema.optional().describe('the user who gets a seat'),
       },
@@ -276,7 +281,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
           .string()
           .regex(adminNamePattern, 'expected up to 64 letters and digits, with ".", "_", "-" or "@" between them')
           .describe('letters, digits, and `.`, `_`, `-`, `@` between them'),
-        key: publicKey().describe('the public key of their secret'),
+        key: publicKey().describe('the public key derived from the administrator secret'),
         role: z.enum(adminRoles).describe('`viewer`, `helpdesk`, `operator` or `admin`'),
         forMs: z
           .int()
@@ -294,7 +299,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
       result: () => z.object({ name: z.string() }),
     }),
     verb('adminSignOut', {
-      help: 'Ends all sign-ins of a person',
+      help: 'Signs a person out of all sessions',
       role: 'admin',
       fields: { name: nameSchema },
       result: () => z.object({ name: z.string() }),
@@ -307,10 +312,14 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
     }),
     ...userVerbs(),
     verb('acknowledge', {
-      help: 'Acknowledges a notice for everybody, until it changes',
+      help: 'Acknowledges a notice for all administrators until the notice changes',
       role: 'operator',
       fields: {
-        notice: z.string().min(1).max(ledgerLimits.noticeIdCharsMax).describe('its id, or its code if that is unique'),
+        notice: z
+          .string()
+          .min(1)
+          .max(ledgerLimits.noticeIdCharsMax)
+          .describe('the id of the notice, or its code if no other notice has that code'),
         undo: z.boolean().optional().describe('withdraws the acknowledgement'),
         note: z.string().max(ledgerLimits.noteCharsMax).optional().describe('why no action is being taken'),
       },
@@ -347,7 +356,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
         }),
     }),
     verb('usageSign', {
-      help: 'Signs all usage records so far, for an export',
+      help: 'Signs all existing usage records so that they can be exported',
       role: 'viewer',
       fields: {},
       result: () => z.object({ records: z.int().describe('the number of the last record, which is the signature') }),
@@ -372,7 +381,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
         }),
     }),
     verb('timeAccept', {
-      help: 'Advances license time to the agreed clock',
+      help: 'Advances license time to the time that the servers agree on',
       role: 'operator',
       fields: {},
       result: () => z.object({ licenseTime: facts.instant(), leapMs: z.number().nullable() }),

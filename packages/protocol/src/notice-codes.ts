@@ -368,7 +368,7 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'Some policy rules have no effect, because their feature is no longer licensed, has expired, or has no matching seats. Previously restricted users may now get seats.',
+      'Some policy rules have no effect, because their feature is no longer licensed, has expired, or has no seats of the kind that the rule applies to. Previously restricted users may now get seats.',
     advice:
       'Unless a renewal restores these features, rewrite or remove the rules. `lic policy check FILE` lists them all, and `lic policy apply FILE` applies the corrected policy.',
   },
@@ -432,13 +432,13 @@ export const noticeCodes = {
   DIRECTORY_UNCONFIRMED: {
     severity: 'warning',
     meaning:
-      'A directory group disappeared, or suddenly lost more than half of its members. The previous members are kept. For new members, only the rules that exclude the group apply.',
+      'A directory group disappeared, or suddenly lost more than half of its members. The previous members are kept. New members are subject to rules that exclude the group, but not to its other rules.',
     advice: 'Fix the group in the directory. If the change is intended, run `lic directory sync --confirm GROUP`.',
   },
   DIRECTORY_INCOMPLETE: {
     severity: 'warning',
     meaning:
-      'A directory group lists entries that are hidden, deleted, renamed or on another server. For the missing members, only the rules that exclude the group still apply.',
+      'A directory group lists entries that are hidden, deleted, renamed or on another server. The missing members remain subject to rules that exclude the group, but not to its other rules.',
     advice:
       '`lic directory show` lists the entries. Give the directory service account read access to them, or remove them from the group.',
   },

@@ -73,7 +73,7 @@ const selection = {
   user: nameSchema
     .optional()
     .describe("only this user's shares, waits and denials; peaks, levels and periods still cover everyone"),
-  group: nameSchema.optional().describe('the same for a policy group, with its members at the time'),
+  group: nameSchema.optional().describe('like `user`, but for a policy group, based on its members at the time of use'),
   per: z.enum(['day', 'month', 'year']).optional().describe('`day`, the default, `month` or `year`'),
   target,
 };
@@ -111,7 +111,7 @@ export const querySchema = z.discriminatedUnion('verb', [
     .meta({ role: 'viewer', isPublic: true }),
   z
     .strictObject({ verb: z.literal('site') })
-    .describe("Each vendor's triad at this site, with its health, full features and next expiry")
+    .describe("Each vendor's triad at this site, with its health, fully used features and next expiry")
     .meta({ role: 'viewer', isPublic: true }),
   z
     .strictObject({ verb: z.literal('licenses') })
@@ -123,7 +123,7 @@ export const querySchema = z.discriminatedUnion('verb', [
     .meta({ role: 'viewer' }),
   z
     .strictObject({ verb: z.literal('recoveryPreview') })
-    .describe('When each feature would open after a recovery of the queried server')
+    .describe('When each feature would become available after a recovery of the queried server')
     .meta({ role: 'viewer' }),
   z
     .strictObject({
@@ -210,8 +210,10 @@ export const querySchema = z.discriminatedUnion('verb', [
       feature: nameSchema,
       ...range,
       target,
-      more: seatCount.describe('with this many more seats'),
-      fewer: seatCount.describe('with this many fewer seats; without either, with several counts'),
+      more: seatCount.describe('estimates the effect of adding this many seats'),
+      fewer: seatCount.describe(
+        'estimates the effect of removing this many seats; if `more` and `fewer` are both omitted, several counts are estimated',
+      ),
     })
     .describe('Estimates waits and denials for other seat counts. Poll until done; stop polling to cancel')
     .meta({ role: 'viewer' }),
@@ -227,7 +229,7 @@ export const querySchema = z.discriminatedUnion('verb', [
         .optional()
         .describe(`the maximum number of steps, by default ${queryLimits.stepsDefault}; a step is a minute or longer`),
     })
-    .describe('Seats in use, licensed and waited for over time, from the usage record')
+    .describe('Seats in use, licensed seats and queued requests over time, from the usage record')
     .meta({ role: 'viewer' }),
   z
     .strictObject({
@@ -246,7 +248,9 @@ export const querySchema = z.discriminatedUnion('verb', [
       verb: z.literal('statement'),
       month: z.string().regex(monthPattern, 'expected a month such as 2026-11').describe('such as `2026-11`, in UTC'),
     })
-    .describe('Signs the totals of a month, without names. Unlike other queries, it needs a quorum')
+    .describe(
+      'Returns the signed usage totals for a month, without user names. Unlike other queries, this one requires a quorum',
+    )
     .meta({ role: 'viewer' }),
   z
     .strictObject({ verb: z.literal('groups'), ...page, name: nameSchema.optional().describe('this group only') })

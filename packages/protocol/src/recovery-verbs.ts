@@ -37,7 +37,10 @@ export const recoveryRequestSchema = /* @__PURE__ */ ifUsed(() =>
       fields: {
         server: nameSchema.optional().describe('a name or rank; all other servers reject the request'),
         join: nameSchema.describe('the name or rank of a server of the instance to keep'),
-        dryRun: z.boolean().optional().describe('changes nothing; the response lists what only this side has'),
+        dryRun: z
+          .boolean()
+          .optional()
+          .describe('changes nothing; the response lists the data that exists only in this instance'),
       },
       result: () =>
         z.object({
@@ -45,7 +48,9 @@ export const recoveryRequestSchema = /* @__PURE__ */ ifUsed(() =>
           join: z.string(),
           instance: z.string().describe('the instance that is joined'),
           copies: facts.texts().optional().describe('the directories of the copies; absent in a dry run'),
-          givenUp: givenUp().optional().describe("in a dry run: what only the queried server's side has"),
+          givenUp: givenUp()
+            .optional()
+            .describe("in a dry run: the data that exists only in the queried server's instance"),
           lines: facts.lines().optional(),
         }),
     }),
@@ -71,7 +76,7 @@ export const recoveryRequestSchema = /* @__PURE__ */ ifUsed(() =>
         z.object({
           server: z.string(),
           damage: z.object({ file: z.string(), offset: z.int(), what: z.string() }).nullable().optional(),
-          kept: z.string().optional().describe('with `keep`, in place of `damage`'),
+          kept: z.string().optional().describe('returned instead of `damage` if `keep` is set'),
         }),
     }),
   ]),

@@ -35,7 +35,7 @@ export const userVerbs = () =>
       role: 'admin',
       fields: {
         users: batchOf(z.strictObject({ name: nameSchema, key: publicKey() })).describe(
-          'each has a `name`, and as `key` the public key of a new secret',
+          'each entry has a `name` and a `key`, which is the public key of a new secret',
         ),
         isJob: z.boolean().optional().describe('the keys are for jobs; by default a name keeps its type'),
         forMs: z
@@ -67,11 +67,13 @@ export const userVerbs = () =>
           grants: z
             .array(z.object({ id: z.string(), ...facts.holder(), feature: z.string(), count: z.number() }))
             .optional()
-            .describe('they continue, because they were checked out with the license key'),
+            .describe('grants that remain active because they were checked out with the license key'),
           borrows: z
             .array(z.object({ ...facts.holder(), feature: z.string(), count: z.number(), until: facts.instant() }))
-            .describe('they remain valid until they expire'),
-          namedSeats: z.array(z.object({ user: z.string(), ...facts.pool() })).describe('they keep their owners'),
+            .describe('borrowed seats, which remain valid until they expire'),
+          namedSeats: z
+            .array(z.object({ user: z.string(), ...facts.pool() }))
+            .describe('named-user seats, which keep their owners'),
           isRequired: isRequired(),
         }),
     }),

@@ -43,7 +43,7 @@ export const location = () => ({
     .object({ host: z.string(), address: z.string() })
     .partial()
     .optional()
-    .describe('assumed because the user has or awaits a seat there'),
+    .describe('assumed because the user holds or is waiting for a seat on that host'),
   dependsOn: z
     .array(rule().extend({ property: z.enum(['host', 'address']) }))
     .optional()
@@ -78,7 +78,7 @@ export const reloadPreview = () =>
     endChanges: z
       .array(z.object({ features: texts(), before: z.string(), after: z.string(), isEarlier: z.boolean() }))
       .describe(
-        'features whose expiry moves in the same way; an expiry is a last day such as `2026-12-31 UTC`, or `permanent`',
+        'features grouped by how their expiry changes; an expiry is the last valid day, such as `2026-12-31 UTC`, or `permanent`',
       ),
     holders: z
       .array(z.object({ ...pool(), ...holder(), count: z.number() }))

@@ -8,7 +8,7 @@ describe('the signal of a grant agrees with holds', () => {
   test.each<[string, (signal: AbortSignal) => void]>([
     ['aborted', (signal) => expect(signal.aborted).toBe(true)],
     ['reason', (signal) => expect(signal.reason).toMatchObject({ type: 'lost' })],
-    ['throwIfAborted', (signal) => expect(() => signal.throwIfAborted()).toThrow('"compare" is lost')],
+    ['throwIfAborted', (signal) => expect(() => signal.throwIfAborted()).toThrow('"compare" was lost')],
   ])('right after the event loop was blocked for the lease: %s', async (_, expectAborted) => {
     const { client, run, runtime } = await servedProduct();
     const grant = await run(client.checkout('compare'));

@@ -25,7 +25,7 @@ const featureFiguresSchema = z.object({
   surplus: z
     .object({ seats: z.int().min(1), sinceMs: z.int().min(0).max(8.64e15) })
     .optional()
-    .describe('the seats in use above the count and the overdraft, and when that began'),
+    .describe('the number of seats in use beyond the licensed count plus overdraft, and when the excess began'),
   days: z
     .array(z.object({ day: z.iso.date(), peak: z.int().min(0), denials: z.int().min(0) }))
     .max(30)
@@ -92,9 +92,11 @@ export const hostingPull = {
       .describe("the `id` of the move for which the customer's server is durably closed in all processes"),
   }),
   answer: z.object({
-    revision: z.int().describe("increases with each change of the customer's journal; a lower one is outdated"),
-    file: z.int().describe('increases with each license file of the customer'),
-    license: z.string().optional().describe('the text of that file, unless it is `knownFile`'),
+    revision: z
+      .int()
+      .describe("increases with each change to the customer's journal; a response with a lower revision is outdated"),
+    file: z.int().describe('a number that increases with each license file issued to the customer'),
+    license: z.string().optional().describe('the text of the license file; omitted if `file` equals `knownFile`'),
     vendorKeys: z.array(z.string()).describe('the public keys with which the service signs'),
     accessIds: z.array(z.string()).describe('the access ids that are valid'),
     hasEnded: z.boolean().describe('whether the sale was cancelled, or has expired and its grace period is over'),
@@ -103,12 +105,15 @@ export const hostingPull = {
       .string()
       .optional()
       .describe('the public key of the first administrator; a process adds each such key once'),
-    receipt: z.string().optional().describe('tells a restored office about replaced keys; the next pull returns it'),
+    receipt: z
+      .string()
+      .optional()
+      .describe('a value to send with the next pull, so that an office restored from a backup learns of replaced keys'),
     mayRevokeSurplus: z
       .boolean()
       .optional()
       .describe('true if `figures` has a surplus, and the sale is not awaiting approval after a restore'),
-    renewUrl: z.string().optional().describe('where the customer renews, from the catalog'),
+    renewUrl: z.string().optional().describe('the renewal URL from the catalog'),
     moveSigners: z
       .array(z.string())
       .optional()

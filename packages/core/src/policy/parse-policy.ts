@@ -424,7 +424,7 @@ class PolicyReader {
       const name = isScalar(key) ? String(key.value) : '';
       const line = this.#lineOf(key as Node) ?? 1;
       if (isScalar(key) && typeof key.value === 'number' && key.source !== name)
-        this.#warn(line, `${key.source} is read as the number ${name}. Put a name in quotes.`);
+        this.#warn(line, `${key.source} is read as the number ${name}. If it is a name, put it in quotes.`);
       return [name, value as Node | null, line] as const;
     });
   }

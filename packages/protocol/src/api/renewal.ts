@@ -7,7 +7,7 @@ const outcomeSchema = z.object({
   short: z
     .int()
     .describe('requests that would not have been granted immediately; retries from the same host count once'),
-  servedPercent: z.number().describe('the other requests, as a percentage of all'),
+  servedPercent: z.number().describe('the percentage of requests that would have been granted immediately'),
   people: z.int().describe('people who would have waited or been denied'),
   waits: z.int().describe('checkouts that would have waited'),
   waitedMs: z.number().describe('the total waiting time'),
@@ -42,12 +42,14 @@ export const adviceSchema = z.object({
   recommended: z.int().nullable().describe('seats, tokens or units; null if there is no count to recommend'),
   range: rangeSchema
     .optional()
-    .describe('where the right count probably lies, if much of the demand is estimated from denials and waits'),
+    .describe('the likely range of the required count, if much of the demand is estimated from denials and waits'),
   change: z.int().describe('the recommended count minus the licensed count; 0 without a recommended count'),
   reason: z.string().describe('a stable code, such as `UNUSED` or `SHORT`'),
   text: z.string().describe('the reason, in a sentence or two'),
   rank: z.int().describe('the zero-based position in a list sorted by `due`, earliest first'),
-  centsPerYear: cents.optional().describe('with a price: what the change costs in a year; negative if it saves money'),
+  centsPerYear: cents
+    .optional()
+    .describe('the annual cost of the change, if the feature has a price; negative for a saving'),
   decision: z
     .string()
     .optional()
@@ -59,10 +61,10 @@ export const adviceSchema = z.object({
     .describe('the days in the period that have records and on which the feature was licensed'),
   gain: z
     .object({
-      people: z.int().describe('people who would no longer have lacked a seat'),
+      people: z.int().describe('people who would no longer have waited or been denied'),
       waitedMs: z.number().describe('waiting that would have been avoided'),
-      centsPerPerson: cents.optional().describe('`centsPerYear` for each of these people'),
-      centsPerHour: cents.optional().describe('what the change costs in the period, for each of these hours'),
+      centsPerPerson: cents.optional().describe('`centsPerYear` divided by `people`'),
+      centsPerHour: cents.optional().describe('the cost of the change in the period, per hour of waiting avoided'),
     })
     .optional()
     .describe('the effect that changing a floating count would have had in the period; negative for a reduction'),
@@ -115,7 +117,7 @@ export const estimateSchema = z.object({
 export const tablePageSchema = z.object({
   csv: z.string().describe('whole lines; the first page begins with a byte order mark and the header'),
   rows: z.int().describe('of the whole table'),
-  bytes: z.int().describe('of the whole table, in UTF-8'),
+  bytes: z.int().describe('the size of the whole table in UTF-8'),
   next: z.string().optional().describe('the `after` of the next page; absent on the last page'),
 });
 

@@ -6,7 +6,7 @@ import { userGroup } from '../verb-facts.ts';
 // Results of the queries. Times are in ISO 8601, UTC.
 
 const pageOf = <Row extends z.ZodType>(row: Row) =>
-  z.object({ rows: z.array(row), total: z.int().describe('matching rows on all pages') });
+  z.object({ rows: z.array(row), total: z.int().describe('the number of matching rows across all pages') });
 
 export const callerSchema = z.object({
   name: z.string().nullable().describe("the administrator's name; null for a caller without a role"),
@@ -66,7 +66,7 @@ export const policySeatsSchema = z.object({
         .optional()
         .describe('additional seats that the client may check out; 0 if it is excluded, absent if there is no limit'),
       max: z.int().optional().describe('its lowest `max` rule'),
-      reserved: z.int().describe('unused seats that are reserved for it'),
+      reserved: z.int().describe('unused seats that are reserved for the client'),
     }),
   ),
 });
@@ -134,15 +134,17 @@ export const userPageSchema = pageOf(
     user: z.string(),
     groups: z.array(z.string()),
     directoryGroups: z.array(userGroup()).optional().describe('how the directory assigns the user to groups'),
-    hosts: z.array(z.string()).describe('up to ten hosts of its grants, queued checkouts and latest denials'),
-    seats: z.int().describe('held or borrowed now, of all features'),
+    hosts: z
+      .array(z.string())
+      .describe('up to ten hosts on which the user holds seats, is queued, or was recently denied'),
+    seats: z.int().describe('seats currently held or borrowed, across all features'),
     named: z.array(z.object({ feature: z.string(), version: z.string(), since: z.string() })),
   }),
 );
 
 export const actPageSchema = pageOf(
   z.object({
-    n: z.int().describe('its number in the usage record'),
+    n: z.int().describe('the sequence number in the usage record'),
     at: z.string(),
     by: z.string(),
     verb: z.string(),
@@ -151,7 +153,7 @@ export const actPageSchema = pageOf(
       .record(z.string(), z.union([z.string(), z.number(), z.boolean(), z.readonly(z.array(z.string()))]))
       .optional()
       .describe('the request as structured data; requires ledger version 12'),
-    done: z.string().optional().describe('when it was done, if it was recorded later'),
+    done: z.string().optional().describe('when the action was performed, if it was recorded later'),
     text: z.string().optional().describe("a sentence, such as `revoked ann's seat of cad`"),
     refused: z.string().optional().describe('the error code, if the request was rejected'),
   }),
@@ -161,7 +163,7 @@ export const groupPageSchema = pageOf(
   z.object({
     kind: z.enum(['group', 'hostGroup']),
     name: z.string(),
-    directory: z.string().optional().describe('the directory group that it refers to'),
+    directory: z.string().optional().describe('the directory group that the policy group refers to'),
     members: z.array(
       z.object({
         name: z.string(),
@@ -169,8 +171,8 @@ export const groupPageSchema = pageOf(
         through: z.string().optional().describe('the nested group that lists the user'),
       }),
     ),
-    membersLeftOut: z.int().optional().describe('additional members from the directory who hold no seats'),
-    rules: z.array(z.object({ line: z.int(), text: z.string() })).describe('the rules that refer to it'),
+    membersLeftOut: z.int().optional().describe('directory members who hold no seats and are omitted from the list'),
+    rules: z.array(z.object({ line: z.int(), text: z.string() })).describe('the rules that refer to the group'),
   }),
 );
 

@@ -7,10 +7,10 @@ const seatUse = {
   peakAt: z.string().nullable(),
   fullMs: z.number().describe('how long no licensed seat was free'),
   seatMs,
-  denied: z.int().describe('denials that more seats would have prevented; each counts for one version'),
+  denied: z.int().describe('denials that more seats would have prevented; each is attributed to only one version'),
 };
 const licensed = z.int().nullable();
-const period = z.string().describe('`2026-12-17` or `2026-12`, in the zone');
+const period = z.string().describe('`2026-12-17` or `2026-12`, in the requested time zone');
 const highestLicensed = licensed.describe('the highest licensed count in that day or month; null if uncounted');
 const byWeekdayAndHour = z.array(z.array(z.number())).describe('7 weekdays from Monday, each with 24 hours');
 const heat = z
@@ -18,7 +18,7 @@ const heat = z
   .optional()
   .describe('with `feature`: seats in use');
 const periodsOf = <Period extends z.ZodType>(one: Period) =>
-  z.array(one).optional().describe('with `feature` or `detail`: every day or month, also those without use');
+  z.array(one).optional().describe('with `feature` or `detail`: every day or month, including those with no usage');
 
 const poolSchema = z.object({
   feature: z.string(),
@@ -51,9 +51,11 @@ const featureUseSchema = z.object({
   feature: z.string(),
   version: z.string(),
   replaces: z.array(z.string()).optional().describe('lower versions that it has replaced; its figures include theirs'),
-  kind: z.enum(featureKinds).describe('`covered`: it takes its seats from the suite or the tokens in `pool`'),
+  kind: z
+    .enum(featureKinds)
+    .describe('`covered` means that the feature draws its seats from the suite or token pool in `pool`'),
   licensed: licensed.describe(
-    'seats, tokens or units at the end of the period; null: uncounted; 0: expired or removed; `covered`: the seats that the whole pool would give',
+    'the licensed seats, tokens or units at the end of the period. Null if uncounted, and 0 if expired or removed. For a `covered` feature, the seats that the whole pool could provide',
   ),
   counts: z
     .array(z.object({ from: z.string(), licensed }))
@@ -78,11 +80,13 @@ const featureUseSchema = z.object({
     .describe('waits in the queue that ended in the period or are still pending'),
   denied: z
     .object({
-      capacity: affected.describe('a higher count would have prevented them'),
-      policy: affected.describe('by a rule of the policy, except for reservations, which are in `capacity`'),
-      other: affected.describe('for example, the feature had expired'),
+      capacity: affected.describe('denials that a higher licensed count would have prevented'),
+      policy: affected.describe(
+        'denials caused by a policy rule; those caused by reservations are counted in `capacity`',
+      ),
+      other: affected.describe('denials for other reasons, such as an expired feature'),
     })
-    .describe('each denial counts for one version, and for the suite or the tokens that serve it'),
+    .describe('each denial is attributed to one feature version, and to the suite or token pool that provides it'),
   peopleShort: z.int().describe('people who waited or were denied for lack of capacity'),
   demand: z
     .int()
@@ -119,12 +123,17 @@ const featureUseSchema = z.object({
     .describe('`metered`'),
   periods: periodsOf(z.object({ period, ...seatUse, licensed: highestLicensed, units: z.int() })),
   heat,
-  lastUsedAt: z.string().optional().describe('even if it was before the period; absent if no use was recorded'),
+  lastUsedAt: z
+    .string()
+    .optional()
+    .describe('the time of the last use, even if before the period; absent if no use was recorded'),
   expires: z
     .string()
     .optional()
     .describe('the last UTC day before the count next decreases, or before its grace period'),
-  sizing: sizingSchema.optional().describe('of floating seats, suites and tokens; absent with `user` or `group`'),
+  sizing: sizingSchema
+    .optional()
+    .describe('the sizing estimate for floating seats, suites and tokens; absent with `user` or `group`'),
   advice: adviceSchema.optional().describe('absent with `user` or `group`'),
 });
 
@@ -146,10 +155,16 @@ const longHoldsSchema = z.object({
   version: z.string(),
   pool: share.pool,
   kind: z.enum(['grant', 'borrow']),
-  blocked: z.int().describe('at least this many requests of others waited or were denied meanwhile'),
+  blocked: z
+    .int()
+    .describe('the minimum number of requests from other users that waited or were denied while the seats were held'),
   holds: z.int(),
-  overnight: z.int().describe('the checkouts that by then had been held past 3:00 in the time zone'),
-  longestMs: z.number().describe('the longest time that a seat had been held when such a request arrived'),
+  overnight: z
+    .int()
+    .describe(
+      'the checkouts that had been held overnight (past 3:00 in the requested time zone) when they blocked a request',
+    ),
+  longestMs: z.number().describe('the longest time that a seat had been held when it blocked a request'),
   lastAt: z.string().describe('the last such request'),
   rule: z.string().describe("an entry for the policy's `features`; `idle` frees only seats without activity"),
 });
@@ -177,9 +192,11 @@ export const usageSchema = z.object({
   groups: z
     .array(z.object({ ...share, group: z.string().describe('empty for users in no group'), users: z.int() }))
     .optional()
-    .describe('as the groups were at the time; `seatMs` and `units` of a user in several groups are split equally'),
+    .describe(
+      'usage by group, based on membership at the time of use; `seatMs` and `units` of a user in several groups are split equally',
+    ),
   projects: z.array(
-    z.object({ ...share, project: z.string().describe('empty for checkouts without one'), users: z.int() }),
+    z.object({ ...share, project: z.string().describe('empty for checkouts without a project'), users: z.int() }),
   ),
   denials: z.array(
     z.object({
@@ -231,7 +248,7 @@ export const usageSchema = z.object({
       }),
     )
     .optional()
-    .describe('with `detail`: by code, also those before the period'),
+    .describe('with `detail`: grouped by code, including incidents before the period'),
   costs: costsSchema.optional().describe('if the policy has prices; absent with `user` or `group`'),
   cut: z.boolean().describe('a list is truncated: query a single feature, or use `lic report`'),
   skipped: z.int().describe('lines that are not records: `lic report verify` finds them'),
@@ -255,7 +272,7 @@ export const usageCurveSchema = z.object({
         feature: z.string(),
         version: z.string(),
         kind: z.enum(featureKinds),
-        pool: z.string().optional().describe('`covered`: the suite or the tokens, which have a curve of their own'),
+        pool: z.string().optional().describe('`covered`: the suite or token pool, which has its own curve'),
         peak: steps.describe('the most seats or tokens in use; `metered`: the units used in the license period so far'),
         mean: z.array(z.number()),
         licensed: z.array(licensed).describe('the highest licensed count; null: uncounted'),
@@ -289,7 +306,7 @@ const userEventSchema = z.object({
 /** The result of `userHistory`. */
 export const userHistorySchema = z.object({
   rows: z.array(userEventSchema).describe('newest first'),
-  total: z.int().describe('matching rows on all pages'),
+  total: z.int().describe('the number of matching rows across all pages'),
 });
 
 export type Usage = z.infer<typeof usageSchema>;

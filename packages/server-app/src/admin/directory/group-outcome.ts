@@ -40,7 +40,7 @@ export function decideUpdate(
   if (names === undefined) return decision('current');
   const lost = `Rules that exclude the group still apply to ${someOf(kept.slice(0, namesMax), kept.length)}, who can no longer be found in it.`;
   return decision('incomplete', {
-    problem: 'The group could be read only in part.',
+    problem: 'Only part of the group could be read.',
     names: kept.length > 0 ? `${names} ${lost}` : names,
   });
 }

@@ -131,7 +131,7 @@ export function givenUpLines(givenUp: GivenUp, { server, join }: Record<'server'
   });
   const heading =
     lists.length > 0
-      ? `Nothing is merged. The side of ${server} loses the following:`
+      ? `Nothing is merged. The instance of ${server} loses the following:`
       : `${server} has no checkouts, borrowed seats, consumed units or changes that are missing on ${join}.`;
   return [heading, ...lists, ...givenUp.unknown.map((sentence) => `Note: ${sentence}`)];
 }

@@ -21,7 +21,10 @@ export const acknowledge: Verb<'acknowledge'> = async ({ ledger, reports, commit
     };
   }
   if (!mayBeAcknowledged(notice))
-    throw refusal('NOTICE_CRITICAL', `A critical notice about the service can't be acknowledged. ${notice.advice}`);
+    throw refusal(
+      'NOTICE_CRITICAL',
+      `A critical notice about the health of the license service can't be acknowledged. ${notice.advice}`,
+    );
   await commit({ kind: 'notice', id, acknowledged: { cause: causeOf(notice), by, note: request.note ?? '' } });
   return {
     message: `This notice is acknowledged for everyone until it changes: ${noticeText(notice)}`,

@@ -98,7 +98,10 @@ function answerPeers(
     if (from !== firstOf(endpoints)?.id && !isPartial(offer))
       throw new LicError('OFFER_REFUSED', 'Only the server with the lowest rank may start forming the triad.');
     if (offer.licenseHash !== licenseHash) {
-      throw new LicError('LICENSE_DIFFERS', `This server has the license ${licenseHash}, not ${offer.licenseHash}.`);
+      throw new LicError(
+        'LICENSE_DIFFERS',
+        `The hash of this server's license is ${licenseHash}, not ${offer.licenseHash}.`,
+      );
     }
     await recordStore.agree(offer, self, from);
     return null;

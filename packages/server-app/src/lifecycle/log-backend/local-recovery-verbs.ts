@@ -78,7 +78,7 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     restart(restartRejoined(store, runtime, { why, rejoining: { instance, server: join, copyName } }));
     const log = `log-${copyName}`;
     const usage = options.usage && recordsAsidePath(options.usage, copyName);
-    const kept = `It keeps its log as ${log} in its data directory${usage === undefined ? '' : `, and its usage files in ${usage}`}.`;
+    const kept = `The server keeps its log as ${log} in its data directory${usage === undefined ? '' : `, and its usage files in ${usage}`}.`;
     const wait = target.isYielding
       ? " That instance is yielding. It resumes granting seats once the other side has been without a quorum for the longest reclaim timeout, because that side's seats may be in use until then."
       : '';

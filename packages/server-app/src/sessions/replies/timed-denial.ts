@@ -50,7 +50,7 @@ function withEarlierProgram(
   const others = [...parts.ledger.sessionsInTheWay(asker, shortage)].filter((other) => other !== session);
   const leftMs = shortestSilentHoldMs(parts, others, shortage);
   if (leftMs === Number.POSITIVE_INFINITY) return denial;
-  const advice = `An earlier program of this user on this host holds a seat, and has stopped responding: the seat is free in about ${seconds(leftMs)}, unless that program returns.`;
+  const advice = `An earlier program of this user on this host holds a seat, but has stopped responding, so the seat will be free in about ${seconds(leftMs)}, unless that program reconnects.`;
   return {
     ...denial,
     earliestMs: Math.min(Math.ceil(parts.clock.stampMs() + leftMs), denial.earliestMs ?? Number.POSITIVE_INFINITY),
@@ -63,7 +63,7 @@ function withSilentHolder(parts: TimedDenialParts, denial: Denial, shortage: Sho
   const earliestMs = Math.ceil(parts.clock.stampMs() + leftMs);
   // A smaller difference may be the same holder, at a later reading of the clocks.
   if (earliestMs + 1000 > (denial.earliestMs ?? Number.POSITIVE_INFINITY) || !Number.isFinite(leftMs)) return denial;
-  const when = `A holder has stopped responding: its seat is free in about ${seconds(leftMs)}, unless it returns.`;
+  const when = `A client that holds a seat has stopped responding. Unless that client reconnects, its seat will be free in about ${seconds(leftMs)}.`;
   return { ...denial, earliestMs, message: `${denial.message} ${when}` };
 }
 

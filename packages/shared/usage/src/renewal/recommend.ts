@@ -11,7 +11,8 @@ export const adviceReasons = {
   RARELY_SHORT:
     'Some users waited or were denied, but the licensed count meets the service target or misses it only within the margin of error.',
   RESERVED: 'People were denied only because free seats were reserved. Check the policy before you buy.',
-  SPARE: 'A lower count would meet the service target, with a margin. Metered units are counted as for `USED_UP`.',
+  SPARE:
+    'A lower count would meet the service target, with a margin. For metered units, the recommended count is calculated in the same way as for `USED_UP`.',
   ENOUGH: 'The licensed count matches the usage.',
   NAMED_SHORT: 'Some users could not get a named seat. The recommended count covers them and the active named users.',
   NAMED_IDLE: 'Some named seats are unassigned or unused. The recommended count is the number of active named users.',
@@ -167,7 +168,9 @@ function sizingText({ kind, licensed, overdraft, counts, peopleShort }: Counted,
       ? 'There were no new requests.'
       : `${having}, ${served} would have been served immediately.${earlier}`;
   if (proposed.seats === licensed)
-    return present.servedPercent < target ? `${now} Only ${present.short} would not, which may be due to chance.` : now;
+    return present.servedPercent < target
+      ? `${now} Only ${present.short} would have waited or been denied, which may be due to chance.`
+      : now;
   const parts = partsText(unitOf(kind), sizing);
   const less = overdraft && proposed.seats > licensed ? ` The overdraft covers ${overdraft} of them.` : '';
   if (sizing.range !== undefined) return `${now} ${parts}${less}`;

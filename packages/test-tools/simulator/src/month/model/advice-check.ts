@@ -89,7 +89,7 @@ export function wrongForecastIn({ error, beganMs }: FailedCall, knowledge: Knowl
   if (earliestMs > freeByMs) return "a crashed program's seat will be free sooner";
   if (earliestMs < beganMs - slackMs) return 'that time has passed';
 
-  const [, seconds] = /its seat is free in about (\d+) s/.exec(error.message) ?? [];
+  const [, seconds] = /its seat will be free in about (\d+) s/.exec(error.message) ?? [];
   const saidAtMs = earliestMs - Number(seconds) * 1_000;
   if (seconds !== undefined && (saidAtMs < beganMs - slackMs || saidAtMs > nowMs + slackMs))
     return 'the message and the details differ';
