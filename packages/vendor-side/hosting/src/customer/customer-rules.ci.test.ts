@@ -16,7 +16,7 @@ it('limits clients by the seats sold, and the rate of all connections together',
   const clients = [];
   for (let count = 0; count < roomLimits.clientsMin; count++) clients.push(await customer.connect());
   await customer.until(Promise.all(clients.map((client) => client.request(checkout))));
-  expect(await status()).toContain('allow at most 2000 clients at a time, and currently have 2001.');
+  expect(await status()).toContain('allow at most 2000 clients at a time, and currently have 2001 connected.');
   expect(await customer.ask('ann', checkout)).toMatchObject({ code: 'BUSY' });
   expect(await status()).toContain('A client was rejected');
   expect([server.hasRoomFor?.('seats'), server.hasRoomFor?.('administration')]).toEqual([false, true]);
