@@ -132,6 +132,6 @@ export function givenUpLines(givenUp: GivenUp, { server, join }: Record<'server'
   const heading =
     lists.length > 0
       ? `Nothing is merged. The instance of ${server} loses the following:`
-      : `${server} has no checkouts, borrowed seats, consumed units or changes that are missing on ${join}.`;
+      : `Found no checkouts, borrowed seats, consumed units or changes on ${server} that are missing on ${join}.`;
   return [heading, ...lists, ...givenUp.unknown.map((sentence) => `Note: ${sentence}`)];
 }

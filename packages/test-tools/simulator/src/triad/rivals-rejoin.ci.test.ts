@@ -267,7 +267,7 @@ describe('the preview', () => {
     const reverse = await previewOf(cluster, 3, 1);
     expect(reverse.givenUp?.sharedRecords).toBe(givenUp?.sharedRecords);
     expect(reverse.lines).toEqual([
-      expect.stringMatching(/^\S+ has no checkouts, borrowed seats, consumed units or changes/),
+      expect.stringMatching(/^Found no checkouts, borrowed seats, consumed units or changes/),
     ]);
     expect(await Promise.all(cluster.servers.map(copiesOf))).toEqual([[], [], []]);
   });

@@ -122,7 +122,7 @@ function saleSection(sale: Sale, key: string, renew: string | undefined) {
   const renewal = renew !== undefined && (hasEnded || paidUntil !== null) && link(renew, 'Renew your license');
   return html`<h2>${plain(sale.licensee)}</h2>
   ${!hasEnded && html`<ul>${products}</ul>`}
-  <p>${hasEnded ? 'This license has expired.' : term} ${renewal}</p>
+  <p>${hasEnded ? 'This license is no longer active.' : term} ${renewal}</p>
   ${machinesOf(sale, key)}`;
 }
 
