@@ -86,7 +86,13 @@ export type { PeerChannel, PeerId, PeerLink, PeerNetwork } from './peer-network.
 export type { Processes, Runtime, Timer, TimerOptions } from './runtime.ts';
 export type { SignatureScheme } from './signature-scheme.ts';
 export type { StateMachine } from './state-machine.ts';
-export { isPassing, isTransient, type SystemErrorKind, systemErrorKind } from './system-errors.ts';
+export {
+  isTransient,
+  /** @deprecated Use `isTransient`. */
+  isTransient as isPassing,
+  type SystemErrorKind,
+  systemErrorKind,
+} from './system-errors.ts';
 export { plain, visible } from './text/hidden-characters.ts';
 export { plural, pluralForm } from './text/plural.ts';
 export { dayMs, hourMs, minuteMs } from './time/durations.ts';

@@ -47,8 +47,3 @@ export function isTransient(error: unknown): boolean {
   const { cause } = error instanceof Error ? error : {};
   return systemErrorKind(error) !== 'final' || (cause !== undefined && isTransient(cause));
 }
-
-/** @deprecated Use {@link isTransient}. */
-export function isPassing(error: unknown): boolean {
-  return isTransient(error);
-}

@@ -165,7 +165,10 @@ export const moveScenarios: readonly FakeScenario[] = [
     const fail = async (): Promise<void> => {
       const { message } = await expectError(product.checkout('compare'), 'NO_SERVER');
       expectThat(message.includes('The hosted seats are unreachable.'), `The message has another cause: ${message}`);
-      expectThat(!/quorum|two of three|in control|leader/i.test(message), `The message is meant for a triad: ${message}`);
+      expectThat(
+        !/quorum|two of three|in control|leader/i.test(message),
+        `The message is meant for a triad: ${message}`,
+      );
     };
     await product.timed(async () => {
       await fail();
