@@ -99,7 +99,10 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--hosted', 'sell floating seats on a server that you run with lic hosting serve')
     .option('--start <date>', 'the start date (default: today)', date)
     .option('--maintenance <term>', 'the maintenance term for permanent products', term)
-    .option('--terms-of <product>', 'the product whose vendorData and lease apply to shared features')
+    .option(
+      '--terms-of <product>',
+      'the product whose vendorData and lease apply to a feature that several products include',
+    )
     .option('--licensee <text>', "the customer's name in the license (default: CUSTOMER)")
     .option('--email <address>', "the customer's e-mail address, which is not stored in the journal or in git")
     .option('--bind-hosts', "bind the servers to their machines (default: the catalog's setting)")
@@ -176,16 +179,16 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     )
     .option('--terms-of <product>', 'the product whose vendorData and lease apply to shared features')
     .option('--cancel', "remove all of the customer's products, and revoke the licenses")
-    .option('--reissue', "reissue the customer's products after its license was revoked")
+    .option('--reissue', "reissue the customer's products under new license ids, after the current license was revoked")
     .option('--undo <order>', 'undo an incorrect order, by reference or file name')
-    .option('--merge', "merge the customer's orders after two copies of the office have issued them independently")
+    .option('--merge', "merge the customer's orders after two copies of the office have each recorded different ones")
     .option('--rehost <file>', 'replace one server with the machine described in this request file')
     .option(
       '--replaces <name>',
       'the server that --rehost replaces (default: the server with the same name or address)',
     )
     .option('--rekey', 'sign with a different vendor key')
-    .option('--update', "apply the current catalog to the customer's products")
+    .option('--update', "update the customer's products to their current editions in the catalog")
     .option('--only <product>', 'limit --update to this product')
     .option('--start-over', "discard the customer's current products, and start again with those given in --product")
     .option(
@@ -194,12 +197,12 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--bind-hosts',
-      "bind the servers to their machines (default: the previous setting, or the catalog's for a first license)",
+      "bind the servers to their machines (default: the previous setting, or the catalog's setting for a first license)",
     )
     .option('--no-bind-hosts', "don't bind the servers to their machines")
     .option(
       '--supersedes <id>',
-      'the id of a license that the new file replaces, if it was not issued by this office (repeatable)',
+      'the id of a license that was issued outside this office and that the new file replaces (repeatable)',
       collect,
     )
     .option(
@@ -240,7 +243,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .addOption(
       new Option(
         '--revoked',
-        'print the list of revoked licenses and keys, to pass to the revoked option in your product',
+        'print the list of revoked licenses and keys, to pass to the "revoked" option of the client library',
       ).conflicts(['csv', 'ending']),
     )
     .option('--json', 'print single-line JSON')
@@ -266,21 +269,26 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .requiredOption('--vendor <name>', "the vendor's name in licenses")
     .action(runs(office, 'init'));
   withOfficeOption(commands.command('migrate'))
-    .description("convert the office to one journal per customer; afterwards, lic 0.4.0 and earlier can't open it")
+    .description(
+      "convert the office to one journal per customer; afterwards, lic 0.4.0 and earlier can't open the office",
+    )
     .action(runs(office, 'migrate'));
   commands
     .command('copy <source> <target>')
     .description(
-      'copy an office into an empty directory or PostgreSQL database; the copy is treated like a restored backup',
+      'copy an office into an empty directory or PostgreSQL database; as with a restored backup, its sales need approval before new activations',
     )
-    .option('--move', 'close the source permanently, so that the copy is not treated like a restored backup')
+    .option('--move', 'close the source permanently, so that the sales in the copy need no approval')
     .option('--json', 'print single-line JSON')
     .action(runs(() => import('../office/copy.ts'), 'copy'));
   withOfficeOption(commands.command('key <customer>'))
     .description("print a customer's license key, creating one if necessary")
     .option('--replace', 'generate a new key; the old one stops working, but activated desktops are unaffected')
     .addOption(secretOption())
-    .option('--yes', 'confirm converting a single-seat license to key activation on one desktop (irreversible)')
+    .option(
+      '--yes',
+      'confirm that a single-seat license is converted to a key that activates one desktop (irreversible)',
+    )
     .option('--json', 'print single-line JSON')
     .action(runs(sales, 'key'));
   withOfficeOption(commands.command('admin-secret <customer>'))
@@ -332,12 +340,15 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
 
 /** Declares the commands of `lic office` that read and write a file of customers. */
 function addImportCommands(commands: Command, runs: CommandLine['runs']): void {
-  const dateOrder = new Option('--date-order <order>', 'whether 02/01/2027 begins with the day or the month');
+  const dateOrder = new Option(
+    '--date-order <order>',
+    'whether a date such as 02/01/2027 begins with the day or the month',
+  );
   withOfficeOption(commands.command('import <file>'))
     .description('check a CSV file of customers and keys from another system, and import it if --yes is given')
     .option(
       '--column <column=heading>',
-      'map a column to a heading in the file, such as key=Serial (repeatable)',
+      'read a column from a different heading in the file, such as key=Serial (repeatable)',
       collect,
     )
     .option(
@@ -412,7 +423,7 @@ function addServiceCommands(commands: Command, runs: CommandLine['runs']): void 
     .action(runs(() => import('../office/serve.ts'), 'serve'));
 
   withOfficeOption(commands.command('hosting-secret'))
-    .description("write the secret that lic hosting serve needs; this secret can't be used to sign licenses")
+    .description("write the secret that the hosting processes need; this secret can't be used to sign licenses")
     .requiredOption('-o, --out <file>', 'the file to write, with mode 600')
     .addOption(secretOption())
     .action(runs(() => import('../office/hosting-secret.ts'), 'hostingSecret'));
@@ -423,7 +434,7 @@ function addServiceCommands(commands: Command, runs: CommandLine['runs']): void 
     .option('--may-reduce', 'let the shop reduce, cancel and refund subscription periods without manual approval')
     .action(runs(shop, 'shopToken'));
   withOfficeOption(commands.command('orders [customer]'))
-    .description('list shop orders and server requests awaiting approval, or accept or dismiss one')
+    .description('list shop orders and server requests that are awaiting approval, or accept or dismiss one')
     .option('--accept <reference>', "record the customer's order despite the listed warnings")
     .option('--digest <digest>', 'accept the order only if its digest, as listed by --json, is unchanged')
     .option(
@@ -455,7 +466,7 @@ function addServiceCommands(commands: Command, runs: CommandLine['runs']): void 
 function addStaffCommands(commands: Command, runs: CommandLine['runs']): void {
   withOfficeOption(commands.command('catalog').description('print the catalog, or replace it'))
     .option('--replace <file>', 'validate this YAML file and save it as the catalog')
-    .option('--base <file>', 'replace the catalog only if it still matches this file')
+    .option('--base <file>', 'replace the catalog only if the current catalog still matches this file')
     .action(runs(() => import('../office/catalog.ts'), 'catalog'));
 
   const staff = () => import('../office/staff.ts');

@@ -75,7 +75,7 @@ export const withServerOptions = optionSet((command) =>
   command
     .option(
       '--servers <list>',
-      'a comma-separated list of server hosts or addresses (LIC_SERVERS; default: the servers configured in /etc/lic or by a local lic triad)',
+      'a comma-separated list of server hosts or addresses (LIC_SERVERS; default: the servers configured in /etc/lic or those of a triad running on this machine)',
     )
     .option(
       '--activation <url|id>',
@@ -145,12 +145,12 @@ export const withSeatOptions = optionSet((command) =>
 export const onlyOption = () =>
   new Option(
     '--only <heading=values>',
-    'use only the rows with one of these values, such as Status=active,trial (repeatable)',
+    'use only the rows that have one of these values in this column, such as Status=active,trial (repeatable)',
   ).argParser<string[]>(collect);
 
 /** The option that overrules the marks in a column of a CSV file. */
 export const ignoreOption = () =>
   new Option(
     '--ignore <heading>',
-    "don't treat rows as inactive because of values in this column, such as revoked or disabled (repeatable)",
+    'use rows even if this column marks them as inactive, with a value such as "revoked" or "disabled" (repeatable)',
   ).argParser<string[]>(collect);

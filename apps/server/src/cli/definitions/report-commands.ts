@@ -51,7 +51,10 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
       '--verify',
       'read all records and verify their signatures (the default if there are few records, or with --json)',
     )
-    .option('--no-verify', 'use the summaries stored on the servers or in a directory')
+    .option(
+      '--no-verify',
+      'skip signature verification, and read the usage summaries stored on the servers or in a directory',
+    )
     .addOption(
       new Option('--acts', 'list administrative actions and who performed them, instead of usage').conflicts([
         'user',
@@ -81,7 +84,7 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--known <record:hash>',
-      'check that this record, reported as the newest by an earlier verification, still exists (repeatable)',
+      'check that this record still exists; specify the newest record that an earlier verification reported (repeatable)',
       collect,
     )
     .option(

@@ -43,7 +43,7 @@ const withLocalOptions = optionSet((command) =>
     )
     .option(
       '--trial <file>',
-      'a license file that needs no server, such as a trial shipped with a product; --vendor defaults to its vendor',
+      'a license file that needs no server, such as a trial shipped with a product; --vendor defaults to the vendor named in the file',
     )
     .option(
       '--license-store <file>',
@@ -123,7 +123,7 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
     .usage('--feature <feature> [options] -- <command> [args...]')
     .requiredOption(
       '--feature <feature>',
-      'the feature (repeatable); multiple features are granted together or not at all. Specify --count once for all of them, or after each --feature',
+      'the feature (repeatable); multiple features are granted together or not at all. Specify --count once for all features, or after each --feature',
       collect,
     );
   withPurposeOptions(withSeatOptions(withServerOptions(asProxy(run))))
@@ -138,7 +138,7 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
     .option('--grace <seconds>', 'with --on-lost kill: seconds to wait between SIGTERM and SIGKILL', seconds, 10)
     .option(
       '--offline <seconds>',
-      'if no server responds, how long the program may keep running after its lease expires (default: no limit)',
+      'how long the program may keep running after its lease expires while no server responds (default: no limit)',
       seconds,
     )
     .option('--verbose', 'also report events that need no action, such as a leader change')
@@ -161,7 +161,7 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
   const loadAgent = () => import('../seats/agent.ts');
   const agent = addCommand(
     'agent [command...]',
-    "hold seats for this user's short-lived programs; if a command is given, the agent runs only until it exits",
+    "hold seats for this user's short-lived programs; if a command is given, the agent runs only until that command exits",
   );
   withVendorOption(withServerOptions(agent))
     .option(
@@ -196,7 +196,7 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
     .option('--until <time>', 'when the borrowed seats expire, such as 2026-12-24T18:00Z', moment)
     .option(
       '--present',
-      'after a server recovery, re-register the seats already borrowed on this machine instead of borrowing more',
+      'after a server recovery, re-register the seats already borrowed on this machine instead of borrowing new seats',
     )
     .action(runs(loadBorrowing, 'borrow'));
   const giveBack = addCommand(

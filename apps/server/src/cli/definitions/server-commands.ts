@@ -11,7 +11,7 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
   )
     .option(
       '--servers <list>',
-      'the servers in rank order, as a comma-separated list of host or host:port. If omitted, lic prompts for them; without a terminal, it uses only this machine',
+      'the servers in rank order, as a comma-separated list of host or host:port. If omitted, lic prompts for them; without a terminal, this machine becomes the only server',
     )
     .option(
       '--as <address>',
@@ -21,16 +21,19 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
       '--replaces <address>',
       'the server that this machine replaces (by default, lic infers it from the addresses or asks you)',
     )
-    .option('--backup <file>', 'a backup to start from, if none of the old servers remains')
+    .option('--backup <file>', 'a backup to restore if all of the previous servers are lost')
     .option('--dir <dir>', 'keep all files in this directory, and serve in the foreground')
-    .option('--name <name>', "the name of an additional vendor's directory and service (default: the vendor name)")
+    .option(
+      '--name <name>',
+      'when adding another vendor to this machine, the name of its directory and service (default: the vendor name)',
+    )
     .option(
       '--proxy <url>',
       'always contact the vendor through this HTTP proxy, including for later license downloads (LIC_PROXY; by default, HTTPS_PROXY is tried)',
     )
     .option(
       '--pull',
-      'download renewals automatically. This is the default for a first setup, unless --offline or --answer is given. A rerun keeps the previous setting',
+      'download renewals automatically. This is the default for a first setup, unless --offline or --answer is given. Running the setup again keeps the previous setting',
     )
     .option('--no-pull', "don't download renewals automatically")
     .option('--offline', "don't connect to the vendor; write a request file to upload on the vendor's web page")
@@ -45,7 +48,7 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
       'cancel a move from hosted seats to your own servers, if the new license has not been signed yet',
     )
     .action(runs(() => import('../servers/setup.ts'), 'setup'));
-  addCommand('init', "check and write a server's configuration, prompting for missing values if run in a terminal")
+  addCommand('init', "create and check a server's configuration, prompting for missing values if run in a terminal")
     .option('-c, --config <file>', 'the configuration file to write', 'lic.yaml')
     .option('--license <file>', 'the signed license, or a backup that contains it')
     .option('--vendor-key <key>', "the vendor's public key, or a file containing it (LIC_VENDOR_KEY)")
@@ -60,7 +63,7 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     )
     .option('--bind <address>', 'listen on this IP address only (default: all interfaces)', ipAddress)
     .option('--no-web', "don't open a second port for the console, metrics and web pages")
-    .option('--force', 'replace an existing configuration, and write it even if a check fails')
+    .option('--force', 'replace an existing configuration, and write the new one even if a check fails')
     .option('--json', 'print single-line JSON')
     .action(runs(() => import('../servers/init.ts'), 'init'));
   addCommand('site', 'serve several vendors on the same machines')
@@ -84,14 +87,14 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
       'the data directory (default: "data" next to the new configuration file, or /var/lib/lic/NAME if that file is under /etc/lic)',
     )
     .option('--no-start', "don't enable or start the systemd service (Debian package)")
-    .option('--force', 'replace an existing configuration, and write it even if a check fails')
+    .option('--force', 'replace an existing configuration, and write the new one even if a check fails')
     .option('--json', 'print single-line JSON')
     .action(runs(() => import('../servers/site-add.ts'), 'siteAdd'));
   addCommand('serve', 'run one server')
     .option('-c, --config <file>', 'the configuration, in YAML or JSON', 'lic.yaml')
     .option(
       '--new',
-      'allow checkouts immediately. Use this only if no client still holds seats from previous servers, and pass it to every server at its first start only',
+      'allow checkouts immediately. Use this option only if no client still holds seats from previous servers. Pass it to every server, but only the first time that server starts',
     )
     .option('--check', 'check the configuration without starting or changing anything')
     .addOption(
@@ -107,7 +110,7 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     .addOption(
       new Option(
         '--demo [size]',
-        'run a sample site with live clients and a month of history, regenerated at each start. The full size has 600 users; small has 60, who keep their seats. The year size has 5 million records, and needs several minutes and 1.5 GB. In a demo, --dir defaults to lic-demo and --base-port to 7511',
+        'run a sample site with live clients and a month of history, regenerated at each start. Size "full" has 600 users. Size "small" has 60 users, who keep their seats. Size "year" has 5 million usage records, which take several minutes to generate and need 1.5 GB. In a demo, --dir defaults to lic-demo and --base-port to 7511',
       )
         .choices(['full', 'small', 'year'])
         .preset('full')
@@ -116,7 +119,7 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--terms <file>',
-      'a terms file to sign at first start with a generated vendor key (default: sample terms with the features "compare" and "merge")',
+      'a terms file, which is signed with a generated vendor key at the first start (default: sample terms with the features "compare" and "merge")',
     )
     .option(
       '--license <file>',
@@ -130,7 +133,7 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     .option('--dir <dir>', 'directory for keys, licenses, data and logs', 'lic-triad')
     .option(
       '--base-port <port>',
-      "the first server's tls port; each further server adds 10, and wss uses the tls port plus 1. You can change it between starts",
+      "the first server's tls port; each further server's port is 10 higher, and each wss port is the tls port plus 1. You can change the base port between runs",
       port,
       7411,
     )

@@ -18,7 +18,10 @@ export function addUserCommands({ addCommand, runs, send }: CommandLine): void {
     .option('--job', 'mark the key as belonging to an automated job, so that lic user remove --except keeps it')
     .option('--expires <duration>', 'how long the key is valid, such as 90d (default: no expiry)')
     .addOption(new Option('--replace', "replace the user's key; seats in use are unaffected").conflicts('from'))
-    .option('-o, --out <file>', 'write the key to this new file; with --from, the file is a CSV list of names and keys')
+    .option(
+      '-o, --out <file>',
+      'write the key to this new file; with --from, the output is a CSV list of names and keys',
+    )
     .action(runs(() => import('../admin/users/add-users.ts'), 'addUsers'));
   userCommand('list', 'list users with keys, their expiry dates and seats in use').action(
     runs(() => import('../admin/users/list-users.ts'), 'listUsers'),

@@ -26,18 +26,18 @@ export async function copy(from: string, to: string, { move: isMove = false, jso
     for (const line of adviceOn(isMove, isRestore)) print(line);
   }
   for (const label of damaged)
-    printError(`The log of ${label} is damaged, so only its readable part was copied. See lic hosting recover.`);
+    printError(`The log of ${label} is damaged, so only its readable part was copied. See \`lic hosting recover\`.`);
   return ok ? 0 : 1;
 }
 
 function* adviceOn(isMove: boolean, isRestore: boolean): Generator<string> {
   if (isMove) {
-    yield 'Start the hosting processes on the target now. Clients keep their seats if the processes start before their leases expire.';
-    yield 'The source is retired. Its data, including user names, remains until you delete it or move back to it.';
+    yield 'Start the hosting processes on the target now. Clients keep their seats if the processes start before the leases on those seats expire.';
+    yield 'The source is retired. Its data, including user names, remains until you delete the data or move the customers back to the source.';
   } else {
     yield 'The copy contains user names, but not the hosting secret.';
     yield 'Never serve both copies at the same time, because every seat could be granted twice.';
   }
   if (isRestore)
-    yield 'The target is treated as restored: after its first process starts, new checkouts wait for the longest reclaim timeout.';
+    yield 'The target is treated as restored from a backup: after the first hosting process starts on it, new checkouts wait until the longest reclaim timeout has passed.';
 }

@@ -30,17 +30,17 @@ const timeVerbs = { show: 'time', accept: 'timeAccept', reset: 'timeReset' } as 
 const recoveryConsequences = [
   "The customer's connections will be closed, and its log will be truncated at the point of damage.",
   'Grants, borrowed seats, consumed units, and policy or administrator changes after that point will be lost.',
-  'New checkouts of each feature will wait for its longest reclaim timeout, because clients may still be using seats that are missing from the log.',
+  'New checkouts of each feature will wait until its longest reclaim timeout has passed, because clients may still be using seats that are missing from the log.',
 ];
 const erasureConsequences = [
   "The customer's log, documents and usage record will be permanently deleted.",
-  'This is allowed only if the office reports that the sale has ended, or if the pool is unknown to the office and you have closed it.',
+  'Erasing is allowed only if the office reports that the sale has ended, or if the pool is unknown to the office and you have closed the pool.',
   'If the customer renews later, the policy, borrowed seats and consumed units will not be restored. Existing backups still contain the data.',
 ];
 const closingConsequences = [
-  'If the pool is unknown to the office, its connections will be closed, and its users and administrators will be rejected.',
+  "The pool's connections will be closed, and its users and administrators will be rejected. Only a pool that is unknown to the office can be closed.",
   'Clients lose their seats when their leases expire. Borrowed seats work until they expire.',
-  'The data is kept, and you can undo this with lic hosting reopen.',
+  'The data is kept, and you can reopen the pool with `lic hosting reopen`.',
 ];
 const resetConsequences = [
   'Each affected server will restart, and its clients will resume their sessions.',
@@ -96,7 +96,7 @@ export async function reopen(label: string, options: StorageOptions): Promise<nu
   await using mailboxes = await mailboxesAt(options.data);
   await requestReopening(mailboxes, label, runtime);
   if (options.json === true) print(JSON.stringify({ ok: true, label }));
-  else print(`Reopened ${label}. It grants seats again if its license is valid.`);
+  else print(`Reopened ${label}. The pool grants seats again if its license is valid.`);
   return 0;
 }
 
@@ -115,7 +115,7 @@ export async function time(action: 'accept' | 'reset' | undefined, options: Time
     printTime(result);
   }
   if (result.silentProcesses > 0) {
-    const advice = 'If any of these processes has only lost its database connection, restart it.';
+    const advice = 'If any of these processes is still running but has lost its database connection, restart it.';
     printError(`Processes that stopped recently or are not responding: ${result.silentProcesses}. ${advice}`);
   }
   for (const failure of result.failed) printError(plain(`${failure.label} was not corrected: ${failure.reason}`));
@@ -124,7 +124,8 @@ export async function time(action: 'accept' | 'reset' | undefined, options: Time
 
 function checkLabel(label: string): void {
   if (labelSchema.safeParse(label).success) return;
-  const where = "You can find the label in the process's log, or with lic customers NAME or lic hosting unknown.";
+  const where =
+    "You can find the label in the hosting process's log, or by running `lic customers NAME` or `lic hosting unknown`.";
   throw usageError(
     `${plain(label)} is not a valid customer label. A label has 20 lowercase letters and digits. ${where}`,
   );
@@ -142,14 +143,20 @@ function printUnconfirmed(consequences: readonly string[], { json }: StorageOpti
 function printTime({ licenseTime, clock, pendingLeapMs, customerTime }: HostingTime): void {
   const minutesAhead = (later: string, earlier: string): number =>
     Math.trunc((Date.parse(later) - Date.parse(earlier)) / 60_000);
-  print(`License time is ${licenseTime}, and the system clock on the process's machine shows ${clock}.`);
+  print(`License time is ${licenseTime}, and the system clock on the hosting process's machine shows ${clock}.`);
   if (pendingLeapMs !== null)
-    print(`The clock is ${minutesAhead(clock, licenseTime)} min ahead. If it is correct, run lic hosting time accept.`);
+    print(
+      `The clock is ${minutesAhead(clock, licenseTime)} min ahead of license time. If the clock is correct, run \`lic hosting time accept\`.`,
+    );
   if (minutesAhead(licenseTime, clock) > 0)
-    print(`The clock is ${minutesAhead(licenseTime, clock)} min behind. If it is correct, run lic hosting time reset.`);
+    print(
+      `The clock is ${minutesAhead(licenseTime, clock)} min behind license time. If the clock is correct, run \`lic hosting time reset\`.`,
+    );
   if (customerTime === undefined) return;
   print(`The customer's license time is ${customerTime}.`);
   const aheadMinutes = minutesAhead(customerTime, licenseTime);
   if (aheadMinutes > 0)
-    print(`That time is ${aheadMinutes} min ahead. To set it back, run lic hosting time reset with --customer.`);
+    print(
+      `That time is ${aheadMinutes} min ahead of the hosting process's license time. To set the customer's time back, run \`lic hosting time reset --customer LABEL\`.`,
+    );
 }

@@ -14,7 +14,10 @@ export function officePulls(url: string, secret: HostingSecret): SendPull {
     try {
       return hostingPull.answer.parse(JSON.parse(text));
     } catch {
-      throw new LicError('ACTIVATION_UNAVAILABLE', `The response from ${url} is not from a vendor's service.`);
+      throw new LicError(
+        'ACTIVATION_UNAVAILABLE',
+        `The response from ${url} is not from a vendor's service. Check the URL.`,
+      );
     }
   };
 }

@@ -43,8 +43,8 @@ function printPools(pools: readonly ListedPool[]): void {
 
 function adviceFor({ label, state, office, reason }: ListedPool): string {
   if (reason !== undefined) return `${label}: ${reason}`;
-  if (office === 'known') return 'To reopen a closed pool that has a matching sale, run lic hosting reopen LABEL.';
+  if (office === 'known') return 'To reopen a closed pool that has a matching sale, run `lic hosting reopen LABEL`.';
   if (state === 'closed' || state === 'movedOut')
-    return 'To remove the data of an unknown pool that is closed or has moved out, run lic hosting erase LABEL.';
-  return 'Re-enter each unknown sale with its reference, or close its pool with lic hosting close LABEL.';
+    return 'To remove the data of an unknown pool that is closed or has moved out, run `lic hosting erase LABEL`.';
+  return 'Re-enter each unknown sale in the office with its original reference, or close its pool with `lic hosting close LABEL`.';
 }

@@ -32,7 +32,7 @@ export async function activate(
   );
   if (proxy !== undefined && !process.env['https_proxy'] && !process.env['HTTPS_PROXY'])
     printError(
-      'Note: Products read HTTPS_PROXY, not --proxy or LIC_PROXY. Set HTTPS_PROXY so that they can refresh the license.',
+      'Note: Products read HTTPS_PROXY, not --proxy or LIC_PROXY. Set HTTPS_PROXY so that products can refresh the license.',
     );
   return 0;
 }
@@ -45,6 +45,6 @@ function scopeFor(key: string, options: InstallOptions): ReturnType<typeof scope
   if (scope !== 'machine') return 'user';
   throw new LicError(
     'LICENSE_KEY_WRONG_KIND',
-    "This is a personal key, so all users of this machine would check out seats under its owner's name. Run lic activate with --user from the account that runs the product.",
+    "This is a personal key, so all users of this machine would check out seats under the name of the key's owner. Run `lic activate` with --user from the account that runs the product.",
   );
 }

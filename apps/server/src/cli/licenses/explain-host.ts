@@ -30,7 +30,7 @@ export function explainHost(facts: HostFacts): void {
     known.map(([kind, hashes]) => [titles[kind], counts(kind, hashes), hashes.map(marked).join(' ')]),
   );
   if (removable.length > 0)
-    print('Removable devices are not used for new host ids, but existing ids still match them.');
+    print('Removable devices are not used for new host ids, but they still count when an existing host id is checked.');
   if (facts.unreadable !== undefined || known.every(([, hashes]) => hashes.length === 0)) return;
   print('');
   print(
