@@ -59,7 +59,7 @@ const emailSchema = (file: z.ZodType<string, string>) =>
         .meta({
           default: "the machine's name",
           description:
-            "The host name in the SMTP greeting. If the machine's name has no domain, the default is its IP address. For a mail server on loopback, it is the machine's name plus the domain of `from`.",
+            "The host name in the SMTP greeting. If the machine's name has no domain, the default is the machine's IP address or, for a mail server on loopback, the machine's name plus the domain of `from`.",
         }),
       starttls: z.boolean().optional().meta({
         default: '`true`, except on loopback',
@@ -93,7 +93,7 @@ export const alertsSchema = (file: z.ZodType<string, string>) =>
     after: durationSchema(dayMs)
       .prefault('1m')
       .describe(
-        'How long a notice must persist before an alert is sent. The alert is resolved once the notice has been absent for the same time.',
+        'How long a notice must persist before an alert is sent. The alert is resolved once the notice has been absent for the same length of time.',
       ),
     ignore: z
       .array(

@@ -184,7 +184,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
       lease: durationSchema(leaseMsMax)
         .prefault(`${defaultSettings.leaseMs / 1_000}s`)
         .describe(
-          'The lease for features whose license specifies none. At most `24h`. Less than `10s` is treated as `10s`.',
+          'The lease duration for features whose license specifies none. At most `24h`. A value below `10s` is treated as `10s`.',
         ),
       drift: z
         .number()
@@ -200,7 +200,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
       borrowMargin: durationSchema(leaseMsMax)
         .prefault(`${ledgerLimits.borrowMarginMs / 60_000}m`)
         .describe(
-          'How long a [borrowed seat](../guides/vendor/named-and-borrowed.md#borrowed-seats) stays reserved after the borrowing period ends. At most `24h`. This allows for a laptop whose clock is slow.',
+          'How long a [borrowed seat](../guides/vendor/named-and-borrowed.md#borrowed-seats) stays reserved after the borrowing period ends. At most `24h`. The margin allows for a laptop whose clock is slow.',
         ),
       allowShortLeases: z
         .boolean()
@@ -215,7 +215,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
       failbackAfter: durationSchema(timerMsMax).optional().meta({
         default: '100 rounds',
         description:
-          'How long the higher-ranked server must be healthy before leadership returns. With the `lan` timing, 100 heartbeat rounds take `10s`.',
+          'How long the higher-ranked server must be healthy before leadership returns to it. With the `lan` timing, 100 heartbeat rounds take `10s`.',
       }),
       snapshotEntries: z.int().min(10).optional().meta({
         default: '16 384',

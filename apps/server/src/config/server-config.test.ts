@@ -100,7 +100,7 @@ it.each([
     { profile: { round: '400ms', electionTimeoutMin: '500ms', electionTimeoutMax: '1s' } },
     'expected 2 × round ≤ electionTimeoutMin < electionTimeoutMax',
   ],
-  [{ lease: 60 }, `lease: got 60; ${duration} (The lease for features whose license specifies none)`],
+  [{ lease: 60 }, `lease: got 60; ${duration} (The lease duration for features whose license specifies none)`],
   [{ lease: '25h' }, `lease: got "25h"; ${duration}, at most 86400s`],
   [{ drift: 2 }, 'drift: got 2; expected a number of at least 0 and at most 0.5'],
   [{ failback: 'maybe' }, 'failback: got "maybe"; expected one of "auto", "sticky"'],

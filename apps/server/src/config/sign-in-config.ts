@@ -54,7 +54,7 @@ export const signInSchema = (file: z.ZodType<string, string>) =>
       .string()
       .min(1)
       .default('preferred_username')
-      .describe('The claim that provides the user name for recorded actions. If absent, `sub` is used.'),
+      .describe('The claim that provides the user name for recorded actions. If the claim is absent, `sub` is used.'),
     rolesClaim: z
       .string()
       .min(1)

@@ -95,7 +95,7 @@ export async function presentRecordOf(
     if (isLicError(cause)) onPause?.(pauseOf({ name: 'your profile' }, { isNew: true, error: cause }));
     if (isLicError(cause, 'SALE_ENDED')) throw cause;
     if (!isLicError(cause, 'LICENSE_KEY_UNKNOWN')) return saved;
-    const message = `The license key in your profile has been replaced. Run lic login --activation ${url} with the new key.`;
+    const message = `The license key in your profile has been replaced. Run \`lic login --activation ${url}\` with the new key.`;
     throw new LicError(cause.code, message, { cause });
   }
   const record = parseHostedRecord(answer);

@@ -154,7 +154,9 @@ async function choicesNamed(
   const variable = keyVariable(vendor);
   if (process.env[variable]?.trim()) return [{ url, vendor, vendorKeys, licenseId: undefined }];
   if (atService.length > 0) return atService;
-  throw usageError(`This machine has no hosted seats from ${url}. Run lic activate ${url} KEY, or set ${variable}.`);
+  throw usageError(
+    `This machine has no hosted seats from ${url}. Run \`lic activate ${url} KEY\`, or set ${variable}.`,
+  );
 }
 
 const listed = (choices: readonly HostedChoice[]): string =>

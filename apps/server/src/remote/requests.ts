@@ -175,7 +175,7 @@ function afterSending(request: AdminRequest, cause: unknown): unknown {
 export function tokenMissing(): LicError {
   return new LicError(
     'UNAUTHORIZED',
-    "This command requires an administrator's secret or the server's admin token (admin.token in its data directory). Use --token-file FILE, LIC_ADMIN_TOKEN, or --dir DIR for a triad on this machine. If your site has sign-in, run lic login. For hosted seats, run lic login --activation URL.",
+    "This command requires an administrator's secret or the server's admin token (admin.token in its data directory). Use --token-file FILE, LIC_ADMIN_TOKEN, or --dir DIR for a triad on this machine. If your site has sign-in, run `lic login`. For hosted seats, run `lic login --activation URL`.",
   );
 }
 

@@ -53,7 +53,10 @@ async function summaryOf(member: SiteMember, transports: readonly TransportFacto
   const { servers, access } = reachOf(member, transports);
   // The reason stays on the machine: it could quote a password from the configuration.
   if (servers.length === 0)
-    return summarizeFailure('unknown', "Its configuration, license or key can't be read: see `lic serve --check`.");
+    return summarizeFailure(
+      'unknown',
+      "The server's configuration, license or key can't be read: see `lic serve --check`.",
+    );
   const answers = await askStatus(servers, { ...access, answerTimeoutMs: reportTimeoutMs });
   const report = bestReport(answers);
   if (report !== undefined) return summarizeTriad(report);

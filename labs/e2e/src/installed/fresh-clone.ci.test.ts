@@ -128,7 +128,7 @@ describe('pnpm dev', { timeout: buildMsMax }, () => {
     const { run } = machine;
     // As in a terminal, the command gets a process group.
     const dev = machine.terminal('echo $$ > dev.log; exec setsid --wait node_modules/.bin/pnpm dev');
-    await dev.line('Ctrl-C stops them.');
+    await dev.line('Ctrl-C stops the servers.');
     const save = (path: string, text: string) => {
       dev.lines.length = 0;
       appendFileSync(clone.at(path), text);

@@ -123,7 +123,7 @@ it('lets a server from a file pull, and leaves a loss to the administrator', { t
   await using server = new LicProcess('serve', '-c', config, '--new', '--json');
   await server.line('"ready"');
   await until('a quorum', async () => (await status()).open === true);
-  expect(await pull()).toMatchObject(failure(2, 'Run lic setup'));
+  expect(await pull()).toMatchObject(failure(2, 'Run `lic setup'));
 
   const [sales, yaml] = [new Sales(new Office(vendor.directory.path)), await readFile(config, 'utf8')];
   expect(await runLic(single(await sales.key('example')))).toMatchObject({ code: 0 });

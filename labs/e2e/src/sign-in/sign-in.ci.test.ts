@@ -155,7 +155,7 @@ describe.skipIf(needsChromium !== '')(`sign-in${needsChromium}`, () => {
 
     expect((await lic('logout', ...atOther)).stdout).toBe('vera is signed out.\n');
     expect((await other.lic('admin', 'list')).stdout).not.toContain('vera');
-    expect((await lic('admin', 'list', ...atOther)).stderr).toContain('run lic login');
+    expect((await lic('admin', 'list', ...atOther)).stderr).toContain('run `lic login`');
     expect((await lic('admin', 'list', ...atSite())).stdout).toMatch(/hal +helpdesk.*SIGNED IN.*ada +admin/s);
   });
 

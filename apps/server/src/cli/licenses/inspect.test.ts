@@ -85,7 +85,7 @@ describe('lic sign', () => {
     expect(warnings).toEqual([
       '',
       '',
-      `Warning: This overwrites another license in ${directory.at('out')}: A for Test.\n`,
+      `Warning: The new license overwrites another license in ${directory.at('out')}: A for Test.\n`,
     ]);
   });
 });

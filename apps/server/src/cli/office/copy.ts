@@ -38,15 +38,15 @@ function storeAt(place: string, role: string): Promise<OfficeStore> {
 function* adviceOn({ hasSecret, isRestore }: CopiedOffice, source: OfficeStore, isMoved: boolean): Generator<string> {
   const secret = source.secretPath ?? 'FILE';
   yield hasSecret
-    ? `The copy contains neither the vendor's key nor the office's secret. Specify the secret with --secret ${secret}.`
+    ? `The copy contains neither the vendor's key nor the office's secret. When you use the copy, specify the secret with --secret ${secret}.`
     : "The copy does not contain the vendor's key. The office has no secret yet; use --secret FILE to choose where it is created.";
   yield isRestore
-    ? 'The copy is treated as a restore: new machines on existing sales must wait for lic office approve, and existing staff tokens are invalid.'
+    ? "The copy is treated as a restore: new machines on existing sales can't activate until you run `lic office approve`, and existing staff tokens are invalid."
     : `The copy is not treated as a restore${isMoved ? '' : ', because the office has neither license keys nor staff'}.`;
   if (!isMoved)
-    yield 'The source is still open. Never serve both copies, because every activation slot could be used twice.';
+    yield 'The source is still open. Never run a service on both the source and the copy, because every activation slot could be used twice.';
   else
-    yield 'The source is permanently closed; its data is kept for inspection. Restart its services on the target office.';
+    yield 'The source is permanently closed; its data is kept for inspection. Point its services to the target office, and restart them.';
   if (isMoved && source instanceof OfficeDirectory)
     yield 'If the source is in git, commit and push its journal.jsonl so that its clones are closed too.';
 }

@@ -16,7 +16,9 @@ export async function hostingSecret({ out, ...options }: SecretOptions & { reado
   // The call may have created the office's own secret, so this check comes after it.
   await assertReplaceable(out);
   await writeOutput(out, `${secret}\n`, 0o600);
-  print(plain(`Wrote the hosting secret (generation ${generation}) to ${out}. Pass it to lic hosting serve --secret.`));
+  print(
+    plain(`Wrote the hosting secret (generation ${generation}) to ${out}. Pass it to \`lic hosting serve --secret\`.`),
+  );
   print("This secret can't sign licenses, but it gives access to all customers' hosted seats, so keep it private.");
   return 0;
 }

@@ -118,11 +118,13 @@ async function deliver(issued: IssuedFile, options: IssueOptions, api: StaffApi)
       `An order with this reference was already issued at ${entry.at}, as ${path || entry.file}. Nothing new was issued.`,
     );
   else if (entry.isHosted === true)
-    print(`Recorded ${entry.file}. You don't need to send anything: the hosted server receives it within ten minutes.`);
+    print(
+      `Recorded ${entry.file}. You don't need to send anything: the hosted server receives the license within ten minutes.`,
+    );
   else if (plan.after.length === 0 && entry.sale !== undefined)
-    print('Cancelled. lic customers --revoked lists the licenses of offline machines, if there are any.');
+    print('Cancelled. If the customer has offline machines, `lic customers --revoked` lists their licenses.');
   else if (plan.after.length === 0)
-    print('Cancelled. Include the output of lic customers --revoked in the next release of your products.');
+    print('Cancelled. Include the output of `lic customers --revoked` in the next release of your products.');
   else if (entry.sale !== undefined)
     print(
       `Recorded ${entry.file}. ${entry.sale.machines === undefined ? 'The servers download it with lic setup' : 'Each machine downloads it at its next refresh'}.`,
@@ -144,10 +146,10 @@ async function deliver(issued: IssuedFile, options: IssueOptions, api: StaffApi)
       print(`Issued ${where}. The customer runs: ${next} FILE`);
     else {
       print(
-        `Issued ${where}. You don't need to send it: servers that pull updates download it within a day, or within an hour if a license is about to expire.`,
+        `Issued ${where}. You don't need to send it: servers that pull updates download the file within a day, or within an hour if a license is about to expire.`,
       );
       print(
-        "If the file removes anything or has a different signing key, the customer's administrator must confirm it.",
+        "If the file removes anything or has a different signing key, the customer's administrator must confirm it before the servers load it.",
       );
       print(`To get it now, the customer can run this on a server: sudo lic license pull (offline: ${next} FILE)`);
     }

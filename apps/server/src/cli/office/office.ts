@@ -56,7 +56,7 @@ export async function revoke(customer: string, options: RevokeOptions): Promise<
   try {
     const { licenses, keys } = await api.call('revoke', { ...revocation, confirmed: options.yes });
     print(plain(`Revoked ${[...licenses, ...keys].join(', ')}.`));
-    print('Include the output of lic customers --revoked in the next release of your products.');
+    print('Include the output of `lic customers --revoked` in the next release of your products.');
     return 0;
   } catch (error) {
     if (!isLicError(error, 'NOT_CONFIRMED')) throw error;

@@ -82,6 +82,6 @@ async function requestOfTriad(options: RequestOptions): Promise<LicenseRequest> 
     };
   });
   if (servers.some(({ hostId }) => hostId === undefined))
-    printError('If the vendor needs host ids, run lic request --identity DIR on each machine instead.');
+    printError('If the vendor needs host ids, run `lic request --identity DIR` on each machine instead.');
   return { licRequest: 1, servers, licenses };
 }

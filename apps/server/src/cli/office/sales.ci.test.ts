@@ -109,7 +109,7 @@ it('a clerk writes the hosting secret, and sells hosted seats', async () => {
   const replaced = await clerk('office admin-secret team --replace');
   expect(replaced).toMatch(/^lic-admin-.*The old secret stops working/s);
   expect(replaced).not.toContain(adminSecret);
-  expect(await clerk('issue team --renew 1y')).toContain('the hosted server receives it');
+  expect(await clerk('issue team --renew 1y')).toContain('the hosted server receives the license');
   expect(await clerk('customers team')).toMatch(/Runs on +a server that you host\nLabel +\w{20}\n/);
   expect(await clerk('office key team --replace')).toContain('Every machine needs the new key');
 });

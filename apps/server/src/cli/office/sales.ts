@@ -58,7 +58,7 @@ function consoleLine(consoleUrl: string | undefined): string {
 
 function nextStepAfter({ hosted, machines }: CallInput<'plan'>): string {
   if (hosted === true)
-    return 'The customer enters the key in your product, on any number of machines. They share the seats that you host (lic hosting serve).';
+    return 'The customer enters the key in your product, on any number of machines. Those machines share the seats that you host (lic hosting serve).';
   return machines === undefined
     ? 'Send the key with the URL of your service (lic office serve).\nThe customer runs this command on a single server, or on each of three: sudo lic setup URL KEY --servers HOST[,HOST,HOST]'
     : 'The customer enters the key in your product, which gets its license from your service (lic office serve).';
@@ -81,7 +81,7 @@ export async function key(customer: string, { office, secret, replace, yes, json
   printError(
     record.isHosted === true
       ? 'The old key no longer works, and its connections will be closed within ten minutes. Every machine needs the new key.'
-      : `The old key no longer works. Machines activated with it keep working: see lic customers ${customer}.`,
+      : `The old key no longer works. Machines activated with it keep working: see \`lic customers ${customer}\`.`,
   );
   return 0;
 }

@@ -94,7 +94,9 @@ function remoteApi({ office, key, signer }: StaffApiOptions): StaffApi {
     throw usageError("The office's service signs with its own keys. Omit -k and --signer.");
   const token = pastedSecret(process.env['LIC_OFFICE_TOKEN'] ?? '');
   if (!/^[!-~]+$/.test(token))
-    throw usageError("Set LIC_OFFICE_TOKEN to your token for the office's service, from lic office staff add.");
+    throw usageError(
+      "Set LIC_OFFICE_TOKEN to your token for the office's service. Tokens are created with `lic office staff add`.",
+    );
   const proxy = resolveProxy({});
   return {
     isRemote: true,

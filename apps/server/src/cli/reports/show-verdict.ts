@@ -43,7 +43,7 @@ export function warnIfNotValid(verdict: UsageVerdict): void {
 }
 
 const unsignedAdvice: Readonly<Record<UnsignedReason, string>> = {
-  NO_SIGNATURE: 'To get signed records, run lic report export while the servers have a quorum.',
+  NO_SIGNATURE: 'To get signed records, run `lic report export` while the servers have a quorum.',
   NO_LICENSE: 'The signing key is not listed in any known license. Use --license FILE.',
   NO_VENDOR_KEY: "Signatures can't be verified without the vendor's key. Use --vendor-key KEY.",
 };

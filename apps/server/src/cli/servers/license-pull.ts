@@ -51,7 +51,7 @@ export async function pullLicenses({ dir, config, saved, json, ...options }: Pul
   }
   if (exitCodes.length > 0) return Math.max(...exitCodes);
   throw usageError(
-    `No server in ${dirname(first)} has a vendor service configured. Run lic setup URL KEY, or pass --dir.`,
+    `No server in ${dirname(first)} has a vendor service configured. Run \`lic setup URL KEY\`, or pass --dir.`,
   );
 }
 

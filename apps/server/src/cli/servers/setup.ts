@@ -75,7 +75,7 @@ export async function setup(url: string, typedKey: string, options: SetupOptions
   if (options.callOff === true) return callOffMove({ ...options, ...laterProxy(options), url, key });
   const isService = options.dir === undefined && unitOf(first) !== undefined && existsSync('/run/systemd/system');
   if (isService && process.geteuid?.() !== 0)
-    throw usageError('Only root can set up the service. Use sudo, or serve in the foreground with --dir DIR.');
+    throw usageError('Only root can set up the service. Use sudo, or run the server in the foreground with --dir DIR.');
   const answer = options.answer === undefined ? undefined : await readAnswer(options.answer);
   await using backup = options.backup === undefined ? undefined : await GivenBackup.open(options.backup);
   await makeDirectory(dirname(first));
@@ -148,7 +148,9 @@ async function withoutVendor({ task, recorder }: Run, known: LocalServer | undef
     async () => !(await needsVendor({ ...known, record: undefined }, undefined)),
   );
   if (isReplacing(known.record) && isReady) return recorder.repeat(known);
-  throw usageError("Changing servers requires the vendor's service, or request files from lic request --identity.");
+  throw usageError(
+    "Changing servers requires the vendor's service, or request files created with `lic request --identity`.",
+  );
 }
 
 /** Plans and acts in rounds, until this machine's server has a vote or turns out to replace none. */

@@ -232,7 +232,7 @@ function showReady(
   print('Try, in another terminal:');
   for (const [text, why] of commands) print(`  ${style('cyan', text.padEnd(commandWidth))}  ${style('dim', why)}`);
   print('');
-  print(style('dim', `Logs: ${dir}/<server>/server.log   Ctrl-C stops them.`));
+  print(style('dim', `Logs: ${dir}/<server>/server.log   Ctrl-C stops the servers.`));
 }
 
 function headline(prepared: Prepared): string {

@@ -65,7 +65,7 @@ export const serverFamilies: readonly Family<ServerReadings>[] = [
   ),
   perPool(
     'lic_feature_expiry_seconds',
-    'Time until a feature expires or has fewer seats than now, not counting its grace period. Negative after expiry, absent if it is permanent or a newer version takes over.',
+    'Time until a feature expires or has fewer seats than now, not counting its grace period. Negative after expiry, absent if the feature is permanent or a newer version takes over.',
     (pool, readings) => {
       const expiryMs = readings.expiryMs(pool);
       return expiryMs === null ? undefined : Math.floor((expiryMs - readings.nowMs) / 1000);
@@ -128,7 +128,7 @@ export const serverFamilies: readonly Family<ServerReadings>[] = [
   },
   {
     name: 'lic_notices',
-    help: 'Unacknowledged notices in lic status. Only on the leader.',
+    help: 'Unacknowledged notices in `lic status`. Reported only by the leader.',
     labels: ['code', 'severity', 'server'],
     samples: countNotices,
   },

@@ -132,7 +132,7 @@ describe('lic restore', () => {
   it('needs only the backup and the identity keys, and says what is lost before it writes', async () => {
     await lose('data', 'license.lic');
     await initAll('--license', file);
-    const stdout = expect.stringContaining('checkouts open 73 s after');
+    const stdout = expect.stringContaining('checkouts resume 73 s after');
     expect(await restore()).toMatchObject({ code: 2, stdout, stderr: stayStopped });
     expect(await readdir(site.at(2))).not.toContain('data');
   });

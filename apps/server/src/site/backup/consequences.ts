@@ -22,18 +22,18 @@ export function consequencesOf(
   const hold = hash === licenseHash ? `${Math.ceil(othersInMs / 1000)} s` : 'one maximum reclaim timeout';
   const sooner = earlier.length > 0 ? ', or sooner for features with shorter leases' : '';
   return [
-    `Seats granted since the backup may be in use, so checkouts open ${hold} after startup${sooner}. Clients that hold those seats are told that their grants have ended.`,
+    `Seats granted since the backup may be in use, so checkouts resume ${hold} after startup${sooner}. Clients that hold those seats are told that their grants have ended.`,
     has('borrow') && `Seats borrowed since the backup stay usable, but ${laterBorrows}.`,
     has('borrow') &&
       'Borrowed seats returned since the backup count as borrowed again until they expire or an operator returns them.',
     has('metered') && 'Metered units used since the backup count as unused. Notify the vendor.',
     has('named') && 'Named seats revert to the owners recorded in the backup.',
-    'The policy, drained servers and administrators revert to their state in the backup. Reapply later changes, especially any made with lic admin remove.',
+    'The policy, drained servers and administrators revert to their state in the backup. Reapply later changes, especially any made with `lic admin remove`.',
     'The usage record has a gap from the time of the backup, marked by a "recovered" entry.',
     hash === licenseHash
-      ? "The backup's license is active. Add any newer licenses with lic license add."
+      ? "The backup's license is active. Add any newer licenses with `lic license add`."
       : `License ${license.id} from the license file replaces the one in the backup.`,
     nowMs - licenseTimeMs > clockRules.leapMs &&
-      "License time continues from the backup. It catches up with the servers' clocks after 10 minutes, or immediately with lic time accept.",
+      "License time continues from the backup. It catches up with the servers' clocks after 10 minutes, or immediately if you run `lic time accept`.",
   ].filter((text) => text !== false);
 }

@@ -96,8 +96,8 @@ async function checkAllGone(
   );
   if (running.length > 0)
     throw notPossible(
-      `These servers are running and have data: ${running.join(', ')}. If two servers have data, they resync an empty one automatically. If only one does, run lic recover on it. ` +
-        'To restore the backup anyway, stop them and move their data directories aside.',
+      `These servers are running and have data: ${running.join(', ')}. If two servers have data, they resync an empty one automatically. If only one does, run \`lic recover\` on it. ` +
+        'To restore the backup anyway, stop the running servers and move their data directories aside.',
     );
   return answers.flatMap(({ name, welcome }) => (welcome === undefined ? [name] : []));
 }

@@ -71,9 +71,9 @@ export async function finishSetup(server: OwnServer, record: SetupRecord, hasMov
     '',
     record.pulls === true
       ? 'This server pulls renewals from the vendor automatically. To turn that off, rerun the command with --no-pull.'
-      : 'This server does not pull renewals automatically. Fetch them with lic license pull, or rerun the command with --pull.',
+      : 'This server does not pull renewals automatically. Fetch them with `lic license pull`, or rerun the command with --pull.',
     ...(record.pulls === true && isOutdated
-      ? ['The server is still running an earlier version. Restart it first.']
+      ? ['The server is still running an earlier version. Restart it so that it can pull renewals.']
       : []),
     `The license for ${license.licensee} is served on TCP ports ${[...ports].join(', ')}.`,
     ...(report.open ? [] : [delayNote]),
@@ -117,7 +117,7 @@ function formedTriad(server: OwnServer, joining: string | undefined): Promise<St
     }
     answeredAtMs = runtime.monotonic();
     if (report.servers.some(({ name, member = 'voter' }) => name === joining && member !== 'voter'))
-      return 'Waiting to join the triad. If this persists after confirmation, check the firewalls.';
+      return 'Waiting to join the triad. If this persists after the replacement is confirmed, check the firewalls.';
     if (report.quorum && report.licenseTime !== null) return report;
     if (report.servers.length === 1) return starting;
     const missing = report.servers.filter(({ state }) => state === 'unreachable');
