@@ -24,7 +24,7 @@ export async function listenForJobs(agent: Agent, path: string): Promise<Server>
   const isFile = process.platform !== 'win32';
   if (isFile) await makeSafeDirectory(dirname(path));
   if (await answers(path))
-    throw new LicError('ALREADY_RUNNING', `An agent is already listening on ${path}. See `lic agent status`.`);
+    throw new LicError('ALREADY_RUNNING', `An agent is already listening on ${path}. See \`lic agent status\`.`);
   if (isFile) await removeStale(path);
   // A half-closed connection ends, too: a killed job looks the same.
   const server = createServer((socket) => serve(agent, socket));
