@@ -41,7 +41,7 @@ describe.skipIf(whyNoPostgres !== undefined)(`lic hosting serve on PostgreSQL ($
     });
 
     const mistakes = [
-      [cluster.url('absent'), 'Create it with createdb'],
+      [cluster.url('absent'), 'Create it with `createdb`'],
       [url.replace('postgres:', 'postgre:'), 'URL that begins with postgres://'],
     ] as const;
     for (const [data, advice] of mistakes) {

@@ -9,11 +9,11 @@ export function errorOf(name: string, { kind, message, codes }: Fault): LicError
 
   switch (kind) {
     case 'noDatabase':
-      return failed(`The database ${name} does not exist. Create it with createdb.`);
+      return failed(`The database ${name} does not exist. Create it with \`createdb\`.`);
     case 'noTable':
       return tablesIncomplete(name);
     case 'standbyMissing':
-      return failed(`The database ${name} can't record changes: ${message}. Start a standby.`);
+      return failed(`The database ${name} can't record changes: ${message}. Start a standby database server.`);
     case 'behind':
       return failed(`${cause} Start the newer primary. If there is none, start one process with --restored.`);
     case 'severalPrimaries':

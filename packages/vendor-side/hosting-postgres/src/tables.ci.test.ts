@@ -123,7 +123,7 @@ describePostgres('the tables of hosted seats', (cluster) => {
   it("say what is wrong with a URL, without the role's password", async () => {
     const url = await cluster().createDatabase('wrong');
     const mistakes = [
-      [cluster().url('absent'), 'STORE_FAILED', 'Create it with createdb'],
+      [cluster().url('absent'), 'STORE_FAILED', 'Create it with `createdb`'],
       [url.replace(postgresPassword, `${postgresPassword}2`), 'STORE_FAILED', 'password authentication failed'],
       [`${url}?pool_max_conns=5`, 'USAGE', 'at least 6'],
     ] as const;

@@ -10,7 +10,7 @@ export function errorOf(name: string, { kind, message, codes }: Fault): LicError
 
   switch (kind) {
     case 'noDatabase':
-      return new LicError('OFFICE_MISSING', `The database ${name} does not exist. Create it with createdb.`);
+      return new LicError('OFFICE_MISSING', `The database ${name} does not exist. Create it with \`createdb\`.`);
     case 'noTable':
       return new LicError(
         'OFFICE_MISSING',
@@ -23,7 +23,7 @@ export function errorOf(name: string, { kind, message, codes }: Fault): LicError
       );
     case 'standbyMissing':
       return unavailable(
-        `The database ${name} can't record changes: ${message}. Start a standby, or clear synchronous_standby_names. The pending change may then still take effect.`,
+        `The database ${name} can't record changes: ${message}. Start a standby, or clear synchronous_standby_names. After either step, the pending change may still take effect.`,
         'standby',
       );
     case 'behind':

@@ -213,7 +213,7 @@ function checkSender(hello: Hello, self: HandshakeSelf, dialled: PeerId | null):
     throw hello.bootId === self.bootId
       ? refuse(
           'SELF_CONNECTION',
-          "This server connected to itself, because another member's address points to it. Correct that address.",
+          "This server connected to itself, because another member's address points to this server. Correct that address.",
         )
       : refuse('SELF_CONNECTION', "Another process claims this server's own identity key.");
   }
@@ -245,7 +245,7 @@ function areRivals(instance: string | null, other: string | null): boolean {
 }
 
 function otherInstance(hello: Hello, instance: string | null): LicError {
-  const message = `The peer belongs to triad instance ${hello.instance}, but this server belongs to ${instance}. One of the two data directories belongs to another triad.`;
+  const message = `The peer belongs to triad instance ${hello.instance}, but this server belongs to ${instance}. One of the two servers is using another triad's data directory.`;
   return new LicError('OTHER_INSTANCE', message, { details: { peer: hello.from } });
 }
 

@@ -342,7 +342,7 @@ export class PeerLinkState implements LinkOwner {
     if (isInUse) {
       const { logger } = this.#context;
       logger.error(
-        `IDENTITY_IN_USE: ${this.endpoint.name} is connected to another process with this server's identity. Stop one of the two.`,
+        `IDENTITY_IN_USE: ${this.endpoint.name} is connected to another process with this server's identity. Stop either that process or this server.`,
       );
     }
     this.#context.onChange();

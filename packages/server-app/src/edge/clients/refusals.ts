@@ -16,7 +16,7 @@ export const wrongToken =
 
 /** The text of `ORIGIN_REFUSED`. */
 export function originRefused(origin: string): string {
-  return `Requests from the web origin ${origin} are not allowed. Add it to \`origins\` in the server configuration.`;
+  return `Requests from the web origin ${origin} are not allowed. Add the origin to \`origins\` in the server configuration.`;
 }
 
 const consensusTexts: Readonly<Record<string, string>> = {

@@ -117,7 +117,7 @@ function unelectedNewest(servers: readonly ServerWithFacts[]): Notice | undefine
   const { name } = newest;
   return notice(
     'NO_QUORUM',
-    `Only ${name} has the current data, but it can't be elected. The others have older copies.`,
+    `Only ${name} has the current data, but it can't be elected. The other servers have older copies.`,
     {
       advice: `Continue from ${name} with \`lic recover ${commandWord(name)}\`.`,
     },

@@ -30,7 +30,7 @@ export class BorrowRequests {
     if (!proposer.isInForce(link, id, { what: 'To borrow', version: termsVersion })) return;
     if (message.t === 'return' && !this.#mayReturn(link, message.borrow)) {
       const what =
-        'Too many attempts from your address to return borrowed seats that the server has no record of. Try again later.';
+        'Your address has made too many attempts to return borrowed seats that are unknown to the server. Try again later.';
       link.send(errorReply('BUSY', what, { id }));
       return;
     }

@@ -126,7 +126,7 @@ function assumptionsOf({ kind, licensed, counts, overdraft }: Counted): string[]
   const seats = `${unitOf(kind)}s`;
   return [
     `Checkouts are assumed to start and end at their recorded times. With fewer ${seats}, real waits would be longer, because delayed work also finishes later.`,
-    `A denied checkout has no recorded duration. It is assumed to last as long as other checkouts, and retries from the same host count as one request.`,
+    `A denied checkout has no recorded duration. The estimate assumes that it would have lasted as long as other checkouts. Retries from the same host count as one request.`,
     `The record does not include people who never tried because they knew that no ${seats} were free.`,
     ...(overdraft === undefined ? [] : [`The overdraft of ${overdraft} is added to every seat count.`]),
     ...(counts.length > 1

@@ -14,7 +14,8 @@ export const adviceReasons = {
   SPARE:
     'A lower count would meet the service target, with a margin. For metered units, the recommended count is calculated in the same way as for `USED_UP`.',
   ENOUGH: 'The licensed count matches the usage.',
-  NAMED_SHORT: 'Some users could not get a named seat. The recommended count covers them and the active named users.',
+  NAMED_SHORT:
+    'Some users could not get a named seat. The recommended count covers those users and the active named users.',
   NAMED_IDLE: 'Some named seats are unassigned or unused. The recommended count is the number of active named users.',
   USED_UP:
     'Metered units ran out, or will at this rate. The recommended count is the demand for one license period, plus 10%.',
@@ -23,7 +24,7 @@ export const adviceReasons = {
   BLOCKED: 'The feature was not used, but people were denied for a reason other than its count, such as the policy.',
   LAPSED: 'The feature expired or was removed, and has not been requested since.',
   LAPSED_WANTED:
-    'The feature expired or was removed, and people were denied. The recommended count is its earlier peak, or else the number of people denied.',
+    'The feature expired or was removed, and people were denied. The recommended count is the earlier peak usage or, if there was none, the number of people denied.',
   TOO_SHORT: 'The period has fewer than 28 days of records in which the feature was licensed.',
 } as const;
 

@@ -33,6 +33,6 @@ function expiryText(names: readonly string[], day: string): string {
 /** The notice that a restore may have undone removals. */
 export function restoreNotices(restoredAtMs: number | undefined, nowMs: number): Notice[] {
   if (restoredAtMs === undefined || nowMs >= restoredAtMs + shownMs) return [];
-  const text = `These hosted seats were restored from a backup on ${dayOf(restoredAtMs)} (UTC). Recent changes may have been lost: removed personal keys and the license key may work for checkouts again, and the newest keys may be missing.`;
+  const text = `These hosted seats were restored from a backup on ${dayOf(restoredAtMs)} (UTC). Recent changes may have been lost: removed personal keys may work again, the license key may be accepted for checkouts again, and the newest keys may be missing.`;
   return [notice('KEYS_RESTORED', text, { about: String(restoredAtMs) })];
 }

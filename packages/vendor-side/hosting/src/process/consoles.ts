@@ -118,7 +118,7 @@ class ConsolesBackend implements ApiBackend {
     if (this.#labels.has(request)) return;
     const { openPerCustomerMax } = hostingLimits.consoles;
     if (this.#open.get(label) >= openPerCustomerMax) {
-      const message = `Hosted seats allow at most ${openPerCustomerMax} requests and event streams at a time. Close some consoles.`;
+      const message = `Hosted seats allow at most ${openPerCustomerMax} requests and event streams at a time. Close some browser tabs that show the console.`;
       throw new LicError('BUSY', message, { retryable: true });
     }
     this.#labels.set(request, label);

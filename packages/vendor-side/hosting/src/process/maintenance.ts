@@ -64,7 +64,7 @@ export async function maintain(
   if (request === undefined)
     throw new LicError(
       'BAD_COMMAND',
-      'The hosting process does not support this request. Use the same version of lic.',
+      'The hosting process does not support this request. Use the same version of lic as that process.',
     );
   switch (request.verb) {
     case 'recover':
@@ -118,7 +118,7 @@ async function assertErasable(parts: MaintenanceParts, label: string): Promise<v
   const state = await stateIfUnknown(parts, label);
   if (state === 'closed' || state === 'movedOut') return;
   if (state !== undefined) {
-    const message = `Nothing was erased, because the office does not know ${label}. Close the pool first, with lic hosting close.`;
+    const message = `Nothing was erased, because the office does not know ${label}. Close the pool first, with \`lic hosting close\`.`;
     throw new LicError('SALE_NOT_ENDED', message);
   }
 

@@ -67,7 +67,10 @@ async function askOne(mailboxes: Mailboxes, request: VendorRequest, runtime: Run
     const answer = await sendRequest(mailbox, request, runtime);
     if (answer !== undefined) return answer.result;
   }
-  throw new LicError('NOT_READY', `No hosting process is running on ${mailboxes.name}. Start lic hosting serve first.`);
+  throw new LicError(
+    'NOT_READY',
+    `No hosting process is running on ${mailboxes.name}. Start one with \`lic hosting serve\` first.`,
+  );
 }
 
 async function askAll(mailboxes: Mailboxes, request: VendorRequest, runtime: Runtime) {

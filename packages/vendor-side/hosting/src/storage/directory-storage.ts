@@ -47,7 +47,7 @@ async function lock({ fileSystem, root }: DirectoryParts): Promise<() => Promise
     return await lockDirectory(fileSystem, root, await currentProcess());
   } catch (cause) {
     if (!isLicError(cause, 'STORE_IN_USE')) throw cause;
-    const message = `Another hosting process is using ${root}. Stop it, or give this one its own directory.`;
+    const message = `Another hosting process is using ${root}. Stop that process, or give this process its own directory.`;
     throw new LicError('STORE_IN_USE', message, { cause, details: { directory: root } });
   }
 }

@@ -27,7 +27,7 @@ export function httpProxy(url: string | undefined): Tunnel | undefined {
   if ('problem' in parsed)
     throw new LicError(
       'OPTION_INVALID',
-      `The proxy is not valid: ${parsed.problem}. Write http://host:port or http://user:password@host:port.`,
+      `The proxy is not valid: ${parsed.problem}. Use the format http://host:port or http://user:password@host:port.`,
     );
   const proxy = { scheme: 'http', host: parsed.host, port: parsed.port };
   const authorization = parsed.credentials === undefined ? '' : `Proxy-Authorization: Basic ${parsed.credentials}\r\n`;

@@ -112,7 +112,7 @@ async function fill(from: ReadPlace, to: LockedPlace, copy: CopyRecord): Promise
     damaged.push(...items.filter((item) => item.kind === 'damage').map(({ label }) => label));
     // A move causes no recovery, so it must lose no entry.
     if (copy.isMove && damaged.length > 0) {
-      const message = `The log of ${damaged[0]} is damaged, so nothing was moved. Run lic hosting recover for it first.`;
+      const message = `The log of ${damaged[0]} is damaged, so nothing was moved. Run \`lic hosting recover\` for that customer first.`;
       throw new LicError('STORE_FAILED', message);
     }
     const lasting = items.filter(isLasting);

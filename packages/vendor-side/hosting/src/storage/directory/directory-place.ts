@@ -60,9 +60,13 @@ async function lock(fileSystem: FileSystem, root: string): Promise<() => Promise
     return await lockDirectory(fileSystem, root, await currentProcess());
   } catch (cause) {
     if (!isLicError(cause, 'STORE_IN_USE')) throw cause;
-    throw new LicError('STORE_IN_USE', `A hosting process or another copy operation is using ${root}. Stop it first.`, {
-      cause,
-    });
+    throw new LicError(
+      'STORE_IN_USE',
+      `A hosting process or another copy operation is using ${root}. Stop that process first.`,
+      {
+        cause,
+      },
+    );
   }
 }
 
