@@ -29,7 +29,7 @@ export const noticeCodes = {
     severity: 'info',
     isPublic: true,
     meaning:
-      'After a triad is formed or recovered, a feature cannot be checked out until any unrecorded grants have expired. The notice shows when each feature becomes available.',
+      'After a triad is formed or recovered, clients may still hold grants that the servers have no record of. A feature cannot be checked out until those grants have expired. The notice shows when each feature becomes available.',
     advice: 'No action is needed. Sessions that the servers have a record of keep their seats.',
   },
   SERVER_LOST: {
@@ -49,7 +49,7 @@ export const noticeCodes = {
     severity: 'info',
     isPublic: true,
     meaning: "A server that is new, was wiped or has just started can't vote in leader elections yet.",
-    advice: "Don't stop any other server until this one has caught up.",
+    advice: "Don't stop any other server until the affected server has caught up.",
   },
   SERVER_BEHIND: {
     severity: 'warning',
@@ -57,7 +57,7 @@ export const noticeCodes = {
     meaning:
       'A standby is more than 1 000 log entries behind the leader, or has not acknowledged any entry in the current term.',
     advice:
-      "Don't stop any other server until this one has caught up. If it stays behind, check its CPU, disk and network.",
+      "Don't stop any other server until the standby has caught up. If it stays behind, check its CPU, disk and network.",
   },
   LINK_DOWN: {
     severity: 'warning',
@@ -90,9 +90,9 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'There were five or more unplanned leader elections, less than 5 minutes apart, over at least a minute. Each election restarts the reclaim timeout, so dead clients may keep their seats. The notice clears 5 minutes after the last election.',
+      'Unplanned leader elections keep occurring: there have been five or more, each within 5 minutes of the previous one, and the series has lasted at least a minute. Each election restarts the reclaim timeout, so dead clients may keep their seats. The notice clears 5 minutes after the last election.',
     advice:
-      'Fix the reported cause. Until then, run `lic remove --host HOST` for each dead client. Its seats are freed after one reclaim timeout, even if the elections continue.',
+      'Fix the reported cause. Until then, run `lic remove --host HOST` for each dead client. The seats of that client are then freed after one reclaim timeout, even if the elections continue.',
   },
   CERTIFICATE_REFUSED: {
     severity: 'warning',
@@ -133,9 +133,9 @@ export const noticeCodes = {
     severity: 'critical',
     isPublic: true,
     meaning:
-      'All servers are running on an older copy of their data. Checkouts, borrowed seats and changes since that copy was made are missing.',
+      'All servers are running on an older copy of their data. Checkouts, borrowed seats and changes that are newer than that copy are missing.',
     advice:
-      'Start any server that is down. If all are up, stop them and restore the newer data directories. If those are lost, run `lic recover --rolled-back`.',
+      'Start any server that is down. If all are up, stop them and restore the newer data directories. If the newer directories are lost, run `lic recover --rolled-back`.',
   },
   TWO_HISTORIES: {
     severity: 'critical',
@@ -171,7 +171,7 @@ export const noticeCodes = {
     isPublic: true,
     meaning: 'Two processes are using the same server identity key.',
     advice:
-      'Run `lic recover SERVER --keep`, which keeps the process whose address is in `--servers`. Then stop the other process.',
+      'Run `lic recover SERVER --keep`, with `--servers` set to the address of the process that you want to keep. Then stop the other process.',
   },
   OTHER_INSTANCE: {
     severity: 'critical',
@@ -186,7 +186,7 @@ export const noticeCodes = {
     meaning:
       'The vendor has registered a replacement for a server that is still running. The old server keeps granting seats, but receives no license renewals. This is recorded as an incident.',
     advice:
-      'If this was planned, stop the server once its replacement is serving. Otherwise ask the vendor to undo the replacement, then run `lic license pull` on the old server.',
+      'If the replacement was planned, stop the old server once its replacement is serving. Otherwise ask the vendor to undo the replacement, then run `lic license pull` on the old server.',
   },
   SERVER_NOT_ADMITTED: {
     severity: 'warning',
@@ -199,14 +199,15 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning: "A data directory's disk has less free space than `alerts.diskFreeMiB`.",
-    advice: 'Free up disk space, or limit the usage record with `usage.keepDays`.',
+    advice: 'Free up disk space, or set `usage.keepDays` to limit how long usage records are kept.',
   },
   DISK_SLOW: {
     severity: 'warning',
     isPublic: true,
     meaning:
       'A disk write took longer than 1 s (4 s with `profile: wan`), or the last ten writes were too slow for a timely failover. The notice clears once writes are fast again.',
-    advice: "Reduce the load on the disk, or replace it. Don't stop any other server until then.",
+    advice:
+      "Reduce the load on the disk, or replace the disk. Don't stop any other server until writes are fast again.",
   },
   CONTROL_GIVEN_UP: {
     severity: 'warning',
@@ -226,7 +227,7 @@ export const noticeCodes = {
     meaning:
       "The leader has pending writes, but nothing has been committed for 10 s, so it can't grant new checkouts. The notice clears with the next commit or leader change.",
     advice:
-      "Check that the log's disks or storage service accept writes. If they do, restart that server and report the problem to the consensus engine's author.",
+      "Check that the log's disks or storage service accept writes. If they do, restart the leader and report the problem to the consensus engine's author.",
   },
   LOG_FILES_LOST: {
     severity: 'critical',
@@ -251,7 +252,7 @@ export const noticeCodes = {
   USAGE_INCOMPLETE: {
     severity: 'info',
     isPublic: true,
-    meaning: 'A server is fetching part of the usage record from the others.',
+    meaning: 'A server is fetching part of the usage record from the other servers.',
     advice: 'Keep the other servers running until the transfer is complete.',
   },
   USAGE_SET_ASIDE: {
@@ -266,7 +267,7 @@ export const noticeCodes = {
     isPublic: true,
     meaning: 'Usage records are missing or damaged on all servers.',
     advice:
-      'Look for the records in backups and `aside-…` files. Then remove the `lost-…` files from the `usage` directory.',
+      'Look for the missing records in backups and `aside-…` files. Then, to clear the notice, remove the `lost-…` files from the `usage` directory.',
   },
   USAGE_LIMIT: {
     severity: 'warning',
@@ -293,7 +294,7 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'Some features will expire or lose seats soon. The notice appears 30 days, 7 days and one day in advance (3 days for a monthly license), and is critical on the last day. It clears when a renewal with at least as many seats is loaded.',
+      'Some features will expire or lose seats soon. The notice appears 30 days, 7 days and one day in advance (3 days for a monthly license), and is critical on the last day. The notice clears when you load a renewal that has at least as many seats as the expiring license.',
     advice: renew,
   },
   FEATURE_IN_GRACE: {
@@ -307,7 +308,7 @@ export const noticeCodes = {
     severity: 'critical',
     isPublic: true,
     meaning:
-      'Some features have expired. The severity is `info` if a newer version or a suite covers them. It also drops to `info` after 30 days if other features are still valid.',
+      'Some features have expired. The severity is `info` if a newer version or a suite covers them. The severity also drops to `info` 30 days after expiration if other features are still valid.',
     advice: renew,
   },
   SEATS_LAPSED: {
@@ -336,7 +337,7 @@ export const noticeCodes = {
     meaning:
       "A server's license file differs from the active license, or a license downloaded from the vendor has not been loaded.",
     advice:
-      'If the file is newer, load it with `lic license add FILE`. Otherwise remove it, or replace it with the active license.',
+      'If the file is newer, load it with `lic license add FILE`. Otherwise remove the file, or replace it with a copy of the active license.',
   },
   LICENSE_PULL_FAILING: {
     severity: 'warning',
@@ -415,7 +416,7 @@ export const noticeCodes = {
     severity: 'info',
     meaning:
       "An older version of `lic` sent an administrator's secret over the network instead of signing the request with it.",
-    advice: 'Update lic on that machine, so that it signs its requests.',
+    advice: 'Update `lic` on the machine that sent the secret, so that it signs its requests.',
   },
   ALERTS_FAILING: {
     severity: 'warning',
@@ -432,19 +433,19 @@ export const noticeCodes = {
   DIRECTORY_UNCONFIRMED: {
     severity: 'warning',
     meaning:
-      'A directory group disappeared, or suddenly lost more than half of its members. The previous members are kept. New members are subject to rules that exclude the group, but not to its other rules.',
+      'A directory group disappeared, or suddenly lost more than half of its members. The previous members are kept. New members are subject to rules that exclude the group, but not to other rules that refer to the group.',
     advice: 'Fix the group in the directory. If the change is intended, run `lic directory sync --confirm GROUP`.',
   },
   DIRECTORY_INCOMPLETE: {
     severity: 'warning',
     meaning:
-      'A directory group lists entries that are hidden, deleted, renamed or on another server. The missing members remain subject to rules that exclude the group, but not to its other rules.',
+      'A directory group lists entries that are hidden, deleted, renamed or on another server. The missing members remain subject to rules that exclude the group, but not to other rules that refer to the group.',
     advice:
       '`lic directory show` lists the entries. Give the directory service account read access to them, or remove them from the group.',
   },
   DIRECTORY_GROUP_MISSING: {
     severity: 'info',
-    meaning: 'The policy refers to a directory group that no longer exists, so it has no members.',
+    meaning: 'The policy refers to a directory group that no longer exists, so the group is treated as empty.',
     advice: 'Remove the group from the policy, or specify another directory group.',
   },
   DIRECTORY_UNREAD: {

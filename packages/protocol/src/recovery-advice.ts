@@ -40,7 +40,8 @@ export function repairAdvice(server: Server, servers: readonly Server[]): Partia
 
 /** The advice for a server that needs a resync. `lic repair` is refused unless both other servers are in sync. */
 function resyncAdvice({ name, trouble = '' }: Server, others: readonly Server[]): Partial<Pick<Notice, 'advice'>> {
-  if (others.length === 0) return { advice: `Run ${command('recover', name)}, which keeps the intact part.` };
+  if (others.length === 0)
+    return { advice: `Run ${command('recover', name)}, which keeps the intact part of the log.` };
   const repair = `${command('repair', name)}, which resyncs it from the other servers.`;
   if (others.every(isInSync)) return { advice: `Run ${repair}` };
   if (others.every(({ state }) => state !== 'learner'))

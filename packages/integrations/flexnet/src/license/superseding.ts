@@ -65,13 +65,13 @@ function replacedBySign<Line extends Entry | Package>(lines: readonly Line[], no
       notes.add(
         list.line,
         'SUPERSEDE_SIGN',
-        'The value is not of the form feature:signature, so it supersedes nothing.',
+        'The value is not of the form feature:signature, so this keyword supersedes nothing.',
       );
     for (const [, name = '', sign = ''] of signs) {
       const own = products.get(productOf({ vendor: by.vendor, name })) ?? [];
       const found = beginningWith(own, digitsOf(sign)).filter((line) => line !== by);
       if (found.length === 0)
-        notes.add(list.line, 'SUPERSEDE_SIGN', `No other line here licenses ${name} with that signature.`);
+        notes.add(list.line, 'SUPERSEDE_SIGN', `No other line being converted licenses ${name} with that signature.`);
       for (const line of found) if (!replaced.has(line)) replaced.set(line, by);
     }
   }

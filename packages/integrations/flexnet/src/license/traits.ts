@@ -46,7 +46,7 @@ export function readTraits(attributes: Attributes, isSuite: boolean, notes: Note
     notes.add(
       group.line,
       group.key ?? 'SUITE_DUP_GROUP',
-      'Each user on each host uses one suite seat for all of its features, not one per checkout.',
+      'Each user on each host uses one suite seat for all of the features in the suite, not one per checkout.',
     );
   const borrow = attributes.get('BORROW');
   // The default is a week.
@@ -94,7 +94,7 @@ function readSharing(word: Word | undefined, notes: Notes): Pick<Traits, 'shared
     notes.add(
       word.line,
       key,
-      'D becomes "user" and "host" in sharedBy, because clients do not report a display automatically. To count each display, add "display", which the product must then pass at checkout.',
+      'D becomes "user" and "host" in sharedBy, because clients do not report a display automatically. To count each display, add "display" to sharedBy. The product must then pass the display at checkout.',
     );
   if (value.includes('V'))
     notes.add(

@@ -61,7 +61,7 @@ function withinBounds({ addNote }: Conversion, kind: DraftKind, written: number,
   }
   if (kind !== 'idle' || meant >= idleSecondsMin) return meant;
   addNote(
-    `FlexNet waits for at least ${idleSecondsMin} s unless the vendor sets a different timeout, so the policy uses that minimum.`,
+    `FlexNet waits for at least ${idleSecondsMin} s before reclaiming an idle seat, unless the vendor sets a different minimum. The policy therefore uses a timeout of ${idleSecondsMin} s.`,
   );
   return idleSecondsMin;
 }

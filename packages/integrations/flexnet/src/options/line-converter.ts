@@ -71,7 +71,7 @@ export class LineConverter {
     const features = named === '*' ? ['*'] : this.#featuresOf(named, addNote);
     if (features.length === 0) return;
     if (named === '*' && shape.includes('FEATURE'))
-      addNote('FlexNet has no wildcard for features. The rule applies to all of them.');
+      addNote('FlexNet has no wildcard for features. The converted rule applies to all features.');
     const selections = this.#select(features, named, part);
     const conversion = {
       line,

@@ -27,7 +27,7 @@ export function shareOut(count: number, all: readonly Selector[], groups: Groups
   const cause = 'a rule has only one address, range or group, so';
   const parts = shares.slice(0, 5).map((share) => `${share.count} for "${share.selector.name}"`);
   const divided = `${cause} the reserved seats are no longer shared, but divided: ${parts.join(', ')}${shares.length > 5 ? ' and so on' : ''}.`;
-  const advice = 'To share them, list the machines by name in one host group.';
+  const advice = 'To share the seats, list the machines by name in one host group.';
   if (count >= selectors.length) return { shares, why: `${divided} ${advice}` };
   const network = selectors.every(({ by }) => by === 'address') && coveringRange(selectors.map(({ name }) => name));
   if (network && Number(network.range.split('/')[1]) >= networkBitsMin)

@@ -35,9 +35,13 @@ type Item = Pick<SeatRequest<'checkout'>, 'feature' | 'version' | 'count' | 'cou
 export function assertSatisfies(had: readonly Item[], asked: readonly Item[]): void {
   if (had.length === asked.length && asked.every((item, at) => satisfies(had[at]!, item))) return;
   const what = had.map(({ feature, version, count }) => `${count} of "${feature}"${version ? ` ${version}` : ''}`);
-  throw new LicError('REFUSED', `This key was used for ${what.join(', ')}. Use a new key for each request.`, {
-    details: { reason: 'KEY_REUSED' },
-  });
+  throw new LicError(
+    'REFUSED',
+    `This key was already used to request ${what.join(', ')}. Use a new key for each request.`,
+    {
+      details: { reason: 'KEY_REUSED' },
+    },
+  );
 }
 
 function satisfies(had: Item, { feature, version, count, countMin = count }: Item): boolean {

@@ -104,7 +104,10 @@ function filtersOf(
   for (const entry of only) {
     const [, heading, list] = /^([^=]+)=(.*)$/s.exec(entry) ?? [];
     if (heading === undefined || list === undefined)
-      throw new LicError('INVALID_ARGUMENT', 'Choose rows in the form HEADING=VALUE, such as Status=active,trial.');
+      throw new LicError(
+        'INVALID_ARGUMENT',
+        'Specify the row filter in the form HEADING=VALUE, such as Status=active,trial.',
+      );
     const [column, second] = columnsNamed(heading, columns, subject);
     if (second !== undefined) throw refusal(subject, `two columns have the heading "${heading}". Rename one of them`);
     if (column.index === keyIndex)

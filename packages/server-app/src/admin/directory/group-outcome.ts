@@ -38,7 +38,7 @@ export function decideUpdate(
       ...(names && { names }),
     });
   if (names === undefined) return decision('current');
-  const lost = `Rules that exclude the group still apply to ${someOf(kept.slice(0, namesMax), kept.length)}, who can no longer be found in it.`;
+  const lost = `Rules that exclude the group still apply to ${someOf(kept.slice(0, namesMax), kept.length)}, who can no longer be found in the group.`;
   return decision('incomplete', {
     problem: 'Only part of the group could be read.',
     names: kept.length > 0 ? `${names} ${lost}` : names,

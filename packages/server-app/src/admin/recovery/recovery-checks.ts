@@ -110,7 +110,7 @@ export function checkRecovery(own: ServerCondition, server: string, others: read
     const what =
       directory === undefined
         ? (failure?.message ?? '')
-        : 'The data directory is empty. To form a new triad, run lic form.';
+        : 'The data directory is empty. To form a new triad, run `lic form`.';
     throw new LicError('RECOVER_NOT_POSSIBLE', `${server} has no data to recover from. ${what}`, { details });
   }
   if (isRecovering) throw new LicError('RECOVER_NOT_NEEDED', `${server} is already being recovered.`, { details });

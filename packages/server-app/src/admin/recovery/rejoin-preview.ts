@@ -27,12 +27,12 @@ export async function findGivenUp(parts: RejoinPreviewParts, { server: other }: 
   const fork = await comparisons.compareWith(other.id);
   if (fork === undefined) {
     unknown.push(
-      `The usage records of ${own} and ${other.name} could not be compared, so only held seats are listed. A comparison requires usage files on both servers, a connection from ${own} to ${other.name}, and a version with --join on both.`,
+      `The usage records of ${own} and ${other.name} could not be compared, so only held seats are listed. A comparison requires usage files on both servers, a connection from ${own} to ${other.name}, and a version of \`lic\` that supports \`--join\` on both servers.`,
     );
   } else {
     if (!fork.isShared)
       unknown.push(
-        `One of the two instances has deleted the usage records up to ${fork.low}, so only later ones were compared.`,
+        `One of the two instances has deleted the usage records up to ${fork.low}, so only later records were compared.`,
       );
     unknown.push(...(await readUnshared(parts, fork.low + 1, unshared)));
   }
@@ -101,13 +101,13 @@ const sections = [
   [
     'consumed',
     'Consumed units',
-    'These consumed units will be counted as unused. Keep the copy of the usage files for your vendor, or charge them again with `lic consume`.',
+    'These consumed units will be counted as unused. Keep the copy of the usage files for your vendor, or charge the units again with `lic consume`.',
   ],
   ['licenses', 'Changes to licenses', 'Reapply these changes afterwards with `lic license add` or `lic reload`.'],
   [
     'policy',
     'Changes to the policy',
-    'Reapply the last change afterwards with `lic policy apply`. Its usage record contains the policy text.',
+    'Reapply the last change afterwards with `lic policy apply`. The usage record of that change contains the policy text.',
   ],
   [
     'administrators',

@@ -37,7 +37,7 @@ function onlyOne(found: readonly Notice[], wanted: string): Notice {
   if (first === undefined)
     throw refusal(
       'UNKNOWN_NOTICE',
-      `There is no notice "${wanted}". \`lic status\` shows the current ones with their codes.`,
+      `There is no notice "${wanted}". \`lic status\` shows the current notices with their codes.`,
     );
   if (second === undefined) return first;
   const choices = found.map(({ id, text }) => `"${id}" (${text})`).join(', ');

@@ -18,12 +18,12 @@ export const rollbackAccept: Verb<'rollbackAccept'> = async ({ clock, ledger, re
   if (clock.pendingLeapMs() !== null)
     throw new LicError(
       'RECOVER_NOT_POSSIBLE',
-      'License time is behind the clocks, because it was restored with the older data. Check the clocks with `lic time`, run `lic time accept`, and then rerun this command.',
+      'License time is behind the clocks, because license time was rolled back along with the data. Check the clocks with `lic time`, run `lic time accept`, and then rerun this command.',
     );
   await recover();
   const holdMs = ledger.openingWait()?.longestMs ?? ledger.longestHoldMs();
   return {
-    message: `The data loss has been recorded. Checkouts will open within ${Math.ceil(holdMs / 1000)} s, and users can re-register lost borrowed seats with "lic borrow FEATURE --present".`,
+    message: `The data loss has been recorded. Checkouts will open within ${Math.ceil(holdMs / 1000)} s, and users can re-register lost borrowed seats with \`lic borrow FEATURE --present\`.`,
     result: { holdMs },
   };
 };

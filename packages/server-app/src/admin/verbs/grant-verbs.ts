@@ -13,7 +13,7 @@ export const revoke: Verb<'revoke'> = async (context, { grants, reason }) => {
   const { ledger } = context;
   const unknown = grants.filter((grant) => ledger.grant(grant) === undefined);
   if (unknown.length > 0) {
-    const message = `No such grant: ${unknown.join(', ')}. \`lic status\` lists the current ones.`;
+    const message = `No such grant: ${unknown.join(', ')}. \`lic status\` lists the current grants.`;
     throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_GRANT', grants: unknown } });
   }
   await endGrants(context, { grants, reason });
@@ -67,7 +67,7 @@ export function roundedUpText(ms: number): string {
 const returnBorrow: Verb<'return'> = async ({ ledger, borrows }, { borrow }) => {
   const view = ledger.borrow(borrow);
   if (view === undefined) {
-    const message = `No such borrow: ${borrow}. \`lic status\` lists the current ones.`;
+    const message = `No such borrow: ${borrow}. \`lic status\` lists the current borrows.`;
     throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_BORROW', borrow } });
   }
   await borrows.giveBack(borrow);

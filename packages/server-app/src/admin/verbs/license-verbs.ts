@@ -71,7 +71,7 @@ export const licenseRemove: Verb<'licenseRemove'> = (context, request) =>
     if (kept.length === 0)
       throw refusal(
         'LAST_LICENSE',
-        'The last license cannot be removed, because it defines the servers. First add the license that replaces it with `lic license add`.',
+        'The last license cannot be removed, because it defines the servers. First run `lic license add` to add a replacement license.',
       );
     const next = await context.license.verifyLogged(joinLicenses(kept.map((one) => inForce.get(one)!)));
     return { next, message: `${subject(all.filter((one) => !kept.includes(one)))} removed.` };
@@ -130,7 +130,7 @@ function checkSameServers(licenses: readonly License[], added: readonly License[
 function withSetAdvice(error: unknown): never {
   if (!isLicError(error, 'LICENSE_SET')) throw error;
   const advice =
-    'Ask the vendor for a license that is compatible with the active ones or supersedes them, or replace them all with `lic reload`.';
+    'Ask the vendor for a license that is compatible with the active licenses or supersedes them. Alternatively, run `lic reload` to replace all active licenses.';
   throw new LicError(error.code, `${error.message} ${advice}`, { cause: error });
 }
 

@@ -44,7 +44,7 @@ export const time: Verb<'time'> = async ({ clock, runtime, roster, self }) => {
     message:
       pendingLeapMs === null
         ? `License time is ${licenseTime}.`
-        : `License time is ${licenseTime}; the clocks are ${Math.round(pendingLeapMs / 60_000)} min ahead of it. If the clocks are correct, run lic time accept.`,
+        : `License time is ${licenseTime}; the clocks are ${Math.round(pendingLeapMs / 60_000)} min ahead of it. If the clocks are correct, run \`lic time accept\`.`,
     result: { licenseTime, agreed: licenseTime, here: new Date(runtime.now()).toISOString(), pendingLeapMs, clocks },
   };
 };
