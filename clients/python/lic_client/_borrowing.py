@@ -210,7 +210,7 @@ def _lender_of(stored: Message) -> str | None:
 def _damaged(path: str) -> LicenseError:
     message = (
         f"The borrow in {path} is damaged or from another vendor, and its seats may still be in use. "
-        "Have an administrator return it (lic return ID), then delete it and borrow again."
+        "Have an administrator run `lic return ID`. Then delete the file and borrow again."
     )
     return LicenseError("BORROW_INVALID", message, {"file": path})
 

@@ -149,7 +149,7 @@ class HostedCall:
 
 
 def _why_no_record(key: HostedKey) -> str:
-    return "It has not responded yet." if key.is_refreshing or key.error is None else key.error.message
+    return "The service has not responded yet." if key.is_refreshing or key.error is None else key.error.message
 
 
 def _missing_record(key: HostedKey) -> LicenseError:

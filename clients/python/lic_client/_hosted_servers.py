@@ -85,7 +85,10 @@ class HostedServers:
     def refusal_advice(self) -> str:
         """Only the hosted server knows which personal keys exist, so the service also accepts one that is lost."""
         if ".user-" in self._access["id"]:
-            return "Ask your administrator for a new personal key: the server may have lost this one in a restore."
+            return (
+                "Ask your administrator for a new personal key: "
+                "your current key may have been lost when the server was restored from a backup."
+            )
         return "Try again in a minute, and contact the vendor if the problem persists."
 
     def _first_with(self, outcome: Outcome) -> Address | None:

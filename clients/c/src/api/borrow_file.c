@@ -57,7 +57,7 @@ bool borrow_file_load(struct borrow_file *file, const char *path, lic_error *err
 bool borrow_file_fail_damaged(const char *path, lic_error *error) {
   return fail(error, "BORROW_INVALID",
               "The borrow in %s is damaged or from another vendor, and its seats may still be in use. Have an "
-              "administrator return it (lic return ID), then delete it and borrow again.",
+              "administrator run `lic return ID`. Then delete the file and borrow again.",
               path);
 }
 

@@ -93,14 +93,15 @@ bool hosted_source_has_changed(lic_client *client, const struct attempt *attempt
 /** Only the hosted server knows which personal keys exist, so the service also accepts one that is lost. */
 static const char *refusal_advice(const struct access *access) {
   if (access_is_personal(access))
-    return "Ask your administrator for a new personal key: the server may have lost this one in a restore.";
+    return "Ask your administrator for a new personal key: your current key may have been lost when the server was "
+           "restored from a backup.";
   return "Try again in a minute, and contact the vendor if the problem persists.";
 }
 
 static void explain_refused_proof(const struct hosted_key *key, const struct triad *triad, lic_error *error) {
   if (key->last.is_unsuccessful) {
     fail(error, "NO_SERVER", "The hosted server rejected %s, and the vendor's service could not give a reason. %s",
-         key->name, key->last.code[0] == '\0' ? "It has not responded yet." : key->last.message);
+         key->name, key->last.code[0] == '\0' ? "The service has not responded yet." : key->last.message);
     return;
   }
   fail(error, "NO_SERVER", "The hosted server rejected %s, although the vendor's service did not reject it. %s",

@@ -67,7 +67,7 @@ it('forms a triad of IPv6 names, and tells of a firewall, of another list, and o
   expect(await run(...member(1))).toMatchObject({ code: 0, text: expect.not.stringContaining('Warning') });
 
   const other = await run(...setup('lic1'), '--servers', '[2001:db8::1],lic2,lic3');
-  expect(other).toMatchObject({ code: 1, text: expect.stringMatching(/was not applied.*edit servers/s) });
+  expect(other).toMatchObject({ code: 1, text: expect.stringMatching(/was not applied.*edit `servers`/s) });
 
   await first.stop('SIGINT');
   await expect.poll(status, { timeout: 60_000 }).toMatchObject({ code: 0, text: expect.stringMatching(/^Degraded/) });

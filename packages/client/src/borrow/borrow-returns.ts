@@ -139,7 +139,7 @@ export class BorrowReturns {
     if (isLongerThan(encodeClientMessage(message), limit))
       throw new ClientError(
         'REFUSED',
-        `The borrow can't be presented because, with its licenses, it exceeds ${limit} bytes. It remains valid until it expires.`,
+        `The borrow token is too large to present to a server (over ${limit} bytes). The borrow remains valid until it expires.`,
         { code: 'BAD_MESSAGE', limit },
       );
     await this.#parts.send({ t: 'present', token: stored.token }, claimedServer(stored.token));

@@ -75,7 +75,7 @@ export async function restoreBorrow(store: BorrowStore, stored: StoredBorrow, ba
 export function damagedError(cause?: unknown): LicError {
   return new LicError(
     'BORROW_INVALID',
-    'The stored borrow token is damaged or from another vendor, and its seats may still be in use. Have an administrator return it (lic return ID), then delete it and borrow again.',
+    'The stored borrow token is damaged or from another vendor, and its seats may still be in use. Have an administrator run `lic return ID`. Then delete the token and borrow again.',
     { cause },
   );
 }

@@ -121,7 +121,7 @@ export async function checkUsableHere({ id, servers, hostId }: License, machine:
   if (servers.length > 0)
     throw new LicError(
       'LICENSE_NEEDS_SERVERS',
-      `License ${id} is for license servers. Install it there, and connect to them.`,
+      `License ${id} is for license servers. Install it on them and connect to one.`,
       { details: { servers: servers.map(({ address }) => address) } },
     );
   if (hostId === undefined) return;
@@ -134,7 +134,7 @@ export async function checkUsableHere({ id, servers, hostId }: License, machine:
   if (!isHost(hostId, facts))
     throw new LicError(
       'HOST_ID_MISMATCH',
-      `License ${id} is for another machine. Use it there, or ask the vendor for a license for this one (${shownHostId(facts)}).`,
+      `License ${id} is for another machine. Use it there, or ask the vendor to license this machine (${shownHostId(facts)}).`,
       { details: { licensed: hostId } },
     );
 }

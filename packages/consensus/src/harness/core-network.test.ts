@@ -93,7 +93,7 @@ describe('servers', () => {
   it('start in given states, and say who is up', () => {
     const net = new CoreNetwork({ term: 2, servers: { a: { log: [1, 2] }, b: { log: [1] } } });
     expect(net.at('a').lastIndex).toBe(2);
-    expect(() => net.at('c')).toThrow('there are a, b');
+    expect(() => net.at('c')).toThrow('Running servers: a, b');
   });
 });
 

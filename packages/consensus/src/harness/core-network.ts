@@ -74,7 +74,10 @@ export class CoreNetwork {
     const server = this.#servers.get(id);
     if (server === undefined) {
       const up = [...this.#servers.keys()].join(', ');
-      throw new LicError('HARNESS_STATE', `No server ${id} is up in this network: there are ${up || 'none'}.`);
+      throw new LicError(
+        'HARNESS_STATE',
+        `Server ${id} is not running in this network. Running servers: ${up || 'none'}.`,
+      );
     }
     return server;
   }
@@ -201,7 +204,10 @@ export class CoreNetwork {
       if (moved === 0) return;
     }
     const last = this.#transit.slice(0, 5).map(transitText).join('; ');
-    throw new LicError('HARNESS_STATE', `The servers did not come to rest in ${stabilizeRoundsMax} rounds: ${last}.`);
+    throw new LicError(
+      'HARNESS_STATE',
+      `The servers did not stabilize in ${stabilizeRoundsMax} rounds. Messages still in flight: ${last}.`,
+    );
   }
 
   /** Advances time for all servers. Delivers nothing. */
@@ -260,7 +266,7 @@ export class CoreNetwork {
 
   #remove(each: InTransit, what: string): void {
     const at = this.#transit.indexOf(each);
-    if (at < 0) throw new LicError('HARNESS_STATE', `That message is not in flight (any more): ${transitText(each)}.`);
+    if (at < 0) throw new LicError('HARNESS_STATE', `The message is not in flight: ${transitText(each)}.`);
     this.#transit.splice(at, 1);
     this.options.trace?.(`${transitText(each)} (${what})`);
   }

@@ -14,7 +14,7 @@ export const lanTiming = { roundMs: 100, electionTimeoutMinMs: 500, electionTime
 export const defaultMembers: readonly PeerId[] = ['a', 'b', 'c'];
 
 function demand(holds: boolean, what: string): asserts holds {
-  if (!holds) throw new LicError('HARNESS_STATE', `No server can be in that state: ${what}.`);
+  if (!holds) throw new LicError('HARNESS_STATE', `The requested server state is impossible: ${what}.`);
 }
 
 /** The constants of a core from the options. */

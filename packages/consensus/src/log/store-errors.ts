@@ -61,7 +61,7 @@ function storeBlocked(directory: string, cause: unknown): LicError {
 export function storeDetached(directory: string): LicError {
   return new LicError(
     'STORE_BLOCKED',
-    `The files of the log in ${directory} were removed or replaced, so the server will not create or delete files there.`,
+    `The files of the log in ${directory} were removed or replaced, so the server will not create or delete files in that directory.`,
     { retryable: true, details: { directory } },
   );
 }

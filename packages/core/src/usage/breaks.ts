@@ -12,7 +12,7 @@ export const usageBreakCodes = {
   OUT_OF_ORDER: 'A record is out of order.',
   LICENSE_NOT_VALID: 'A recorded license was not signed by the vendor.',
   SIGNER_UNKNOWN: 'A record was signed with a key that is not listed in the active license.',
-  SIGNATURE_NOT_VALID: 'A signature does not match its key, or was changed.',
+  SIGNATURE_NOT_VALID: 'A signature is invalid: it was changed, or was not made with the recorded key.',
   REWRITTEN: 'The records differ from those that a server signed. They were modified and their hashes recomputed.',
   NOT_AS_KNOWN: 'The hash of a record differs from the one reported by an earlier check.',
   KNOWN_MISSING:

@@ -118,7 +118,7 @@ class UsageCheck {
     const { n, hash } = record;
     const known = this.#known.get(n);
     if (known !== undefined && known !== hash) {
-      const message = `Record ${n} differs from the known hash. This record or an earlier one was changed.`;
+      const message = `The hash of record ${n} differs from the known hash. This record or an earlier one was changed.`;
       this.broken = { ...place, code: 'NOT_AS_KNOWN', record: n, message, expected: known, found: hash };
       return undefined;
     }

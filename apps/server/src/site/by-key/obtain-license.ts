@@ -75,12 +75,13 @@ export async function obtainLicense(task: SetupTask, sale: TimedSale): Promise<I
 
 /** This machine's place among the servers of a sale that has none yet. Throws `USAGE` if a check fails. */
 export async function firstRank(task: SetupTask, sale: TimedSale, identity: IdentityFile): Promise<OwnRank> {
-  if (task.replaces !== undefined) throw usageError('This key has no servers yet. Omit --replaces.');
+  if (task.replaces !== undefined)
+    throw usageError('No servers are registered for this license key yet. Omit --replaces.');
   const existing = task.site.find(({ vendor }) => vendor === sale.vendor);
   if (existing !== undefined) return returningRank(task, existing, identity);
   if (task.servers === undefined && sale.servers.length > 1)
     throw usageError(
-      `Another machine has registered with --servers ${sale.servers.map(endpointOf).join()}. Use the same option, or list only this machine for a single server.`,
+      `Another machine has registered with --servers ${sale.servers.map(endpointOf).join()}. Use the same option, or, to set up a single server, list only this machine in --servers.`,
     );
   return checkedRank({ ...task, others: task.site, clockOffsetMs: sale.clockOffsetMs });
 }

@@ -20,8 +20,8 @@ export async function checkListApplied(
   if (typed.map(endpointOf).join() === inForce) return true;
   const lines = [
     `Warning: ${servers === undefined ? '--as' : '--servers'} ${list} differs from the configuration and was not applied. The configuration has ${inForce}.`,
-    `To change the addresses of the same machines, edit servers and listen in ${path} on each, and restart them.`,
-    'To use a different machine, run this command there. It sends a request to the vendor.',
+    `If only the addresses have changed, edit \`servers\` and \`listen\` in ${path} on each machine, and restart the servers.`,
+    'To use a different machine, run this command on that machine. The command sends a request to the vendor.',
   ];
   for (const line of lines) printError(plain(line));
   return false;
@@ -46,6 +46,7 @@ export async function checkReachable(
   );
   const lines = [...notices, ...(await Promise.all(probes)).flat()];
   for (const line of lines) printError(plain(`Warning: ${line}`));
-  if (lines.length > 0) printError('Users may be unable to reach some servers. Fix that, and verify with lic status.');
+  if (lines.length > 0)
+    printError('Users may be unable to reach some servers. Fix the problems above, and verify with `lic status`.');
   return lines.length === 0;
 }

@@ -72,7 +72,12 @@ function checkLicense(license: License, config: ServerConfig): readonly Finding[
   const findings = [passed('license', `${license.id} for ${license.licensee}, signed by ${license.vendor}`)];
   const expired = license.features.filter((feature) => featureGraceEndMs(feature) <= runtime.now()).length;
   if (expired > 0)
-    findings.push(warning('license', `Expired features: ${expired} of ${license.features.length}. See lic inspect.`));
+    findings.push(
+      warning(
+        'license',
+        `Expired features: ${expired} of ${license.features.length}. Run \`lic inspect\` for details.`,
+      ),
+    );
   const limit = hasSharedLog(config) ? null : needsSharedLog(license);
   if (limit !== null) findings.push(failed('consensus', new LicError('SERVERS_NEED_SHARED_LOG', limit)));
   return findings;

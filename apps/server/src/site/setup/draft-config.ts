@@ -101,7 +101,7 @@ function identityAt(path: string) {
   const shownPath = redactedPath(path);
   throw usageError(
     `There is no identity key at ${shownPath}. Specify the key that the license was issued for with --identity FILE. ` +
-      `If you have no license yet, run lic request --identity ${quoted(dirname(shownPath))} and send its file to the vendor.`,
+      `If you have no license yet, run \`lic request --identity ${quoted(dirname(shownPath))}\` and send the request file to the vendor.`,
     'IDENTITY_MISSING',
   );
 }

@@ -119,7 +119,7 @@ async function checkIdentities(directory: string, license: License): Promise<voi
     });
     if (found?.publicKey === key) continue;
     throw usageError(
-      `The license specifies the key ${key} for ${name}, but ${typed(path)} is ${found?.publicKey ?? 'missing'}. Put the identity key with that public key there.`,
+      `The license specifies the key ${key} for ${name}, but ${typed(path)} is ${found?.publicKey ?? 'missing'}. Copy the identity key that the license was issued for to that path.`,
       'IDENTITY_MISSING',
     );
   }

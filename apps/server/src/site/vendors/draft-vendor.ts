@@ -42,7 +42,9 @@ export async function draftVendor(first: string, { license, vendorKey }: GivenLi
   if (existsSync(path) && options.force !== true)
     throw usageError(`${path} already exists. Replace it with --force, or choose another --name.`);
   if (!existsSync(path) && local.some((member) => isTriadOf(license, member)))
-    throw usageError(`This machine already serves ${license.vendor}. Load the license there with lic license add.`);
+    throw usageError(
+      `This machine already serves ${license.vendor}. Load the license into the existing server with \`lic license add\`.`,
+    );
 
   // The machine's key is copied, so that it can later be replaced for one vendor at a time.
   const identityFrom = existsSync(join(directory, 'identity.key')) ? undefined : site.identity;

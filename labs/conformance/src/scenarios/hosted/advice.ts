@@ -10,7 +10,7 @@ export const signInOrInspectionAdvice = (domain: string): string => `${signInAdv
 
 /** The first advice after a server has refused a personal key that the vendor's service accepts. */
 export const newKeyAdvice =
-  'Ask your administrator for a new personal key: the server may have lost this one in a restore.';
+  'Ask your administrator for a new personal key: your current key may have been lost when the server was restored from a backup.';
 
 /** For a call that can only run out of time. It is shorter than a client's wait for a welcome. */
 export const impatient = { controlWaitMs: 2_500 };

@@ -131,7 +131,7 @@ export class SessionlessRequests {
       if (pending.link !== link) continue;
       if (pending.body.t !== 'admin') this.#askElsewhere(pending, 'unanswered');
       else {
-        const message = `The connection closed before the "${pending.body.request.verb}" was answered, so it may have been carried out. Check with lic status.`;
+        const message = `The connection closed before "${pending.body.request.verb}" was answered. The request may have succeeded. Run \`lic status\`.`;
         this.#fail(pending, { code: 'UNKNOWN', message });
       }
     }

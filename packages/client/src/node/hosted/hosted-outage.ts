@@ -23,7 +23,7 @@ export function refusingAddressIn({ details }: LicError): string | undefined {
 function refusalAdvice({ record }: HostedKey): string {
   const isPersonal = record?.access?.id.includes('.user-') === true;
   return isPersonal
-    ? 'Ask your administrator for a new personal key: the server may have lost this one in a restore.'
+    ? 'Ask your administrator for a new personal key: your current key may have been lost when the server was restored from a backup.'
     : 'Try again in a minute, and contact the vendor if the problem persists.';
 }
 
@@ -50,7 +50,7 @@ export function explainOutage(error: LicError, { key, verdict, advice }: Finding
   if (verdict === undefined || verdict.error !== undefined)
     return outage(
       `${refused} and the vendor's service could not give a reason.`,
-      verdict?.error?.message ?? 'It has not responded yet.',
+      verdict?.error?.message ?? 'The service has not responded yet.',
     );
   return outage(
     `${refused} although the vendor's service did not reject it.`,

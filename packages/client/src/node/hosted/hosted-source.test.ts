@@ -338,7 +338,7 @@ test.each([
 
 test.each([
   [hostedTiming.pauseMsMin / 2, 'are paused.'],
-  [2 * hostedTiming.pauseMsMin, 'It has not responded yet.'],
+  [2 * hostedTiming.pauseMsMin, 'The service has not responded yet.'],
 ])('if the service falls silent in a move, a checkin after %i ms says "%s"', async (afterMs, text) => {
   const { served, grant, vendor } = await movingOut('refuses');
   await served.world.run({ forMs: 2_000 });

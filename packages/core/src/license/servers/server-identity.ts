@@ -34,7 +34,7 @@ export const checkServerIdentity = (
       named.length === 0
         ? `License ${license.id} is a standalone license and lists no servers. Install it in the product, or ask the vendor for a server license.`
         : `This server is not in license ${license.id}: its identity key is ${publicKey}, expected one of ${named.join(', ')}. ` +
-            'Use the identity key that the license was issued for, or ask the vendor for a license with this key.',
+            "Use the identity key that the license was issued for, or ask the vendor for a license for this server's key.",
       { details: { publicKey, keys: license.servers.map(({ key }) => key) } },
     );
   }

@@ -30,7 +30,7 @@ function withFirstFeatures(entries: readonly Entry[], notes: Notes): readonly En
   return entries.filter((entry) => {
     const first = isCounted(entry) ? firsts.get(productOf(entry)) : undefined;
     if (first === undefined || first === entry) return true;
-    const why = `Left out: FlexNet uses only the first counted FEATURE line of ${entry.name} in its sort order, which is ${notes.nameOf(first.line)}.`;
+    const why = `Left out: FlexNet uses only the first counted FEATURE line of ${entry.name}. In FlexNet's sort order, that is ${notes.nameOf(first.line)}.`;
     notes.add(entry.line, 'FEATURE', why);
     return false;
   });
@@ -81,7 +81,7 @@ function unpack(seats: readonly Seats[], packages: readonly Package[], notes: No
 
 function notePackage({ line, name, isSuite, attributes }: Package, isUsed: boolean, notes: Notes): void {
   if (!isUsed) {
-    const why = `This package has no effect: no line licenses ${name} in this version, or an earlier PACKAGE line defines it.`;
+    const why = `This package has no effect: no line licenses this version of ${name}, or an earlier PACKAGE line defines the same package.`;
     notes.add(line, 'PACKAGE', why);
   } else if (isSuite) {
     const why = [

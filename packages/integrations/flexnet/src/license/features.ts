@@ -79,7 +79,7 @@ function readPool(pool: readonly Part[], notes: Notes): readonly LicenseFeature[
       notes.add(
         entry.line,
         entry.keyword,
-        `The dates differ from those of the other seats of ${name} ${version}. These seats are in a separate terms file. Sign that file too, and load both licenses.`,
+        `The start or expiration date differs from that of the other seats of ${name} ${version}. The seats of this line are in a separate terms file. Sign that file too, and load both licenses.`,
       );
     return [
       {
@@ -128,7 +128,7 @@ function readCommon(parts: readonly Part[], notes: Notes): Partial<LicenseFeatur
         notes.add(
           entry.line,
           field,
-          `The value differs from ${notes.nameOf(first.entry.line)}, but lic puts these seats in one pool: ${result}.`,
+          `The value differs from the one in ${notes.nameOf(first.entry.line)}, but lic puts these seats in one pool: ${result}.`,
         );
   };
   const sharedBy = all.some((traits) => traits.sharedBy.length === 0)

@@ -20,6 +20,6 @@ export function readLicensee(entries: Iterable<Entry>, notes: Notes): string {
       );
   }
   if (licensee !== undefined) return licensee;
-  notes.add(1, 'NOTICE', 'No line says "Licensed to …": fill in "licensee".');
+  notes.add(1, 'NOTICE', 'The file has no "Licensed to …" notice: fill in "licensee".');
   return 'FILL IN: the name of the licensee';
 }

@@ -73,11 +73,11 @@ const optIn = 'The product must accept local licenses.';
 
 function singleSeatNote(text: string, { kind, ids }: HostIds): string {
   return [
-    `The seats were locked to ${text}, and become a single seat: a license without servers, for one machine.`,
+    `The seats were locked to ${text}, and become a single seat. The license is for one machine and needs no server.`,
     ...(kind === 'dongle' ? ['lic does not support dongles, so the seat no longer moves with one.'] : []),
     ...(kind === 'user' ? ['The license is valid for all users and displays of that machine.'] : []),
     'Fill in the hostId that "lic identity" prints on that machine; a FlexNet host id does not work.',
-    ...(ids.length > 1 ? ['If these ids belong to several machines, sign the terms once for each.'] : []),
+    ...(ids.length > 1 ? ['If these ids belong to several machines, sign the terms once for each machine.'] : []),
     optIn,
   ].join(' ');
 }

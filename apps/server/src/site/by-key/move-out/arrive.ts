@@ -72,6 +72,6 @@ async function hasAnyData(servers: readonly string[]): Promise<boolean> {
 function backupMissing(): LicError {
   return new LicError(
     'RESTORE_NOT_POSSIBLE',
-    'The license is signed, but the backup of the hosted seats is missing on this machine, so its server was not started. Rerun the command with --backup FILE. If no copy is left, delete identity.key and rerun the command. The vendor can then allow the servers to start without data.',
+    'The server was not started: the license is signed, but the backup of the hosted seats is missing on this machine. Rerun the command with --backup FILE. If no copy of the backup is left, delete identity.key and rerun the command. The vendor can then allow the servers to start without data.',
   );
 }

@@ -80,7 +80,8 @@ function waitIfTransient(error: unknown): string {
   const verdict = isLicError(error) ? planAfterFailedBackup(error.code) : 'giveUp';
   if (verdict === 'awaitClosing') return 'Waiting for the hosted server to close.';
   if (verdict === 'tryAgain') return `Still trying to take the backup: ${errorMessage(error)}`;
-  const advice = 'The hosted seats may be closed. Fix the problem and rerun the command, or add --call-off.';
+  const advice =
+    'The hosted server may already be closed to users. Fix the problem and rerun the command, or add --call-off to cancel the move.';
   throw new LicError(errorCode(error), `The backup failed: ${errorMessage(error)} ${advice}`, { cause: error });
 }
 

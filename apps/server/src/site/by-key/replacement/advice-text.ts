@@ -37,15 +37,15 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
       return ['The backup was ignored because a server with newer data is still running.'];
     case 'recover':
       return [
-        `Only ${endpointOf(advice.on)} still has the triad's data, and it has no quorum. If another server is merely stopped, start it.`,
+        `Only ${endpointOf(advice.on)} still has the triad's data, and one server is not a quorum. If another server is merely stopped, start it.`,
         `Otherwise, first run the following command on ${endpointOf(advice.on)}. Checkouts resume after the longest reclaim timeout:`,
         `  ${recoverCommand(advice.on, layout)}`,
-        'After that, once the vendor has accepted the request, confirm each new machine there with lic license admit.',
+        'Then wait until the vendor has accepted the request. Finally, run `lic license admit` on the recovered server to confirm each new machine.',
       ];
     case 'exchangeStalled':
       return [
         `${endpointOf(advice.leaving)} can't leave the triad while ${endpointOf(advice.down)} is down. Start that server.`,
-        `If that server is permanently lost and this persists, stop ${endpointOf(advice.leaving)}. This command then prints the lic recover command to run next.`,
+        `If that server is permanently lost and this message persists, stop ${endpointOf(advice.leaving)}. This command then prints the \`lic recover\` command to run next.`,
       ];
     case 'emptyDataDirectory':
       return [
@@ -77,10 +77,12 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
         `${listed(advice.addresses)} must stay stopped, even after a reboot. Run there: sudo systemctl disable --now ${unitOf(layout.config) ?? 'lic'}`,
       ];
     case 'repeatSetup':
-      return [`Waiting for ${listed(advice.on)} to receive the vendor's latest file. Rerun this command there.`];
+      return [
+        `Waiting for ${listed(advice.on)} to receive the vendor's latest file. Rerun this command on each server listed.`,
+      ];
     case 'setUpOthers':
       return [
-        `Waiting for ${listed(advice.addresses)}. Run this command there, or on a machine that replaces a lost one.`,
+        `Waiting for ${listed(advice.addresses)}. Run this command on each machine listed or, if a machine is lost, on its replacement.`,
       ];
     case 'noSurvivor':
       return [
@@ -94,12 +96,12 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
 function newLedgerText({ after, hasBackup }: Extract<Advice, { kind: 'newLedger' }>): string[] {
   const cause =
     after === 'singleServer'
-      ? 'The single server must stop once the vendor has accepted the request, and all seats in use are lost.'
+      ? 'The single server must be stopped once the vendor has accepted the request. When it stops, all seats in use are lost.'
       : 'If none of the old servers remains, a new triad forms, and all seats in use are lost.';
   if (hasBackup) return [`${cause} The backup is restored, and all later changes are lost.`];
   return [
     `${cause} Without a backup, borrows, administrators, the policy, named users, meter readings and the usage record are lost.`,
-    'To keep them, interrupt this command, and rerun it with --backup FILE. You only need to do this on one machine.',
+    'To keep this data, interrupt this command, and rerun it with --backup FILE. You only need to do this on one machine.',
   ];
 }
 

@@ -100,5 +100,9 @@ export async function renewIdentity(path: string, site: readonly LocalServer[]):
     document.set('identity', name);
     await replaceFile(path, document.toString({ lineWidth: 0 }), (await stat(path)).mode);
   }
-  print(plain(`The key in ${keyPath} was licensed to another machine, or was replaced. This server gets a new one.`));
+  print(
+    plain(
+      `The key in ${keyPath} was licensed to another machine, or was replaced. This server gets a new identity key.`,
+    ),
+  );
 }

@@ -142,7 +142,7 @@ final class BorrowFile {
         "The borrow in "
             + FileNames.text(path)
             + " is damaged or from another vendor, and its seats may still be in use. Have an"
-            + " administrator return it (lic return ID), then delete it and borrow again.",
+            + " administrator run `lic return ID`. Then delete the file and borrow again.",
         Map.of("file", FileNames.text(path)),
         cause);
   }

@@ -82,8 +82,8 @@ final class HostedErrors {
   /** Only the hosted server knows which personal keys exist, so the service accepts a lost one. */
   private static String onRefusal(HostedRecord record) {
     return record.access() != null && record.access().isPersonal()
-        ? "Ask your administrator for a new personal key: the server may have lost this one in a"
-            + " restore."
+        ? "Ask your administrator for a new personal key: your current key may have been lost"
+            + " when the server was restored from a backup."
         : "Try again in a minute, and contact the vendor if the problem persists.";
   }
 

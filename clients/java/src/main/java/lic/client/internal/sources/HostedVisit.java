@@ -10,7 +10,7 @@ import lic.client.internal.session.Call;
 /** One call of the product at the seats of one hosted key. */
 final class HostedVisit extends ServerSource {
   /** Also stands for a {@code NEEDS_CLERK} whose pause is over. */
-  private static final String UNANSWERED = "It has not responded yet.";
+  private static final String UNANSWERED = "The service has not responded yet.";
 
   /** An attempt that has ended with {@code NO_SERVER}. */
   private record Miss(
