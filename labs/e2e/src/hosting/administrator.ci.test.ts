@@ -38,7 +38,10 @@ it("an administrator's commands need no options after lic login, and follow the 
     code: 2,
     text: expect.stringContaining("needs the administrator's secret"),
   });
-  expect(await login(key)).toEqual({ code: 1, text: expect.stringContaining('the secret does not belong to any of') });
+  expect(await login(key)).toEqual({
+    code: 1,
+    text: expect.stringContaining('the secret does not belong to any administrator'),
+  });
   expect(await login(adminSecret)).toEqual(success('admin is signed in as admin for the seats of Test'));
   const profile = `${profiles}/${(await readdir(profiles)).join()}`;
   expect((await stat(profile)).mode & 0o777).toBe(0o600);

@@ -56,7 +56,10 @@ describeEarlyReleases((released) => {
     await using triad = await TriadUnderTest.start([compare], ['failback=sticky'], 'tls', {}, released().lic);
     const lic = (...args: string[]) => runLic([...args, '--dir', triad.triadPath]);
     const later = await sign(triad, 'later', [{ ...compare, startsAt: '2099-01-01' }]);
-    const tooOld = { code: 1, stderr: expect.stringContaining('Update all servers first. Until then') };
+    const tooOld = {
+      code: 1,
+      stderr: expect.stringContaining('Update all servers first. Until the servers are updated'),
+    };
     const refused = await lic('license', 'add', later);
     expect(refused, refused.stderr).toMatchObject(tooOld);
     expect(await lic('reload', later)).toMatchObject({ code: 2, stderr: expect.stringContaining('lic license add') });

@@ -23,12 +23,12 @@ export async function backup(file: string, options: AdminOptions): Promise<numbe
   for (const { server, record } of damagedCopies)
     printError(
       `Usage record ${record} is damaged or missing on ${plain(server)}, and was copied from another server. ` +
-        'Stop that server, and replace the file with a copy from another server.',
+        'Stop the server that has the damaged or missing file, and replace the file with a copy from another server.',
     );
   warnOfDamage(facts);
   if (facts.usageDamage === null) return 0;
   printError(
-    "None of the servers that responded has an intact copy. An administrator's secret works on all servers, but an admin.token works on only one.",
+    "None of the servers that responded has an intact copy. To try all servers, use an administrator's secret: an admin.token works only on the server that created it.",
   );
   if (keptAs !== undefined) printError(`The previous backup is intact and was kept as ${keptAs}.`);
   return 1;

@@ -56,7 +56,7 @@ function showGroups({ groups }: Report): void {
   if (troubled.length > 0) print('');
   for (const { name, problem } of troubled) print(plain(`${name}: ${problem}`));
   const unconfirmed = troubled.filter(({ state }) => state === 'unconfirmed');
-  if (unconfirmed.length > 0) print(`If that is intended, run ${confirmation(unconfirmed)}.`);
+  if (unconfirmed.length > 0) print(`If the change in the directory is intended, run ${confirmation(unconfirmed)}.`);
   const incomplete = troubled.filter(({ isIncomplete }) => isIncomplete === true);
   if (incomplete.length > 0)
     print(

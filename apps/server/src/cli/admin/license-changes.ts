@@ -172,7 +172,7 @@ function showDetails(preview: Preview, { request, files = [] }: Change, json: bo
 
 function withAdviceForOlderServers({ code, message, details }: LicError): LicError {
   const advice =
-    'Until then, save the active licenses with `lic license get`, and pass all the licenses you need to `lic reload`.';
+    'Until the servers are updated, save the active licenses with `lic license get`, and pass all the licenses you need to `lic reload`.';
   return new LicError(
     code,
     `${message.replace(' Update all servers first.', '')} Update all servers first. ${advice}`,

@@ -65,10 +65,10 @@ function triadConsequences(survey: RecoverySurvey): readonly string[] {
     wait,
     borrows,
     damage,
-    'Running servers with an older copy or a diverged history save a copy of their log and are resynced.',
+    'Any running server whose log is older or has diverged saves a copy of that log and is then resynced.',
     `Any other server that has data must stay stopped until it rejoins with \`lic repair SERVER --join ${commandWord(name)}\`.`,
     mayBeShared &&
-      "With a shared log such as etcd, entries lost from that log can't be recovered either, and the other servers rejoin after `lic repair SERVER`.",
+      "With a shared log such as etcd, entries lost from that log can't be recovered either. The other servers rejoin after you run `lic repair SERVER`.",
   ].filter((text) => text !== false);
 }
 
@@ -82,14 +82,14 @@ const sharedConsequences = [
   'Lost log entries cannot be restored. Seats they granted may still be in use, and those sessions are closed (reason: recovered).',
   wait,
   borrows,
-  'Other fenced servers rejoin after `lic repair SERVER`.',
-  'If the log was restored into another cluster, the old cluster must stay stopped. Otherwise, servers that use it can grant the same seats.',
+  'Other fenced servers rejoin after you run `lic repair SERVER`.',
+  'If the log was restored into another cluster, the old cluster must stay stopped. Otherwise, servers that still use the old cluster can grant the same seats a second time.',
 ];
 
 const rollbackConsequences = [
   `${wait} Grants that the servers know about are kept.`,
   'Seats borrowed since the copy was made are counted again once their users run `lic borrow FEATURE --present`.',
-  'License, policy, administrators, named users and metered units revert to their state in the copy. Reapply any later changes.',
+  'The license, policy, administrators, named users and metered units revert to their state in the older copy of the data. Reapply any later changes.',
   'A "recovered" entry is added to the usage record, and the ROLLED_BACK notice is cleared.',
 ];
 
@@ -113,7 +113,7 @@ function openingLines({ name, preview }: RecoverySurvey): readonly string[] {
   const { opening, unappliedEntries } = preview;
   if (opening === undefined)
     return [
-      `The wait before checkouts resume is unknown until ${name} has applied its log. After the recovery, \`lic status\` shows it.`,
+      `The wait before checkouts resume is unknown until ${name} has applied its log. After the recovery, \`lic status\` shows the remaining wait.`,
     ];
   const lines = [
     'Time from the recovery until checkouts resume:',
@@ -122,7 +122,7 @@ function openingLines({ name, preview }: RecoverySurvey): readonly string[] {
   if (unappliedEntries === 0) return lines;
   return [
     ...lines,
-    `Log entries that ${name} has not applied yet: ${unappliedEntries}. They may change the license and these times.`,
+    `Log entries that ${name} has not applied yet: ${unappliedEntries}. They may change the license and the wait times above.`,
   ];
 }
 

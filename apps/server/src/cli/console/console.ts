@@ -38,7 +38,7 @@ export async function openConsole(options: ConsoleOptions): Promise<number> {
     print(`Console: ${style('cyan', local.url)}`);
     print(
       name === null
-        ? 'The console shows only public data. To see more, run lic login, or use --token-file or LIC_ADMIN_TOKEN.'
+        ? 'The console shows only public data. To see more, run `lic login`, or use --token-file or LIC_ADMIN_TOKEN.'
         : `Anyone on this machine who has this URL can act as ${plain(name)} (${role}).`,
     );
     print(style('dim', 'Press Ctrl-C to stop.'));

@@ -86,4 +86,4 @@ function slowDownIfTransient(error: unknown): VerbResult<'signInFinish'> {
   return { wait: 'slowDown' };
 }
 
-const notInTime = (): LicError => new LicError('TIMEOUT', 'Sign-in timed out. Run lic login again.');
+const notInTime = (): LicError => new LicError('TIMEOUT', 'Sign-in timed out. Run `lic login` again.');

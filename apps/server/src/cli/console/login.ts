@@ -99,7 +99,10 @@ async function offerOf(connection: ServerConnection) {
   if (signIn === undefined) throw notOffered();
   const { control, servers } = connection.welcome;
   if (control === null)
-    throw new LicError('NO_QUORUM', 'Sign-in requires a leader. Check lic status, or use a secret.');
+    throw new LicError(
+      'NO_QUORUM',
+      "Sign-in requires a leader. Check `lic status`, or use an administrator's secret instead.",
+    );
   return { loginRedirect: signIn.loginRedirect, known: servers.flatMap(({ addresses }) => addresses) };
 }
 

@@ -20,7 +20,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
 
   admin(
     'drain <server>',
-    'prevent a server, given by name or rank, from being the leader until you run lic undrain',
+    'prevent a server, given by name or rank, from being the leader until you run `lic undrain`',
   ).action((server, options) => send({ verb: 'drain', server }, options));
   admin('undrain <server>', 'let a drained server become the leader again').action((server, options) =>
     send({ verb: 'undrain', server }, options),
@@ -47,7 +47,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     .description(
       'download the latest license files from your vendors, and load those that need no approval; run this on a server',
     )
-    .option('--dir <dir>', 'the directory passed to lic setup')
+    .option('--dir <dir>', 'the directory passed to `lic setup`')
     .addOption(
       new Option(
         '-c, --config <file>',
@@ -56,18 +56,21 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     )
     .option(
       '--proxy <url>',
-      'use only this HTTP proxy (LIC_PROXY; default: the proxy given to lic setup, or HTTPS_PROXY if there is none)',
+      'use only this HTTP proxy (LIC_PROXY; default: the proxy given to `lic setup`, or HTTPS_PROXY if there is none)',
     )
-    .option('--saved', "don't contact the vendor; only load a license file that was downloaded earlier and is now due")
+    .option(
+      '--saved',
+      "don't contact the vendor; only load a license file that was downloaded earlier and is now due to be loaded",
+    )
     .option('--json', 'print one JSON line per vendor')
     .action(runs(() => import('../servers/license-pull.ts'), 'pullLicenses'));
   licenses
     .command('admit <key>')
     .description(
-      "admit the replacement server with this identity key by downloading and confirming the vendor's new license file; run this on an existing server",
+      "admit the replacement server that has this identity key: download and confirm the vendor's new license file; run this on an existing server",
     )
-    .option('--dir <dir>', 'the directory passed to lic setup')
-    .option('--proxy <url>', 'the HTTP proxy to use, as in lic license pull')
+    .option('--dir <dir>', 'the directory passed to `lic setup`')
+    .option('--proxy <url>', 'the HTTP proxy to use, as in `lic license pull`')
     .option('--yes', "don't ask for confirmation")
     .action(runs(() => import('../admin/license-admit.ts'), 'admitServer'));
   licenseCommand('list', "list the active licenses, and each feature's seats over time").action(
@@ -87,7 +90,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     .option('--reason <text>', 'the reason shown to the client', 'revoked by an administrator')
     .action((grants, options) => send({ verb: 'revoke', grants, reason: options.reason }, options));
   admin('remove', 'revoke all grants held by a dead session, a user, a host, or a user on a specific host')
-    .option('--session <id>', "a client's session id, as shown to administrators by lic status --json")
+    .option('--session <id>', "a client's session id, as shown to administrators by `lic status --json`")
     .option('--user <user>', "revoke this user's grants, on all hosts unless --host is given")
     .option('--host <host>', 'revoke the grants on this host, for all users unless --user is given')
     .option('--reason <text>', 'the reason shown to the client', 'removed by an administrator')
@@ -137,11 +140,11 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     .option('--device', 'show a code to enter on another device, for a machine without a browser')
     .option('--no-open', 'print the URL instead of opening a browser')
     .action(runs(loadLogin, 'login'));
-  withClientOptions(addCommand('logout', 'sign out after lic login')).action(runs(loadLogin, 'logout'));
+  withClientOptions(addCommand('logout', 'end the sign-in started by `lic login`')).action(runs(loadLogin, 'logout'));
 
   admin(
     'acknowledge <notice>',
-    'acknowledge a notice, given by code or id, for all administrators until the notice changes',
+    'acknowledge a notice, given by code or id; the acknowledgment applies to all administrators and lasts until the notice changes',
   )
     .option('--note <text>', 'a note explaining why no action is needed')
     .option('--undo', 'withdraw the acknowledgement')
@@ -163,7 +166,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   policyCommand('apply <file>', 'check a policy and apply it on all servers')
     .option(
       '--if-revision <revision>',
-      'apply the policy only if this revision (see lic policy show) is still the active one',
+      'apply the policy only if this revision (see `lic policy show`) is still the active one',
     )
     .action(runs(loadPolicy, 'applyPolicy'));
   policyCommand('show', 'print the active policy').action(runs(loadPolicy, 'showPolicy'));
@@ -172,7 +175,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     .option('--display <display>', "the client's display")
     .option(
       '--address <address>',
-      "the client's IP address (default: the address where the user holds a seat)",
+      "the client's IP address (default: the address from which the user holds a seat)",
       ipAddress,
     )
     .option('--project <project>', "the client's project")
@@ -223,11 +226,11 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
 
   admin(
     'repair [server]',
-    'resync a server whose log is damaged or was restored from an older copy, or make it retry its disk after a disk failure',
+    'resync a server whose log is damaged or was restored from an older copy, or make a server try writing to its disk again after a disk failure',
   )
     .option(
       '--join <server>',
-      "instead of resyncing, move the server's log and usage files aside, and make it join the instance (the running copy of the triad) that this other server belongs to",
+      "instead of resyncing, move the server's log and usage files aside, and join the instance (the running copy of the triad) that the server named in this option belongs to",
     )
     .option('--yes', 'confirm --join; otherwise only a preview is shown')
     .action(runs(loadRecovery, 'repair'));
@@ -236,7 +239,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     .option('--yes', 'confirm the action; otherwise only a preview is shown')
     .option(
       '--keep [boot]',
-      'if two server processes have the same identity, choose which one to keep instead of recovering; specify its boot id here, or its address with --servers',
+      'instead of recovering, choose which of two server processes with the same identity to keep; specify the boot id of that process here, or its address with --servers',
     )
     .option(
       '--rolled-back',

@@ -29,7 +29,7 @@ export const commandGroups = {
     alerts: 'test webhook and e-mail alerts',
     admin: 'show, add and remove administrators',
     login: "sign in to the site's identity provider",
-    logout: 'sign out after lic login',
+    logout: 'end the sign-in started by `lic login`',
   },
   'Licenses and policy': {
     request: 'write a license request to send to the vendor',

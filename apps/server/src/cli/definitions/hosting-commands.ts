@@ -11,8 +11,8 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
   commands
     .command('serve')
     .description('serve the hosted seats of all customers, as a single process or as one of several')
-    .requiredOption('--office-url <url>', "the URL of the vendor's service (lic office serve)")
-    .requiredOption('--secret <file>', 'the file written by lic office hosting-secret')
+    .requiredOption('--office-url <url>', "the URL of the vendor's service (`lic office serve`)")
+    .requiredOption('--secret <file>', 'the file written by `lic office hosting-secret`')
     .addOption(
       dataOption(
         "a directory for the customers' data, or the postgres:// URL of a database that several processes can share",
@@ -25,7 +25,7 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--tls-cert <file>',
-      "also serve the customers' consoles, with this PEM certificate chain; SIGHUP reloads it",
+      "also serve the customers' consoles, using this PEM certificate chain; SIGHUP reloads the certificate",
     )
     .option('--tls-key <file>', 'the private key for --tls-cert')
     .option('--http-listen <host:port>', 'also serve /health and /metrics, on this address')
@@ -34,7 +34,7 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     .option('--usage-keep-days <n>', 'delete usage records after this many days (default: keep them)', wholeNumber)
     .option(
       '--usage-daily-mb <n>',
-      "the daily limit on a customer's usage records, in MB (default: 50); the limit grows by 0.2 MB per seat, and checkouts are throttled once it is exceeded",
+      "the base daily limit on a customer's usage records, in MB (default: 50), to which 0.2 MB per seat is added; a customer's checkouts are throttled above the limit",
       wholeNumber,
     )
     .option(
@@ -49,22 +49,22 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     commands
       .command(usage)
       .description(description)
-      .addOption(dataOption('the directory or database used by lic hosting serve'))
+      .addOption(dataOption('the directory or database used by `lic hosting serve`'))
       .option('--json', 'print single-line JSON');
   onStorage('recover', "recover a customer's hosted server from the readable part of its damaged log")
-    .argument('<label>', "the customer's label, as shown in the hosting log or by lic customers NAME")
+    .argument('<label>', "the customer's label, as shown in the hosting log or by `lic customers NAME`")
     .option('--yes', 'confirm the recovery; otherwise only a preview is shown')
     .action(runs(loadMaintenance, 'recover'));
   onStorage('time', 'show or correct the time that the hosting processes and their customers use for licensing')
     .addArgument(
-      new Argument('[action]', 'accept advances license time to the system clock, and reset sets it back').choices([
-        'accept',
-        'reset',
-      ]),
+      new Argument(
+        '[action]',
+        '`accept` advances license time to the system clock; `reset` moves license time back if it is ahead',
+      ).choices(['accept', 'reset']),
     )
     .option(
       '--customer <label>',
-      "also show this customer's license time, and reset only this customer; find the label with lic customers NAME",
+      "also show this customer's license time, and limit a reset to this customer; find the label with `lic customers NAME`",
     )
     .option('--yes', 'confirm a reset; otherwise only a preview is shown')
     .action(runs(loadMaintenance, 'time'));
@@ -73,14 +73,14 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     'list hosted seat pools that have no matching sale in the office, are awaiting approval, or are closed',
   ).action(runs(() => import('../hosting/unknown-pools.ts'), 'unknown'));
   onStorage('close', 'stop serving a hosted seat pool that has no matching sale in the office')
-    .argument('<label>', "the pool's label, from lic hosting unknown")
+    .argument('<label>', "the pool's label, as shown by `lic hosting unknown`")
     .option('--yes', 'confirm that the pool should be closed; otherwise only a preview is shown')
     .action(runs(loadMaintenance, 'close'));
   onStorage('reopen', 'serve a closed pool again')
-    .argument('<label>', "the pool's label, from lic hosting unknown")
+    .argument('<label>', "the pool's label, as shown by `lic hosting unknown`")
     .action(runs(loadMaintenance, 'reopen'));
   onStorage('erase', 'remove the log, documents and usage record of a terminated sale or a closed pool')
-    .argument('<label>', "the customer's label, from lic customers NAME or lic hosting unknown")
+    .argument('<label>', "the customer's label, as shown by `lic customers NAME` or `lic hosting unknown`")
     .option('--yes', 'confirm the erasure; otherwise only a preview is shown')
     .action(runs(loadMaintenance, 'erase'));
   commands
@@ -91,7 +91,7 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     .argument('<source>', 'a directory, or a URL that begins with postgres://')
     .argument(
       '<target>',
-      'a directory or database that contains no hosting data yet, or that the data was previously moved from',
+      'the destination directory or database; it must either contain no hosting data or be the source of an earlier move of this data',
     )
     .option(
       '--move',

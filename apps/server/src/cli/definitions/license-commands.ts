@@ -51,7 +51,7 @@ export function addLicenseCommands({ addCommand, runs }: CommandLine): void {
   const imports = addCommand('import', 'convert files from another license server');
   imports
     .command('flexnet <files...>')
-    .description('convert FlexNet license files to a terms file for lic sign')
+    .description('convert FlexNet license files to a terms file for `lic sign`')
     .option('-o, --out <terms>', 'the file to write (default: standard output)')
     .option('--json', 'print single-line JSON: the terms, and notes on anything not converted')
     .action(runs(() => import('../licenses/import-flexnet.ts'), 'importFlexnet'));

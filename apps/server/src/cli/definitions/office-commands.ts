@@ -47,7 +47,7 @@ export const withOfficeOption = optionSet((command) =>
   command.addOption(
     new Option(
       '--office <dir>',
-      "the office's directory or URL (LIC_OFFICE); its service is reached through LIC_PROXY or HTTPS_PROXY, if set",
+      "the office's directory or URL (LIC_OFFICE); a URL is reached through the proxy in LIC_PROXY or HTTPS_PROXY, if set",
     )
       .env('LIC_OFFICE')
       .argParser(officePlace)
@@ -96,7 +96,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
       term,
     )
     .option('--machines <count>', 'sell seats on this many desktops (default: floating seats on servers)', machines)
-    .option('--hosted', 'sell floating seats on a server that you run with lic hosting serve')
+    .option('--hosted', 'sell floating seats on a server that you run with `lic hosting serve`')
     .option('--start <date>', 'the start date (default: today)', date)
     .option('--maintenance <term>', 'the maintenance term for permanent products', term)
     .option(
@@ -109,7 +109,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--no-bind-hosts', "don't bind the servers to their machines")
     .option(
       '--supersedes <id>',
-      'the id of a license that this sale replaces, if it was not issued by this office (repeatable)',
+      'the id of a license that this sale replaces and that was not issued by this office (repeatable)',
       collect,
     )
     .option(
@@ -131,9 +131,9 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--host-id <id>',
-      'lock a single seat or trial to this machine instead of using servers; specify a new id to move the seat',
+      'lock a single seat or trial to the machine with this host id instead of using servers; specify a new host id to move the seat',
     )
-    .option('--machines <count>', 'the new number of desktops that may activate with the key from lic sell', machines)
+    .option('--machines <count>', 'the new number of desktops that may activate with the key from `lic sell`', machines)
     .option(
       '--trial <days>',
       'issue a trial that needs no server and lasts this many days from first use, such as 30d',
@@ -174,10 +174,13 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .addOption(
       new Option(
         '--edition <which>',
-        "whether added products use the current catalog's definition or the one originally sold",
+        'whether added products use their definition in the current catalog or the definition that was originally sold',
       ).choices(['catalog', 'sold'] as const),
     )
-    .option('--terms-of <product>', 'the product whose vendorData and lease apply to shared features')
+    .option(
+      '--terms-of <product>',
+      'the product whose vendorData and lease apply to a feature that several products include',
+    )
     .option('--cancel', "remove all of the customer's products, and revoke the licenses")
     .option('--reissue', "reissue the customer's products under new license ids, after the current license was revoked")
     .option('--undo <order>', 'undo an incorrect order, by reference or file name')

@@ -41,7 +41,7 @@ async function removeNamed(ask: AskUsers, names: readonly string[], options: Adm
     return 0;
   }
   if (removed.length > 0 && options.json !== true) printRemoval(removal, options);
-  throw new LicError('ADMIN_FAILED', `There is no personal key for ${unknown.join(', ')}. See lic user list.`, {
+  throw new LicError('ADMIN_FAILED', `There is no personal key for ${unknown.join(', ')}. See \`lic user list\`.`, {
     details: { reason: 'UNKNOWN_USER', ...removal },
   });
 }
@@ -60,7 +60,7 @@ async function removeLeavers(ask: AskUsers, staff: readonly string[], options: R
   }
   if (isMoreThanHalf && options.yes !== true)
     throw usageError(
-      `No keys were removed, because ${names.length} of the ${people} people with a key are missing from the list. List them with --dry-run, or remove them with --yes.`,
+      `No keys were removed, because ${names.length} of the ${people} people with a key are missing from the list. Use --dry-run to see who is missing, or --yes to remove their keys.`,
     );
   printRemoval({ ...(await removeAll(ask, names)), isRequired }, options);
   return 0;
