@@ -135,6 +135,9 @@ export class Journals {
     const name = `of ${journal || 'the editions'} in ${this.#database.name}`;
     const entry = parseLine(line.trim(), index + 1, name);
     if (entry.type === 'edition' || entry.customer.toLowerCase() === journal) return entry;
-    throw new LicError('JOURNAL_INVALID', `The journal ${name} contains entries for ${entry.customer}.`);
+    throw new LicError(
+      'JOURNAL_INVALID',
+      `The journal ${name} contains entries for ${entry.customer}, which belong in another journal.`,
+    );
   }
 }

@@ -67,7 +67,7 @@ export async function copyOffice(
     if (!isComplete || !move) throw cause;
     throw new LicError(
       'OFFICE_CHANGED',
-      `The move was interrupted: ${errorMessage(cause)}\nIf ${source.name} still opens, empty ${target.name} and rerun the move. If it reports OFFICE_MOVED, use ${target.name}, which is complete but is treated as a restore.`,
+      `The move was interrupted: ${errorMessage(cause)}\nIf ${source.name} still opens, empty ${target.name} and rerun the move. If ${source.name} reports OFFICE_MOVED, use ${target.name}, which is complete but is treated as an office restored from a backup.`,
       { cause },
     );
   }
@@ -96,7 +96,7 @@ async function* inspected(items: AsyncIterable<StoredItem>, tally: Tally, { fing
       tally.hasSecret ||= item.document === fingerprintName;
       if (item.document.startsWith(`${folders.damaged}/`))
         tally.notes.push(
-          `The copy's ${item.document} contains the raw bytes of a journal that is misplaced or not text.`,
+          `The copy's ${item.document} contains the raw bytes of a journal that is in the wrong location or is not valid text.`,
         );
     }
     yield item;

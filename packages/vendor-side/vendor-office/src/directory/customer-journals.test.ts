@@ -16,7 +16,7 @@ it("reads no other customer's journal for an add-on or a look-up", async () => {
     await expect(sample.office.customer(name)).rejects.toMatchObject({ code: 'UNKNOWN_CUSTOMER' });
   await expect(sample.office.customers()).rejects.toMatchObject(refusal('JOURNAL_INVALID', 'bolt.jsonl is not JSON'));
   copyFileSync(sample.journalPath(), sample.journalPath('Bolt'));
-  await expect(sample.office.customers()).rejects.toThrow('Move them to journals/82/acme.jsonl');
+  await expect(sample.office.customers()).rejects.toThrow('Move those entries to journals/82/acme.jsonl');
 });
 
 it('a new office has a journal for each customer, and is not taken for an empty one without them', async () => {

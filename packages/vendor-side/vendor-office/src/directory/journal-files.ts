@@ -84,7 +84,7 @@ function readOwnEntries(office: string, file: string): JournalEntry[] {
     if (customerJournal(customer) !== file)
       throw new LicError(
         'JOURNAL_INVALID',
-        `The journal ${path} contains entries for ${customer}. Move them to ${customerJournal(customer)}.`,
+        `The journal ${path} contains entries for ${customer}. Move those entries to ${customerJournal(customer)}.`,
       );
   return entries;
 }

@@ -233,7 +233,10 @@ describe('a repeated import', () => {
 
     await sample.issue({ renew: '1y' });
     expect(await advice()).toEqual(
-      endingIn('whether the office or the file is correct.', 'whether the office or the file is correct.'),
+      endingIn(
+        "which is correct: the office's records or the file.",
+        "which is correct: the office's records or the file.",
+      ),
     );
   });
 
@@ -246,7 +249,7 @@ describe('a repeated import', () => {
     expect(await advice()).toMatchObject([{ message: expect.stringContaining('lic issue acme --cancel') }]);
     await sample.issue({ rehost: await machine(5, 'primary'), renew: '1y' }, { confirmed: true });
     expect(await advice()).toMatchObject([
-      { message: expect.stringContaining('whether the office or the file is correct') },
+      { message: expect.stringContaining("which is correct: the office's records or the file") },
     ]);
   });
 

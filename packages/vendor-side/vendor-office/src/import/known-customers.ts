@@ -159,10 +159,10 @@ function checkOwner(sale: ListedSale, { customer, importedAs, shopNames }: Known
   const isConnected = subscription !== undefined && shopNames.includes(subscription);
   const isSame = name === importedAs || isConnected || name.toLowerCase() === customer.toLowerCase();
   if (!isSame) {
-    const message = `The office's customer ${customer} uses or previously used this key. Remove the row if that is the same customer; otherwise clear the cell.`;
+    const message = `The office's customer ${customer} uses or previously used this key. Remove the row if it is for that customer; otherwise clear the cell.`;
     findings.refuse(sale, 'KEY_SHARED', message);
   } else if (subscription !== undefined && !isConnected) {
-    const message = `The office already has this key for ${customer} and will not change it. The import does not link the key to this subscription.`;
+    const message = `The office already has this key for ${customer} and will not change that customer. The import does not link the key to this subscription.`;
     findings.warn(sale, 'CUSTOMER_EXISTS', message);
   }
 }

@@ -79,7 +79,7 @@ function saleOf(rows: readonly [CustomerRow, ...CustomerRow[]], findings: Findin
       findings.warn(
         row,
         'ROWS_DIFFER',
-        `The row is merged into the sale in row ${line} and shares its key, but has a different licensee or address. The first row's values are used.`,
+        `The row is merged into the sale in row ${line} and shares its key, but has a different licensee or e-mail address. The values from row ${line} are used.`,
       );
     if ((row.subscription ?? subscription) !== subscription) {
       const message = `The sale in row ${line} has a different subscription. Give each subscription its own key or customer.`;

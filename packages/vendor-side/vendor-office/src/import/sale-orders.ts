@@ -59,7 +59,11 @@ function mainRows({ rows, subscription }: ListedSale): readonly CustomerRow[] {
 
 function checkOtherRow(row: CustomerRow, firstDay: Day, findings: Findings): void {
   if (lastDayOf(row) < firstDay)
-    findings.warn(row, 'ROW_ENDED', 'The row is skipped because it has expired and its sale has a later term.');
+    findings.warn(
+      row,
+      'ROW_ENDED',
+      'The row is skipped because its term has expired and the same sale has a row with a later term.',
+    );
   else if (row.subscription !== undefined)
     findings.refuse(
       row,
@@ -104,7 +108,7 @@ function desktopsIn(rows: readonly CustomerRow[], findings: Findings): number {
     const [first] = group;
     const odd = seatsIn(group) < machines ? first : group.find(({ until }) => until !== first.until);
     if (odd === undefined) continue;
-    const message = `A key gives all its ${machines} desktops the same products for the same term, but this row is for ${odd.seats}. Make the rows match, or give this row a different key.`;
+    const message = `All ${machines} desktops that share a key must have the same products for the same term, but this row is for ${odd.seats} of them. Make the rows match, or give this row a different key.`;
     findings.refuse(odd, 'DESKTOPS_DIFFER', message);
   }
   return machines;

@@ -50,7 +50,7 @@ export function parseLicenseKey(text: string): string {
   if (hasPersonalKey(text))
     throw new LicError(
       'LICENSE_KEY_WRONG_KIND',
-      "This is a personal key, which can only check out seats. Enter it in the product, on a machine with network access. Everything else requires your organization's license key, which your administrator has.",
+      "This is a personal key, which can only check out seats. Enter it in the product, on a machine with network access. All other operations require your organization's license key, which your administrator has.",
     );
   const { whole, candidates } = readTyped(text);
   const [key, other] = new Set(candidates.filter(isKey));

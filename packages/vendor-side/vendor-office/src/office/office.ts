@@ -171,7 +171,9 @@ export class Office {
     const checked = checkOrder(order);
     const following = (options.followedBy ?? []).map((one) => checkOrder(one));
     if (following.some(({ customer, reference }) => customer !== checked.customer || reference !== undefined))
-      throw orderInvalid('The orders of followedBy must be for the same customer, and have no reference.');
+      throw orderInvalid(
+        'The orders in followedBy must be for the same customer as the first order, and must not have a reference.',
+      );
     const signer = options.signer === undefined ? undefined : await signerOf(options.signer);
     return this.store.change(
       async (journal) => {

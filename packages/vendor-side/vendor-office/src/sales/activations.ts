@@ -141,7 +141,7 @@ export class Activations implements AsyncDisposable {
     if ((await this.#context.saleOf(request.key, undefined)).kind === 'hosted')
       throw new LicError(
         'LICENSE_KEY_WRONG_KIND',
-        'This license key is for hosted seats, which require network access. Enter it in the product. To work offline for a while, borrow a seat.',
+        'This license key is for hosted seats, which require network access. Enter the key in the product. To work offline for a while, borrow a seat.',
       );
     const { license, licenseId } = await this.#desktops.activate(request, { isOffline: true });
     return { license, licenseId };

@@ -36,7 +36,7 @@ export class ServiceContext {
     if (signer !== undefined) return signer;
     throw new LicError(
       'NO_COMMON_VENDOR_KEY',
-      'The vendor signs with a key that this product does not recognize. Update the product, or contact the vendor.',
+      'The vendor signs licenses with a key that this product does not recognize. Update the product, or contact the vendor.',
     );
   }
 
@@ -45,7 +45,7 @@ export class ServiceContext {
     if (headsOf(sale.history.licenses).length > 1)
       throw new LicError(
         'NEEDS_CLERK',
-        'The vendor has to merge two orders for this license first. Contact the vendor.',
+        'The vendor has to merge two orders for this license before new machines can use it. Contact the vendor.',
       );
     if (await this.restores.needsApproval(sale))
       throw new LicError(
@@ -126,10 +126,11 @@ export function wrongKind(actual: Sale['kind'] | undefined, expected: Sale['kind
 
 /** Says what to do with a key that is of another kind than its request expects. */
 function adviceFor(actual: Sale['kind'] | undefined, expected: Sale['kind']): string {
-  if (actual === 'servers') return 'This license key is for license servers. An administrator uses it with lic setup.';
+  if (actual === 'servers')
+    return 'This license key is for license servers. An administrator uses it with `lic setup`.';
   if (actual === 'desktops') return 'This license key is for desktops. Enter it in the product.';
   return expected === 'servers'
-    ? "This license key is for hosted seats, so there is no server to set up. Enter it in the product. To move the seats to your own servers, run lic setup from a version newer than 0.6.0, with network access and your first administrator's secret."
+    ? "This license key is for hosted seats, so there is no server to set up. Enter the key in the product. To move the seats to your own servers, run `lic setup` from a version newer than 0.6.0. You will need network access and your first administrator's secret."
     : 'This license key is for hosted seats, which this version of the product does not support. Update the product.';
 }
 

@@ -192,7 +192,7 @@ export class ServerRequestHandler {
     if (formerSales(journal, customer, [identity]).some((other) => hasTakenOver(other, lapses, today)))
       throw new LicError(
         'NEEDS_CLERK',
-        'This server received a license from a different key while this key was expired. Use that key, or contact the vendor.',
+        'This server received a license with a different key while the key you entered was expired. Use the other key, or contact the vendor.',
       );
   }
 
@@ -220,7 +220,7 @@ export class ServerRequestHandler {
     if (!serverCounts.includes(body.servers.length))
       throw new LicError(
         'REQUEST_INVALID',
-        `This vendor's licenses have ${serverCounts.join(' or ')} servers, not ${body.servers.length}. Specify them with --servers.`,
+        `This vendor's licenses have ${serverCounts.join(' or ')} servers, not ${body.servers.length}. Specify the servers with --servers.`,
       );
     const file = await this.#fileOf(body.key);
     const before = await file.read();

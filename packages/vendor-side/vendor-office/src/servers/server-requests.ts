@@ -282,7 +282,7 @@ function replacementsOf({ customer, head }: SaleState, machines: readonly Machin
   const [first, ...more] = pairs.map(
     ({ server }): Order => ({ customer, rehost: { licRequest: 1, servers: [server] } }),
   );
-  if (first === undefined) throw new LicError('INTERNAL', 'A request for servers has no machine.');
+  if (first === undefined) throw new LicError('INTERNAL', 'The server request lists no machines.');
   const subject = more.length === 0 ? 'a new machine replaces' : `${pairs.length} new machines replace`;
   return { orders: [first, ...more], summary: `${subject} ${replaced}` };
 }

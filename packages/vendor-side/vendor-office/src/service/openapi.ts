@@ -15,7 +15,7 @@ export function openApiOf(routes: readonly Route[], version: string): object {
   // A relative URL stays right if a proxy serves the document below a path.
   return openApiDocument({ info, servers: [{ url: '.' }] }, routes.map(operationOf), {
     securitySchemes: {
-      shop: { type: 'http', scheme: 'bearer', description: 'A token created with lic office shop-token.' },
+      shop: { type: 'http', scheme: 'bearer', description: 'A token created with `lic office shop-token`.' },
       hosting: { type: 'http', scheme: 'bearer', description: 'Derived from the hosting secret.' },
     },
     responses: { Refused: { description: codes.join(', '), content: contentOf(refusalSchema) } },
@@ -30,10 +30,11 @@ export function staffOpenApiOf(version: string): object {
     return { method: 'post', path: pathOfCall(name as CallName), summary, ...request, output: answer };
   });
   const error = refusalSchema.shape.error.extend({ details: z.looseObject({}).optional() });
-  const description = "The command's error: 401, 403, 409, 413, 422, 429, or 503 if the problem is in the office.";
+  const description =
+    'The command failed. The status is 503 if the problem is in the office, and otherwise 401, 403, 409, 413, 422 or 429.';
   return openApiDocument({ info, servers: [{ url: '.' }] }, operations, {
     securitySchemes: {
-      staff: { type: 'http', scheme: 'bearer', description: 'A token created with lic office staff add.' },
+      staff: { type: 'http', scheme: 'bearer', description: 'A token created with `lic office staff add`.' },
     },
     responses: { Refused: { description, content: contentOf(z.object({ error })) } },
   });

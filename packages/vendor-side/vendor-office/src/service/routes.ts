@@ -184,7 +184,10 @@ function forShop(shop: Shop, route: Route): Route {
     caller: 'shop',
     async respond(exchange) {
       if (await shop.isToken(bearerToken(exchange))) return route.respond(exchange);
-      throw new LicError('UNAUTHORIZED', 'Send the token from lic office shop-token as "Authorization: Bearer TOKEN".');
+      throw new LicError(
+        'UNAUTHORIZED',
+        'Send the token from `lic office shop-token` as "Authorization: Bearer TOKEN".',
+      );
     },
   };
 }

@@ -28,7 +28,10 @@ export function admitOrder(posted: ShopOrder, customer: ShopCustomer): Arrival {
   // The journal tells the repeat of a recorded period better than the file of its waiting reduction does.
   const isPaid = order.type === 'subscription' && entryOf(order.reference, customer.files) !== undefined;
   if (!isPaid && !isDeepStrictEqual(asStored(stored.order), asStored(order)))
-    throw new LicError('REFERENCE_USED', `A different order with the reference "${order.reference}" is waiting.`);
+    throw new LicError(
+      'REFERENCE_USED',
+      `A different order with the reference "${order.reference}" is waiting for review.`,
+    );
   return { order, stored };
 }
 

@@ -15,7 +15,7 @@ export const importReportWords = {
   importRefunded: {
     title: 'A payment made before the import was refunded',
     advice:
-      'The office made no changes. If the key should stop working, cancel the customer; this also ends later periods.',
+      "The office made no changes. If the key should stop working, cancel the customer's license. Cancelling also ends any later paid periods.",
   },
   importReduced: {
     title: 'The shop is billing for less than was imported',
@@ -45,7 +45,7 @@ export function reductionOfImport(order: Recorded, customer: ShopCustomer): stri
   const after = spans.find(({ first, last }) => first <= lastDay && lastDay <= last);
   const before = grantOf(itemsOf(imported));
   if (after === undefined || covers(after, before, featuresOf)) return undefined;
-  return `The import has ${inWords(before)}, but ${order.reference} from ${period.from} leaves ${inWords(after)}.`;
+  return `The customer was imported with ${inWords(before)}, but the period ${order.reference}, which starts on ${period.from}, leaves the customer with ${inWords(after)}.`;
 }
 
 function inWords({ products, machines }: Grant): string {

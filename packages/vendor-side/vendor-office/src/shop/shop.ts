@@ -142,7 +142,7 @@ export class Shop {
       if (shown !== undefined && shown !== digestOfWaiting(named))
         throw new LicError(
           'OFFICE_CHANGED',
-          'The reasons for holding this order have changed since they were shown. It is still waiting.',
+          'The reasons for holding this order have changed since they were shown. The order is still waiting.',
         );
       const isSeparate = chosen === customer;
       if (chosen !== undefined) {

@@ -16,15 +16,15 @@ const outcomes = new Map([
   ['order', 'The order was recorded. The machines will download the updated license with their key.'],
   [
     'file',
-    'The order was recorded. Servers set up with a key will download the updated license; otherwise, send the customer the latest file.',
+    'The order was recorded. Servers set up with a key will download the updated license. For other servers, send the customer the latest file.',
   ],
   ['hosted', 'The order was recorded. The hosted server will receive the updated license within ten minutes.'],
   ['cancel', 'The license was cancelled. Files that were already sent work until they expire.'],
   ['release', 'The machine was released.'],
-  ['replace-key', 'The key was replaced. Show the new one, and send it to the customer.'],
+  ['replace-key', 'The key was replaced. Display the new key, and send it to the customer.'],
   [
     'replace-secret',
-    "The administrator's secret was replaced. Show the new one, and send it only to the administrator.",
+    "The administrator's secret was replaced. Display the new secret, and send it only to the administrator.",
   ],
   ['email', 'The e-mail address was saved.'],
   ['erase', 'The e-mail address was erased.'],

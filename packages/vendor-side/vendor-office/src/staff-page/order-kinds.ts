@@ -85,7 +85,7 @@ const kinds: Readonly<Record<string, Kind>> = {
     rare: ['seats', 'termsOf'],
   },
   rename: { title: 'Correct the name', help: 'The key and the products stay as they are.', usual: ['licensee'] },
-  undo: { title: 'Undo', help: 'This undoes the following order. It remains in the history.' },
+  undo: { title: 'Undo', help: 'This undoes the order shown below. The undone order remains in the history.' },
   cancel: { title: 'Cancel', help: 'This removes everything the customer has.', fixed: { cancel: true } },
   merge: { title: 'Merge', help: 'This merges the orders from all copies of the office.', fixed: { merge: true } },
 };

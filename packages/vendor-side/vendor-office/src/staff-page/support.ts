@@ -26,8 +26,8 @@ export const supportForms: Readonly<Record<string, Handler>> = {
       const { record } = await call('customer', { customer });
       const effect =
         record.isHosted === true
-          ? 'Connections that use it will be closed, and every machine will need the new key.'
-          : 'Machines activated with it keep their licenses.';
+          ? 'Connections that use that key will be closed, and every machine will need the new key.'
+          : 'Machines activated with that key keep their licenses.';
       const text = `The current key of ${customer} will stop working. ${effect}`;
       return question('Replace the key', text, { fields: { customer }, back: urlOf('customer', { customer }) });
     }
@@ -53,7 +53,7 @@ export const supportForms: Readonly<Record<string, Handler>> = {
     if (confirmed === undefined) {
       const [found, back] = [await active(), urlOf('customer', { customer })];
       if (found === undefined) return redirect(back);
-      const text = `Another machine of ${customer} can then activate instead of ${found.name}. As long as this machine's file is still valid, the release counts as an early move.`;
+      const text = `Another machine of ${customer} can then activate instead of ${found.name}. As long as the released machine's license file is still valid, the release counts as an early move.`;
       return question('Release the machine', text, { fields: { customer, machine }, back });
     }
     await call('release', { customer, machine }).catch(async (error: unknown) => {

@@ -77,7 +77,7 @@ export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit
           'warning',
           'The office was restored from a backup. New machines for licenses sold before the restore need approval.',
         ),
-      more > 0 && notice('info', `Up to ${more} more will appear once these are decided.`),
+      more > 0 && notice('info', `Up to ${more} more will appear once you have dealt with the items below.`),
       card(
         'Decisions',
         table(['Customer', 'Kind', 'Why', 'Action'], rows) || html`<p>Nothing is waiting for review.</p>`,
@@ -217,7 +217,7 @@ export const waitingForms: Readonly<Record<string, Handler>> = {
       const kind = invoices.find((one) => one.reference === reference)?.kind;
       const text =
         kind === undefined
-          ? `The buyer has received nothing for the invoice ${reference} of ${customer}, and the shop may stop retrying. Dismiss it once you have refunded it, or licensed the buyer in another way.`
+          ? `The buyer has received nothing for the invoice ${reference} of ${customer}, and the shop may stop retrying. Dismiss the invoice once you have refunded the payment or given the buyer a license in another way.`
           : `This only removes ${reference} of ${customer} from the list. ${importReportWords[kind].advice}`;
       return question('Dismiss the invoice', text, { fields: { customer, reference, origin }, back: originOf(fields) });
     }

@@ -44,7 +44,7 @@ export function call<Input extends z.ZodType, Result extends object>(
 
 /** The schema of a result whose fields a type of `@lic/vendor` documents. */
 export function objectOfType(name: string): z.ZodType {
-  return z.looseObject({}).describe(`The type ${name} of @lic/vendor.`);
+  return z.looseObject({}).describe(`See the type ${name} in @lic/vendor.`);
 }
 
 /** The room in a body for the fields beside a file's text. */

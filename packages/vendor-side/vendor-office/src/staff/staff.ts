@@ -75,7 +75,7 @@ export class Staff {
   /** Removes a member. The caller holds the office's lock. Throws `INVALID_ARGUMENT` if there is none. */
   async remove(name: string): Promise<void> {
     if ((await this.#store.read(documentOf(name))) === undefined)
-      throw new LicError('INVALID_ARGUMENT', `There is no staff member ${plain(name)}. See lic office staff list.`);
+      throw new LicError('INVALID_ARGUMENT', `There is no staff member ${plain(name)}. See \`lic office staff list\`.`);
     await this.#store.restoreWatch.advance();
     await this.#store.write(documentOf(name), undefined);
   }

@@ -64,13 +64,13 @@ function chainBreak(earlier: readonly Statement[], later: readonly Statement[]):
   const [end, start] = [ends.at(-1), starts.at(-1)];
   if (end === undefined || start === undefined) return [];
   if (ends.some(({ head }) => starts.some(({ after }) => after.hash === head.hash))) return [];
-  const message = `The usage record of ${start.month} does not continue that of ${end.month}, which ended with record ${end.head.record}. Records were lost, or the statements come from different servers.`;
+  const message = `The usage record of ${start.month} does not continue from the usage record of ${end.month}, which ended with record ${end.head.record}. Records were lost, or the statements come from different servers.`;
   return [{ code: 'CHAIN_BROKEN', message }];
 }
 
 /** Reports a change of instance, unless a recovery after the earlier statement explains it. */
 function secondInstance(earlier: Statement, later: Statement): Finding[] {
   if (earlier.instance === later.instance || later.recoveryLog.some(({ at }) => at > earlier.signedAt)) return [];
-  const message = `Instance ${earlier.instance} signed a statement at ${minuteText(earlier.signedAt)}, and instance ${later.instance} at ${minuteText(later.signedAt)}, with no recovery in between.`;
+  const message = `Instance ${earlier.instance} signed a statement at ${minuteText(earlier.signedAt)}, and instance ${later.instance} signed another at ${minuteText(later.signedAt)}, with no recovery in between.`;
   return [{ code: 'SECOND_INSTANCE', message }];
 }

@@ -96,7 +96,7 @@ function signerOf({ key, licenses }: Statement, journal: Journal): CustomerHisto
     'UNKNOWN_CUSTOMER',
     owners.length === 0
       ? `No license from this office lists the server that signed the statement (${key}). Nothing was filed.`
-      : `The server that signed the statement belongs to ${owners.map((one) => one.customer).join(' and ')}, and its licenses don't identify which customer the statement is for. Nothing was filed.`,
+      : `The server that signed the statement belongs to ${owners.map((one) => one.customer).join(' and ')}, and the licenses in the statement don't identify which customer the statement is for. Nothing was filed.`,
   );
 }
 

@@ -139,7 +139,7 @@ export class MoveRequestHandler {
       return undefined;
     }
     const message = hasBackup
-      ? 'The backup was reported. Waiting for the hosted server to confirm that it is closed.'
+      ? 'The first server has reported that its backup is complete. Waiting for the hosted server to confirm that it is closed.'
       : 'The vendor has accepted the move. Waiting for the first server to back up the hosted server.';
     const hosted = await this.#wayToHosted(sale, open, versionKnownBy([body, ...acceptedMachines(document, open)]));
     return { state: 'accepted', message, moveId: open.id, hosted };
@@ -232,8 +232,8 @@ export class MoveRequestHandler {
     throw new LicError(
       'FORBIDDEN',
       adminKey === undefined
-        ? 'Every user knows the license key, so moving hosted seats also requires the secret of an administrator with the admin role.'
-        : "The secret you entered is not the current secret of an administrator with the admin role, according to the hosted server's last report. If that administrator is new, rerun the command in a minute. The vendor can replace the first administrator's secret.",
+        ? 'The license key is shared with all users, so moving hosted seats also requires the secret of an administrator with the admin role.'
+        : "The secret you entered is not the current secret of an administrator with the admin role, according to the hosted server's last report. If that administrator is new, rerun the command in a minute. If the secret is lost, ask the vendor to replace the first administrator's secret.",
     );
   }
 
@@ -245,7 +245,7 @@ export class MoveRequestHandler {
     if (serverCounts.includes(count)) return;
     throw new LicError(
       'REQUEST_INVALID',
-      `This vendor's licenses have ${serverCounts.join(' or ')} servers, not ${count}. Specify them with --servers.`,
+      `This vendor's licenses have ${serverCounts.join(' or ')} servers, not ${count}. Specify the servers with --servers.`,
     );
   }
 

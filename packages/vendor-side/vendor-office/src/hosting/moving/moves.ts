@@ -35,7 +35,7 @@ export async function listServerRequests(office: Office, customer?: string): Pro
 export function moveSigned(): LicError {
   return new LicError(
     'MOVE_SIGNED',
-    "The license for the new servers is already signed, so the move can't be cancelled, and the hosted server stays closed. Rerun lic setup on each new machine to finish it.",
+    "The license for the new servers is already signed, so the move can't be cancelled, and the hosted server stays closed. Rerun `lic setup` on each new machine to finish the move.",
   );
 }
 

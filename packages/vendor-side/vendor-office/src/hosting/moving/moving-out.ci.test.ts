@@ -205,7 +205,9 @@ describe('a move out of hosted seats', () => {
     await using office = await movingOffice();
     const { body: old } = await office.served.ask('/v1/servers/sale', { key: office.key });
     expect(old.error).toMatchObject(refusal('LICENSE_KEY_WRONG_KIND', 'newer than 0.6.0'));
-    expect((await office.ask(1, { signer: 'none' })).error).toMatchObject(refusal('FORBIDDEN', 'Every user knows'));
+    expect((await office.ask(1, { signer: 'none' })).error).toMatchObject(
+      refusal('FORBIDDEN', 'shared with all users'),
+    );
     expect((await office.ask(1, { signer: stranger })).error.code).toBe('FORBIDDEN');
     const named = { ...stranger, publicKey: (await office.administrator()).publicKey };
     expect((await office.ask(1, { signer: named })).error.code).toBe('FORBIDDEN');
