@@ -14,8 +14,9 @@ import { type CauseIn, quoted, type Reader, wordsIn } from './words.ts';
 /**
  * The words for each code. To add a cause, add its wording to one of these tables: its type follows from that.
  *
- * Never change the command's words for a warning, or for the reason of a waiting order: plans' digests and the
- * references of server requests are hashes of them, and stored waiting orders are compared with them.
+ * Plans' digests and the references of server requests are hashes of the command's words for their warnings, and a
+ * waiting order that 0.6.0 stored is compared by those words. After a rewording, a clerk therefore has to preview or
+ * list such a request again, which the upgrade guide must mention. Don't change a text that a released sample records.
  */
 export const wordings = {
   ...officeRefusals,

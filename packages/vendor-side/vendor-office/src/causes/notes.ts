@@ -6,7 +6,7 @@ import { quantitiesText, quoted, type Reader, type Wordings } from './words.ts';
 export const noteWordings = {
   takesBack: ({ order }: { order: RecordedOrder }, reader: Reader) => `This undoes ${orderText(order, reader)}.`,
   mergedOnce: ({ order }: { order: RecordedOrder }, reader: Reader) =>
-    `${orderText(order, reader)} was issued in both copies, and counts once.`,
+    `${orderText(order, reader)} was issued in both copies of the office and is counted once.`,
   notRenewedInCopy: (
     { product, quantity, until }: { product: string; quantity: number; until: string | undefined },
     reader: Reader,
@@ -14,11 +14,11 @@ export const noteWordings = {
     `${quantitiesText([[product, quantity]], reader)} expires on ${until}, because the other copy's renewal did not include it.`,
   orderInClone: ({ customer }: { customer: string }) => ({
     text: `${customer} has a license key, and no service is running on this copy of the office. If one is running on another copy, place the order there,`,
-    command: "so that the sale can't fork: set LIC_OFFICE to the URL of its --staff-listen.",
-    page: "so that the sale can't fork.",
+    command: "so that the two copies don't diverge: set LIC_OFFICE to that service's --staff-listen URL.",
+    page: "so that the two copies don't diverge.",
   }),
   productsDiffer: ({ difference }: { difference: Difference }) =>
-    `${differenceText(difference)}. All its seats get the same terms.`,
+    `${differenceText(difference)}. All seats of that feature get the same terms.`,
   versionRises: ({ names }: { names: readonly string[] }) =>
     `The version of ${quoted(names)} increases. Seats in use, named users and used units carry over if all servers run a version of lic newer than 0.3.0.`,
   unitsKeepVersion: ({ feature, version, count }: { feature: string; version: string; count: number }) =>
@@ -41,8 +41,8 @@ export const noteWordings = {
   permanentNeedsService: ({ days }: { days: number }) => ({
     text: `The sale is permanent, but its desktops stop working at most ${days} days after your service shuts down.`,
     command:
-      'Before you shut down the service, run it for that many days with "wholeTerm: true" under "activation" in the catalog. lic office file writes such a file for one machine.',
-    page: 'Before the service shuts down, an admin must give them files for the whole term.',
+      'Before you shut down the service, run it for that many days with "wholeTerm: true" under "activation" in the catalog. `lic office file` writes a file for the whole term for one machine.',
+    page: 'Before the service shuts down, an admin must give the desktops files for the whole term.',
   }),
   productDiscontinued: ({ product }: { product: string }) =>
     `The catalog no longer contains ${product}. The customer keeps it as it was sold.`,

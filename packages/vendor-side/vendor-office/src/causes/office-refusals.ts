@@ -44,7 +44,7 @@ export const officeRefusals = {
     `${restrictedText(facts.what, reader)} requires the role ${facts.needed}, but ${facts.name} has the role ${facts.role}.`,
   unknownCustomer: ({ customer }: { customer: string }) => ({
     text: `No license was issued to ${plain(customer)}.`,
-    command: 'Run lic customers to list the customers.',
+    command: 'Run `lic customers` to list the customers.',
     page: 'Look under “Customers”.',
   }),
   similarCustomer: ({ customer, similar }: { customer: string; similar: string }) =>
@@ -77,12 +77,12 @@ export const officeRefusals = {
   }),
   trialHasNoKey: ({ customer }: { customer: string }) => ({
     text: `${customer} has a trial.`,
-    command: 'Sell a license with lic sell.',
+    command: 'Sell a license with `lic sell`.',
     page: 'Sell a license first.',
   }),
   seatHasNoKey: ({ customer }: { customer: string }) => ({
     text: `${customer} has a single seat and no key. With a key, its product must activate to get renewals,`,
-    command: 'and lic issue no longer writes files. To assign a key, add --yes.',
+    command: 'and `lic issue` no longer writes files. To assign a key, add --yes.',
     page: 'and the office no longer writes files. To assign a key, use “Give a key”.',
   }),
   keyOfLostSecret: ({ customer }: { customer: string }) => ({

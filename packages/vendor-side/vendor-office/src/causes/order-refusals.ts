@@ -88,13 +88,13 @@ export const orderRefusals = {
   subscriptionEnded: 'The license has expired. It will be renewed when the shop reports the next paid period.',
   saleToCustomer: ({ customer }: Named) => ({
     text: `${customer} is already a customer.`,
-    command: `Order more with lic issue ${customer}, show the key with lic office key ${customer}, or sell under another name.`,
+    command: `Order more with \`lic issue ${customer}\`, show the key with \`lic office key ${customer}\`, or sell under another name.`,
     page: `Open that customer and use “Add” or “Renew”, or enter another name under ${field('customer')}.`,
   }),
   noDesktopKey: ({ customer }: Named) => ({
     text: `${customer} has no key for desktops.`,
     command:
-      'To create one, use lic sell --machines for a new or cancelled customer, or lic office key for a single seat.',
+      'To create one, use `lic sell --machines` for a new or cancelled customer, or `lic office key` for a single seat.',
     page: `To create one, record a sale with ${field('machines')} for a new or cancelled customer, or use “Give a key” for a single seat.`,
   }),
   desktopsOutOfRange: ({ customer, count, countMax }: Named & { count: number; countMax: number }) =>
@@ -128,11 +128,11 @@ export const orderRefusals = {
     page: 'Use “Cancel”.',
   },
   undoOfCancelled: ({ order, name }: { order: RecordedOrder; name: string }, reader: Reader) =>
-    `${orderText(order, reader)} was cancelled by ${name}. Undo that order first.`,
+    `${orderText(order, reader)} was cancelled by ${name}. Undo ${name} first.`,
   undoOfMerge: ({ order }: { order: RecordedOrder }, reader: Reader) =>
     `${orderText(order, reader)} is a merge. Undo one of the orders that it merged.`,
   undoOfBase: ({ order }: { order: RecordedOrder }, reader: Reader) => ({
-    text: `A later order depends on ${orderText(order, reader)}. Undo that order first,`,
+    text: `A later order depends on ${orderText(order, reader)}. Undo the later order first,`,
     command: 'or use --reduce or --cancel.',
     page: 'or use “Reduce” or “Cancel”.',
   }),
@@ -146,7 +146,7 @@ export const orderRefusals = {
     page: 'That order has already been undone.',
   }),
   undoOfUnknown: ({ customer, name }: Named & { name: string }) => ({
-    command: `There is no file or reference "${plain(name)}". lic customers ${customer} lists the orders.`,
+    command: `There is no file or reference "${plain(name)}". Run \`lic customers ${customer}\` to list the orders.`,
     page: `${customer} has no such order. Choose one in the history.`,
   }),
   nothingToMerge: ({ file }: { file: string }) => `There is nothing to merge: ${file} includes all orders.`,

@@ -16,7 +16,7 @@ export function differenceText({ products: [first, second], terms, feature }: Di
 }
 
 const tooManyDates = (customer: string): string =>
-  `The seats of ${customer} would have too many different dates to fit in a file of ${licenseFilesMax} licenses that each supersede at most ${licenseLimits.supersedesMax} others.`;
+  `The seats of ${customer} would have too many different start and end dates to fit in a file of ${licenseFilesMax} licenses that each supersede at most ${licenseLimits.supersedesMax} others.`;
 
 /** Why an order's products, terms or maintenance don't fit what the customer has. */
 export const seatRefusals = {

@@ -8,7 +8,7 @@ type Addressed = Pick<LicenseServer, 'name' | 'address'>;
 export const serverWordings = {
   noMachine: {
     command:
-      'A first license requires --request FILE, which the customer creates with lic request, or --host-id for a single seat. lic sell requires neither.',
+      'A first license requires --request FILE, which the customer creates with `lic request`, or --host-id for a single seat. `lic sell` requires neither.',
     page: 'The order does not specify a machine for the license. Use “Sell”, which does not need one.',
   },
   noHostId: ({ name }: { name: string }) => ({
@@ -26,15 +26,15 @@ export const serverWordings = {
   }),
   requestedServersLicensed: ({ customer, file }: { customer: string; file: string }) => ({
     text: `Nothing needs to be issued: ${file}, the latest file for ${customer}, already lists these machines.`,
-    command: `With a license key, they download it when the customer reruns lic setup on each machine. To send it instead: lic customers ${customer} -o FILE`,
+    command: `If the customer has a license key, rerunning \`lic setup\` on each machine downloads the file. To send it instead: lic customers ${customer} -o FILE`,
     page: 'If the customer has a license key, rerunning the setup on each machine downloads the file. Otherwise send the latest file.',
   }),
   requestedServersUnlicensed: (facts: { customer: string; names: readonly string[]; isTriad: boolean }) => ({
-    text: `The license of ${facts.customer} does not list ${facts.names.join(' and ')} as requested.`,
+    text: `The request for ${facts.names.join(' and ')} does not match the servers in the license of ${facts.customer}.`,
     command: [
       'Replace one server at a time with --rehost FILE.',
       ...(facts.isTriad ? ['If no old server remains, specify all machines of the new triad with --request.'] : []),
-      `Requests from lic setup don't need a file: lic office orders ${facts.customer}`,
+      `Requests from \`lic setup\` don't need a file. To list them, run: lic office orders ${facts.customer}`,
     ].join(' '),
     page: 'An admin must replace the servers. Requests made with the license key are under “Waiting”.',
   }),
@@ -45,7 +45,8 @@ export const serverWordings = {
   },
   sameServers: {
     text: 'The license already lists the servers in this request.',
-    command: 'They can download the latest file with lic setup, or you can send it: lic customers NAME -o FILE',
+    command:
+      'The customer can download the latest file with `lic setup`, or you can send it: lic customers NAME -o FILE',
     page: '',
   },
   addedServer: 'The request adds a server, but a rehost can only replace one.',
@@ -66,15 +67,16 @@ export const serverWordings = {
     `The servers ${names.join(', ')} have the same address, ${address}, so only one of them can be reached there.`,
   unknownLicense: ({ id }: { id: string }) => ({
     text: `The customer has license "${plain(id)}", which this office has not issued to them.`,
-    command: 'Its seats would add to the new ones, unless you name it with --supersedes.',
+    command:
+      'The seats of that license would be available in addition to the new ones, unless you specify it with --supersedes.',
     page: 'The seats of that license would be available in addition to the new ones.',
   }),
   otherVendor: ({ name, vendor }: { name: string; vendor: string }) =>
-    `The servers have a license of the vendor ${name}, so they refuse a file of ${vendor}.`,
+    `The servers have a license from the vendor ${name}, so they will reject a file from ${vendor}.`,
   serverOfOtherCustomer: ({ name, customer }: { name: string; customer: string }) =>
     `The key of ${name} is also in a license of ${customer}.`,
   replacedKeyReturns: ({ name, file }: { name: string; file: string }) =>
-    `${name} gets a key back that ${file} has replaced. The request may be outdated.`,
+    `${name} would revert to a server key that was replaced in ${file}. The request may be outdated.`,
   newTriad: "Several servers change, so the running triad can't load this file: it is for a new triad.",
   severalServersMove: ({ count }: { count: number }) =>
     `The request moves ${count} servers to other machines, enough for a second triad.`,
@@ -84,25 +86,25 @@ export const serverWordings = {
       'For a second machine, order --product with --host-id under another customer name. To move the seats, order --host-id alone first.',
     page: 'Sell a second machine under another customer name.',
   }),
-  unitsMoveWithSeat: 'the used units start anew on the new machine.',
+  unitsMoveWithSeat: 'the count of used units restarts at zero on the new machine.',
   unitsOfAdoptedLicense:
-    'units that are metered once start anew. What was used under the superseded license is not deducted.',
+    'the count of units that are metered once restarts at zero. Units used under the superseded license are not deducted.',
   singleServerStays: ({ file, until }: { file: string; until: string | undefined }) =>
     `The single server's file ${file} still serves its seats ${untilText(until)}, and can't be recalled. The customer must stop that server first.`,
   oldTriadStays: ({ file, until }: { file: string; until: string | undefined }) =>
-    `The old triad's file ${file} still serves its seats ${untilText(until)}, and can't be recalled. The customer must stop the old servers.`,
+    `The old triad's file ${file} remains valid ${untilText(until)} and can't be recalled. The customer must stop the old servers.`,
   borrowsLostInGrowth:
-    "The servers form a new triad, so the single server's borrows are lost: their seats are granted again, and used units start anew.",
+    "The servers form a new triad, so the single server's record of borrowed seats is lost. Those seats can be granted a second time, and the count of used units restarts at zero.",
   secondTriad: ({ names, file, until }: { names: readonly string[]; file: string; until: string | undefined }) =>
-    `The old machines of ${names.join(' and ')} can form a second triad with ${file}, and grant its seats again ${untilText(until)}. Only products that list them as revoked refuse it.`,
+    `The old machines of ${names.join(' and ')} can form a second triad with ${file}, and grant its seats again ${untilText(until)}. Only products that list the old servers as revoked will reject that triad.`,
   activatedInClone: ({ customer }: { customer: string }) =>
-    `A service on another copy of the office may have given the key of ${customer} to other servers already, or may do so before it has this order. The customer would then have two pools.`,
+    `A service on another copy of the office may already have activated other servers with the key of ${customer}, or may do so before it receives this order. The customer would then have two sets of seats.`,
 
   formerFileServes: ({ customer, until }: { customer: string; until: string | undefined }) =>
-    `A file of ${customer} still serves ${until === undefined ? 'without a known end' : `until ${until}`}, and can't be recalled. Its seats add to the new ones, and the servers no longer pull its renewals.`,
-  requestRefused: "It can't be issued:",
+    `A file issued to ${customer} remains valid ${until === undefined ? 'with no known expiration date' : `until ${until}`} and can't be recalled. Its seats are available in addition to the new ones, and the servers no longer pull its renewals.`,
+  requestRefused: "The license can't be issued:",
   machinesMissing: ({ names }: { names: readonly string[] }) =>
-    `A new triad needs all of its machines, and these have not asked yet: ${names.join(', ')}.`,
+    `A new triad needs all of its machines, but these have not sent a request yet: ${names.join(', ')}.`,
   machinesExpected: ({ names }: { names: readonly string[] }) =>
     `These machines are also expected, but have not sent a request yet: ${names.join(', ')}. Wait and decide on all of them together, or accept now and decide on the rest later.`,
   movePauses:
@@ -144,5 +146,5 @@ export const serverWordings = {
     `The old key of ${name} is in the list of revoked keys from ${from} on.`,
   singleServerReplaced:
     'A single server is not exchanged while it runs: the customer starts the new one with this file.',
-  newVendorKey: "The customer's products and servers must list the new vendor key first.",
+  newVendorKey: "The customer's products and servers must list the new vendor key before this file is loaded.",
 } satisfies Wordings;

@@ -5,26 +5,26 @@ import type { Wordings } from './words.ts';
 /** The causes that only a shop's subscriptions have. */
 export const subscriptionWordings = {
   periodsDecideProduct: ({ customer, product }: { customer: string; product: string }) => ({
-    text: `The shop's paid periods decide the ${product} of ${customer}. Change the subscription in the shop,`,
-    command: 'or take a period back with --undo.',
+    text: `The shop's paid periods determine the ${product} of ${customer}. Change the subscription in the shop,`,
+    command: 'or undo a period with --undo.',
     page: 'or undo a period in the history.',
   }),
   periodsDecideTerm: ({ customer }: { customer: string }) => ({
-    text: `The shop's paid periods decide the term of ${customer}. To give more time,`,
+    text: `The shop's paid periods determine the term of ${customer}. To give more time,`,
     command: 'use --add with --start and --for.',
     page: `use “Add” with a ${field('start')} and a ${field('for')}.`,
   }),
   periodsDecideMachines: ({ customer }: { customer: string }, reader) =>
-    `The shop's paid periods decide the ${reader === 'command' ? 'machines' : 'desktops'} of ${customer}. Change the subscription in the shop.`,
+    `The shop's paid periods determine the ${reader === 'command' ? 'machines' : 'desktops'} of ${customer}. Change the subscription in the shop.`,
   periodOfOwnServers: ({ customer }: { customer: string }) =>
-    `The period is for hosted seats, but the key of ${customer} is not, and stays so if you accept it. Sell hosted seats as another customer.`,
+    `The period is for hosted seats, but ${customer} does not have hosted seats, and accepting the order will not change that. Sell hosted seats under another customer name.`,
   periodNeedsMachines: ({ customer }: { customer: string }) =>
-    `${customer} has a key for desktops, so a period needs machines.`,
+    `${customer} has a key for desktops, so a period must specify the number of machines.`,
   periodTakesNoMachines: ({ customer }: { customer: string }) =>
-    `${customer} has no key for desktops, so a period takes no machines.`,
+    `${customer} has no key for desktops, so a period can't specify a number of machines.`,
   /** `names` are the customers whom the subscription may continue. */
   mayBeReturn: ({ names }: { names: readonly string[] }) => ({
-    text: `The buyer of this new subscription has also paid for ${names.join(', ')}. If the same firm has come back, continue its customer, which keeps its key, data and servers. Otherwise make a new customer, and send the buyer the key.`,
+    text: `The buyer of this new subscription has also paid for ${names.join(', ')}. If the same company is returning, continue the existing customer, which keeps its key, data and servers. Otherwise create a new customer, and send the buyer the key.`,
     command: 'Accept it with --continue or --new.',
     page: 'Ask the buyer if you are not sure.',
   }),

@@ -23,8 +23,8 @@ const sentFiles = 'A file that was already sent works until it ends.';
 export const waitingOrderWordings = {
   saleIsMissing: 'Its sale has not arrived.',
   keyOfClerksCustomer: ({ customer }: Named) =>
-    `A clerk has recorded the customer ${customer}, whose key the shop would get.`,
-  orderAfterRefund: 'The sale is cancelled, and this order may be older than its refund.',
+    `The customer ${customer} was created by a clerk. Accepting this order gives the shop that customer's license key.`,
+  orderAfterRefund: 'The sale was cancelled, and this order may have been placed before the refund.',
   /** `quantities` has the differences, which are negative where the renewal has less. */
   lateRenewalDiffers: (facts: Named & { quantities: Quantities; machines?: number | undefined }) => {
     const { customer, quantities, machines } = facts;
@@ -35,8 +35,8 @@ export const waitingOrderWordings = {
       changes.push(`${machines} desktops in all`);
     }
     return {
-      text: 'This renewal adds no day, but has other quantities than the customer.',
-      command: `To change them from today, run lic issue ${customer} ${options.join(' ')}. Then dismiss this order.`,
+      text: "This renewal does not extend the license, but its quantities differ from the customer's current ones.",
+      command: `To change the quantities as of today, run lic issue ${customer} ${options.join(' ')}. Then dismiss this order.`,
       page: `The renewal is for ${changes.join(', and ')}. To change the quantities as of today, use “Add” or “Reduce”. Then dismiss this order.`,
     };
   },
@@ -46,25 +46,25 @@ export const waitingOrderWordings = {
   renewsOmitted: (
     facts: Named & { until: string; names: readonly string[]; added: readonly string[]; quantities: Quantities },
   ) => ({
-    text: `This renews ${facts.names.join(', ')} too, beside the new ${facts.added.join(', ')}. Accept it if both are paid for.`,
-    command: `Otherwise run lic issue ${facts.customer} --renew ${facts.until} --product ${quantitiesText(facts.quantities, 'command')}, and dismiss it.`,
-    page: `Otherwise use “Renew” until ${facts.until} with ${quantitiesText(facts.quantities, 'page')}, and dismiss it.`,
+    text: `This order also renews ${facts.names.join(', ')}, in addition to the new ${facts.added.join(', ')}. Accept it if both are paid for.`,
+    command: `Otherwise run lic issue ${facts.customer} --renew ${facts.until} --product ${quantitiesText(facts.quantities, 'command')}, and dismiss this order.`,
+    page: `Otherwise use “Renew” until ${facts.until} with ${quantitiesText(facts.quantities, 'page')}, and dismiss this order.`,
   }),
 
   periodOfClerksCustomer: ({ customer }: Named) =>
-    `A clerk has recorded the customer ${customer}, whose license the shop would decide.`,
-  periodAfterCancellation: 'The sale is cancelled, and this order may be older than the cancellation.',
+    `The customer ${customer} was created by a clerk. Accepting this order lets the shop control that customer's license.`,
+  periodAfterCancellation: 'The sale was cancelled, and this order may have been placed before the cancellation.',
   periodOverlapsSale: ({ quantities }: { quantities: Quantities }, reader: Reader) =>
     `The period adds to the ${quantitiesText(quantities, reader)} that the customer has from other orders.`,
   periodReduces:
     'The period is recorded, but has less than another one for the same days. The customer has the most of each, unless you accept this reduction.',
-  periodLeavesLess: 'Together with the other periods, this one leaves the customer with less.',
+  periodLeavesLess: 'Combined with the other paid periods, this period reduces what the customer is licensed for.',
   /** `quantities` has the number of desktops for each product. */
   desktopsDiffer: ({ quantities }: { quantities: Quantities }) =>
     `The subscription would have ${quantities.map(([name, count]) => `${name} on ${count}`).join(' and ')} desktops, but a key gives all its desktops the same products. Move the item to a subscription of its own in the shop, and dismiss this order.`,
   takesPeriodBack: ({ from, until }: { from: string; until: string }) =>
     `This takes back the period from ${from} until ${until}. ${sentFiles}`,
-  endsPeriods: ({ until }: { until: string }) => `This ends days that were paid for, after ${until}. ${sentFiles}`,
+  endsPeriods: ({ until }: { until: string }) => `This order cancels the paid days after ${until}. ${sentFiles}`,
   endWithoutPeriods: ({ customer }: Named) => `${customer} has no paid period that this order could end.`,
   /** An obstacle whose error has no cause, because its message suits every reader. */
   orderRefused: ({ message }: { message: string }) => message,
@@ -75,8 +75,8 @@ export const waitingOrderWordings = {
     `maintenance of "${feature}": until ${after} instead of ${before}`,
 
   noSuchWaitingOrder: ({ customer, reference }: Named & { reference: string }) => ({
-    text: plain(`No order "${reference}" of ${customer} is waiting.`),
-    command: 'Run lic office orders to list the waiting orders.',
+    text: plain(`${customer} has no waiting order with the reference "${reference}".`),
+    command: 'Run `lic office orders` to list the waiting orders.',
     page: 'Someone else may have handled it already.',
   }),
   /** `sentences` are the order's new reasons in the command's words. */

@@ -9,7 +9,7 @@ it.each([{ cancel: true }, { undo: 'acme-0001' }, { reduce: { studio: 50, stock:
     await using sample = await SampleOffice.make();
     sample.load(await sample.first({ studio: 50, stock: 1 }));
     sample.today = '2026-01-20';
-    await expect(sample.issue(order)).rejects.toMatchObject(refusal('NOT_CONFIRMED', 'Nothing is left'));
+    await expect(sample.issue(order)).rejects.toMatchObject(refusal('NOT_CONFIRMED', 'No seats remain'));
     await sample.issue(order, confirmed);
     expect(await sample.office.customers()).toMatchObject([{ state: 'cancelled', products: [], until: null }]);
     expect((await sample.office.revoked()).licenses).toEqual(['acme-0001']);

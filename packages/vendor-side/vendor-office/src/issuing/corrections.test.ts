@@ -15,7 +15,7 @@ it('takes back an earlier order, keeps later ones, and frees its reference', { t
     export: '100 units until 2027-01-10',
   });
   await expect(sample.issue({ undo: 'acme-0002' })).rejects.toThrow('has already');
-  await expect(sample.issue(wrong)).rejects.toMatchObject(refusal('NOT_CONFIRMED', 'was taken back'));
+  await expect(sample.issue(wrong)).rejects.toMatchObject(refusal('NOT_CONFIRMED', 'which was undone'));
   expect((await sample.issue({ ...wrong, add: { studio: 2 } })).plan).toBeDefined();
 });
 

@@ -219,7 +219,10 @@ describe('a rehost', () => {
     expect(sample.loaded[0]?.servers[1]).toEqual({ ...fourth.servers[0], rank: 2, name: 'secondary-1' });
     await expect(sample.issue({ rehost: fourth })).rejects.toMatchObject(refusal('ORDER_INVALID', 'already'));
     await expect(sample.issue({ rehost: machines[1], replaces: 'secondary-1' })).rejects.toMatchObject(
-      refusal('NOT_CONFIRMED', 'secondary-1 gets a key back that licenses/acme/acme-0002.lic has replaced'),
+      refusal(
+        'NOT_CONFIRMED',
+        'secondary-1 would revert to a server key that was replaced in licenses/acme/acme-0002.lic',
+      ),
     );
     await expect(sample.issue({ rehost: fifth })).rejects.toMatchObject(
       refusal('NOT_CONFIRMED', 'primary and secondary-1 can form a second triad with licenses/acme/acme-0001.lic'),
@@ -264,7 +267,7 @@ describe('a request', () => {
     await expect(sample.first({ studio: 5 })).rejects.toMatchObject(refusal('NOT_CONFIRMED', 'a license of other'));
     const foreign = [{ ...order.requests[0]!, licenses: licenses.map((one) => ({ ...one, vendor: 'Vendor' })) }];
     await expect(sample.issue({ ...order, requests: foreign, supersedes: ['other-0001'] })).rejects.toMatchObject(
-      refusal('NOT_CONFIRMED', 'they refuse a file of vendor'),
+      refusal('NOT_CONFIRMED', 'they will reject a file from vendor'),
     );
     await sample.issue({ ...order, supersedes: ['other-0001'] });
     expect(licensesIn(await sample.issue({ renew: '1y' }))[0]?.supersedes).toEqual(['other-0001', 'acme-0001']);
@@ -329,7 +332,7 @@ it('an order that makes no sense is refused, and nothing is recorded', async () 
     [{ renew: '1y', start: '2027-02-01' }, 'no gap or overlap'],
     [{ renew: '1y', products: { studio: 0 } }, 'no products'],
     [{ reduce: { studio: 6 } }, 'has studio=5 on 2026-01-11'],
-    [{ reduce: { studio: 5 } }, 'Nothing is left'],
+    [{ reduce: { studio: 5 } }, 'No seats remain'],
     [{ cancel: true, add: { studio: 1 } }, 'be a separate order'],
     [{ add: { studio: 1 }, seats: 'permanent' }, '--seats requires'],
     [{ update: true, seats: 'some' }, 'expected permanent, subscription'],

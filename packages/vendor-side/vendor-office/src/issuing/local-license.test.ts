@@ -30,7 +30,7 @@ it('a trial counts days from its first use, and nothing of it carries over to a 
   const trial = { trial: 30, products: { studio: 1, stock: 5 } };
   expect(parseLicense((await sample.issue(trial)).text).features[0]).toEqual({ ...compare, count: 1, days: 30 });
   expect(await sample.office.customers()).toMatchObject([{ state: 'trial', trialDays: 30 }]);
-  await expect(sample.issue(trial)).rejects.toMatchObject(refusal('NOT_CONFIRMED', 'was a trial already'));
+  await expect(sample.issue(trial)).rejects.toMatchObject(refusal('NOT_CONFIRMED', 'was already a trial'));
   await expect(sample.issue({ renew: '1y' })).rejects.toThrow('has a trial');
   await expect(sample.issue({ products: { studio: 1 }, for: '1y' })).rejects.toThrow('--host-id');
   expect(sample.load(await sample.first({ stock: 1 }))).toEqual({ export: '100 units until 2027-01-10' });

@@ -27,7 +27,7 @@ it('is sold, shared by add-ons, listed as due, and renewed for all or some produ
     print: '2027-01-10',
   });
   await expect(sample.issue({ maintenance: '1y' })).rejects.toMatchObject(
-    refusal('NOT_CONFIRMED', 'renewed the maintenance already'),
+    refusal('NOT_CONFIRMED', 'already renewed the maintenance'),
   );
   sample.today = '2028-04-09';
   expect(await due()).toEqual(['2028-01-10']);

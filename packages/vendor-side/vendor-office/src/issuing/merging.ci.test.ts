@@ -101,7 +101,7 @@ it('counts one order in both copies once, and leaves out a second renewal only i
   await ben.issue({ renew: '1y' });
   await ben.pull(ann);
   await expect(ben.issue({ merge: true })).rejects.toMatchObject(
-    refusal('NOT_CONFIRMED', 'until 2029-01-10) is left out'),
+    refusal('NOT_CONFIRMED', 'until 2029-01-10) is omitted'),
   );
   expect(ben.load(await ben.issue({ merge: true }, { confirmed: true }))).toEqual({
     compare: '6 seats until 2028-01-10',

@@ -99,7 +99,7 @@ it('a clone advises the service, and asks only before it could give a second poo
   expect(await clone.office.plan({ customer: 'acme', ...renewal })).toMatchObject({ warnings: [], notes: advice });
   expect((await clone.office.plan({ customer: 'keyless', ...renewal })).notes).toEqual([]);
   const signer = vendorKey.privateKeyPem;
-  await expect(clone.office.issue({ customer: 'acme', ...servers }, { signer })).rejects.toThrow('two pools');
+  await expect(clone.office.issue({ customer: 'acme', ...servers }, { signer })).rejects.toThrow('two sets of seats');
   execSync('git init -q', { cwd: shop.sample.directory.path });
   expect((await shop.sample.issue(servers)).plan).toMatchObject({ warnings: [], notes: [] });
 });

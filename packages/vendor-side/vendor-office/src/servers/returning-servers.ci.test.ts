@@ -90,7 +90,7 @@ it.each([[single], [triad]])('leaves one request for the servers %j on the last 
   const [request, ...more] = await office.listed();
   expect(more).toEqual([]);
   expect(request).toMatchObject({ customer: 'new', servers: { length: list.length } });
-  expect(request?.reasons.join()).toContain('A file of old still serves until 2026-02-24');
+  expect(request?.reasons.join()).toContain('A file issued to old remains valid until 2026-02-24');
   expect((await office.pull('new')).error.code).toBe('NEEDS_CLERK');
 
   expect(await office.decide('acceptServers')).toHaveProperty('file');

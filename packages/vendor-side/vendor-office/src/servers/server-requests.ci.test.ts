@@ -109,11 +109,13 @@ it.each([[[1, 2, 3]], [[2, 3, 4]]])('grows the single server 1 into %j once all 
   for (const n of list.slice(0, 2)) expect((await office.post('replace', n, list)).issued).toBeUndefined();
   const [early] = await office.listed();
   expect(early).toMatchObject({ isBlocked: true, missing: [`lic${list[2]}.example.com:7411`] });
-  expect((await office.decide('acceptServers', early)).error).toMatchObject(refusal('ORDER_INVALID', 'not asked yet'));
+  expect((await office.decide('acceptServers', early)).error).toMatchObject(
+    refusal('ORDER_INVALID', 'not sent a request yet'),
+  );
   await office.post('replace', list[2]!, list);
   const [request, ...more] = await office.listed();
   expect(more).toEqual([]);
-  expect(request.reasons.join()).toMatch(/still serves.*borrows are lost/);
+  expect(request.reasons.join()).toMatch(/still serves.*borrowed seats is lost/);
   await office.decide('acceptServers', request);
   const { issued, former } = await office.post('replace', 2, list);
   const [license] = licensesIn({ text: issued.license });

@@ -111,7 +111,7 @@ it('gives a wholly new triad at the old addresses one file, and tells the old on
   expect((await office.listed())[0]?.missing).toEqual([address(2), address(3)]);
   await office.ask(6, [1, 2, 3], { at: 3, silentRanks: [1, 2] });
   await office.ask(5, [1, 2, 3], { at: 2, silentRanks: [1, 3] });
-  expect((await office.listed())[0]?.reasons.join()).toMatch(/acme-0002.lic still serves its seats until 2027-01-10/);
+  expect((await office.listed())[0]?.reasons.join()).toMatch(/acme-0002.lic remains valid until 2027-01-10/);
   expect(await office.accept()).toEqual({ file: expect.stringContaining('acme-0003') });
 
   const { license, next, replaced } = await office.pull(1, [1, 2, 3]);

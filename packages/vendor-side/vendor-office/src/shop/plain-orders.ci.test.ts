@@ -64,7 +64,7 @@ it('records more desktops and further products without a clerk, also when they a
 it('warns a clerk of an add-on to uncounted seats on servers', async () => {
   await using office = await httpOffice();
   await office.sample.first({ site: 1, compare: 1 });
-  expect(await office.sample.concerns({ add: { site: 1 } })).toContain('grants nothing');
+  expect(await office.sample.concerns({ add: { site: 1 } })).toContain('has no effect');
   expect(await office.sample.concerns({ add: { compare: 1 } })).toBe('');
   expect(await office.sample.concerns({ add: { site: 1 }, for: '2y' })).toBe('');
 });

@@ -208,7 +208,7 @@ it("keeps a clerk's seats separate, and refuses a clerk's change of what the per
   await office.issue({ reduce: { compare: 1 }, reference: 'less' }, { confirmed: true });
   expect(await office.seats('01-11 02-11')).toEqual([7, 5]);
   for (const order of [{ renew: '1y' }, { machines: 4 }, { reduce: { studio: 1 } }])
-    await expect(office.issue(order)).rejects.toMatchObject(refusal('ORDER_INVALID', 'paid periods decide'));
+    await expect(office.issue(order)).rejects.toMatchObject(refusal('ORDER_INVALID', 'paid periods determine'));
   for (const undo of ['less', 'extra', 'shop:a']) await office.issue({ undo }, { confirmed: true });
   expect(await office.seats('01-11 02-11')).toEqual([0, 5]);
   await office.issue({ cancel: true, reference: 'end' }, { confirmed: true });

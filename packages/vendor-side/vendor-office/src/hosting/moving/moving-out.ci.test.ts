@@ -127,7 +127,7 @@ describe('a move out of hosted seats', () => {
     const before = await office.pull();
     expect(await office.ask(1)).toMatchObject({ state: 'registering', message: expect.stringContaining('b.example') });
     await expect(office.call('acceptServers', await office.decision())).rejects.toMatchObject(
-      refusal('ORDER_INVALID', 'have not asked yet'),
+      refusal('ORDER_INVALID', 'have not sent a request yet'),
     );
     await office.register();
     expect(await office.ask(1, { backupOf: 'early' })).toEqual({ state: 'waiting', message: expect.any(String) });

@@ -70,12 +70,12 @@ it('an update asks before it takes a term away', async () => {
   await using sample = await SampleOffice.make();
   await sample.first({ studio: 5 });
   await sample.sell({ studio: [compare] });
-  await expect(sample.issue({ update: true })).rejects.toThrow('worse terms than were sold, in borrow');
+  await expect(sample.issue({ update: true })).rejects.toThrow('worse terms than the edition that was sold: borrow');
 });
 
 describe.each([
-  ['borrowed seats are granted again', products.studio],
-  ['the units of the month start anew', products.monthly],
+  ['borrowed seats can be granted a second time', products.studio],
+  ['the count of units used in the month restarts at zero', products.monthly],
   ['named users', products.named],
 ])('the warning "%s"', (text, features) => {
   const raised = features.map((one) => ({ ...one, version: '13' }));
@@ -88,7 +88,7 @@ describe.each([
     await expect(sample.issue({ update: true })).rejects.toThrow(text);
     await sample.sell({ one: raised, other: raised, old: features });
     await sample.issue({ update: true });
-    expect(await sample.concerns({ add: { old: 1 } })).toMatch(/^inUse: .*goes back to version/);
+    expect(await sample.concerns({ add: { old: 1 } })).toMatch(/^inUse: .*moves back to version/);
   });
 
   it('comes once if a renewal renames a product with a new version', async () => {
@@ -103,7 +103,7 @@ describe.each([
 });
 
 it.each([
-  ['is repeated once for seats', compare, /^inUse: .*on 2027-01-11.*running jobs end/],
+  ['is repeated once for seats', compare, /^inUse: .*on 2027-01-11.*running jobs lose their seats/],
   ['is not repeated for units', products.monthly[0], /^$/],
 ])('if a grace period shrinks, the warning about a move %s', async (_, feature, concerns) => {
   await using sample = await SampleOffice.make();
@@ -123,7 +123,7 @@ it('features that move into a suite, or out of it, end their jobs', async () => 
   await sample.first({ compare: 5 });
   for (const feature of [{ name: 'suite', version: '1', suite: [compare] }, compare]) {
     await sample.sell({ compare: [feature] });
-    await expect(sample.issue({ update: true })).rejects.toThrow('running jobs end');
+    await expect(sample.issue({ update: true })).rejects.toThrow('running jobs lose their seats');
     await sample.issue({ update: true }, confirmed);
   }
 });
