@@ -101,7 +101,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--maintenance <term>', 'the maintenance term for permanent products', term)
     .option(
       '--terms-of <product>',
-      'the product whose vendorData and lease apply to a feature that several products include',
+      "if several products include the same feature, take the feature's vendorData and lease settings from this product",
     )
     .option('--licensee <text>', "the customer's name in the license (default: CUSTOMER)")
     .option('--email <address>', "the customer's e-mail address, which is not stored in the journal or in git")
@@ -117,7 +117,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
       'a unique order number; repeating the same order prints the same key, and reusing the number for another order is an error',
     )
     .option('--note <text>', "a note for the customer's history")
-    .option('-k, --key <file>', 'ignored, because nothing is signed at sale time')
+    .option('-k, --key <file>', 'has no effect, because this command does not sign a license')
     .addOption(secretOption())
     .option('--dry-run', 'only show what would be sold')
     .option('--yes', 'sell despite warnings')
@@ -127,16 +127,20 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
   withOfficeOption(addCommand('issue <customer>', 'sign and record a new or updated license file for a customer'))
     .option(
       '--request <file...>',
-      "the customer's request files; for a first license, list them in order of server rank",
+      "the customer's request files; for a first license, list them in order of server rank, highest priority first",
     )
     .option(
       '--host-id <id>',
-      'lock a single seat or trial to the machine with this host id instead of using servers; specify a new host id to move the seat',
+      "lock a single-seat or trial license to the machine with this host id, so that no server is needed. To move the license to another machine, specify that machine's host id",
     )
-    .option('--machines <count>', 'the new number of desktops that may activate with the key from `lic sell`', machines)
+    .option(
+      '--machines <count>',
+      'change how many desktops can be activated with a license key created by `lic sell`',
+      machines,
+    )
     .option(
       '--trial <days>',
-      'issue a trial that needs no server and lasts this many days from first use, such as 30d',
+      'issue a trial license that needs no server and expires this many days after first use, such as 30d',
       days,
     )
     .option(
@@ -151,19 +155,19 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--start <date>',
-      'the start date of a first license, add-on or reduction, or of a renewal after the license or maintenance has lapsed (default: today)',
+      'the start date of a first license, add-on or reduction. Also applies to a renewal if the license or maintenance has already expired (default: today)',
       date,
     )
     .option('--renew <term>', 'extend the license and its maintenance by this term', term)
-    .option('--add <name=quantity...>', 'add products, by default until the license expires', quantity)
+    .option('--add <name=quantity...>', 'add products; by default, they expire when the license expires', quantity)
     .option(
       '--maintenance <term>',
-      'the maintenance term for permanent products; if used alone, this option extends the existing maintenance',
+      'the maintenance term for permanently licensed products; if used alone, this option extends the existing maintenance',
       term,
     )
     .option(
       '--reduce <name=quantity...>',
-      'reduce each product by this quantity, effective on the --start date',
+      'reduce each listed product by the given quantity, effective on the --start date',
       quantity,
     )
     .option(
@@ -174,17 +178,17 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .addOption(
       new Option(
         '--edition <which>',
-        'whether added products use their definition in the current catalog or the definition that was originally sold',
+        'which definition to use for added products: the one in the current catalog, or the one originally sold to the customer',
       ).choices(['catalog', 'sold'] as const),
     )
     .option(
       '--terms-of <product>',
-      'the product whose vendorData and lease apply to a feature that several products include',
+      "if several products include the same feature, take the feature's vendorData and lease settings from this product",
     )
     .option('--cancel', "remove all of the customer's products, and revoke the licenses")
     .option('--reissue', "reissue the customer's products under new license ids, after the current license was revoked")
     .option('--undo <order>', 'undo an incorrect order, by reference or file name')
-    .option('--merge', "merge the customer's orders after two copies of the office have each recorded different ones")
+    .option('--merge', "merge the customer's order history if two copies of the office have recorded different orders")
     .option('--rehost <file>', 'replace one server with the machine described in this request file')
     .option(
       '--replaces <name>',
@@ -205,7 +209,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--no-bind-hosts', "don't bind the servers to their machines")
     .option(
       '--supersedes <id>',
-      'the id of a license that was issued outside this office and that the new file replaces (repeatable)',
+      'the id of a license to supersede, if that license was not issued by this office (repeatable)',
       collect,
     )
     .option(
@@ -214,7 +218,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     )
     .option('--note <text>', "a note for the customer's history")
     .option('-k, --key <file>', "the vendor's private key, or the public key if --signer is used")
-    .option('--signer <command>', 'an external command that creates the signature (see lic help sign)')
+    .option('--signer <command>', 'an external command that creates the signature (see `lic help sign`)')
     .option('-o, --out <file>', 'also write the license file here')
     .option('--dry-run', 'only show what would be issued; no signing key is needed')
     .option(
@@ -263,7 +267,9 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .enablePositionalOptions()
     .action(runs(statements, 'writeStatement'));
   withOfficeOption(statement.command('check <file>'))
-    .description("verify a customer's usage statement, and store it in the office (exit code 1 if there are findings)")
+    .description(
+      "verify a customer's usage statement, and store the statement in the office (exit code 1 if problems are found)",
+    )
     .option('--json', 'print single-line JSON')
     .action(runs(statements, 'checkStatement'));
 
@@ -279,19 +285,16 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
   commands
     .command('copy <source> <target>')
     .description(
-      'copy an office into an empty directory or PostgreSQL database; as with a restored backup, its sales need approval before new activations',
+      'copy an office into an empty directory or PostgreSQL database. Existing sales must be approved in the copy before they allow new activations',
     )
-    .option('--move', 'close the source permanently, so that the sales in the copy need no approval')
+    .option('--move', 'close the source office permanently, so that the copied sales do not need to be approved')
     .option('--json', 'print single-line JSON')
     .action(runs(() => import('../office/copy.ts'), 'copy'));
   withOfficeOption(commands.command('key <customer>'))
     .description("print a customer's license key, creating one if necessary")
     .option('--replace', 'generate a new key; the old one stops working, but activated desktops are unaffected')
     .addOption(secretOption())
-    .option(
-      '--yes',
-      'confirm that a single-seat license is converted to a key that activates one desktop (irreversible)',
-    )
+    .option('--yes', 'agree to convert a single-seat license to a key that activates one desktop (irreversible)')
     .option('--json', 'print single-line JSON')
     .action(runs(sales, 'key'));
   withOfficeOption(commands.command('admin-secret <customer>'))
@@ -301,36 +304,42 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--json', 'print single-line JSON')
     .action(runs(sales, 'adminSecret'));
   withOfficeOption(commands.command('update <product>'))
-    .description('update all customers of a product to its current edition, after a preview')
+    .description("preview the changes, then update all customers of a product to the product's current edition")
     .option('--seats <which>', 'the seats to update: permanent, subscription, rented or all', term)
     .option(
       '-k, --key <file>',
       "the vendor's private key, or the public key if --signer is used; needed for customers who receive license files",
     )
-    .option('--signer <command>', 'an external command that creates the signature (see lic help sign)')
+    .option('--signer <command>', 'an external command that creates the signature (see `lic help sign`)')
     .option('--dry-run', 'only show the preview')
     .option('--yes', "don't ask for confirmation")
     .option('--despite-warnings', 'also update the customers for whom the preview shows warnings')
     .action(runs(() => import('../office/update.ts'), 'update'));
   withOfficeOption(commands.command('email <customer> [address]'))
     .description("replace or erase a customer's e-mail address")
-    .option('--erase', 'erase the address; shop orders will not restore it')
+    .option('--erase', 'erase the e-mail address; later shop orders will not add it again')
     .action(runs(sales, 'email'));
   withOfficeOption(commands.command('release <customer> <machine>'))
-    .description("release a desktop's activation slot; specify the desktop's name or id as shown by lic customers NAME")
+    .description(
+      "release a desktop's activation slot; specify the desktop's name or id as shown by `lic customers NAME`",
+    )
     .action(runs(sales, 'release'));
   withOfficeOption(commands.command('file <customer> <machine>'))
-    .description('write an offline license file for a desktop, valid for the whole term')
+    .description('write an offline license file for a desktop, valid for the entire license term')
     .requiredOption('-o, --out <file>', 'the license file to write')
     .option('-k, --key <file>', "the vendor's private key, or the public key if --signer is used")
-    .option('--signer <command>', 'an external command that creates the signature (see lic help sign)')
+    .option('--signer <command>', 'an external command that creates the signature (see `lic help sign`)')
     .option('--yes', "allow -o to overwrite another customer's file")
     .action(runs(sales, 'file'));
   withOfficeOption(commands.command('approve [customer]'))
-    .description('allow new activations for an existing sale after the office was restored or copied')
+    .description('allow new activations for an existing sale after restoring or copying the office')
     .option('--all', 'approve all sales')
     .action(runs(sales, 'approve'));
-  withOfficeOption(commands.command('revoke <customer>').description('add to the list of revoked licenses and keys'))
+  withOfficeOption(
+    commands
+      .command('revoke <customer>')
+      .description("add a customer's licenses or server keys to the revocation list"),
+  )
     .option('--license <id>', 'the id of a license to revoke (repeatable)', collect)
     .option('--server-key <key>', 'a server key to revoke (repeatable)', collect)
     .option('--reason <text>', 'a note for the journal')
@@ -351,12 +360,12 @@ function addImportCommands(commands: Command, runs: CommandLine['runs']): void {
     .description('check a CSV file of customers and keys from another system, and import it if --yes is given')
     .option(
       '--column <column=heading>',
-      'read a column from a different heading in the file, such as key=Serial (repeatable)',
+      'map a column to the heading that it has in the CSV file, such as key=Serial (repeatable)',
       collect,
     )
     .option(
       '--default <column=value>',
-      'the value for empty or missing cells, such as kind=hosted (repeatable)',
+      'the value to use if a column is missing or a cell is empty, such as kind=hosted (repeatable)',
       collect,
     )
     .option(
@@ -373,7 +382,7 @@ function addImportCommands(commands: Command, runs: CommandLine['runs']): void {
     .action(runs(() => import('../office/import-customers.ts'), 'importCustomers'));
   withOfficeOption(commands.command('export'))
     .description('write the customers as a CSV file, in the format that lic office import reads')
-    .requiredOption('-o, --out <file>', 'the file to write, with mode 600')
+    .requiredOption('-o, --out <file>', 'the file to write (created with permissions 0600)')
     .option('--with-keys', 'include the license keys')
     .addOption(secretOption())
     .action(runs(() => import('../office/export-customers.ts'), 'exportCustomers'));
@@ -427,19 +436,22 @@ function addServiceCommands(commands: Command, runs: CommandLine['runs']): void 
 
   withOfficeOption(commands.command('hosting-secret'))
     .description("write the secret that the hosting processes need; this secret can't be used to sign licenses")
-    .requiredOption('-o, --out <file>', 'the file to write, with mode 600')
+    .requiredOption('-o, --out <file>', 'the file to write (created with permissions 0600)')
     .addOption(secretOption())
     .action(runs(() => import('../office/hosting-secret.ts'), 'hostingSecret'));
 
   const shop = () => import('../office/shop.ts');
   withOfficeOption(commands.command('shop-token'))
     .description('print a new token for posting shop orders; it replaces the previous one')
-    .option('--may-reduce', 'let the shop reduce, cancel and refund subscription periods without manual approval')
+    .option(
+      '--may-reduce',
+      "apply the shop's subscription reductions, cancellations and refunds without manual approval",
+    )
     .action(runs(shop, 'shopToken'));
   withOfficeOption(commands.command('orders [customer]'))
     .description('list shop orders and server requests that are awaiting approval, or accept or dismiss one')
     .option('--accept <reference>', "record the customer's order despite the listed warnings")
-    .option('--digest <digest>', 'accept the order only if its digest, as listed by --json, is unchanged')
+    .option('--digest <digest>', 'accept the order only if it still has this digest (use --json to list the digests)')
     .option(
       '--continue <customer>',
       'with --accept: link the order to this existing customer, who keeps the same license key',
@@ -452,14 +464,14 @@ function addServiceCommands(commands: Command, runs: CommandLine['runs']): void 
     .addOption(
       new Option(
         '--dismiss <reference>',
-        'ignore the order, even if the shop resends it, or decline a server request',
+        'dismiss an order or decline a server request; a dismissed order is ignored even if the shop resends it',
       ).conflicts('accept'),
     )
     .option(
       '-k, --key <file>',
       "the vendor's private key, or the public key if --signer is used; needed for customers who run their own servers",
     )
-    .option('--signer <command>', 'an external command that creates the signature (see lic help sign)')
+    .option('--signer <command>', 'an external command that creates the signature (see `lic help sign`)')
     .addOption(secretOption())
     .option('--json', 'print single-line JSON')
     .action(runs(shop, 'orders'));

@@ -75,11 +75,11 @@ export const withServerOptions = optionSet((command) =>
   command
     .option(
       '--servers <list>',
-      'a comma-separated list of server hosts or addresses (LIC_SERVERS; default: the servers configured in /etc/lic or those of a triad running on this machine)',
+      'a comma-separated list of server hosts or addresses (LIC_SERVERS; default: the servers configured in /etc/lic, or the servers of a triad running on this machine)',
     )
     .option(
       '--activation <url|id>',
-      "use hosted seats, identified by the URL of the vendor's service or by a license id (LIC_ACTIVATION)",
+      "use hosted seats; specify the URL of the vendor's activation service or a license id (LIC_ACTIVATION)",
     )
     .option('--vendor-key <key>', "the vendor's public key, or a file containing it (LIC_VENDOR_KEY)")
     .option(
@@ -137,7 +137,7 @@ export const withSeatOptions = optionSet((command) =>
     )
     .option(
       '--share-key <key>',
-      'a key such as a project or document name; if the license shares seats by key, checkouts can share a seat only if their keys match',
+      'the key for sharing a seat, such as a project or document name. If the license shares seats by key, only checkouts with the same key can share a seat',
     ),
 );
 
@@ -152,5 +152,5 @@ export const onlyOption = () =>
 export const ignoreOption = () =>
   new Option(
     '--ignore <heading>',
-    'use rows even if this column marks them as inactive, with a value such as "revoked" or "disabled" (repeatable)',
+    'include rows even if this column marks them as inactive with a value such as "revoked" or "disabled" (repeatable)',
   ).argParser<string[]>(collect);

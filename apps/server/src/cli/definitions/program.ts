@@ -31,7 +31,7 @@ export function buildProgram(setExitCode: (code: number) => void): Command {
       for (const doubt of await doubtsAboutNames(command)) printError(`Warning: ${doubt}`);
     })
     .configureOutput({ writeOut, writeErr: writeError })
-    .showHelpAfterError('See lic --help, or lic help COMMAND.');
+    .showHelpAfterError('See `lic --help` or `lic help COMMAND`.');
   const commandLine = commandLineOf(program, setExitCode);
   addLicenseCommands(commandLine);
   addOfficeCommands(commandLine);

@@ -6,7 +6,7 @@ import { collect, date, optionSet, port, targetPercent, wholeNumber, withAdminOp
 const withSourceOptions = optionSet((command) =>
   withAdminOptions(command).option(
     '--license <file>',
-    'the license that was active before the first record, if older records were deleted (repeatable)',
+    'the license that was active when the oldest remaining usage record was written; needed if earlier records were deleted (repeatable)',
     collect,
   ),
 );
@@ -39,13 +39,13 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
     )
     .option('--target <percent>', target, targetPercent)
     .option('--reasons', 'explain each recommendation')
+    .option('--user <user>', "show only this user's share of usage, waits and denials; omit recommendations and costs")
     .option(
-      '--user <user>',
-      "show only this user's share of usage, waits and denials, without recommendations or costs",
+      '--group <group>',
+      'like --user, but for a policy group; usage counts if the user was a member of the group at the time',
     )
-    .option('--group <group>', 'like --user, but for a policy group, based on its membership at the time of use')
     .addOption(new Option('--sort <column>', 'how to sort the features').choices(sortColumns).default('advice'))
-    .option('--csv <table>', 'write the specified table in full as CSV; tables include features, users and groupCosts')
+    .option('--csv <table>', 'write all rows of this table as CSV, such as features, users or groupCosts')
     .option('-o, --out <file>', csvFile)
     .option(
       '--verify',
@@ -53,7 +53,7 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--no-verify',
-      'skip signature verification, and read the usage summaries stored on the servers or in a directory',
+      'read precomputed usage summaries from the servers or from a directory, without verifying signatures',
     )
     .addOption(
       new Option('--acts', 'list administrative actions and who performed them, instead of usage').conflicts([
@@ -67,24 +67,28 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
     .action(runs(() => import('../reports/summary.ts'), 'report'));
   const loadFeature = () => import('../reports/feature-reports.ts');
   withSpanOptions(withAdminOptions(report.command('curve <feature> [directory]')))
-    .description('print the seats in use, the licensed count and the queue over time (default: the last day)')
+    .description(
+      'print the number of seats in use, the number of licensed seats and the queue length over time (default: the last day)',
+    )
     .option('--steps <n>', 'the maximum number of time intervals (default: 50, or 700 for CSV and JSON)', wholeNumber)
     .option('--csv', 'write CSV')
     .option('-o, --out <file>', csvFile)
     .action(runs(loadFeature, 'reportCurve'));
   withSpanOptions(withAdminOptions(report.command('estimate <feature> [directory]')))
-    .description('estimate waits and denials with more or fewer seats (by default, for several seat counts)')
+    .description(
+      'estimate how adding or removing seats would affect waits and denials (by default, several seat counts are compared)',
+    )
     .option('--target <percent>', target, targetPercent)
     .option('--more <n>', 'estimate the effect of adding this many seats or tokens', wholeNumber)
     .option('--fewer <n>', 'estimate the effect of removing this many seats or tokens', wholeNumber)
     .action(runs(loadFeature, 'reportEstimate'));
   withSourceOptions(report.command('verify [path...]'))
     .description(
-      'check that no usage record was changed, added or removed; if one was, report the first invalid record and exit with code 1',
+      'check that no usage record was changed, added or removed. If the check fails, report the first invalid record and exit with code 1',
     )
     .option(
       '--known <record:hash>',
-      'check that this record still exists; specify the newest record that an earlier verification reported (repeatable)',
+      'check that this record still exists; specify the newest record reported by an earlier run of `lic report verify` (repeatable)',
       collect,
     )
     .option(

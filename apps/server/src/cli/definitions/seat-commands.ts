@@ -31,7 +31,7 @@ const asProxy = <Declared extends CommandUnknownOpts>(command: Declared): Declar
 const withVendorOption = optionSet((command) =>
   command.option(
     '--vendor <name>',
-    "also read this vendor's environment variable and settings files, as the vendor's products do",
+    "also read settings from this vendor's environment variable and from the vendor's settings files, as the vendor's products do",
   ),
 );
 
@@ -43,7 +43,7 @@ const withLocalOptions = optionSet((command) =>
     )
     .option(
       '--trial <file>',
-      'a license file that needs no server, such as a trial shipped with a product; --vendor defaults to the vendor named in the file',
+      "a license file that needs no server, such as a product's bundled trial license. With this option, --vendor defaults to the vendor named in the file",
     )
     .option(
       '--license-store <file>',
@@ -53,14 +53,14 @@ const withLocalOptions = optionSet((command) =>
 
 const withPurposeOptions = optionSet((command) =>
   withLocalOptions(withPolicyOptions(command))
-    .option('--agent', 'use the local agent at its default socket; implied if LIC_AGENT is set')
+    .option('--agent', 'use the local agent through its default socket; an agent is also used if LIC_AGENT is set')
     .option('--wait <seconds>', 'wait in the queue if too few seats are free (single feature only)', seconds),
 );
 
 const withBorrowFile = optionSet((command) =>
   withVendorOption(command).option(
     '--file <file>',
-    'the borrow file (default: a file named after the feature, in the directory set by LIC_BORROWS)',
+    'the file that stores the borrowed seats (default: a file named after the feature, in the directory set by LIC_BORROWS)',
   ),
 );
 
@@ -138,7 +138,7 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
     .option('--grace <seconds>', 'with --on-lost kill: seconds to wait between SIGTERM and SIGKILL', seconds, 10)
     .option(
       '--offline <seconds>',
-      'how long the program may keep running after its lease expires while no server responds (default: no limit)',
+      'how long the program may keep running after its lease expires, if no server can be reached (default: no limit)',
       seconds,
     )
     .option('--verbose', 'also report events that need no action, such as a leader change')
@@ -155,13 +155,17 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
       collect,
     );
   withPolicyOptions(withCountOrder(withOwnSeatOptions(withServerOptions(asProxy(book)))))
-    .option('--wait <seconds>', 'wait in the queue until the seats of all features are free', seconds)
+    .option(
+      '--wait <seconds>',
+      'wait in the queue for up to this many seconds until all requested seats are free',
+      seconds,
+    )
     .action(runs(() => import('../seats/book.ts'), 'book'));
 
   const loadAgent = () => import('../seats/agent.ts');
   const agent = addCommand(
     'agent [command...]',
-    "hold seats for this user's short-lived programs; if a command is given, the agent runs only until that command exits",
+    "run an agent that holds seats for the current user's short-lived programs; if a command is given, the agent stops when that command exits",
   );
   withVendorOption(withServerOptions(agent))
     .option(
@@ -170,7 +174,7 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--keep <seconds>',
-      'how long after checkout a seat may be reused for other jobs; with 0, each seat is checked in as soon as its job ends',
+      'how long after checkout a seat may be reused for other jobs. If set to 0, each seat is checked in as soon as its job finishes',
       seconds,
       0,
     )
@@ -201,7 +205,7 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
     .action(runs(loadBorrowing, 'borrow'));
   const giveBack = addCommand(
     'return <feature-or-id>',
-    'return borrowed seats; if the borrowing machine is lost, use an admin token and the borrow id shown in a report',
+    'return borrowed seats. To return the seats of a lost machine, specify an admin token and the borrow id from a usage report',
   );
   withBorrowFile(withAdminOptions(giveBack)).action(runs(loadBorrowing, 'giveBack'));
 

@@ -19,21 +19,21 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--replaces <address>',
-      'the server that this machine replaces (by default, lic infers it from the addresses or asks you)',
+      'the server that this machine replaces (default: inferred from the server addresses, or prompted for)',
     )
-    .option('--backup <file>', 'a backup to restore if all of the previous servers are lost')
-    .option('--dir <dir>', 'keep all files in this directory, and serve in the foreground')
+    .option('--backup <file>', 'restore this backup; use this option if all of the previous servers were lost')
+    .option('--dir <dir>', 'keep all files in this directory, and run the server in the foreground')
     .option(
       '--name <name>',
-      'when adding another vendor to this machine, the name of its directory and service (default: the vendor name)',
+      "the directory and service name to use when adding another vendor's server to this machine (default: the vendor name)",
     )
     .option(
       '--proxy <url>',
-      'always contact the vendor through this HTTP proxy, including for later license downloads (LIC_PROXY; by default, HTTPS_PROXY is tried)',
+      'always contact the vendor through this HTTP proxy, including for later license downloads (LIC_PROXY; default: try the proxy in HTTPS_PROXY)',
     )
     .option(
       '--pull',
-      'download renewals automatically. This is the default for a first setup, unless --offline or --answer is given. Running the setup again keeps the previous setting',
+      'download renewed licenses automatically. This is enabled by default on the first setup, unless --offline or --answer is given. Later setups keep the existing setting',
     )
     .option('--no-pull', "don't download renewals automatically")
     .option('--offline', "don't connect to the vendor; write a request file to upload on the vendor's web page")
@@ -63,18 +63,18 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     )
     .option('--bind <address>', 'listen on this IP address only (default: all interfaces)', ipAddress)
     .option('--no-web', "don't open a second port for the console, metrics and web pages")
-    .option('--force', 'replace an existing configuration, and write the new one even if a check fails')
+    .option('--force', 'overwrite any existing configuration, and continue even if a check fails')
     .option('--json', 'print single-line JSON')
     .action(runs(() => import('../servers/init.ts'), 'init'));
   addCommand('site', 'serve several vendors on the same machines')
     .command('add <license>')
     .description(
-      "configure and start another vendor's server on this machine, using free ports and the existing server's settings",
+      "configure and start a server for an additional vendor on this machine, using free ports and the existing server's settings",
     )
     .requiredOption('--vendor-key <key>', "the new vendor's public key, or a file containing it")
     .option(
       '-c, --config <file>',
-      "the configuration file of the first vendor's server on this machine",
+      'the configuration file of the first server that was set up on this machine',
       debianFirstConfig,
     )
     .option('--name <name>', 'the name of the new directory and service (default: the vendor name)')
@@ -87,14 +87,14 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
       'the data directory (default: "data" next to the new configuration file, or /var/lib/lic/NAME if that file is under /etc/lic)',
     )
     .option('--no-start', "don't enable or start the systemd service (Debian package)")
-    .option('--force', 'replace an existing configuration, and write the new one even if a check fails')
+    .option('--force', 'overwrite any existing configuration, and continue even if a check fails')
     .option('--json', 'print single-line JSON')
     .action(runs(() => import('../servers/site-add.ts'), 'siteAdd'));
   addCommand('serve', 'run one server')
     .option('-c, --config <file>', 'the configuration, in YAML or JSON', 'lic.yaml')
     .option(
       '--new',
-      'allow checkouts immediately. Use this option only if no client still holds seats from previous servers. Pass it to every server, but only the first time that server starts',
+      "allow checkouts immediately. Use this option only if no client still holds seats from previous servers. Specify it on each server's first start only",
     )
     .option('--check', 'check the configuration without starting or changing anything')
     .addOption(
@@ -110,7 +110,7 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     .addOption(
       new Option(
         '--demo [size]',
-        'run a sample site with live clients and a month of history, regenerated at each start. Size "full" has 600 users. Size "small" has 60 users, who keep their seats. Size "year" has 5 million usage records, which take several minutes to generate and need 1.5 GB. In a demo, --dir defaults to lic-demo and --base-port to 7511',
+        'run a sample site with live clients and a month of history, regenerated at each start. Size "full" has 600 users. Size "small" has 60 users, who keep their seats checked out. Size "year" has 5 million usage records, which take several minutes to generate and need 1.5 GB. With --demo, --dir defaults to lic-demo and --base-port defaults to 7511',
       )
         .choices(['full', 'small', 'year'])
         .preset('full')
@@ -119,7 +119,7 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--terms <file>',
-      'a terms file, which is signed with a generated vendor key at the first start (default: sample terms with the features "compare" and "merge")',
+      'a license terms file to sign with a generated vendor key on the first start (default: sample terms with the features "compare" and "merge")',
     )
     .option(
       '--license <file>',
@@ -133,7 +133,7 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     .option('--dir <dir>', 'directory for keys, licenses, data and logs', 'lic-triad')
     .option(
       '--base-port <port>',
-      "the first server's tls port; each further server's port is 10 higher, and each wss port is the tls port plus 1. You can change the base port between runs",
+      "the tls port of the first server. The port increases by 10 for each additional server. A server's wss port is its tls port plus 1. You can change the base port between runs",
       port,
       7411,
     )
@@ -151,6 +151,9 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     'test-server [features...]',
     'run a license server for testing a product; specify each feature as NAME or NAME=COUNT',
   )
-    .option('--terms <file>', 'also serve the features in this terms file, with all their settings')
+    .option(
+      '--terms <file>',
+      'also serve the features defined in this license terms file, using the settings in the file',
+    )
     .action(runs(() => import('../servers/test-server.ts'), 'testServer'));
 }

@@ -15,7 +15,10 @@ export function addUserCommands({ addCommand, runs, send }: CommandLine): void {
     .option('--column <heading>', columnHelp)
     .addOption(onlyOption())
     .addOption(ignoreOption())
-    .option('--job', 'mark the key as belonging to an automated job, so that lic user remove --except keeps it')
+    .option(
+      '--job',
+      'mark the key as belonging to an automated job, so that `lic user remove --except` does not remove the key',
+    )
     .option('--expires <duration>', 'how long the key is valid, such as 90d (default: no expiry)')
     .addOption(new Option('--replace', "replace the user's key; seats in use are unaffected").conflicts('from'))
     .option(
@@ -23,10 +26,10 @@ export function addUserCommands({ addCommand, runs, send }: CommandLine): void {
       'write the key to this new file; with --from, the output is a CSV list of names and keys',
     )
     .action(runs(() => import('../admin/users/add-users.ts'), 'addUsers'));
-  userCommand('list', 'list users with keys, their expiry dates and seats in use').action(
+  userCommand('list', "list the users who have personal keys, with each key's expiry date and the seats in use").action(
     runs(() => import('../admin/users/list-users.ts'), 'listUsers'),
   );
-  userCommand('remove [user...]', 'remove personal keys, and revoke their grants')
+  userCommand('remove [user...]', "remove users' personal keys, and revoke the seats checked out with those keys")
     .option('--except <file>', 'remove all users who are not in this CSV staff list; keys of automated jobs are kept')
     .option('--column <heading>', columnHelp)
     .addOption(onlyOption())
@@ -36,10 +39,10 @@ export function addUserCommands({ addCommand, runs, send }: CommandLine): void {
     .action(runs(() => import('../admin/users/remove-keys.ts'), 'removeKeys'));
   userCommand('require', 'set whether checkouts require a personal key')
     .addArgument(
-      new Argument('<state>', 'if on, the shared license key can no longer be used to check out seats').choices([
-        'on',
-        'off',
-      ]),
+      new Argument(
+        '<state>',
+        '"on" requires a personal key for every checkout, so the shared license key can no longer be used to check out seats',
+      ).choices(['on', 'off']),
     )
     .action((state, options) => send({ verb: 'userRequire', isRequired: state === 'on' }, options));
 }

@@ -29,16 +29,16 @@ const timeVerbs = { show: 'time', accept: 'timeAccept', reset: 'timeReset' } as 
 
 const recoveryConsequences = [
   "The customer's connections will be closed, and its log will be truncated at the point of damage.",
-  'Grants, borrowed seats, consumed units, and policy or administrator changes after that point will be lost.',
-  'New checkouts of each feature will wait until its longest reclaim timeout has passed, because clients may still be using seats that are missing from the log.',
+  'Grants, borrowed seats, consumed units, and policy or administrator changes recorded after the damaged part of the log will be lost.',
+  "New checkouts of each feature will wait until the feature's longest reclaim timeout has passed, because clients may still be using seats that are missing from the log.",
 ];
 const erasureConsequences = [
   "The customer's log, documents and usage record will be permanently deleted.",
-  'Erasing is allowed only if the office reports that the sale has ended, or if the pool is unknown to the office and you have closed the pool.',
-  'If the customer renews later, the policy, borrowed seats and consumed units will not be restored. Existing backups still contain the data.',
+  'Erasing is allowed only if the office reports that the sale has ended. If the office has no record of the pool, you must close the pool first.',
+  'If the customer renews later, the policy, borrowed seats and consumed units will not be restored. Existing backups will still contain the erased data.',
 ];
 const closingConsequences = [
-  "The pool's connections will be closed, and its users and administrators will be rejected. Only a pool that is unknown to the office can be closed.",
+  "The pool's connections will be closed, and its users and administrators will be denied access. You can close a pool only if the office has no record of it.",
   'Clients lose their seats when their leases expire. Borrowed seats work until they expire.',
   'The data is kept, and you can reopen the pool with `lic hosting reopen`.',
 ];
