@@ -62,7 +62,7 @@ const startRefusalTexts: Record<StartRefusal, string> = {
   office:
     "The customer's server is waiting for a response from the office. Either the server's license file is missing, or that file belongs to another generation of the hosting secret, or the server's data was restored from a backup.",
   access:
-    "Either the customer's license has ended and its server can't start, or the customer has moved to its own servers.",
+    "Either the customer's license has expired or been cancelled and its server can't start, or the customer has moved to its own servers.",
   failed: "The customer's server can't start. See the process's log for details.",
   stopping: 'The process is stopping.',
 };

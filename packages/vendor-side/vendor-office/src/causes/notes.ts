@@ -26,28 +26,28 @@ export const noteWordings = {
   /** `lic sign` prints the same sentence, so `@lic/core` has its words. */
   refusedByOldReleases: ({ sentence }: { sentence: string }) => sentence,
   onlyForJavaScript: ({ terms }: { terms: readonly string[] }) =>
-    `Only JavaScript products accept this file: the other clients need servers for ${terms.join(', ')}.`,
+    `Only JavaScript products accept this file: the other client libraries need a license server to support ${terms.join(', ')}.`,
   desktopsOnlyForJavaScript: ({ terms }: { terms: readonly string[] }) =>
-    `On desktops, only JavaScript products support ${terms.join(', ')}. In any other client, the key uses an activation slot, but the whole license is rejected.`,
+    `On desktops, only JavaScript products support ${terms.join(', ')}. With any other client library, activating the key uses an activation slot, but the whole license is rejected.`,
   tooLargeForHosting: ({ names, clientsMax }: { names: readonly string[]; clientsMax: number }) =>
     `A hosted server allows ${clientsMax} clients at a time, which is fewer than the seats of ${quoted(names)}. For more clients, the customer needs its own servers.`,
   desktopsFall: (facts: { before: number; after: number; day?: string | undefined }) =>
     `The number of desktops falls from ${facts.before} to ${facts.after}${facts.day === undefined ? '' : ` on ${facts.day}`}.`,
   oneProcess: ({ names, isFirst }: { names: readonly string[]; isFirst: boolean }) => ({
     text: `Only one process at a time can use ${quoted(names)}, so a second window is denied.`,
-    command: `To allow any number, for all users of the machine, put "localSeats: uncounted" in the catalog${isFirst ? '' : ' and add --update'}.`,
-    page: 'An admin can change that in the catalog.',
+    command: `To allow any number of processes, for all users of the machine, put "localSeats: uncounted" in the catalog${isFirst ? '' : ' and add --update'}.`,
+    page: 'An admin can remove this limit in the catalog.',
   }),
   permanentNeedsService: ({ days }: { days: number }) => ({
     text: `The sale is permanent, but its desktops stop working at most ${days} days after your service shuts down.`,
     command:
-      'Before you shut down the service, run it for that many days with "wholeTerm: true" under "activation" in the catalog. `lic office file` writes a file for the whole term for one machine.',
-    page: 'Before the service shuts down, an admin must give the desktops files for the whole term.',
+      'Before you shut down the service, run it for that many days with "wholeTerm: true" under "activation" in the catalog. For a single machine, `lic office file` writes a file that covers the whole term.',
+    page: 'Before the service shuts down, an admin must give each desktop a file that covers the whole term.',
   }),
   productDiscontinued: ({ product }: { product: string }) =>
-    `The catalog no longer contains ${product}. The customer keeps it as it was sold.`,
+    `The catalog no longer contains ${product}. The customer keeps the product as it was sold.`,
   productChanged: ({ product }: { product: string }, reader: Reader) =>
-    `The catalog entry for ${product} has changed. The customer keeps it as it was sold${reader === 'command' ? ', unless you add --update' : ''}.`,
+    `The catalog entry for ${product} has changed. The customer keeps the product as it was sold${reader === 'command' ? ', unless you add --update' : ''}.`,
   addOnNotRenewed: ({ product, until }: { product: string; until: string }, reader: Reader) =>
     `The added ${product} expires on ${until}, and ${reader === 'command' ? '--renew' : 'a renewal'} does not include it.`,
 } satisfies Wordings;

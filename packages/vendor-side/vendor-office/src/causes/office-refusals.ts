@@ -60,7 +60,7 @@ export const officeRefusals = {
       ...orders.map((order) => `  ${orderText(order, reader)}`),
       reader === 'command'
         ? `Issue one that includes them: lic issue ${customer} --merge -k KEY`
-        : 'An admin must merge them, under “Waiting”.',
+        : 'An admin must merge these orders under “Waiting”.',
     ].join('\n'),
   noFile: ({ customer }: { customer: string }) => ({
     command: `The office has no file for ${customer}, whose machines activate with a key. To see the key, run: lic office key ${customer}`,
@@ -72,8 +72,8 @@ export const officeRefusals = {
   }),
   otherVendorKey: ({ customer, keyId, lastKeyId }: { customer: string; keyId: string; lastKeyId: string }) => ({
     text: `The latest file for ${customer} was signed with key ${lastKeyId}, not with ${keyId}.`,
-    command: "Use that key, or add --rekey once the customer's products and servers list the new one.",
-    page: 'Ask an admin to give the service that key.',
+    command: "Sign with the previous key, or add --rekey once the customer's products and servers list the new one.",
+    page: 'Ask an admin to give the service the key that signed that file.',
   }),
   trialHasNoKey: ({ customer }: { customer: string }) => ({
     text: `${customer} has a trial.`,

@@ -15,8 +15,8 @@ function conflict(command: string): Words {
 /** Why the steps of an order don't fit each other, or the customer. */
 export const orderRefusals = {
   trialWithMaintenance: "A trial can't include maintenance.",
-  periodNotAlone: 'A period requires a reference and must be a separate order.',
-  periodBeforeSale: 'A subscription begins with the sale of a paid period.',
+  periodNotAlone: 'A subscription period requires a reference and must be a separate order.',
+  periodBeforeSale: "A subscription's first order must be the sale of a paid period.",
   onlyWithoutUpdate: conflict('--only requires --update.'),
   undoWithMerge: conflict('Use --merge first, and then --undo.'),
   replacesWithoutRehost: conflict('--replaces requires --rehost.'),
@@ -123,7 +123,7 @@ export const orderRefusals = {
   ),
 
   undoOfPlace: {
-    text: "That order determined where the license runs, so it can't be undone.",
+    text: "That order determined where the license runs, so the order can't be undone.",
     command: 'Use --cancel or --rehost.',
     page: 'Use “Cancel”.',
   },
@@ -139,7 +139,7 @@ export const orderRefusals = {
   undoOfSeveral: ({ name, keyed }: { name: string; keyed: readonly { key: string; order: RecordedOrder }[] }) => ({
     text: `Several orders have the name "${plain(name)}".`,
     command: `Use:${keyed.map(({ key, order }) => `\n  --undo ${key} for ${orderText(order, 'command')}`).join('')}`,
-    page: 'Choose one in the history.',
+    page: 'Choose the order to undo in the history.',
   }),
   undoneAlready: ({ name }: { name: string }) => ({
     command: `The order "${plain(name)}" has already been undone.`,

@@ -56,7 +56,8 @@ export const orderWarnings = {
   }),
   renewsNoAddOn: (facts: Renewed & { addOns: Quantities }, reader: Reader) => ({
     text: `${renewedText(facts, reader)}, but not the add-on ${quantitiesText(facts.addOns, reader)}.`,
-    command: 'Confirm this with --seats subscription, or continue the add-on with --add, --start and --for.',
+    command:
+      'To proceed anyway, add --seats subscription. Otherwise continue the add-on with --add, --start and --for.',
     page: `To continue the add-on, use “Add” with a ${field('start')} and a ${field('for')}.`,
   }),
   unclearRenewedEdition: ({ product, count, isGrowing }: { product: string; count: number; isGrowing: boolean }) => ({
@@ -71,7 +72,8 @@ export const orderWarnings = {
   }),
   grantsRevokedSeats: ({ day, quantities }: { day: string; quantities: Quantities }, reader: Reader) => ({
     text: `The current license was revoked on ${day}, and the new file grants the revoked seats again${quantities.length > 0 ? `: ${quantitiesText(quantities, reader)}` : ''}.`,
-    command: 'Confirm this with --reissue. If the seats were refunded, use --cancel first, or --start-over.',
+    command:
+      'To grant the seats again, add --reissue. If the seats were refunded, use --cancel first, or --start-over.',
     page: 'If the seats were refunded, use “Cancel” first.',
   }),
   idleSeats: ({ names }: { names: readonly string[] }) => idleText(names),

@@ -16,7 +16,7 @@ export function differenceText({ products: [first, second], terms, feature }: Di
 }
 
 const tooManyDates = (customer: string): string =>
-  `The seats of ${customer} would have too many different start and end dates to fit in a file of ${licenseFilesMax} licenses that each supersede at most ${licenseLimits.supersedesMax} others.`;
+  `The seats of ${customer} would have too many different start and end dates to fit in one file. A file holds at most ${licenseFilesMax} licenses, and each license can supersede at most ${licenseLimits.supersedesMax} others.`;
 
 /** Why an order's products, terms or maintenance don't fit what the customer has. */
 export const seatRefusals = {
@@ -25,7 +25,7 @@ export const seatRefusals = {
   termEndsBeforeStart: ({ from, until }: { from: string; until: string }) =>
     `The term would end on ${until} UTC, before its start on ${from} UTC.`,
   termInPast: ({ until }: { until: string }) => `The term would end on ${until} UTC, which is in the past.`,
-  termTooLong: 'The term is too long. Use "permanent".',
+  termTooLong: 'The term is too long. For a license that never expires, use "permanent".',
   termsOfUnowned: ({ product }: { product: string }) => ({
     command: `--terms-of specifies ${product}, which the customer does not have.`,
     page: `${field('termsOf')} specifies ${product}, which the customer does not have.`,
@@ -41,7 +41,7 @@ export const seatRefusals = {
   addOnAfterEnd: ({ until }: { until: string }) => ({
     text: `The license expires on ${until} UTC, before the add-on starts.`,
     command: 'Add --renew TERM, or --for TERM.',
-    page: `Renew it first, or enter a ${field('for')}.`,
+    page: `Renew the license first, or enter a ${field('for')}.`,
   }),
   noCommonEnd: {
     text: 'The license has no common end date that the add-on could share.',
@@ -57,7 +57,7 @@ export const seatRefusals = {
     return `The customer has ${quantitiesText([[product, held]], reader)} on ${from}${seats === undefined ? '' : selection}, so ${quantity} can't be removed.`;
   },
   nothingToRenew: {
-    text: 'There is nothing to renew: the license is permanent, or was reduced to nothing.',
+    text: 'There is nothing to renew: the license is permanent, or all of its seats were removed.',
     command: 'Use --maintenance or --add.',
     page: `Enter only a term under ${field('maintenance')}, or use “Add”.`,
   },
@@ -77,14 +77,14 @@ export const seatRefusals = {
   maintenanceOfNoSeats: ({ seats }: { seats: string }, reader: Reader) =>
     `${reader === 'command' ? `--seats ${seats}` : `The value ${seats} under ${field('seats')}`} matches no permanent seats. A date must be the last day of their maintenance.`,
   maintenanceNotExtended:
-    'This order does not extend any maintenance: it already lasts that long, or all products are excluded.',
+    'This order does not extend any maintenance: the maintenance already covers the requested term, or all products are excluded.',
   maintenanceWithQuantity: ({ product, quantity }: { product: string; quantity: number }) => ({
     text: 'This renews maintenance, so',
     command: `--product can only exclude one of the customer's products with 0, not order ${product}=${quantity}. Use --add or --reduce.`,
     page: `a quantity can only be 0, which excludes one of the customer's products. To change ${product}, use “Add” or “Reduce”.`,
   }),
   maintenanceWithGap: ({ from }: { from: string }, reader: Reader) =>
-    `The maintenance continues on ${from}. ${reader === 'command' ? '--start' : field('start')} can set a later date only after the maintenance has lapsed.`,
+    `The renewed maintenance starts on ${from}. ${reader === 'command' ? '--start' : field('start')} can set a later date only after the maintenance has lapsed.`,
   addOnAfterMaintenance: ({ until }: { until: string }) => ({
     text: `The maintenance expired on ${until} UTC, before the add-on starts.`,
     command: 'Add --maintenance TERM.',
@@ -92,8 +92,8 @@ export const seatRefusals = {
   }),
   productsConflict: ({ difference }: { difference: Difference }) => ({
     text: `${differenceText(difference)}, so they can't be combined.`,
-    command: 'Make them match in the catalog, and add --update.',
-    page: "An admin must make them match in the catalog, and update the customer's products.",
+    command: 'Make the products match in the catalog, and add --update.',
+    page: "An admin must make the products match in the catalog, and update the customer's products.",
   }),
   localCountChanges: ({ feature }: { feature: string }) => ({
     text: `A license without servers can have only one count and one expiry date for "${feature}". Change the quantity starting today,`,

@@ -13,8 +13,8 @@ export const serverWordings = {
   },
   noHostId: ({ name }: { name: string }) => ({
     text: `No request includes a host id for the server ${name}.`,
-    command: 'Ask for a request that includes one, or issue with --no-bind-hosts.',
-    page: 'Ask for a request that includes one.',
+    command: 'Ask the customer for a request that includes a host id, or issue with --no-bind-hosts.',
+    page: 'Ask the customer for a request that includes a host id.',
   }),
   serverKeyTwice: 'The requests contain the same server key twice. Each machine needs its own request.',
   wrongServerCount: ({ count, counts }: { count: number; counts: readonly number[] }) =>
@@ -36,7 +36,7 @@ export const serverWordings = {
       ...(facts.isTriad ? ['If no old server remains, specify all machines of the new triad with --request.'] : []),
       `Requests from \`lic setup\` don't need a file. To list them, run: lic office orders ${facts.customer}`,
     ].join(' '),
-    page: 'An admin must replace the servers. Requests made with the license key are under “Waiting”.',
+    page: 'An admin must replace the servers. Requests made with the license key are listed under “Waiting”.',
   }),
   noNewServer: {
     text: 'The request has no new server key, so it replaces no server.',
@@ -68,7 +68,7 @@ export const serverWordings = {
   unknownLicense: ({ id }: { id: string }) => ({
     text: `The customer has license "${plain(id)}", which this office has not issued to them.`,
     command:
-      'The seats of that license would be available in addition to the new ones, unless you specify it with --supersedes.',
+      'The seats of that license would be available in addition to the new ones, unless you specify that license with --supersedes.',
     page: 'The seats of that license would be available in addition to the new ones.',
   }),
   otherVendor: ({ name, vendor }: { name: string; vendor: string }) =>
@@ -77,9 +77,9 @@ export const serverWordings = {
     `The key of ${name} is also in a license of ${customer}.`,
   replacedKeyReturns: ({ name, file }: { name: string; file: string }) =>
     `${name} would revert to a server key that was replaced in ${file}. The request may be outdated.`,
-  newTriad: "Several servers change, so the running triad can't load this file: it is for a new triad.",
+  newTriad: "Several servers change, so the running triad can't load this file. The file is for a new triad.",
   severalServersMove: ({ count }: { count: number }) =>
-    `The request moves ${count} servers to other machines, enough for a second triad.`,
+    `The request moves ${count} servers to other machines, so the old machines are enough for a second triad.`,
   seatMovesWithPurchase: ({ customer }: { customer: string }) => ({
     text: `This moves all seats of ${customer} to the new machine, and the old machine's license will be revoked.`,
     command:
@@ -96,7 +96,7 @@ export const serverWordings = {
   borrowsLostInGrowth:
     "The servers form a new triad, so the single server's record of borrowed seats is lost. Those seats can be granted a second time, and the count of used units restarts at zero.",
   secondTriad: ({ names, file, until }: { names: readonly string[]; file: string; until: string | undefined }) =>
-    `The old machines of ${names.join(' and ')} can form a second triad with ${file}, and grant its seats again ${untilText(until)}. Only products that list the old servers as revoked will reject that triad.`,
+    `The old machines of ${names.join(' and ')} can form a second triad with ${file}, and grant that file's seats again ${untilText(until)}. Only products that list the old servers as revoked will reject that triad.`,
   activatedInClone: ({ customer }: { customer: string }) =>
     `A service on another copy of the office may already have activated other servers with the key of ${customer}, or may do so before it receives this order. The customer would then have two sets of seats.`,
 
@@ -110,13 +110,13 @@ export const serverWordings = {
   movePauses:
     'After you accept, checkouts pause for at least six minutes, and seats in use may be lost. Agree on a time with the customer.',
   moveIsFinal:
-    "The service signs the new license once the first server has a backup of the hosted one. Until then the move can be cancelled; afterwards it can't be undone.",
+    "The service signs the new license once the first server has a backup of the hosted server. Until then the move can be cancelled; afterwards it can't be undone.",
   moveWillClose:
-    'The hosted server will close at its next pull. The service signs the new license once the first server has a backup.',
+    'The hosted server will close at its next pull from the office. The service signs the new license once the first server has a backup of the hosted server.',
   moveHasClosed:
-    'The hosted server is closed, so no seats can be checked out. The service signs the new license once the first server has a backup. Cancelling the move reopens the hosted server.',
+    'The hosted server is closed, so no seats can be checked out. The service signs the new license once the first server has a backup of the hosted server. Cancelling the move reopens the hosted server.',
   moveMayBeSigned:
-    "The office was restored and may have lost the license for this move. Cancel the move only if the customer's own servers have no license; otherwise both would grant the seats.",
+    "The office was restored and may have lost the license for this move. Cancel the move only if the customer's own servers have no license; otherwise those servers and the hosted server would both grant the seats.",
   moveRefused: ({ message }: { message: string }) => message,
   replacedServerPulls: (facts: {
     name: string;
@@ -128,7 +128,7 @@ export const serverWordings = {
   }) => {
     const advice =
       facts.mayBeNeeded === true
-        ? 'The triad may still need the old machine for a quorum, and gets no renewal until all new machines are admitted. Ask the customer to admit them as the setup instructs, and to stop the old machine only after its replacement has joined.'
+        ? 'The triad may still need the old machine for a quorum, and gets no renewal until all new machines are admitted. Ask the customer to admit the new machines by following the setup instructions, and to stop the old machine only after its replacement has joined.'
         : 'Ask the customer to stop it.';
     return `The old machine of ${facts.name} (${facts.address}) was replaced on ${facts.replacedOn}, but still pulled updates on ${facts.pulledOn}. Its file is valid ${untilText(facts.until)}. ${advice}`;
   },

@@ -25,11 +25,11 @@ export const subscriptionWordings = {
   /** `names` are the customers whom the subscription may continue. */
   mayBeReturn: ({ names }: { names: readonly string[] }) => ({
     text: `The buyer of this new subscription has also paid for ${names.join(', ')}. If the same company is returning, continue the existing customer, which keeps its key, data and servers. Otherwise create a new customer, and send the buyer the key.`,
-    command: 'Accept it with --continue or --new.',
+    command: 'Accept the order with --continue or --new.',
     page: 'Ask the buyer if you are not sure.',
   }),
   notACandidate: ({ customer, names }: { customer: string; names: readonly string[] }) =>
     plain(`The order can't be recorded for ${customer}, only for ${names.join(' or ')}.`),
   subscriptionsShareDesktops:
-    'Another subscription of this customer has paid for other products on some of these days. If you accept, all desktops get the products of both on those days.',
+    "This period overlaps another of the customer's subscriptions, which has other products. If you accept, all desktops get the products of both subscriptions during the overlap.",
 } satisfies Wordings;

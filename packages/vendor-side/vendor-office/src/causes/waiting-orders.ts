@@ -55,7 +55,7 @@ export const waitingOrderWordings = {
     `The customer ${customer} was created by a clerk. Accepting this order lets the shop control that customer's license.`,
   periodAfterCancellation: 'The sale was cancelled, and this order may have been placed before the cancellation.',
   periodOverlapsSale: ({ quantities }: { quantities: Quantities }, reader: Reader) =>
-    `The period adds to the ${quantitiesText(quantities, reader)} that the customer has from other orders.`,
+    `This period's seats are in addition to the ${quantitiesText(quantities, reader)} that the customer has from other orders.`,
   periodReduces:
     'The period is recorded, but has less than another one for the same days. The customer has the most of each, unless you accept this reduction.',
   periodLeavesLess: 'Combined with the other paid periods, this period reduces what the customer is licensed for.',

@@ -43,7 +43,13 @@ it('says when only products in JavaScript accept a file', async () => {
   const served = await sample.first({ graceful: 1 }, { customer: 'other' });
   expect(
     [seat, withOverdraft, served].map(({ plan }) => plan?.notes.filter((note) => note.includes('JavaScript'))),
-  ).toEqual([[], ['Only JavaScript products accept this file: the other clients need servers for overdraft.'], []]);
+  ).toEqual([
+    [],
+    [
+      'Only JavaScript products accept this file: the other client libraries need a license server to support overdraft.',
+    ],
+    [],
+  ]);
 });
 
 it('warns of such terms on desktops, and lets the order pass without a confirmation', { tags: 'slow' }, async () => {

@@ -90,7 +90,9 @@ describe('maintenance', () => {
   it.each([{ renew: '1y' }, { maintenance: '1y' }])('is reinstated from --start by %o', async (order) => {
     await using sample = await SampleOffice.make();
     await sample.first({ compare: 5 }, maintained);
-    await expect(sample.issue({ ...order, start: '2027-07-01' })).rejects.toThrow('continues on 2027-01-11');
+    await expect(sample.issue({ ...order, start: '2027-07-01' })).rejects.toThrow(
+      'renewed maintenance starts on 2027-01-11',
+    );
     sample.today = '2027-06-01';
     expect((await sample.issue({ ...order, start: '2027-07-01' })).entry.maintenance).toEqual({
       compare: '2028-06-30',
