@@ -246,9 +246,7 @@ export function unwrapped(error: unknown, { access }: Pick<Access, 'access'> = {
   if (code === undefined || !isLicError(error)) return error;
   const { code: _, ...details } = error.details;
   const advice =
-    access === undefined
-      ? 'Update all servers first.'
-      : 'Try again once your vendor has upgraded all hosting processes.';
+    access === undefined ? 'Update all servers first.' : 'Try again once your vendor has upgraded its hosting service.';
   const message = isUnknownVerb(error)
     ? `The server runs an older version, which does not know this command. ${advice}`
     : errorMessage(error);

@@ -114,7 +114,7 @@ export async function readCommittedPage(connection: ServerConnection, token: str
     if (attempts >= attemptsMax)
       throw new LicError(
         'USAGE_RECORD_BEHIND',
-        `The server has only ${plural(page.records, 'usage record')}, but the log contains more. Run \`lic status\` for details.`,
+        `The server has only ${plural(page.records, 'usage record')}, but the replicated log contains more records. Run \`lic status\` for details.`,
       );
     await sleep(runtime, pauseMs);
   }

@@ -102,7 +102,7 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
       await route.fulfill({ headers: Object.fromEntries(response.headers), body });
     });
     await page.goto('https://product.test/');
-    expect(await page.locator('[data-event=failed]').textContent()).toMatch(/requires TLS.* Write wss:\/\/lic\.test/);
+    expect(await page.locator('[data-event=failed]').textContent()).toMatch(/requires TLS.* Use wss:\/\/lic\.test/);
     await page.close();
   });
 

@@ -66,7 +66,7 @@ describe.each([
     const options = { transports: [tlsOnly()], vendorKey: real.vendorKey };
     const refusal = expect.objectContaining({
       code: 'ADDRESS_INVALID',
-      message: expect.stringContaining(`Write ${relay.address.replace(plain, secure)} instead.`),
+      message: expect.stringContaining(`Use ${relay.address.replace(plain, secure)} instead.`),
     });
     expect(() => createClient({ ...options, identity, servers: serversFrom({ vendor: 'acme', env }) })).toThrow(
       refusal,

@@ -131,7 +131,7 @@ export class BorrowReturns {
   async present(store: BorrowStore): Promise<void> {
     const stored = await loadBorrow(store);
     if (stored === undefined || !('token' in stored))
-      throw new LicError('BORROW_UNKNOWN', 'No borrowed seat is stored here, so there is none to present.');
+      throw new LicError('BORROW_UNKNOWN', 'The store has no borrow token to present to the servers.');
     const { messageBytesMax: limit } = protocolLimits;
     const message = { t: 'present', id: 1, token: stored.token } as const;
     // A server can't read the id of a longer message, so it would never answer. The token contains all licenses of the

@@ -51,7 +51,7 @@ export class Entropy {
   }
 
   #take(count: number): Uint8Array {
-    if (this.left < count) throw new RangeError('The client logic got too little entropy; see entropyBytesMin.');
+    if (this.left < count) throw new RangeError('Too few random bytes were supplied; see entropyBytesMin.');
     const taken = this.#bytes.subarray(this.#at, this.#at + count);
     this.#at += count;
     return taken;

@@ -128,7 +128,7 @@ export function checkedSeveral(wanted: readonly FeatureRequest[]): readonly Omit
   if (wanted.some((one) => 'wait' in one))
     throw invalid(
       'wait',
-      'A checkout of several features can\'t wait in the queue: leave "wait" out, or check them out one by one.',
+      'A checkout of several features can\'t wait in the queue: leave "wait" out, or check out each separately.',
     );
   for (const one of wanted) checkOptions(one, 'A feature of checkoutAll', optionNames.request);
   return requests;

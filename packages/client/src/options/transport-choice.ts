@@ -39,8 +39,8 @@ export function chooseTransports(
       const secure = withTls.get(scheme);
       const message =
         secure === undefined
-          ? `No transport supports the address "${address}": the configured ones support ${schemes.join(' and ')}. Use an address with one of these schemes, or pass the transport for this one.`
-          : `This product requires TLS, so it does not connect to "${address}". Write ${secure}${address.slice(scheme.length)} instead. If that server listens without TLS, ask its administrator to switch it to TLS.`;
+          ? `No transport supports the address "${address}": the configured ones support ${schemes.join(' and ')}. Use one of these schemes, or pass a transport that supports the address.`
+          : `This product requires TLS, so it does not connect to "${address}". Use ${secure}${address.slice(scheme.length)} instead. If that server listens without TLS, ask its administrator to switch it to TLS.`;
       const code = 'ADDRESS_INVALID';
       throw new LicError(code, withOrigin({ code, message }, origin), { details: { address, schemes } });
     },

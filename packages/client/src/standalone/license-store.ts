@@ -121,10 +121,10 @@ export async function updateLicense(
 
 const cures: readonly (readonly [codes: RegExp, cure: string])[] = [
   [/ENOSPC|EDQUOT/, 'Free some space on its disk.'],
-  [/EROFS/, 'Make its disk writable, or use a home directory that is.'],
+  [/EROFS/, 'Make its disk writable, or use another home directory.'],
   [
     /EACCES|EPERM/,
-    'Give this user read access to it and write access to its directory, or use a home directory that this user owns.',
+    'Let this user read the file and write to its directory, or use a home directory that this user owns.',
   ],
 ];
 

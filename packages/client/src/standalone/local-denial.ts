@@ -6,10 +6,10 @@ import { shownHostId } from './shown-host-id.ts';
 
 /** Replacements for the ledger's explanations that speak of queues, administrators or servers. */
 const explanations: Partial<Record<DenialCode, string>> = {
-  NO_SEATS: 'Close another program that uses it on this machine, or ask the vendor for more seats.',
+  NO_SEATS: 'Close another program that uses the feature here, or ask the vendor for more seats.',
   NOT_NAMED: 'The feature is licensed for named users, and this user has no seat. Ask the vendor for more seats.',
   TOO_MANY_SESSIONS: 'Too many programs are using this license at the same time.',
-  TOO_MANY_CONSUMPTIONS: 'Too many requests for units were made in a few minutes. Consume more units per request.',
+  TOO_MANY_CONSUMPTIONS: 'Too many metering requests were made in a few minutes. Consume more units per request.',
 };
 
 interface Circumstances {
@@ -30,7 +30,7 @@ export async function localDenial(denial: Denial, circumstances: Circumstances):
 }
 
 async function explainExpiry({ license, wallMs, machine }: Circumstances): Promise<string> {
-  const causes = `This machine's date is ${dayText(wallMs)}. Either it has expired, or the clock is wrong.`;
+  const causes = `This machine's date is ${dayText(wallMs)}. If that date is wrong, correct the clock.`;
   if (!isTrial(license)) return `${causes} The vendor can renew the license.`;
   const host = machine === undefined ? '' : ` for this machine (${shownHostId(await machine.hostFacts())})`;
   return `${causes} To continue after the trial, ask the vendor for a license${host}.`;

@@ -186,7 +186,7 @@ export class LocalGrants {
       if (renewals === confirmingRenewalsMax)
         throw new LicError(
           'STORE_FAILED',
-          'Each write of the license store takes more than half of the lease. Check its disk, and whether this program blocks its thread.',
+          'Each write to the license store takes more than half of the lease. Check for a slow disk, or a blocked thread in this program.',
         );
       await this.#transact();
     }

@@ -121,7 +121,7 @@ export async function checkUsableHere({ id, servers, hostId }: License, machine:
   if (servers.length > 0)
     throw new LicError(
       'LICENSE_NEEDS_SERVERS',
-      `License ${id} is for license servers. Install it on them and connect to one.`,
+      `License ${id} is for license servers. Install it on a server, then connect.`,
       { details: { servers: servers.map(({ address }) => address) } },
     );
   if (hostId === undefined) return;

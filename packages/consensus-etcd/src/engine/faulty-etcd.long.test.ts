@@ -155,7 +155,7 @@ describeEtcd('an etcd that fails', () => {
 
   it.each([
     ['snapshot', /snapshot at entry \d+ in etcd can't be restored: its SHA-256 is/],
-    ['batch', /batch of entry \d+ in etcd can't be read: checksum mismatch/],
+    ['batch', /batch that starts at entry \d+ in etcd can't be read: checksum mismatch/],
   ])('by damaging a %s: a server that must read it is fenced and says so; the others continue', async (what, why) => {
     const namespace = `damaged-${what}`;
     const limits = { snapshotEntries: 5, keepEntries: 0 };

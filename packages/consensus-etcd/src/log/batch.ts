@@ -63,5 +63,5 @@ export function decodeMembers(data: Uint8Array): readonly ConfiguredMember[] {
 }
 
 function damaged(first: number, what: string): LicError {
-  return new LicError('LOG_DAMAGED', `The batch of entry ${first} in etcd can't be read: ${what}.`);
+  return new LicError('LOG_DAMAGED', `The batch that starts at entry ${first} in etcd can't be read: ${what}.`);
 }

@@ -118,7 +118,7 @@ export class CoreNetwork {
   restart(id: PeerId, options: RestartOptions = {}): CoreHarness {
     if (this.#servers.has(id)) this.crash(id);
     const before = this.#down.get(id);
-    if (before === undefined) throw new LicError('HARNESS_STATE', `No server ${id} was ever in this network.`);
+    if (before === undefined) throw new LicError('HARNESS_STATE', `Server ${id} has never been part of this network.`);
     this.options.trace?.(`${id} restarted`);
     return this.#add(before.restart({ now: Math.max(this.now, before.now), ...options }));
   }

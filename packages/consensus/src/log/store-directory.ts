@@ -321,6 +321,6 @@ function snapshotDamage(
   return {
     file: wanted?.name ?? 'snapshot',
     offset: 0,
-    what: `There is ${lacking}, and the log contains only entries ${base.index + 1} to ${lastIndex}.`,
+    what: `The directory has ${lacking}, and the log contains only entries ${base.index + 1} to ${lastIndex}.`,
   };
 }

@@ -34,5 +34,5 @@ export function whyNoRole(claims: VerifiedToken['claims'], rolesClaim: string, s
   // Entra ID does this beyond 200 groups.
   if (claimAt(claims['_claim_names'], rolesClaim) !== undefined)
     return `The provider omitted the claim "${rolesClaim}" because it has too many values. Use app roles, or send only the groups that are assigned to the application.`;
-  return `The token has no claim "${rolesClaim}", only ${Object.keys(claims).sort().join(', ')}.`;
+  return `The token has no claim "${rolesClaim}". Its claims are ${Object.keys(claims).sort().join(', ')}.`;
 }

@@ -34,6 +34,6 @@ export function consequencesOf(
       ? "The backup's license is active. Add any newer licenses with `lic license add`."
       : `License ${license.id} from the license file replaces the one in the backup.`,
     nowMs - licenseTimeMs > clockRules.leapMs &&
-      "License time continues from the backup. It catches up with the servers' clocks after 10 minutes, or immediately if you run `lic time accept`.",
+      "License time resumes from the time of the backup. It catches up with the servers' clocks after 10 minutes, or immediately if you run `lic time accept`.",
   ].filter((text) => text !== false);
 }

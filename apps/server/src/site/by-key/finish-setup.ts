@@ -121,7 +121,8 @@ function formedTriad(server: OwnServer, joining: string | undefined): Promise<St
     if (report.quorum && report.licenseTime !== null) return report;
     if (report.servers.length === 1) return starting;
     const missing = report.servers.filter(({ state }) => state === 'unreachable');
-    if (missing.length === 0) return 'Waiting for the servers to agree. If this persists, run lic status for details.';
+    if (missing.length === 0)
+      return 'Waiting for the servers to agree. If this persists, run `lic status` for details.';
     const admission = await awaitedAdmission(
       server,
       missing.flatMap(({ addresses }) => addresses.slice(0, 1)),

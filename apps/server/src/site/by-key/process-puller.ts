@@ -64,7 +64,7 @@ async function pullInChild(config: string, ...flags: readonly string[]): Promise
       options,
       (error, stdout) => {
         forget?.();
-        if (stdout === '') reject(new Error(error?.message ?? 'The license pull produced no output.'));
+        if (stdout === '') reject(new Error(error?.message ?? '`lic license pull` produced no output.'));
         else resolve(stdout);
       },
     );

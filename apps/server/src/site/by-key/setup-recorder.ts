@@ -59,7 +59,7 @@ export class SetupRecorder {
         if (isReturn) await saveNewSale(server, license);
         if (isReturn && changesMachines(before, license)) joinedBy = this.#task.servers;
         const next = isReturn
-          ? 'The server that this file configures will use the license issued for the license key that you entered.'
+          ? 'The existing server will use the license for the key that you entered.'
           : "Run `lic license pull` to load the vendor's latest file.";
         print(plain(`${path} already exists and was not changed. ${next}`));
       }

@@ -21,7 +21,7 @@ export async function checkListApplied(
   const lines = [
     `Warning: ${servers === undefined ? '--as' : '--servers'} ${list} differs from the configuration and was not applied. The configuration has ${inForce}.`,
     `If only the addresses have changed, edit \`servers\` and \`listen\` in ${path} on each machine, and restart the servers.`,
-    'To use a different machine, run this command on that machine. The command sends a request to the vendor.',
+    'To move a server to a different machine, run this command on the new machine. The command asks the vendor to approve the move.',
   ];
   for (const line of lines) printError(plain(line));
   return false;

@@ -61,7 +61,7 @@ async function refusal(error: unknown, verb: string, path: string): Promise<LicE
 
 /** A server that was once started as root leaves files that its own user can't use. */
 async function ownerAdvice(path: string): Promise<string> {
-  const general = 'Check who owns that path and which user the server runs as.';
+  const general = 'Check that the user who runs the server has access to that path.';
   const own = process.geteuid?.();
   const found = await stat(path).catch(() => undefined);
   if (own === undefined || found === undefined || found.uid === own) return general;

@@ -153,7 +153,7 @@ export async function checkServers(
     ...unbound.map((address) =>
       warning(
         'listen',
-        `Clients connect to this server at ${address}, but the server does not listen on that address. Is that port forwarded?`,
+        `Clients connect to this server at ${address}, but the server does not listen on that address. Make sure that the port is forwarded to this server.`,
       ),
     ),
     ...(await Promise.all(own.filter(hasHostAndPort).map((address) => checkFamilies(address, config.listen)))).flat(),

@@ -20,7 +20,7 @@ it.each([
 it.each([
   [{ groups: ['Admins', 'admins2', ['admins']] }, 'No value of the claim "groups"'],
   [{ groups: 'no admins' }, 'No value of the claim "groups"'],
-  [{ roles: ['admins'], aud: 'lic' }, 'no claim "groups", only aud, roles'],
+  [{ roles: ['admins'], aud: 'lic' }, 'no claim "groups". Its claims are aud, roles'],
   [{ _claim_names: { groups: 'src1' } }, 'too many values'],
 ])('%j gives no role, and the error says why', (claims, why) => {
   expect(() => read(claims)).toThrow(

@@ -81,7 +81,7 @@ function waitIfTransient(error: unknown): string {
   if (verdict === 'awaitClosing') return 'Waiting for the hosted server to close.';
   if (verdict === 'tryAgain') return `Still trying to take the backup: ${errorMessage(error)}`;
   const advice =
-    'The hosted server may already be closed to users. Fix the problem and rerun the command, or add --call-off to cancel the move.';
+    'The hosted server may already be refusing checkouts. Fix the problem and rerun the command, or add --call-off to cancel the move.';
   throw new LicError(errorCode(error), `The backup failed: ${errorMessage(error)} ${advice}`, { cause: error });
 }
 

@@ -45,7 +45,7 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
     case 'exchangeStalled':
       return [
         `${endpointOf(advice.leaving)} can't leave the triad while ${endpointOf(advice.down)} is down. Start that server.`,
-        `If that server is permanently lost and this message persists, stop ${endpointOf(advice.leaving)}. This command then prints the \`lic recover\` command to run next.`,
+        `If ${endpointOf(advice.down)} is permanently lost and this message persists, stop ${endpointOf(advice.leaving)}. This command then prints the \`lic recover\` command to run next.`,
       ];
     case 'emptyDataDirectory':
       return [
@@ -78,7 +78,7 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
       ];
     case 'repeatSetup':
       return [
-        `Waiting for ${listed(advice.on)} to receive the vendor's latest file. Rerun this command on each server listed.`,
+        `Waiting for ${listed(advice.on)} to receive the vendor's latest file. Rerun this command on each of those machines.`,
       ];
     case 'setUpOthers':
       return [
@@ -86,7 +86,7 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
       ];
     case 'noSurvivor':
       return [
-        `No server with the triad's data responds at ${listed(advice.addresses, 'or')}. If one is merely stopped, start it.`,
+        `No server with the triad's data responds at ${listed(advice.addresses, 'or')}. If such a server exists but is stopped, start it.`,
         'If one is running, check the firewalls, and confirm this machine there:',
         `  ${admitCommand(advice.key, layout.dir)}`,
       ];
@@ -96,7 +96,7 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
 function newLedgerText({ after, hasBackup }: Extract<Advice, { kind: 'newLedger' }>): string[] {
   const cause =
     after === 'singleServer'
-      ? 'The single server must be stopped once the vendor has accepted the request. When it stops, all seats in use are lost.'
+      ? 'The single server must be stopped once the vendor has accepted the request. When that server stops, all seats in use are lost.'
       : 'If none of the old servers remains, a new triad forms, and all seats in use are lost.';
   if (hasBackup) return [`${cause} The backup is restored, and all later changes are lost.`];
   return [
@@ -107,7 +107,7 @@ function newLedgerText({ after, hasBackup }: Extract<Advice, { kind: 'newLedger'
 
 function stopOwnText({ path, address, isOld }: Extract<Advice, { kind: 'stopOwnServer' }>): string {
   if (!isOld)
-    return `The server at ${endpointOf(address)} must be restarted with the vendor's latest file or the backup. Stop it (with Ctrl-C if it runs in this terminal), and rerun this command.`;
+    return `The server at ${endpointOf(address)} must be restarted to load the vendor's latest file or the backup. Stop it (with Ctrl-C if it runs in this terminal), and rerun this command.`;
   const unit = unitOf(path);
   const how = unit === undefined ? '' : `: sudo systemctl stop ${unit}`;
   return `The vendor has accepted the request. Waiting for you to stop the old server at ${endpointOf(address)}${how}`;

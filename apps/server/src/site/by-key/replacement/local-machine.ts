@@ -121,7 +121,10 @@ export class LocalMachine implements Machine {
   async stopService(path: string): Promise<void> {
     this.#started = undefined;
     if (!stopService(path))
-      throw new LicError('NO_SERVER', `The service ${unitOf(path)} did not stop. Stop it, and rerun the command.`);
+      throw new LicError(
+        'NO_SERVER',
+        `The service ${unitOf(path)} did not stop. Stop it manually, and rerun the command.`,
+      );
   }
 
   moveDataAside(path: string): Promise<void> {
