@@ -56,11 +56,12 @@ function showGroups({ groups }: Report): void {
   if (troubled.length > 0) print('');
   for (const { name, problem } of troubled) print(plain(`${name}: ${problem}`));
   const unconfirmed = troubled.filter(({ state }) => state === 'unconfirmed');
-  if (unconfirmed.length > 0) print(`If the change in the directory is intended, run ${confirmation(unconfirmed)}.`);
+  if (unconfirmed.length > 0)
+    print(`If the directory change is intentional, accept it by running ${confirmation(unconfirmed)}.`);
   const incomplete = troubled.filter(({ isIncomplete }) => isIncomplete === true);
   if (incomplete.length > 0)
     print(
-      `Give the directory account read access to those entries, or remove them from the group. Running ${confirmation(incomplete)} stops excluding users who can't be found.`,
+      `Give the directory account read access to the members who can't be found, or remove those members from the group. If you run ${confirmation(incomplete)}, users who can't be found are no longer excluded.`,
     );
 }
 

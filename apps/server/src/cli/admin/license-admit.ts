@@ -75,7 +75,7 @@ export async function admitServer(key: string, options: AdmitOptions): Promise<n
   }
   if (exitCodes.length > 0) return Math.max(...exitCodes);
   throw usageError(
-    `No license file with this identity key has been issued for the servers that \`lic setup\` configured in ${dirname(first)}. Check the key and --dir. Also check that the vendor accepted the new machine and has not replaced it with another one since.`,
+    `No license file with this identity key has been issued for the servers that \`lic setup\` configured in ${dirname(first)}. Check the key and --dir. Also check that the vendor accepted the new machine, and has not accepted a different machine in its place since then.`,
   );
 }
 
@@ -171,7 +171,7 @@ async function load(admission: Of<'load'>, task: Task): Promise<number> {
   showPreview(previewSchema.parse(tried));
   if (remaining.length > 0 && licenses.every((one) => licenseEndMs(one) <= nowMs))
     print(
-      'This license file has expired: it is an intermediate file that still lists a server being replaced. The renewed license will be loaded when the last new server is admitted.',
+      'This license file has expired, but it is only an intermediate step: it still lists a server that is being replaced. The renewed license will be loaded when the last new server is admitted.',
     );
   if (down !== undefined) printError(plain(downWarning(down)));
   if (yes !== true && !(await isConfirmed())) {
@@ -206,7 +206,8 @@ function printNextSteps(
 
 const describe = ({ name, address }: LicenseServer): string => `${name} at ${endpointOf(address)}`;
 
-const ifLostAdvice = 'If that machine is lost, replace it first: run `lic setup` on another machine.';
+const ifLostAdvice =
+  "If that server's machine is permanently lost, replace the server first by running `lic setup` on another machine.";
 
 const refusalTexts = {
   singleServer:
@@ -214,7 +215,7 @@ const refusalTexts = {
   newTriad:
     "The vendor's latest file is for a new triad, so there is nothing to admit. Stop the old servers, and run `lic setup` on each new machine. To keep the data, run `lic backup` before you stop the old servers, and pass the backup to `lic setup` with --backup.",
   severalAtOnce:
-    "The vendor's latest file also adds another server's key, and no intermediate file is available. Only one server can join at a time. Ask the vendor for the earlier file that adds only one server, load it with `lic license add`, and rerun this command.",
+    "The vendor's latest file also adds another server's key, and no intermediate file is available. Only one server can join at a time. Ask the vendor for the earlier file that adds only one server. Load that file with `lic license add`, and then rerun this command.",
 };
 
 function notReadyError(state: Exclude<Triad['state'], 'ready'>, server: OwnServer): LicError {
@@ -232,7 +233,7 @@ function notReadyError(state: Exclude<Triad['state'], 'ready'>, server: OwnServe
     case 'forming':
       return new LicError(
         'NO_QUORUM',
-        'This server has not joined a triad yet, so it cannot admit other servers. If an old server remains, run this command there. Otherwise there is nothing to admit: run `lic setup` on each new machine. The new machines form a new triad once the vendor has accepted all of them.',
+        'This server has not joined a triad yet, so it cannot admit other servers. If one of the old servers is still available, run this command on that server. Otherwise there is nothing to admit: run `lic setup` on each new machine. The new machines form a new triad once the vendor has accepted all of them.',
       );
     case 'noQuorum':
       return new LicError(

@@ -16,9 +16,9 @@ export interface RecoveryPreview {
 }
 
 const wait =
-  'New checkouts of each feature are blocked until its longest reclaim timeout has passed, because clients may still be using seats that are missing from the log.';
+  'New checkouts of each feature are blocked until the longest reclaim timeout for that feature has passed, because clients may still be using seats that are missing from the log.';
 const borrows =
-  'Borrowed seats that are missing from the log count as free until their users run `lic borrow FEATURE --present`.';
+  'Borrowed seats that are missing from the log count as free until the borrowers run `lic borrow FEATURE --present`.';
 const damage = 'If the data directory is damaged, log entries after the damaged point are lost.';
 
 /** The preview of `lic recover SERVER`. */
@@ -61,14 +61,14 @@ function triadConsequences(survey: RecoverySurvey): readonly string[] {
   const mayBeShared = isLogShared(survey) === undefined;
   return [
     !mayBeShared && hasQuorum(survey) && `${name} has a quorum, so the recovery would be rejected.`,
-    'Data held only by the other servers is lost. Seats they granted may still be in use, and those sessions are closed (reason: recovered).',
+    'Data held only by the other servers is lost. Clients may still be using seats that those servers granted. The sessions of those clients are closed (reason: recovered).',
     wait,
     borrows,
     damage,
     'Any running server whose log is older or has diverged saves a copy of that log and is then resynced.',
     `Any other server that has data must stay stopped until it rejoins with \`lic repair SERVER --join ${commandWord(name)}\`.`,
     mayBeShared &&
-      "With a shared log such as etcd, entries lost from that log can't be recovered either. The other servers rejoin after you run `lic repair SERVER`.",
+      "With a shared log such as etcd, entries lost from that log can't be recovered. In that case, run `lic repair SERVER` for each of the other servers to make it rejoin.",
   ].filter((text) => text !== false);
 }
 
@@ -79,16 +79,16 @@ const singleConsequences = [
 ];
 
 const sharedConsequences = [
-  'Lost log entries cannot be restored. Seats they granted may still be in use, and those sessions are closed (reason: recovered).',
+  'Lost log entries cannot be restored. Clients may still be using seats that were granted in those entries. The sessions of those clients are closed (reason: recovered).',
   wait,
   borrows,
-  'Other fenced servers rejoin after you run `lic repair SERVER`.',
-  'If the log was restored into another cluster, the old cluster must stay stopped. Otherwise, servers that still use the old cluster can grant the same seats a second time.',
+  'If other servers are fenced, run `lic repair SERVER` for each one to make it rejoin.',
+  'If the log was restored into another cluster, the old cluster must stay stopped. Otherwise, servers that still use the old cluster can grant seats that are already in use.',
 ];
 
 const rollbackConsequences = [
   `${wait} Grants that the servers know about are kept.`,
-  'Seats borrowed since the copy was made are counted again once their users run `lic borrow FEATURE --present`.',
+  'Seats borrowed since the copy was made count as free until the borrowers run `lic borrow FEATURE --present`.',
   'The license, policy, administrators, named users and metered units revert to their state in the older copy of the data. Reapply any later changes.',
   'A "recovered" entry is added to the usage record, and the ROLLED_BACK notice is cleared.',
 ];
@@ -122,7 +122,7 @@ function openingLines({ name, preview }: RecoverySurvey): readonly string[] {
   if (unappliedEntries === 0) return lines;
   return [
     ...lines,
-    `Log entries that ${name} has not applied yet: ${unappliedEntries}. They may change the license and the wait times above.`,
+    `Log entries that ${name} has not applied yet: ${unappliedEntries}. Applying these entries may change the license and the wait times above.`,
   ];
 }
 

@@ -115,7 +115,7 @@ async function duplicatedServer(keep: true | string, options: AdminOptions): Pro
   );
   // A boot id of another server would make the peers refuse the process that receives the request.
   if (more.length > 0 || (first === undefined && keep !== true))
-    throw usageError('Specify the server whose process you want to keep.');
+    throw usageError('Specify the name of the server whose process you want to keep.');
   return first?.name;
 }
 

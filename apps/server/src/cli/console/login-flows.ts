@@ -64,7 +64,8 @@ export async function signInByRedirect(
 /** The device flow, through a browser on any machine. */
 export async function signInByDevice({ key, ask }: LoginFlow): Promise<SignedIn> {
   const { url, device } = parseBySchema(verbResults.signInStart, await ask({ verb: 'signInStart', key }));
-  if (device === undefined) throw new LicError('BAD_MESSAGE', 'The server did not start the device flow.');
+  if (device === undefined)
+    throw new LicError('BAD_MESSAGE', 'Sign-in failed: the server did not provide a code to enter on another device.');
   printError(`Open this page on any device:\n${style('cyan', new URL(url).href, process.stderr)}`);
   printError(`The code is ${style('bold', plain(device.userCode), process.stderr)}`);
   const endMs = runtime.monotonic() + device.expiresInMs;

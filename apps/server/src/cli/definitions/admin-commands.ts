@@ -60,14 +60,14 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     )
     .option(
       '--saved',
-      "don't contact the vendor; only load a license file that was downloaded earlier and is now due to be loaded",
+      "don't contact the vendor; only load a previously downloaded license file whose scheduled load time has arrived",
     )
     .option('--json', 'print one JSON line per vendor')
     .action(runs(() => import('../servers/license-pull.ts'), 'pullLicenses'));
   licenses
     .command('admit <key>')
     .description(
-      "admit the replacement server that has this identity key: download and confirm the vendor's new license file; run this on an existing server",
+      "admit the replacement server that has this identity key by downloading and loading the vendor's new license file (run this command on an existing server)",
     )
     .option('--dir <dir>', 'the directory passed to `lic setup`')
     .option('--proxy <url>', 'the HTTP proxy to use, as in `lic license pull`')
@@ -194,7 +194,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   )
     .option(
       '--confirm <group...>',
-      "accept a suspicious change to these policy groups: the group was deleted, most of its members were removed, or some members can't be found",
+      "accept a suspicious directory change to these policy groups (a deleted group, the removal of most members, or members who can't be found)",
     )
     .action(runs(loadDirectory, 'syncDirectory'));
   directory.command('read', { hidden: true }).action(runs(() => import('../servers/read-groups.ts'), 'readGroups'));
@@ -226,24 +226,24 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
 
   admin(
     'repair [server]',
-    'resync a server whose log is damaged or was restored from an older copy, or make a server try writing to its disk again after a disk failure',
+    'resync a server whose log is damaged or was restored from an older copy; after a disk failure, make the server retry writing to disk',
   )
     .option(
       '--join <server>',
-      "instead of resyncing, move the server's log and usage files aside, and join the instance (the running copy of the triad) that the server named in this option belongs to",
+      "instead of resyncing, move the repaired server's log and usage files aside, and make it join the triad instance that this other server belongs to",
     )
     .option('--yes', 'confirm --join; otherwise only a preview is shown')
     .action(runs(loadRecovery, 'repair'));
   admin('form', 'form a triad with two of three servers; the third can join later').action(runs(loadRecovery, 'form'));
-  admin('recover [server]', 'let one server continue alone while the other servers are lost or stopped')
+  admin('recover [server]', 'let one server continue alone when the other servers are lost or stopped')
     .option('--yes', 'confirm the action; otherwise only a preview is shown')
     .option(
       '--keep [boot]',
-      'instead of recovering, choose which of two server processes with the same identity to keep; specify the boot id of that process here, or its address with --servers',
+      'if two server processes have the same identity, keep the one with this boot id (or the one at the address given by --servers); no recovery is performed',
     )
     .option(
       '--rolled-back',
-      'if all servers are running on older copies of their data directories, record the data loss and continue from those copies',
+      'accept and record the data loss after the data directories of all servers were restored from older copies',
     )
     .action(runs(loadRecovery, 'recover'));
   admin('backup <file>', 'copy the ledger, license, policy and usage record from running servers into one file').action(

@@ -18,7 +18,7 @@ export const commandGroups = {
   'Running servers': {
     setup: 'set up and start a server with a license key',
     identity: "generate or show this server's key and host id",
-    init: 'check and write the configuration of a server',
+    init: "create and validate a server's configuration file",
     serve: 'run one license server from its configuration file',
     form: 'form a triad with two of three servers',
     site: 'serve several vendors on the same machines',
@@ -35,7 +35,7 @@ export const commandGroups = {
     request: 'write a license request to send to the vendor',
     inspect: 'show and verify license files',
     activate: 'activate this machine with a license key',
-    install: "install a license for this machine's products",
+    install: 'install a license file on this machine',
     license: 'add, pull, list, save and remove the active licenses',
     reload: 'replace all active licenses',
     policy: 'show, check and change the seat allocation policy',
@@ -46,7 +46,7 @@ export const commandGroups = {
   },
   Reports: {
     console: 'open the console in a browser',
-    report: 'summarize usage, costs, and what to buy or cancel',
+    report: 'report usage and costs, and suggest seats to buy or cancel',
     statement: 'write or check a monthly usage statement for the vendor',
   },
   'When something breaks': {
@@ -56,7 +56,7 @@ export const commandGroups = {
     acknowledge: 'acknowledge a notice for everyone',
     time: "show the servers' clocks, or accept a clock change",
     repair: 'resync a server whose log is damaged',
-    recover: "let one server continue alone if the others' disks are lost",
+    recover: 'continue with one server if the other two lost their disks',
     restore: 'restore a server from a backup if all data is lost',
   },
   'For vendors': {

@@ -10,7 +10,9 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
   const commands = addCommand('hosting', "run the license servers of a vendor's hosted customers");
   commands
     .command('serve')
-    .description('serve the hosted seats of all customers, as a single process or as one of several')
+    .description(
+      'run a process that hosts the license servers of all customers; several such processes can share one database',
+    )
     .requiredOption('--office-url <url>', "the URL of the vendor's service (`lic office serve`)")
     .requiredOption('--secret <file>', 'the file written by `lic office hosting-secret`')
     .addOption(
@@ -28,13 +30,13 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
       "also serve the customers' consoles, using this PEM certificate chain; SIGHUP reloads the certificate",
     )
     .option('--tls-key <file>', 'the private key for --tls-cert')
-    .option('--http-listen <host:port>', 'also serve /health and /metrics, on this address')
+    .option('--http-listen <host:port>', 'the address on which to serve /health and /metrics')
     .option('--trusted-proxy <range>', 'a load balancer whose PROXY header is trusted (repeatable)', collect)
     .option('--metrics-from <range>', 'addresses that may read /metrics (repeatable; default: loopback)', collect)
     .option('--usage-keep-days <n>', 'delete usage records after this many days (default: keep them)', wholeNumber)
     .option(
       '--usage-daily-mb <n>',
-      "the base daily limit on a customer's usage records, in MB (default: 50), to which 0.2 MB per seat is added; a customer's checkouts are throttled above the limit",
+      "throttle a customer's checkouts when the customer's usage records for one day exceed this many MB plus 0.2 MB per seat (default: 50)",
       wholeNumber,
     )
     .option(
@@ -55,16 +57,16 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     .argument('<label>', "the customer's label, as shown in the hosting log or by `lic customers NAME`")
     .option('--yes', 'confirm the recovery; otherwise only a preview is shown')
     .action(runs(loadMaintenance, 'recover'));
-  onStorage('time', 'show or correct the time that the hosting processes and their customers use for licensing')
+  onStorage('time', 'show or correct the time used for licensing by the hosting processes and by each hosted server')
     .addArgument(
       new Argument(
         '[action]',
-        '`accept` advances license time to the system clock; `reset` moves license time back if it is ahead',
+        '`accept` advances license time to the system clock; `reset` moves license time back if it is ahead of the system clock',
       ).choices(['accept', 'reset']),
     )
     .option(
       '--customer <label>',
-      "also show this customer's license time, and limit a reset to this customer; find the label with `lic customers NAME`",
+      'also show the license time of this customer (`lic customers NAME` shows the label); with `reset`, reset only this customer',
     )
     .option('--yes', 'confirm a reset; otherwise only a preview is shown')
     .action(runs(loadMaintenance, 'time'));
@@ -86,16 +88,16 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
   commands
     .command('copy')
     .description(
-      "back up all hosted customers' data while the service is running, or move it to another directory or database",
+      "back up all hosted customers' data while the service is running, or move the data to another directory or database",
     )
     .argument('<source>', 'a directory, or a URL that begins with postgres://')
     .argument(
       '<target>',
-      'the destination directory or database; it must either contain no hosting data or be the source of an earlier move of this data',
+      'the destination directory or database; it must contain no hosting data, unless you are moving the data back to its earlier location',
     )
     .option(
       '--move',
-      'move the data and retire the source, so that the target needs no recovery; first stop the hosting processes that use the source',
+      'move the data instead of copying it: the source can no longer be used, and the target starts without a recovery (first stop the hosting processes that use the source)',
     )
     .option('--json', 'print single-line JSON')
     .action(runs(() => import('../hosting/copy.ts'), 'copy'));

@@ -28,7 +28,7 @@ export function addLicenseCommands({ addCommand, runs }: CommandLine): void {
     .option('--key <key>', "the vendor's public key, or a file containing it; if omitted, the signature is not checked")
     .option('--json', 'print single-line JSON')
     .action(runs(() => import('../licenses/inspect.ts'), 'inspect'));
-  addCommand('install <file>', "verify a license, and install it for its vendor's products on this machine")
+  addCommand('install <file>', "verify a license, and install it on this machine for use by the vendor's products")
     .option('--vendor-key <key>', "the vendor's public key, or a file containing it (LIC_VENDOR_KEY)")
     .option('--machine', 'install the license for all users (the default for root)')
     .addOption(new Option('--user', 'install the license only for the current user').conflicts('machine'))

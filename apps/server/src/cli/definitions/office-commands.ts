@@ -95,10 +95,14 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
       'the license term: a duration (such as 1y, 18m or 90d), an end date, or permanent',
       term,
     )
-    .option('--machines <count>', 'sell seats on this many desktops (default: floating seats on servers)', machines)
+    .option(
+      '--machines <count>',
+      'sell node-locked seats for this many machines (default: sell floating seats)',
+      machines,
+    )
     .option('--hosted', 'sell floating seats on a server that you run with `lic hosting serve`')
     .option('--start <date>', 'the start date (default: today)', date)
-    .option('--maintenance <term>', 'the maintenance term for permanent products', term)
+    .option('--maintenance <term>', 'the maintenance term for permanently licensed products', term)
     .option(
       '--terms-of <product>',
       "if several products include the same feature, take the feature's vendorData and lease settings from this product",
@@ -109,7 +113,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--no-bind-hosts', "don't bind the servers to their machines")
     .option(
       '--supersedes <id>',
-      'the id of a license that this sale replaces and that was not issued by this office (repeatable)',
+      'the id of a license, issued outside this office, that this sale replaces (repeatable)',
       collect,
     )
     .option(

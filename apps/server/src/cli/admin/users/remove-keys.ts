@@ -50,7 +50,7 @@ async function removeLeavers(ask: AskUsers, staff: readonly string[], options: R
   const { names, people, isMoreThanHalf, respelled, isRequired } = await findLeavers(ask, staff);
   for (const { name, listed } of respelled)
     warn(
-      `The key of "${name}" was kept because the list contains "${listed}". If these are different people, remove the key by name.`,
+      `The key of "${name}" was kept because the staff list contains the similar name "${listed}". If these are different people, remove the key with \`lic user remove NAME\`.`,
     );
   if (options.dryRun === true) {
     const message = `This would remove ${keysText(names.length)}. Nothing has changed.`;
@@ -60,7 +60,7 @@ async function removeLeavers(ask: AskUsers, staff: readonly string[], options: R
   }
   if (isMoreThanHalf && options.yes !== true)
     throw usageError(
-      `No keys were removed, because ${names.length} of the ${people} people with a key are missing from the list. Use --dry-run to see who is missing, or --yes to remove their keys.`,
+      `No keys were removed, because ${names.length} of the ${people} people with a key are missing from the staff list. Use --dry-run to see who is missing, or --yes to remove their keys.`,
     );
   printRemoval({ ...(await removeAll(ask, names)), isRequired }, options);
   return 0;
