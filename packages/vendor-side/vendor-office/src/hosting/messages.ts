@@ -6,7 +6,7 @@ const forAdministration = z
   .optional()
   .catch(undefined)
   .describe(
-    'Set by callers that do not check out seats. These callers receive the connection details for the hosted seats even after the license has ended.',
+    'Set this field if you will not check out seats. The response then includes the connection details for the hosted seats even if the license is no longer active.',
   );
 
 /** The body of `/v1/activate`. Only a key for desktops needs the machine's host id and name. */
@@ -53,5 +53,7 @@ export const adminAccessFields = {
   consoleUrl: z
     .string()
     .optional()
-    .describe("The URL of the customer's console. Present only for hosted seats whose address contains a *."),
+    .describe(
+      "The URL of the customer's console. Present only for hosted seats, and only if the hosting address contains a wildcard (*).",
+    ),
 };

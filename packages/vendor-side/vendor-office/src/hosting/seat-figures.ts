@@ -18,7 +18,7 @@ export const seatUseSchema = z.object({
   at: z
     .string()
     .describe(
-      'When the figures were collected. This time does not change if the hosted server reports the same figures again.',
+      'When the usage figures were collected. The timestamp is not updated if the hosted server reports unchanged figures.',
     ),
   features: z.array(
     z.object({

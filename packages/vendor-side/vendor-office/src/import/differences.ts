@@ -22,7 +22,7 @@ interface Comparison {
 }
 
 const changedHere =
-  "The office has its own orders for this customer, so check which is correct: the office's records or the file.";
+  "The office has its own orders for this customer. Check which is correct: the office's records or the file.";
 const lastDayOf = ({ until }: Goods): Day => dayOf(until ?? undefined);
 
 /** Warns of each sale that the office has in another form than the file. */
@@ -138,7 +138,7 @@ export function warnOfExcluded(excluded: readonly ExcludedRow[], comparison: Com
   );
   const keptLines = new Map(Array.from(existing, ([{ line }, held]) => [held, line]));
   const advice = (held: Known): string => {
-    if (keptLines.has(held)) return `Row ${keptLines.get(held)} still corresponds to that sale.`;
+    if (keptLines.has(held)) return `Row ${keptLines.get(held)} already matches the sale recorded in the office.`;
     if (!held.isAsImported) return changedHere;
     return hasProblems
       ? 'Fix the problems in the file first.'

@@ -86,7 +86,7 @@ export class KnownCustomers {
       matches.set(sale, namesake);
       claimed.add(customer);
       if (sale.oldKey !== undefined) {
-        const message = `The office already has ${customer} with a different key and will not change that key. This row's key will not work.`;
+        const message = `The office already has ${customer} with a different key and will not change that key. The key in this row will not work.`;
         findings.warn(sale, 'CUSTOMER_EXISTS', message);
       }
     }
@@ -159,10 +159,10 @@ function checkOwner(sale: ListedSale, { customer, importedAs, shopNames }: Known
   const isConnected = subscription !== undefined && shopNames.includes(subscription);
   const isSame = name === importedAs || isConnected || name.toLowerCase() === customer.toLowerCase();
   if (!isSame) {
-    const message = `The office's customer ${customer} uses or previously used this key. Remove the row if it is for that customer; otherwise clear the cell.`;
+    const message = `The office's customer ${customer} uses or previously used this key. Remove the row if it is for that customer; otherwise clear the cell that contains the key.`;
     findings.refuse(sale, 'KEY_SHARED', message);
   } else if (subscription !== undefined && !isConnected) {
-    const message = `The office already has this key for ${customer} and will not change that customer. The import does not link the key to this subscription.`;
+    const message = `The office already has this key for ${customer} and will not change that customer's record. The import does not link the key to this subscription.`;
     findings.warn(sale, 'CUSTOMER_EXISTS', message);
   }
 }

@@ -82,7 +82,7 @@ function saleOf(rows: readonly [CustomerRow, ...CustomerRow[]], findings: Findin
         `The row is merged into the sale in row ${line} and shares its key, but has a different licensee or e-mail address. The values from row ${line} are used.`,
       );
     if ((row.subscription ?? subscription) !== subscription) {
-      const message = `The sale in row ${line} has a different subscription. Give each subscription its own key or customer.`;
+      const message = `The sale in row ${line} has a different subscription. Use a separate key or customer name for each subscription.`;
       findings.refuse(row, 'SUBSCRIPTION_INVALID', message);
     }
   }
@@ -98,7 +98,7 @@ function checkSharedKeys(sales: readonly ListedSale[], findings: Findings): void
   for (const [{ sale: first }, ...others] of groupsOf(keyed(sales), ({ key }) => key))
     for (const { sale } of others) {
       const difference = sale.name === first.name ? 'kind' : 'customer';
-      const message = `Row ${first.line} has the same key for a different ${difference}, but a key can belong to only one sale. Clear one of the cells, and send that customer the new key.`;
+      const message = `Row ${first.line} has the same key for a different ${difference}, but a key can belong to only one sale. Clear the key in one of the rows, and send that row's customer the new key.`;
       findings.refuse(sale, 'KEY_SHARED', message);
     }
 }
@@ -107,7 +107,7 @@ function checkSharedSubscriptions(sales: readonly ListedSale[], findings: Findin
   const subscribers = sales.filter(({ subscription }) => subscription !== undefined);
   for (const [first, ...others] of groupsOf(subscribers, ({ subscription }) => subscription?.toLowerCase()))
     for (const sale of others) {
-      const message = `Row ${first.line} has the same subscription with a different customer, key or kind, but an invoice can renew only one sale.`;
+      const message = `Row ${first.line} has the same subscription with a different customer, key or kind. A subscription can belong to only one sale.`;
       findings.refuse(sale, 'SUBSCRIPTION_SHARED', message);
     }
 }

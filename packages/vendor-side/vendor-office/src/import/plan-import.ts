@@ -141,7 +141,7 @@ function checkNewSale(sale: ListedSale, { catalog, isRestored, findings }: Conte
     const fact =
       lines.length === 1
         ? 'The row has no key.'
-        : `Rows ${lines.join(', ')} have the same name and no key, so they count as one customer.`;
+        : `Rows ${lines.join(', ')} have the same customer name and no key, so they count as one customer.`;
     findings.warn(sale, 'KEY_ABSENT', `${fact} Send the customer the new key.`);
   }
   if (sale.kind === 'hosted') {
@@ -151,7 +151,7 @@ function checkNewSale(sale: ListedSale, { catalog, isRestored, findings }: Conte
   }
   if (sale.kind === 'servers' && isRestored) {
     const message =
-      "This office was restored or copied and may have no record of this customer's servers. After the import, run `lic office approve`. Until then, the office's service rejects `lic setup`.";
+      "This office was restored or copied, so it may have no record of this customer's servers. After the import, run `lic office approve`. Until then, the office's service rejects `lic setup`.";
     findings.warn(sale, 'NEEDS_APPROVAL', message);
   }
 }

@@ -62,19 +62,19 @@ function checkOtherRow(row: CustomerRow, firstDay: Day, findings: Findings): voi
     findings.warn(
       row,
       'ROW_ENDED',
-      'The row is skipped because its term has expired and the same sale has a row with a later term.',
+      'The row is skipped because its term has expired and another row of the same sale has a later term.',
     );
   else if (row.subscription !== undefined)
     findings.refuse(
       row,
       'SUBSCRIPTION_INVALID',
-      'Another row of this subscription ends later, but a period can have only one end date.',
+      'Another row of this subscription ends later, but a billing period can have only one end date. Give the rows the same end date.',
     );
   else if (row.until !== null)
     findings.warn(
       row,
       'ROW_NOT_RENEWED',
-      'The row becomes an add-on with its own expiry date, and is not included in renewals.',
+      'The row is imported as an add-on that has its own expiry date and is not included in renewals.',
     );
 }
 
@@ -85,7 +85,7 @@ function warnOfSums(rows: readonly CustomerRow[], findings: Findings): void {
       findings.warn(
         row,
         'ROWS_ADD_UP',
-        `Row ${first.line} has the same product in this sale, so their seats are added together.`,
+        `Row ${first.line} has the same product in this sale, so the seats in both rows are added together.`,
       );
 }
 
@@ -108,7 +108,7 @@ function desktopsIn(rows: readonly CustomerRow[], findings: Findings): number {
     const [first] = group;
     const odd = seatsIn(group) < machines ? first : group.find(({ until }) => until !== first.until);
     if (odd === undefined) continue;
-    const message = `All ${machines} desktops that share a key must have the same products for the same term, but this row is for ${odd.seats} of them. Make the rows match, or give this row a different key.`;
+    const message = `All ${machines} desktops that share a key must have the same products for the same term, but this row is for ${odd.seats} of those desktops. Make the rows match, or give this row a different key.`;
     findings.refuse(odd, 'DESKTOPS_DIFFER', message);
   }
   return machines;

@@ -86,7 +86,7 @@ export class Office {
   /** The {@link store} of an office in a directory. Throws `USAGE` for any other office. */
   get directory(): OfficeDirectory {
     if (this.store instanceof OfficeDirectory) return this.store;
-    throw new LicError('USAGE', `The office ${this.store.name} is not in a directory.`);
+    throw new LicError('USAGE', `The office ${this.store.name} is not stored in a directory.`);
   }
 
   /**

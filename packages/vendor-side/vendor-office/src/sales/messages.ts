@@ -81,7 +81,7 @@ export const saleSchema = z.object({
       isOffline: z
         .boolean()
         .describe(
-          'Whether the machine has a license file for the whole term, in which case only staff can release the machine.',
+          'Whether the machine has a license file that is valid for the whole term. If so, only staff can release the machine.',
         ),
       isReleased: z.boolean(),
       usedBy: z

@@ -45,7 +45,7 @@ export class ServiceContext {
     if (headsOf(sale.history.licenses).length > 1)
       throw new LicError(
         'NEEDS_CLERK',
-        'The vendor has to merge two orders for this license before new machines can use it. Contact the vendor.',
+        'The vendor has to merge two orders for this license before new machines can use the license. Contact the vendor.',
       );
     if (await this.restores.needsApproval(sale))
       throw new LicError(

@@ -12,11 +12,11 @@ export const serverRequestSchema = z.object({
   missing: z
     .array(z.string())
     .optional()
-    .describe('The addresses of the machines that are also expected to send a request.'),
+    .describe('The addresses of the expected machines that have not sent a request yet.'),
   isBlocked: z
     .boolean()
     .optional()
-    .describe('Whether the missing machines must send their requests before this one can be accepted.'),
+    .describe('Whether this request can be accepted only after the machines in `missing` have sent their requests.'),
   move: z
     .enum(['waiting', 'accepted'])
     .optional()

@@ -23,7 +23,7 @@ export const pullingServerSchema = z.object({
     .boolean()
     .optional()
     .describe(
-      "Whether the triad is still running and needs this server's vote until the replacement server has joined.",
+      'Whether the triad may still need this server for a quorum, because the replacement server has not joined yet.',
     ),
 });
 

@@ -120,7 +120,7 @@ export class ServerRequestHandler {
     if (signer === undefined)
       throw new LicError(
         'NEEDS_CLERK',
-        'The service does not have the vendor key for this license. Ask the vendor for the license and the key.',
+        'The service does not have the vendor key for this license. Ask the vendor for the license file and the license key.',
       );
     // The lock waits for the change that has issued the file, which writes the mark last.
     const mark = await this.#store.exclusively(() => this.#store.read(firstFileMark(customer)), customer);
@@ -192,7 +192,7 @@ export class ServerRequestHandler {
     if (formerSales(journal, customer, [identity]).some((other) => hasTakenOver(other, lapses, today)))
       throw new LicError(
         'NEEDS_CLERK',
-        'This server received a license with a different key while the key you entered was expired. Use the other key, or contact the vendor.',
+        'After the key you entered expired, this server was set up with a different key. Use that key, or contact the vendor.',
       );
   }
 

@@ -93,7 +93,7 @@ function overview({ key = '', sale }: PageState, catalog: Catalog | undefined) {
 
 function releaseQuestion(question: NonNullable<PageState['question']>, key: string) {
   const { id, name, heldUntil, earlyMoves, held, blockedUntil } = question;
-  const moves = `The number of moves is limited to ${earlyMoves} at a time, and ${held} ${pluralForm(held, 'is', 'are')} in use now.`;
+  const moves = `The number of moves in progress is limited to ${earlyMoves}, and ${held} ${pluralForm(held, 'is', 'are')} in progress now.`;
   return html`<h2>Release ${plain(name)}?</h2>
   <p>The product stops working on that machine by ${heldUntil} UTC, unless you activate it there again.</p>
   ${earlyMoves > 0 && html`<p>Until then, the release uses up one move to another machine. ${moves}</p>`}
@@ -157,6 +157,6 @@ function statusOf({ id, name, isOffline, isReleased, heldUntil }: Sale['machines
     return typeof heldUntil === 'string'
       ? `Released. The product stops working on that machine by ${heldUntil} UTC.`
       : 'Released.';
-  if (isOffline) return 'In use, activated for offline use. Only the vendor can release it.';
+  if (isOffline) return 'Activated for offline use. Only the vendor can release it.';
   return html`In use <button name="ask" value="${id}" aria-label="Release ${plain(name)}">Release</button>`;
 }

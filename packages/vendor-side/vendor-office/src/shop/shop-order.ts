@@ -125,7 +125,7 @@ export const shopAnswerSchema = z.object({
     .literal('itemsDiffer')
     .optional()
     .describe(
-      "The paid period is held for review because a single license key can't cover both the period's items and the subscription's other items.",
+      "Present if the paid period is held for review because its items can't share a license key with the subscription's other items.",
     ),
 });
 

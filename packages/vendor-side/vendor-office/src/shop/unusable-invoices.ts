@@ -41,11 +41,15 @@ export const unusableInvoiceSchema = z.object({
   licensee: z.string().optional(),
   reason: z
     .string()
-    .describe("The reason given in the shop's last report. For `importReduced`, the office supplies the reason."),
+    .describe(
+      'The reason that the shop last reported. If `kind` is `importReduced`, the reason comes from the office instead.',
+    ),
   kind: z
     .enum(['importRefunded', 'importReduced'])
     .optional()
-    .describe('Present if an imported subscriber was refunded, or is billed for less than was imported.'),
+    .describe(
+      'Present if an imported subscriber received a refund, or is billed for a smaller quantity than was imported.',
+    ),
 });
 
 /** A paid invoice that a shop could not turn into an order, or that does not fit an import. */

@@ -13,7 +13,7 @@ import { waitingCard } from './waiting.ts';
 /** What the view says after a change. Its URL has only the name, so a link can't put words on the page. */
 const outcomes = new Map([
   ['sale', 'The sale was recorded. Send the key to the customer.'],
-  ['order', 'The order was recorded. The machines will download the updated license with their key.'],
+  ['order', "The order was recorded. The customer's machines will download the updated license."],
   [
     'file',
     'The order was recorded. Servers set up with a key will download the updated license. For other servers, send the customer the latest file.',

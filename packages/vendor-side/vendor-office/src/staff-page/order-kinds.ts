@@ -54,7 +54,7 @@ interface Kind {
 const kinds: Readonly<Record<string, Kind>> = {
   sell: {
     title: 'Sell',
-    help: 'If you enter a number of desktops, each desktop gets all products. Otherwise, the license key is for floating seats.',
+    help: 'If you enter a number of desktops, each desktop is licensed for all products in the sale. Otherwise, the license key is for floating seats.',
     quantities: 'products',
     desktops: 'machines',
     usual: ['customer', 'licensee', 'email', 'for'],
@@ -70,7 +70,7 @@ const kinds: Readonly<Record<string, Kind>> = {
   },
   add: {
     title: 'Add',
-    help: 'Enter how many to add. Without a term, added products expire with the license.',
+    help: "Enter the quantities to add. If you don't enter a term, the added products expire when the license does.",
     quantities: 'add',
     desktops: 'addMachines',
     usual: ['for'],
@@ -86,7 +86,7 @@ const kinds: Readonly<Record<string, Kind>> = {
   },
   rename: { title: 'Correct the name', help: 'The key and the products stay as they are.', usual: ['licensee'] },
   undo: { title: 'Undo', help: 'This undoes the order shown below. The undone order remains in the history.' },
-  cancel: { title: 'Cancel', help: 'This removes everything the customer has.', fixed: { cancel: true } },
+  cancel: { title: 'Cancel', help: 'This removes all products from the license.', fixed: { cancel: true } },
   merge: { title: 'Merge', help: 'This merges the orders from all copies of the office.', fixed: { merge: true } },
 };
 

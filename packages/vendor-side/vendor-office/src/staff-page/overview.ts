@@ -18,7 +18,7 @@ const [axisY, barHeightMax] = [140, 120];
 /** The page's words for the problems whose messages name a command. */
 const problemTexts: Partial<Record<Problem['kind'], string>> = {
   forked:
-    'Copies of the office have issued licenses to this customer independently. An admin must merge the orders under “Waiting”.',
+    'Multiple copies of the office have issued licenses to this customer independently. An admin must merge the orders under “Waiting”.',
   restored:
     'The office was restored from a backup. New machines for licenses sold before the restore need approval under “Waiting”.',
   secret: "The office's secret can't be read. An admin can find details in the service's log.",

@@ -94,7 +94,7 @@ it('does not call the smaller renewal of an imported subscriber unusable', async
 
   const { text } = await browser.open('/waiting');
   expect(text).toMatch(/is billing for less than was imported.*compare on 2 desktops/);
-  expect(text).not.toContain('when its order arrives');
+  expect(text).not.toContain('when the shop sends an order for it');
   const asked = await browser.open('/dismiss-invoice', { customer: 'sub_1', reference: 'import-reduced' });
   expect(asked.text).toContain('increase the quantity');
 });

@@ -13,13 +13,16 @@ const outcomes = new Map([
   ['recorded', "The order was recorded. If it is a sale, the key is on the customer's page."],
   [
     'continued',
-    "The subscription was assigned to this customer, whose key works again. You don't need to send anything.",
+    "The subscription was assigned to this customer, whose key works again. You don't need to send a new key.",
   ],
   ['separate', 'The customer was recorded. Send the key to the buyer, because the shop did not receive it.'],
   ['waiting', 'The order is still waiting.'],
   ['ignored', 'The order will be ignored.'],
   ['dismissed', 'The invoice was dismissed.'],
-  ['issued', 'The file was issued, and the new machines will download it. The customer completes the remaining steps.'],
+  [
+    'issued',
+    'The license file was issued, and the new machines will download it. The customer completes the remaining steps.',
+  ],
   ['moving', 'The move was accepted. The hosted server will close, and the new machines will complete the move.'],
   ['calledOff', 'The move was cancelled. The hosted server will reopen within ten minutes.'],
   ['declined', 'The request was declined.'],
@@ -60,7 +63,7 @@ export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit
     ...sharedPlaces.map(({ customer, licensee, machine, name, usedBy }) => [
       customerLink(customer, licensee),
       badge('shared activation slot', 'warning'),
-      `At least ${usedBy} machines have used the activation slot of ${name}, which is typical of cloned images. A virtual machine whose hardware changed can also cause this.`,
+      `At least ${usedBy} machines have used the activation slot of ${name}. The usual cause is a cloned image, or a virtual machine whose hardware changed.`,
       may('release') && button('Release', 'release', { customer, machine, subject: name }),
     ]),
   ];
@@ -77,7 +80,8 @@ export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit
           'warning',
           'The office was restored from a backup. New machines for licenses sold before the restore need approval.',
         ),
-      more > 0 && notice('info', `Up to ${more} more will appear once you have dealt with the items below.`),
+      more > 0 &&
+        notice('info', `Additional items (up to ${more}) will appear once you have dealt with the items below.`),
       card(
         'Decisions',
         table(['Customer', 'Kind', 'Why', 'Action'], rows) || html`<p>Nothing is waiting for review.</p>`,
@@ -118,7 +122,7 @@ function invoiceText({ kind, reference, reason }: UnusableInvoice): Content {
   if (kind === undefined)
     return [
       html`<b>The buyer has paid, but the shop could not process the invoice</b><small>Reference: ${reference}</small>`,
-      `Reason from the shop: ${reason}\nThe invoice is removed from this list when its order arrives.`,
+      `Reason from the shop: ${reason}\nThe invoice will be removed from this list when the shop sends an order for it.`,
     ];
   const { title, advice } = importReportWords[kind];
   return [html`<b>${title}</b><small>Reference: ${reference}</small>`, `${reason}\n${advice}`];
@@ -191,8 +195,8 @@ export const waitingForms: Readonly<Record<string, Handler>> = {
     const isNew = as === customer;
     if (confirmed === undefined) {
       const effect = isNew
-        ? `The subscription ${customer} gets a key of its own, which you then send to the buyer.`
-        : `All orders of the subscription ${customer} go to ${as}, which keeps its key, data and servers.`;
+        ? `The subscription ${customer} will get its own license key, which you must then send to the buyer.`
+        : `All orders of the subscription ${customer} will be assigned to the customer ${as}, whose key, data and servers stay the same.`;
       const title = isNew ? 'Make a new customer' : `Continue ${as}`;
       return question(title, `${effect} This can't be undone.`, { fields: choice, back: 'waiting' });
     }
@@ -233,7 +237,7 @@ export const waitingForms: Readonly<Record<string, Handler>> = {
 
   async '/call-off-move'({ call, fields }) {
     const { customer = '', reference = '', origin, confirmed } = fields;
-    const text = `The seats of ${customer} stay hosted. To move later, its machines must send a new request.`;
+    const text = `The seats of ${customer} stay hosted. To move the seats later, the customer must send a new request from each machine.`;
     if (confirmed === undefined)
       return question('Cancel the move', text, { fields: { customer, reference, origin }, back: originOf(fields) });
     await call('declineServers', { customer, reference });
@@ -253,7 +257,7 @@ export const waitingForms: Readonly<Record<string, Handler>> = {
 
   async '/approve-all'({ call, fields: { confirmed } }) {
     const text =
-      'New machines of all customers can then activate, although records of earlier activations may have been lost in the restore.';
+      'All customers will be able to activate new machines, although records of earlier activations may have been lost in the restore.';
     if (confirmed === undefined) return question('Approve all customers', text, { fields: {}, back: 'waiting' });
     await call('approveAll', {});
     return redirect('waiting?done=approved');

@@ -53,7 +53,9 @@ export const customerCalls = {
     answer: z.object({
       record: objectOfType('CustomerRecord'),
       sale: saleSchema.optional(),
-      changes: possibleChangesSchema.describe('The items that staff can renew or reduce.'),
+      changes: possibleChangesSchema.describe(
+        'Whether staff can renew the license, and which products they can reduce.',
+      ),
       email: z.string().optional(),
       seatUse: seatUseSchema
         .optional()
@@ -61,7 +63,7 @@ export const customerCalls = {
       replacedServers: z
         .array(pullingServerSchema)
         .optional()
-        .describe('The servers that were replaced but still check for license updates.'),
+        .describe('Servers that have been replaced but are still checking for license updates.'),
     }),
     async run({ customer }, { office }) {
       const record = await office.customer(customer);

@@ -74,13 +74,17 @@ export const lookupCalls = {
       approvals: z.array(named),
       approvalsCount: z
         .int()
-        .describe('If the list is truncated, this total may include customers who were already approved individually.'),
+        .describe(
+          'The number of customers awaiting approval. If `approvals` is truncated, the number may include customers who were already approved individually.',
+        ),
       isRestorePending: z.boolean(),
       forks: z.array(z.object({ customer: z.string(), fork: z.string(), cause: z.looseObject({ code: z.string() }) })),
       forksCount: z.int(),
       sharedPlaces: z
         .array(sharedPlace)
-        .describe('Occupied activation slots that have been used by at least `usedBy` machines.'),
+        .describe(
+          'Occupied activation slots that several machines have used. `usedBy` is a lower bound on the number of machines.',
+        ),
       sharedPlacesCount: z.int(),
       damaged: z.array(z.string()),
       damagedCount: z.int(),

@@ -156,7 +156,7 @@ function graceWarnings({ products }: Catalog): string[] {
   );
   if (names.length === 0) return [];
   return [
-    `A subscriber's license lapses between the last paid day and the next time its servers check for a renewal, because these products have features without a grace period: ${names.join(', ')}. Set graceDays for those features in the catalog, for example to 7.`,
+    `These products have features without a grace period: ${names.join(', ')}. A subscriber's license therefore lapses after the last paid day, until the servers next check for a renewal. Set graceDays for those features in the catalog, for example to 7.`,
   ];
 }
 

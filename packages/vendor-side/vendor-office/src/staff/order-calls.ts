@@ -114,7 +114,7 @@ export const orderCalls = {
         .string()
         .optional()
         .describe(
-          'Used when it is unclear which customer the order is for. Specify an existing customer. To create a new customer instead, specify the customer name given in the order.',
+          'The customer to assign the order to, if the office could not determine the customer. Specify the name of an existing customer, or the name given in the order to create a new customer.',
         ),
     }),
     answer: shopAnswerSchema,

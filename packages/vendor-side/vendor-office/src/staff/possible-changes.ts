@@ -9,7 +9,7 @@ import type { SaleState } from '../sales/sale.ts';
 export const possibleChangesSchema = z.object({
   isSubscriber: z
     .boolean()
-    .describe('The number of desktops and the term of their products are determined by the subscription in the shop.'),
+    .describe('Whether a subscription in the shop determines the number of desktops and the license term.'),
   canRenew: z.boolean(),
   reducibleProducts: z.array(z.string()),
 });

@@ -41,7 +41,7 @@ function* ownFindings(statement: Statement, { files, nowMs }: Issued): Generator
   const first = files.find(({ entry }) => entry.servers.length > 0);
   const licensedFromMs = Math.min(...(first?.entry.holdings ?? []).map((holding) => Date.parse(holding.from)));
   if (after.record === 0 && Date.parse(from) > Math.max(monthSpan(month).fromMs, licensedFromMs + setupMs)) {
-    const message = `The usage record begins only at ${minuteText(from)}: the servers first started then, or their disks were emptied.`;
+    const message = `The usage record begins only at ${minuteText(from)}. Either the servers were first started at that time, or their data was erased.`;
     yield { code: 'GAP', message };
   }
   for (const { code, times } of incidents)
@@ -60,20 +60,20 @@ function* licenseFindings({ licenses, key }: Statement, { files, detours, revoke
   for (const { hash, ids } of licenses) {
     const unknown = ids.filter((id) => !known.has(id));
     if (unknown.length > 0) {
-      const message = `The servers used ${listed(unknown)}, which this office did not issue to the customer.`;
+      const message = `The servers used licenses that this office did not issue to the customer: ${listed(unknown)}.`;
       yield { code: 'UNKNOWN_LICENSE', message };
     } else if (!wasIssued(ids, hash, files) && !detours.some((detour) => hashOf(ids, detour) === hash))
       yield {
         code: 'UNKNOWN_LICENSE',
-        message: `The servers used ${listed(ids)} with terms that differ from those issued.`,
+        message: `The servers used ${listed(ids)} with terms that differ from those the office issued.`,
       };
   }
   const used = [...new Set(licenses.flatMap(({ ids }) => ids))].filter((id) => revoked.licenses.includes(id));
-  if (used.length > 0) yield { code: 'REVOKED', message: `The servers used ${listed(used)}, which is revoked.` };
+  if (used.length > 0) yield { code: 'REVOKED', message: `The servers used revoked licenses: ${listed(used)}.` };
   if (revoked.serverKeys.includes(key))
     yield {
       code: 'REVOKED',
-      message: `The server that signed the statement (${key}) was replaced or revoked, but is still running.`,
+      message: `The statement was signed by a server (${key}) that was replaced or revoked, but is still running.`,
     };
 }
 

@@ -112,7 +112,7 @@ it('counts a recovery once, and reports an instance that no recovery explains', 
   const recovered = { instance: 'two', recoveryLog: [{ at: iso('2027-02-20'), lastUseAt: iso('2027-02-03') }] };
   expect(await office.checkStatement(await signed(2, recovered))).toMatchObject({
     findings: [],
-    notes: [expect.stringContaining('Usage between 2027-02-03 00:00 UTC and then may be missing')],
+    notes: [expect.stringContaining('Usage between 2027-02-03 00:00 UTC and the recovery may be missing')],
   });
   expect(await office.checkStatement(await signed(3, recovered))).toMatchObject({ findings: [], notes: [] });
   expect(await office.customers()).toMatchObject([{ recoveries: 1 }]);

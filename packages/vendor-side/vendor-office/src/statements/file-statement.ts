@@ -81,7 +81,7 @@ async function scopeOf({ key, licenses }: Statement, store: OfficeStore): Promis
 }
 
 function recoveryText({ at, lastUseAt }: Statement['recoveryLog'][number]): string {
-  const lost = lastUseAt === null ? 'Earlier usage' : `Usage between ${minuteText(lastUseAt)} and then`;
+  const lost = lastUseAt === null ? 'Earlier usage' : `Usage between ${minuteText(lastUseAt)} and the recovery`;
   return `The servers were recovered at ${minuteText(at)}. ${lost} may be missing.`;
 }
 
@@ -96,7 +96,7 @@ function signerOf({ key, licenses }: Statement, journal: Journal): CustomerHisto
     'UNKNOWN_CUSTOMER',
     owners.length === 0
       ? `No license from this office lists the server that signed the statement (${key}). Nothing was filed.`
-      : `The server that signed the statement belongs to ${owners.map((one) => one.customer).join(' and ')}, and the licenses in the statement don't identify which customer the statement is for. Nothing was filed.`,
+      : `The server that signed the statement belongs to ${owners.map((one) => one.customer).join(' and ')}. The office can't tell from the listed licenses which customer the statement is for. Nothing was filed.`,
   );
 }
 

@@ -140,7 +140,7 @@ export class MoveRequestHandler {
     }
     const message = hasBackup
       ? 'The first server has reported that its backup is complete. Waiting for the hosted server to confirm that it is closed.'
-      : 'The vendor has accepted the move. Waiting for the first server to back up the hosted server.';
+      : 'The vendor has accepted the move. Waiting for the first server to make a backup of the hosted server.';
     const hosted = await this.#wayToHosted(sale, open, versionKnownBy([body, ...acceptedMachines(document, open)]));
     return { state: 'accepted', message, moveId: open.id, hosted };
   }
