@@ -27,7 +27,7 @@ export const consensusErrors = {
 
   /** `BUSY`: certainly not applied. */
   busy: (limit: string): LicError =>
-    new LicError('BUSY', `More than ${limit} would be in flight. Try again in a moment.`, { retryable: true }),
+    new LicError('BUSY', `The limit of ${limit} in flight would be exceeded. Try again later.`, { retryable: true }),
 
   /** `TRANSFER_FAILED`: this server is still the leader, or the leader is unknown. */
   transferFailed: (to: PeerId, why: string): LicError =>

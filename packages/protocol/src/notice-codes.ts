@@ -30,7 +30,7 @@ export const noticeCodes = {
     isPublic: true,
     meaning:
       'After a triad is formed or recovered, clients may still hold grants that the servers have no record of. A feature cannot be checked out until those grants have expired. The notice shows when each feature becomes available.',
-    advice: 'No action is needed. Sessions that the servers have a record of keep their seats.',
+    advice: 'No action is needed. Sessions known to the servers keep their seats.',
   },
   SERVER_LOST: {
     severity: 'warning',
@@ -90,9 +90,9 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'Unplanned leader elections keep occurring: there have been five or more, each within 5 minutes of the previous one, and the series has lasted at least a minute. Each election restarts the reclaim timeout, so dead clients may keep their seats. The notice clears 5 minutes after the last election.',
+      'There have been five or more unplanned leader elections, at most 5 minutes apart, over a period of at least a minute. Each election restarts the reclaim timeout, so dead clients may keep their seats. The notice clears 5 minutes after the last election.',
     advice:
-      'Fix the reported cause. Until then, run `lic remove --host HOST` for each dead client. The seats of that client are then freed after one reclaim timeout, even if the elections continue.',
+      'Fix the cause given in the notice. Until then, run `lic remove --host HOST` for each dead client. The seats of that client are then freed after one reclaim timeout, even if the elections continue.',
   },
   CERTIFICATE_REFUSED: {
     severity: 'warning',
@@ -119,7 +119,7 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'A server is rejecting connections from another server. The severity is `info` if the rejected server has an unknown key and all licensed servers are connected.',
+      'A server is rejecting connections from another server. The severity is `info` if all licensed servers are connected and the rejected server has an unknown key.',
     advice: 'Check that both servers have the same license, and that their data directories belong to the same triad.',
   },
   CLIENTS_RELAYED: {
@@ -127,7 +127,8 @@ export const noticeCodes = {
     isPublic: true,
     meaning:
       'For at least 3 minutes, clients have reached the leader only through a standby. Clients behind a trusted proxy are not counted.',
-    advice: "If the clients use a proxy, add it to `trustedProxies`. Otherwise allow them to reach the leader's port.",
+    advice:
+      "If the clients use a proxy, add the proxy to `trustedProxies`. Otherwise, allow the clients to connect directly to the leader's port.",
   },
   ROLLED_BACK: {
     severity: 'critical',
@@ -164,7 +165,8 @@ export const noticeCodes = {
     isPublic: true,
     meaning:
       'Within the last hour, a server found that its state differed from the other servers, so it discarded that state and resynced.',
-    advice: "Check that machine's memory and disk. If this happens again, report it with the logs of all servers.",
+    advice:
+      "Check the affected server's memory and disk. If the problem recurs, report it and attach the logs of all servers.",
   },
   IDENTITY_IN_USE: {
     severity: 'critical',
@@ -177,7 +179,7 @@ export const noticeCodes = {
     severity: 'critical',
     isPublic: true,
     meaning:
-      'Servers with the same license are running as separate instances, for example after restoring or recovering more than one.',
+      'Servers with the same license are running as separate instances, for example because more than one server was restored or recovered.',
     advice: 'Choose the server whose data you want to keep. On each other server, run `lic repair SERVER --join KEPT`.',
   },
   SERVER_REPLACED: {
@@ -193,7 +195,7 @@ export const noticeCodes = {
     isPublic: true,
     meaning: 'The vendor has approved a new server, but it has not been admitted to the triad yet.',
     advice:
-      'If the new machine is expected, run `lic license admit KEY` on one of the remaining servers. Otherwise contact the vendor.',
+      'If you requested the new server, run `lic license admit KEY` on one of the existing servers. Otherwise, contact the vendor.',
   },
   DISK_LOW: {
     severity: 'warning',
@@ -235,7 +237,7 @@ export const noticeCodes = {
     meaning:
       "A running server's log files were removed, moved or replaced. It keeps serving, but may lose its data on restart.",
     advice:
-      'Run `lic backup FILE` before stopping any server. If the files were moved, move them back. If the notice persists and two other servers are healthy, restart the affected server without its `log` directory. Otherwise stop all servers, move their `log` directories elsewhere, run `lic restore FILE -c CONFIG` on one server, and start them all.',
+      'Run `lic backup FILE` before stopping any server. If the files were moved, move them back. If the notice persists and two other servers are healthy, restart the affected server without its `log` directory. If the notice persists and fewer than two are healthy, stop all servers and move their `log` directories elsewhere. Then run `lic restore FILE -c CONFIG` on one server, and start all servers.',
   },
   LOG_LINES_DROPPED: {
     severity: 'warning',
@@ -308,7 +310,7 @@ export const noticeCodes = {
     severity: 'critical',
     isPublic: true,
     meaning:
-      'Some features have expired. The severity is `info` if a newer version or a suite covers them. The severity also drops to `info` 30 days after expiration if other features are still valid.',
+      'Some features have expired. The severity is `info` if they are still licensed through a newer version or a suite. If other features are still valid, the severity also drops to `info` after 30 days.',
     advice: renew,
   },
   SEATS_LAPSED: {
@@ -322,7 +324,7 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'Some features will have no seats until their next license period begins. The notice is critical if a feature is not valid yet, unless it is a new feature that starts with the next renewal.',
+      'Some features will have no seats until their next license period begins. The notice is critical if a feature is not valid yet, except for new features that start with the next renewal.',
     advice: 'Ask the vendor for a license that covers the gap, and load it with `lic license add FILE`.',
   },
   LICENSE_SUPERSEDED: {
@@ -343,7 +345,7 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'A server has been unable to download license renewals for about six hours (25 minutes if a license is about to expire).',
+      'A server has been unable to download license renewals for about six hours. If a license is about to expire, this notice appears after 25 minutes.',
     advice: 'Run `lic license pull` on that server to see why. The next successful pull clears the notice.',
   },
   LICENSE_FILE_INVALID: {
@@ -356,7 +358,7 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'More hosted seats are in use than the licensed count and overdraft allow, for example after an add-on expired. After a day, the newest excess grants are revoked.',
+      'More hosted seats are in use than the licensed count and overdraft allow, for example after an add-on expired. After one day, the excess checkouts are revoked, starting with the most recent.',
     advice: "Close programs that you don't need, or buy more seats. Borrowed seats remain valid until they expire.",
   },
   OVER_RESERVED: {
@@ -369,9 +371,9 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'Some policy rules have no effect, because their feature is no longer licensed, has expired, or has no seats of the kind that the rule applies to. Previously restricted users may now get seats.',
+      'Some policy rules have no effect. Each refers to a feature that is no longer licensed, has expired, or has no seats of the relevant type. Previously restricted users may now get seats.',
     advice:
-      'Unless a renewal restores these features, rewrite or remove the rules. `lic policy check FILE` lists them all, and `lic policy apply FILE` applies the corrected policy.',
+      'Edit or remove the affected rules, unless a renewal will restore their features. Run `lic policy check FILE` to list the rules, and `lic policy apply FILE` to apply the corrected policy.',
   },
   POOL_FULL: {
     severity: 'warning',
@@ -409,7 +411,7 @@ export const noticeCodes = {
   },
   WRONG_SECRETS: {
     severity: 'warning',
-    meaning: 'Many administrative requests from one address used an invalid key or token.',
+    meaning: 'One address has sent many administrative requests with an invalid secret.',
     advice: 'Correct the secret on that machine, or block the address.',
   },
   SECRET_SENT: {
@@ -433,13 +435,13 @@ export const noticeCodes = {
   DIRECTORY_UNCONFIRMED: {
     severity: 'warning',
     meaning:
-      'A directory group disappeared, or suddenly lost more than half of its members. The previous members are kept. New members are subject to rules that exclude the group, but not to other rules that refer to the group.',
+      'A directory group disappeared, or suddenly lost more than half of its members. The previous members are kept. Rules that exclude the group also apply to new members. Other rules for the group do not.',
     advice: 'Fix the group in the directory. If the change is intended, run `lic directory sync --confirm GROUP`.',
   },
   DIRECTORY_INCOMPLETE: {
     severity: 'warning',
     meaning:
-      'A directory group lists entries that are hidden, deleted, renamed or on another server. The missing members remain subject to rules that exclude the group, but not to other rules that refer to the group.',
+      'A directory group lists entries that are hidden, deleted, renamed or on another server. Rules that exclude the group still apply to the missing members. Other rules for the group do not.',
     advice:
       '`lic directory show` lists the entries. Give the directory service account read access to them, or remove them from the group.',
   },
@@ -452,7 +454,7 @@ export const noticeCodes = {
     severity: 'critical',
     meaning:
       "A directory group's members are unknown, for example after restoring a backup made by an older `lic`. Until the group is read, rules that exclude it apply to all users.",
-    advice: 'Give the leader access to the directory, or remove the group from the policy.',
+    advice: 'Make sure that the leader can read the directory service, or remove the group from the policy.',
   },
   KEYS_EXPIRING: {
     severity: 'warning',
@@ -464,7 +466,7 @@ export const noticeCodes = {
     meaning:
       'The vendor restored the hosted license service from a backup within the last two weeks. Recent changes to personal keys may have been lost.',
     advice:
-      'Check the user list and the setting that requires personal keys. Repeat any recent key removals and replacements, and reissue any missing keys.',
+      'Check the user list, and check whether personal keys are still required. If you recently removed or replaced any keys, do so again. Reissue any keys that are missing.',
   },
   TOO_MANY_CLIENTS: {
     severity: 'warning',

@@ -24,7 +24,7 @@ export function lostQuorumAdvice(servers: readonly Server[]): Partial<Pick<Notic
   const name = servers.length > 1 ? soleSurvivor(servers)?.name : undefined;
   if (name === undefined) return {};
   return {
-    advice: `Only ${name} has data. Restore the data directories of the other servers. If those are lost, run ${command('recover', name)}.`,
+    advice: `Only ${name} has data. Restore the data directories of the other servers. If those directories are lost, run ${command('recover', name)}.`,
   };
 }
 

@@ -30,7 +30,7 @@ function withFirstFeatures(entries: readonly Entry[], notes: Notes): readonly En
   return entries.filter((entry) => {
     const first = isCounted(entry) ? firsts.get(productOf(entry)) : undefined;
     if (first === undefined || first === entry) return true;
-    const why = `Left out: FlexNet uses only the first counted FEATURE line of ${entry.name}. In FlexNet's sort order, that is ${notes.nameOf(first.line)}.`;
+    const why = `Left out: FlexNet uses only the first counted FEATURE line of ${entry.name}. The first in FlexNet's sort order is ${notes.nameOf(first.line)}.`;
     notes.add(entry.line, 'FEATURE', why);
     return false;
   });
@@ -62,7 +62,7 @@ function unpack(seats: readonly Seats[], packages: readonly Package[], notes: No
         notes.add(
           line,
           keyword,
-          `No PACKAGE ${own.name} has version ${own.version}, so the package is licensed without components.`,
+          `The file has no PACKAGE line for ${own.name} version ${own.version}, so the package is licensed without components.`,
         );
       return [own];
     }
@@ -81,12 +81,12 @@ function unpack(seats: readonly Seats[], packages: readonly Package[], notes: No
 
 function notePackage({ line, name, isSuite, attributes }: Package, isUsed: boolean, notes: Notes): void {
   if (!isUsed) {
-    const why = `This package has no effect: no line licenses this version of ${name}, or an earlier PACKAGE line defines the same package.`;
+    const why = `This package has no effect: either the file has no FEATURE or INCREMENT line for this version of ${name}, or an earlier PACKAGE line defines the same package.`;
     notes.add(line, 'PACKAGE', why);
   } else if (isSuite) {
     const why = [
-      `One seat of the suite ${name} covers all of its features. The product must check out only the feature, not the suite as well.`,
-      'The terms list these features again with "partOf". Those entries add no seats.',
+      `One seat of the suite ${name} covers all of its features. The product must check out the individual features only, not the suite itself.`,
+      'The terms list the features of the suite again with "partOf". The "partOf" entries add no seats.',
     ];
     notes.add(attributes.get('OPTIONS')?.line ?? line, 'OPTIONS', why.join(' '));
   }

@@ -97,7 +97,11 @@ export function readEntry(record: FlexnetRecord, notes: Notes): Entry | undefine
     notes.add(line, keyword, `${date} has a two-digit year, which is read as 19xx: ${expiresAt}.`);
   const count = Number(number) > 0 ? Number(number) : 'uncounted';
   if (count === 'uncounted' && !attributes.has('HOSTID'))
-    notes.add(line, keyword, 'FlexNet rejects uncounted seats without a HOSTID. In lic, anyone can use them.');
+    notes.add(
+      line,
+      keyword,
+      'FlexNet rejects uncounted seats without a HOSTID. lic accepts these seats, and anyone can use them.',
+    );
   return {
     line,
     keyword,

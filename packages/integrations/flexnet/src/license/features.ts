@@ -79,7 +79,7 @@ function readPool(pool: readonly Part[], notes: Notes): readonly LicenseFeature[
       notes.add(
         entry.line,
         entry.keyword,
-        `The start or expiration date differs from that of the other seats of ${name} ${version}. The seats of this line are in a separate terms file. Sign that file too, and load both licenses.`,
+        `The start or expiration date differs from that of the other seats of ${name} ${version}. The seats from this line therefore go in a separate terms file. Sign that file too, and load both licenses.`,
       );
     return [
       {
@@ -103,7 +103,7 @@ function withoutNodeLocked(pool: readonly Part[], notes: Notes): readonly Part[]
     notes.add(
       part.entry.line,
       part.entry.keyword,
-      `Left out: ${part.name} is uncounted in this line, but only for its HOSTID. lic puts all seats of the feature in one pool, so this line would make the counted seats unlimited too.`,
+      `Left out: ${part.name} is uncounted in this line, but only on the machine given by HOSTID. lic puts all seats of the feature in one pool, so this line would make the counted seats unlimited too.`,
     );
   return pool.filter((part) => !isNodeLocked(part));
 }
@@ -128,7 +128,7 @@ function readCommon(parts: readonly Part[], notes: Notes): Partial<LicenseFeatur
         notes.add(
           entry.line,
           field,
-          `The value differs from the one in ${notes.nameOf(first.entry.line)}, but lic puts these seats in one pool: ${result}.`,
+          `The value differs from the one in ${notes.nameOf(first.entry.line)}, but lic puts the seats of both lines in one pool: ${result}.`,
         );
   };
   const sharedBy = all.some((traits) => traits.sharedBy.length === 0)

@@ -105,7 +105,12 @@ export function importLicense(source: LicenseSource): ImportedLicense | undefine
     );
     return [...forServers, ...withoutServers];
   });
-  if (terms === undefined) notes.add(1, 'FEATURE', 'No line licenses a feature. The terms need at least one.');
+  if (terms === undefined)
+    notes.add(
+      1,
+      'FEATURE',
+      'The file has no usable FEATURE or INCREMENT line. The license terms must contain at least one feature.',
+    );
   const [vendor] = othersWith('VENDOR', 'DAEMON').flatMap(({ words }) => words[0]?.value ?? []);
   return { terms: terms ?? termsOf(vendor ?? 'vendor', []), moreTerms, names, notes: notes.list() };
 }

@@ -12,7 +12,7 @@ export const wordsMin: Readonly<Record<string, number>> = {
 export const lineKeywords: ReadonlySet<string> = new Set(Object.keys(wordsMin));
 
 const toPolicy = (whose: string): string =>
-  `A lic license does not list ${whose}, so all ${whose} can get these seats until the policy restricts them. "lic import flexnet-options --license" converts the INCLUDE lines.`;
+  `A lic license does not list ${whose}, so all ${whose} can get these seats until you restrict access in the policy. To convert the INCLUDE lines, run "lic import flexnet-options --license".`;
 
 /** Why a keyword of a FEATURE, INCREMENT, UPGRADE or PACKAGE line has no counterpart in the terms. */
 export const withoutCounterpart: Readonly<Record<string, string>> = {
@@ -24,7 +24,7 @@ export const withoutCounterpart: Readonly<Record<string, string>> = {
   FLOAT_OK: 'lic does not support dongles. The seats become floating seats that need no dongle.',
   HOST_BASED: toPolicy('hosts'),
   ISSUED: 'This date was used only to find superseded lines. "lic sign" sets a new issue date.',
-  ISSUER: 'Left out: the issuer is the vendor who signs the license.',
+  ISSUER: 'Left out: in lic, the issuer is always the vendor who signs the license.',
   LICENSE_KEY: 'The FlexNet signature is not needed. "lic sign" creates a new one.',
   ONE_TS_OK: 'This keyword is not needed: lic always allows checkouts from terminal servers.',
   PLATFORMS: 'lic does not restrict seats by platform. They can be used on any platform.',

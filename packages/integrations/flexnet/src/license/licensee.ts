@@ -16,7 +16,7 @@ export function readLicensee(entries: Iterable<Entry>, notes: Notes): string {
       notes.add(
         notice.line,
         'NOTICE',
-        'The terms have no field for notices, except one "licensee" for the whole license.',
+        'The license terms have no field for NOTICE text. They have only a single "licensee" field, which applies to the whole license.',
       );
   }
   if (licensee !== undefined) return licensee;

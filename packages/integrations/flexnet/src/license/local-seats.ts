@@ -56,7 +56,11 @@ function withoutServerKeywords(seats: Seats, notes: Notes): Seats {
   attributes.delete('HOSTID');
   for (const [key, { line }] of attributes) {
     if (!serverKeywords.includes(key)) continue;
-    notes.add(line, key, 'Left out: this keyword is for servers, but the line becomes a license without servers.');
+    notes.add(
+      line,
+      key,
+      'Left out: this keyword applies only to license servers, but the line is converted to a license that needs no server.',
+    );
     attributes.delete(key);
   }
   return { ...seats, entry: { ...seats.entry, attributes } };
@@ -69,15 +73,15 @@ function noteHost(seats: Seats, noteOf: (text: string, host: HostIds) => string 
   if (why !== undefined) notes.add(word.line, 'HOSTID', why);
 }
 
-const optIn = 'The product must accept local licenses.';
+const optIn = 'The product must be built to accept local licenses.';
 
 function singleSeatNote(text: string, { kind, ids }: HostIds): string {
   return [
-    `The seats were locked to ${text}, and become a single seat. The license is for one machine and needs no server.`,
+    `The seats were locked to ${text}. They are converted to a single seat. The license is for one machine and needs no server.`,
     ...(kind === 'dongle' ? ['lic does not support dongles, so the seat no longer moves with one.'] : []),
-    ...(kind === 'user' ? ['The license is valid for all users and displays of that machine.'] : []),
+    ...(kind === 'user' ? ['The license is valid for all users and displays on that machine.'] : []),
     'Fill in the hostId that "lic identity" prints on that machine; a FlexNet host id does not work.',
-    ...(ids.length > 1 ? ['If these ids belong to several machines, sign the terms once for each machine.'] : []),
+    ...(ids.length > 1 ? ['If the host ids belong to different machines, sign the terms once for each machine.'] : []),
     optIn,
   ].join(' ');
 }
@@ -89,7 +93,7 @@ function unboundNote(text: string): string {
 
 function servedNote(text: string, { kind }: HostIds): string | undefined {
   if (kind === 'anywhere') return markNote(text);
-  const result = `The seats were locked to ${text}. The servers grant them to anyone until an "include" rule in the policy restricts them.`;
+  const result = `The seats were locked to ${text}. The servers grant them to anyone until you restrict access with an "include" rule in the policy.`;
   return kind === 'network'
     ? result
     : `${result} To bind them to one machine, move them to terms with "servers": [] and its "hostId".`;
@@ -98,5 +102,5 @@ function servedNote(text: string, { kind }: HostIds): string | undefined {
 /** Products can read DEMO and ID=, which mark a license without binding it. */
 function markNote(text: string): string | undefined {
   if (text.toUpperCase() === 'ANY') return undefined;
-  return `The identifier ${text} does not lock the license to a machine, so it was left out. If the product reads it, put it in vendorData.`;
+  return `The identifier ${text} does not lock the license to a machine, so it was left out. If the product needs this identifier, add it to vendorData.`;
 }

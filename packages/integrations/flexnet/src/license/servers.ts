@@ -85,8 +85,9 @@ function readPort(words: readonly Word[], notes: Notes): number {
 }
 
 const serverWords: Readonly<Record<string, string>> = {
-  PRIMARY_IS_MASTER: 'This is the default in lic: see "failback: auto" in the server configuration.',
-  HEARTBEAT_INTERVAL: 'The time to detect a failed server is set by "profile" in the server configuration.',
+  PRIMARY_IS_MASTER: 'This behavior is the default in lic: see "failback: auto" in the server configuration.',
+  HEARTBEAT_INTERVAL:
+    'In lic, the "profile" setting in the server configuration determines how quickly a failed server is detected.',
 };
 
 function serverAt(host: string, port: number, before: readonly LicenseServer[]): LicenseServer {

@@ -38,7 +38,7 @@ function newestReplacements<Line extends Entry | Package>(lines: readonly Line[]
     if (list === undefined) continue;
     const { issuedAt, vendor } = by;
     if (issuedAt === undefined) {
-      const why = 'The line has neither ISSUED nor START. It is assumed to supersede the lines above it.';
+      const why = 'This line has no ISSUED or START date, so it is assumed to supersede the preceding lines.';
       notes.add(list.line, 'SUPERSEDE', why);
     }
     for (const name of list.value === '' ? [by.name] : list.value.split(/[\s,]+/)) {
@@ -65,13 +65,13 @@ function replacedBySign<Line extends Entry | Package>(lines: readonly Line[], no
       notes.add(
         list.line,
         'SUPERSEDE_SIGN',
-        'The value is not of the form feature:signature, so this keyword supersedes nothing.',
+        'The value is not of the form feature:signature, so no lines are superseded.',
       );
     for (const [, name = '', sign = ''] of signs) {
       const own = products.get(productOf({ vendor: by.vendor, name })) ?? [];
       const found = beginningWith(own, digitsOf(sign)).filter((line) => line !== by);
       if (found.length === 0)
-        notes.add(list.line, 'SUPERSEDE_SIGN', `No other line being converted licenses ${name} with that signature.`);
+        notes.add(list.line, 'SUPERSEDE_SIGN', `None of the other converted lines for ${name} has that signature.`);
       for (const line of found) if (!replaced.has(line)) replaced.set(line, by);
     }
   }

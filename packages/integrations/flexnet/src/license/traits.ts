@@ -46,7 +46,7 @@ export function readTraits(attributes: Attributes, isSuite: boolean, notes: Note
     notes.add(
       group.line,
       group.key ?? 'SUITE_DUP_GROUP',
-      'Each user on each host uses one suite seat for all of the features in the suite, not one per checkout.',
+      'Suite seats are counted per user and host, not per checkout. One seat covers all features in the suite.',
     );
   const borrow = attributes.get('BORROW');
   // The default is a week.
@@ -68,7 +68,7 @@ export function noteOthers(attributes: Attributes, used: ReadonlySet<string>, no
     notes.add(
       line,
       spelling,
-      withoutCounterpart[key] ?? `This keyword is not valid in this kind of line, so ${value || 'it'} was left out.`,
+      withoutCounterpart[key] ?? `This keyword is not valid in a line of this type, so ${value || 'it'} was left out.`,
     );
   }
 }
@@ -78,7 +78,7 @@ function readSharing(word: Word | undefined, notes: Notes): Pick<Traits, 'shared
   if (word === undefined || value === 'NONE') return { sharedBy: [], isForSite: false };
   const key = word.key ?? 'DUP_GROUP';
   if (value === 'SITE') {
-    notes.add(word.line, key, 'All users of the site share one seat, so the feature becomes "uncounted".');
+    notes.add(word.line, key, 'All users at the site share one seat, so the feature becomes "uncounted".');
     return { sharedBy: [], isForSite: true };
   }
   const sharedBy = [...new Set(value)].flatMap((letter) => letters[letter]);
@@ -94,13 +94,13 @@ function readSharing(word: Word | undefined, notes: Notes): Pick<Traits, 'shared
     notes.add(
       word.line,
       key,
-      'D becomes "user" and "host" in sharedBy, because clients do not report a display automatically. To count each display, add "display" to sharedBy. The product must then pass the display at checkout.',
+      'D (display) becomes "user" and "host" in sharedBy, because clients do not report a display automatically. To count each display, add "display" to sharedBy. The product must then pass the display at checkout.',
     );
   if (value.includes('V'))
     notes.add(
       word.line,
       key,
-      'V becomes "key" in sharedBy. The product must pass the value as "shareKey" at checkout.',
+      'V (vendor-defined) becomes "key" in sharedBy. The product must pass the value as "shareKey" at checkout.',
     );
   // A fixed order, so that equal groups have equal texts.
   const order = (['user', 'host', 'key'] as const).filter((by) => sharedBy.includes(by));

@@ -188,7 +188,7 @@ export class RecordQueries {
   async reader(): Promise<UsageReader> {
     const { options, usage } = this.#parts;
     const reader = options.usage?.reader;
-    if (reader === undefined) throw new LicError('NO_USAGE_RECORD', 'This server has no usage record to summarize.');
+    if (reader === undefined) throw new LicError('NO_USAGE_RECORD', 'This server has no usage record to report on.');
     await usage?.keep();
     return reader;
   }

@@ -103,7 +103,7 @@ export function checkRecovery(own: ServerCondition, server: string, others: read
   const { directory, failure, view, isRecovering, isDuplicated } = own;
   const details = { server, state: view.state };
   if (isDuplicated) {
-    const why = `Another process is using the identity of ${server}. Stop one of them, or see \`lic recover --keep\`.`;
+    const why = `Another process is using the identity of ${server}. Stop one of the two processes, or choose the one to keep with \`lic recover --keep\`.`;
     throw new LicError('RECOVER_NOT_POSSIBLE', why, { details });
   }
   if (directory === 'empty' || directory === undefined) {

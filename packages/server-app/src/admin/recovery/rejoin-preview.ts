@@ -91,7 +91,7 @@ const sections = [
   [
     'seats',
     'Held seats',
-    'These grants will end, unless the other instance also has a record of their sessions. Tell these users to save their work and check out again.',
+    'These seats will be revoked, unless the sessions that hold them are also known to the other instance. Tell these users to save their work and check out again.',
   ],
   [
     'borrows',
