@@ -41,7 +41,7 @@ const emailSchema = (file: z.ZodType<string, string>) =>
           'expected smtp://HOST:PORT or smtps://HOST:PORT',
         )
         .describe(
-          'The mail server. `smtp://HOST` uses port 25 by default. `smtps://HOST` uses TLS from the start, and port 465.',
+          'The mail server. `smtp://HOST` uses port 25 by default. `smtps://HOST` uses implicit TLS and defaults to port 465.',
         ),
       from: mailbox.describe("The sender's address."),
       to: z
@@ -59,7 +59,7 @@ const emailSchema = (file: z.ZodType<string, string>) =>
         .meta({
           default: "the machine's name",
           description:
-            "The host name in the SMTP greeting. If the machine's name has no domain, the default is the machine's IP address or, for a mail server on loopback, the machine's name plus the domain of `from`.",
+            "The host name in the SMTP greeting. If this machine's name is not fully qualified, the default is its IP address instead. If the mail server is on loopback, an unqualified name is completed with the domain of `from`.",
         }),
       starttls: z.boolean().optional().meta({
         default: '`true`, except on loopback',
@@ -116,7 +116,7 @@ export const alertsSchema = (file: z.ZodType<string, string>) =>
         within: durationSchema(dayMs).prefault('10m').describe('The time window in which denials are counted.'),
       })
       .prefault({})
-      .describe('The rate of denials above which a notice is raised.'),
+      .describe('A notice is raised when the rate of denials exceeds this threshold.'),
     diskFreeMiB: z
       .int()
       .min(0)

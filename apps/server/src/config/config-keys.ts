@@ -122,7 +122,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
         .meta({
           type: 'list of IP addresses and ranges',
           description:
-            "The [proxies and load balancers](../operations/proxies.md) trusted to report a client's address, such as `[127.0.0.1, 10.1.0.0/28]`. They send `X-Forwarded-For`, or the PROXY protocol.",
+            'The [proxies and load balancers](../operations/proxies.md) that are trusted to report client addresses, using either the `X-Forwarded-For` header or the PROXY protocol. Example: `[127.0.0.1, 10.1.0.0/28]`.',
         }),
       origins: z
         .array(
@@ -179,7 +179,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
         type: 'text or object',
         description:
           'Timing of the consensus engine. `lan` has a heartbeat round every 100 ms and an election timeout of 500–1000 ms. `wan` has 400 ms and 1–4 s. An unresponsive leader is replaced after the minimum timeout. ' +
-          'For other values, write `{round, electionTimeoutMin, electionTimeoutMax}` with 2 × round ≤ min < max.',
+          'For custom timing, specify `{round, electionTimeoutMin, electionTimeoutMax}`, where 2 × round ≤ min < max.',
       }),
       lease: durationSchema(leaseMsMax)
         .prefault(`${defaultSettings.leaseMs / 1_000}s`)
@@ -200,7 +200,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
       borrowMargin: durationSchema(leaseMsMax)
         .prefault(`${ledgerLimits.borrowMarginMs / 60_000}m`)
         .describe(
-          'How long a [borrowed seat](../guides/vendor/named-and-borrowed.md#borrowed-seats) stays reserved after the borrowing period ends. At most `24h`. The margin allows for a laptop whose clock is slow.',
+          'How long a [borrowed seat](../guides/vendor/named-and-borrowed.md#borrowed-seats) stays reserved after the borrowing period ends. At most `24h`. This extra time covers a borrower whose clock is slow.',
         ),
       allowShortLeases: z
         .boolean()
@@ -288,7 +288,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
         .enum(['debug', 'info', 'warn', 'error'])
         .default('info')
         .describe(
-          'The lowest level logged. The log has one JSON object per line, on standard error. Journal entries carry their priority: `journalctl -p warning`.',
+          'The minimum level of logged messages. The log is written to standard error, one JSON object per line. Under systemd, you can filter by level, for example with `journalctl -p warning`.',
         ),
     })
     .superRefine(({ listen }, context) => {

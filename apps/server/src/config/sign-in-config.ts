@@ -24,7 +24,7 @@ const claimValues = (role: string) =>
   z
     .array(z.string().min(1))
     .optional()
-    .meta({ type: 'list of strings', description: `The values that grant the role \`${role}\`.` });
+    .meta({ type: 'list of strings', description: `The claim values that grant the role \`${role}\`.` });
 
 /** The schema of the key `signIn`. `file` is the schema of a path. */
 export const signInSchema = (file: z.ZodType<string, string>) =>
@@ -73,7 +73,9 @@ export const signInSchema = (file: z.ZodType<string, string>) =>
         (roles) => Object.values(roles).flat().length > 0,
         'expected at least one value, such as admin: [lic-admins]',
       )
-      .describe('The claim values that grant each role. A person with several roles gets the first one listed here.'),
+      .describe(
+        'The claim values that grant each role. A user who matches several roles gets the first match in this order: `admin`, `operator`, `helpdesk`, `viewer`.',
+      ),
     lifetime: durationSchema(lifetimeMsMax).prefault('10h').describe('How long a sign-in lasts. At most `7d`.'),
     loginRedirect: z
       .string()

@@ -11,7 +11,7 @@ interface WatchOptions {
   readonly read: () => Promise<TlsSettings>;
 }
 
-const advice = 'Replace the files of --tls-cert and --tls-key, and send SIGHUP or restart the process.';
+const advice = 'Replace the files specified by --tls-cert and --tls-key. Then send SIGHUP or restart the process.';
 
 /** Rereads the `--tls-cert` of a vendor's service, and warns of its expiry: at once, after each rereading, and daily. */
 export class CertificateWatch implements Disposable {

@@ -32,7 +32,9 @@ export class UsageDisk {
     if (this.#clock.monotonic() - this.#busySinceMs <= silentMsMax) return [];
     const text = 'The disk that stores the usage record is not responding. Seats are still being granted.';
     return [
-      notice('USAGE_NOT_WRITTEN', text, { advice: 'Repair that disk. The server then catches up automatically.' }),
+      notice('USAGE_NOT_WRITTEN', text, {
+        advice: 'Repair the disk. The server will then write the pending usage records automatically.',
+      }),
     ];
   }
 

@@ -53,14 +53,14 @@ export function replacementText({ atMs, isSecondPool, servers }: Replacement): s
 /** What to do about a replacement that was planned. */
 export function plannedAdvice({ isSecondPool }: Replacement): string {
   return isSecondPool
-    ? 'If this is a planned move, give your users the new addresses, and stop and disable this server.'
-    : 'If this is planned, admit the new server as instructed during its setup. Once it has joined, stop and disable this server.';
+    ? 'If this is a planned move, give your users the new addresses. Then stop and disable this server.'
+    : 'If this is a planned replacement, admit the new server by following the instructions that its setup printed. Once the new server has joined, stop and disable this server.';
 }
 
 /** Says which machines wait to be admitted. */
 export function acceptanceText(joining: readonly { readonly address: string }[]): string {
   const addresses = joining.map(({ address }) => endpointOf(address)).join(' and ');
   return joining.length === 1
-    ? `The vendor has accepted a new server at ${addresses}, which is waiting to be admitted. Until then, the triad receives no renewals.`
-    : `The vendor has accepted new servers at ${addresses}, which are waiting to be admitted. The triad receives no renewals until all are admitted.`;
+    ? `The vendor has accepted a new server at ${addresses}, which is waiting to be admitted. Until it is admitted, the triad receives no renewals.`
+    : `The vendor has accepted new servers at ${addresses}, which are waiting to be admitted. The triad receives no renewals until all of them are admitted.`;
 }

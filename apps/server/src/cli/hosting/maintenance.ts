@@ -44,8 +44,8 @@ const closingConsequences = [
 ];
 const resetConsequences = [
   'Each affected server will restart, and its clients will resume their sessions.',
-  'License time will be set back wherever it is ahead of the system clock, so features that expired by mistake become valid again.',
-  'Anything that expired in the meantime is not restored, and borrowed seats keep their expiry dates.',
+  'License time will be set back on each server where it is ahead of the system clock, so features that expired by mistake become valid again.',
+  'Checkouts and borrowed seats that expired while the time was wrong will not be restored. Other borrowed seats keep their expiry dates.',
 ];
 
 /** `lic hosting recover LABEL`: lets a customer continue with the readable part of its log. */
@@ -110,7 +110,7 @@ export async function time(action: 'accept' | 'reset' | undefined, options: Time
   const ok = result.failed.length === 0;
   if (options.json === true) print(JSON.stringify({ ok, ...result }));
   else {
-    if (result.processes > 1) print(`Processes whose time was corrected: ${result.processes}.`);
+    if (result.processes > 1) print(`Hosting processes whose license time was corrected: ${result.processes}.`);
     if (action === 'reset') print(`Customers whose time was set back: ${result.corrected.length}.`);
     printTime(result);
   }
@@ -125,7 +125,7 @@ export async function time(action: 'accept' | 'reset' | undefined, options: Time
 function checkLabel(label: string): void {
   if (labelSchema.safeParse(label).success) return;
   const where =
-    "You can find the label in the hosting process's log, or by running `lic customers NAME` or `lic hosting unknown`.";
+    'You can find the label in the log of the hosting process, or by running `lic customers NAME` or `lic hosting unknown`.';
   throw usageError(
     `${plain(label)} is not a valid customer label. A label has 20 lowercase letters and digits. ${where}`,
   );
@@ -143,7 +143,9 @@ function printUnconfirmed(consequences: readonly string[], { json }: StorageOpti
 function printTime({ licenseTime, clock, pendingLeapMs, customerTime }: HostingTime): void {
   const minutesAhead = (later: string, earlier: string): number =>
     Math.trunc((Date.parse(later) - Date.parse(earlier)) / 60_000);
-  print(`License time is ${licenseTime}, and the system clock on the hosting process's machine shows ${clock}.`);
+  print(
+    `License time is ${licenseTime}. On the machine that runs the hosting process, the system clock shows ${clock}.`,
+  );
   if (pendingLeapMs !== null)
     print(
       `The clock is ${minutesAhead(clock, licenseTime)} min ahead of license time. If the clock is correct, run \`lic hosting time accept\`.`,
@@ -157,6 +159,6 @@ function printTime({ licenseTime, clock, pendingLeapMs, customerTime }: HostingT
   const aheadMinutes = minutesAhead(customerTime, licenseTime);
   if (aheadMinutes > 0)
     print(
-      `That time is ${aheadMinutes} min ahead of the hosting process's license time. To set the customer's time back, run \`lic hosting time reset --customer LABEL\`.`,
+      `The customer's time is ${aheadMinutes} min ahead of the license time of the hosting process. To set the customer's time back, run \`lic hosting time reset --customer LABEL\`.`,
     );
 }

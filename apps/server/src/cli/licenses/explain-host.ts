@@ -30,11 +30,13 @@ export function explainHost(facts: HostFacts): void {
     known.map(([kind, hashes]) => [titles[kind], counts(kind, hashes), hashes.map(marked).join(' ')]),
   );
   if (removable.length > 0)
-    print('Removable devices are not used for new host ids, but they still count when an existing host id is checked.');
+    print(
+      'Removable devices are not used for new host ids, but they are still considered when an existing host id is checked.',
+    );
   if (facts.unreadable !== undefined || known.every(([, hashes]) => hashes.length === 0)) return;
   print('');
   print(
-    'A license bound to this hostId stays valid while more than half of the readable machine attributes are unchanged.',
+    'A license bound to this hostId stays valid as long as more than half of the readable machine attributes are unchanged.',
   );
   const older = singleFactIdOf(facts);
   if (older !== undefined) print(`Older servers need a single-attribute host id: ${older}`);

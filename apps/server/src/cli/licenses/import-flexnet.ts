@@ -33,7 +33,7 @@ export async function importFlexnet(
   if (files.length > 0) print("To sell license keys instead of files, copy the features into your office's catalog.");
   if (options.out === undefined && moreTerms.length > 0)
     printError(
-      `The imported features need more than one license. Use -o FILE to write the other terms files too (${moreTerms.length} more).`,
+      `The imported features need more than one license. Only the terms of the first license were printed (${moreTerms.length} omitted). Use -o FILE to write a terms file for each license.`,
     );
   if ([terms, ...moreTerms].some(({ features }) => features.some((one) => one.expiresAt ?? one.startsAt)))
     printError(

@@ -81,7 +81,7 @@ function checkedSet(all: readonly Inspected[]): readonly License[] {
   if (licenses.length === 1) return licenses;
   const counted = licensesInForce(licenses);
   if (counted.length > 1 && counted.some(({ servers }) => servers.length === 0))
-    throw new LicError('LICENSE_SET', "A license without servers can't be combined with other licenses.");
+    throw new LicError('LICENSE_SET', "A license that lists no servers can't be combined with other licenses.");
   combineLicenses(counted.length === 0 ? licenses : counted);
   checkSetSize(all.filter(({ license }) => counted.includes(license)).map(({ text }) => text));
   return counted;

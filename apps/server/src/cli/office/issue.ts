@@ -122,7 +122,9 @@ async function deliver(issued: IssuedFile, options: IssueOptions, api: StaffApi)
       `Recorded ${entry.file}. You don't need to send anything: the hosted server receives the license within ten minutes.`,
     );
   else if (plan.after.length === 0 && entry.sale !== undefined)
-    print('Cancelled. If the customer has offline machines, `lic customers --revoked` lists their licenses.');
+    print(
+      'Cancelled. If the customer has offline machines, run `lic customers --revoked` to list the revoked licenses of those machines.',
+    );
   else if (plan.after.length === 0)
     print('Cancelled. Include the output of `lic customers --revoked` in the next release of your products.');
   else if (entry.sale !== undefined)
@@ -146,10 +148,10 @@ async function deliver(issued: IssuedFile, options: IssueOptions, api: StaffApi)
       print(`Issued ${where}. The customer runs: ${next} FILE`);
     else {
       print(
-        `Issued ${where}. You don't need to send it: servers that pull updates download the file within a day, or within an hour if a license is about to expire.`,
+        `Issued ${where}. You don't need to send it: servers that pull updates will download the file within a day, or within an hour if a license is about to expire.`,
       );
       print(
-        "If the file removes anything or has a different signing key, the customer's administrator must confirm it before the servers load it.",
+        "If the new license removes anything or has a different signing key, the servers load it only after the customer's administrator approves the change.",
       );
       print(`To get it now, the customer can run this on a server: sudo lic license pull (offline: ${next} FILE)`);
     }

@@ -57,7 +57,7 @@ async function requestOfTriad(options: RequestOptions): Promise<LicenseRequest> 
   const source = answers.find((answer) => 'report' in answer && answer.report === report);
   if (source === undefined || !('report' in source)) {
     const [cause] = answers.flatMap((answer) => ('error' in answer ? [answer.error] : []));
-    const advice = 'For a machine whose server is not running yet, use --identity DIR.';
+    const advice = 'If the server is not running yet, use --identity DIR on its machine.';
     throw new LicError(errorCode(cause), `No server responded: ${errorMessage(cause)}\n${advice}`, { cause });
   }
   // Only administrators are told host ids.

@@ -58,10 +58,10 @@ function consoleLine(consoleUrl: string | undefined): string {
 
 function nextStepAfter({ hosted, machines }: CallInput<'plan'>): string {
   if (hosted === true)
-    return 'The customer enters the key in your product, on any number of machines. Those machines share the seats that you host (lic hosting serve).';
+    return 'The customer enters the key in your product, on any number of machines. Those machines share the seats that you host with `lic hosting serve`.';
   return machines === undefined
     ? 'Send the key with the URL of your service (lic office serve).\nThe customer runs this command on a single server, or on each of three: sudo lic setup URL KEY --servers HOST[,HOST,HOST]'
-    : 'The customer enters the key in your product, which gets its license from your service (lic office serve).';
+    : 'The customer enters the key in your product, which then downloads its license from your service (`lic office serve`).';
 }
 
 /** Options of `lic office key`. */
@@ -142,7 +142,11 @@ export async function file(customer: string, machine: string, options: FileOptio
   const signer = keyPath === undefined ? undefined : await signerOf({ key: keyPath, signer: command });
   const { license, keyId, until } = await api.call('machineFile', { customer, machine }, signer);
   await writeOutput(out, license);
-  print(plain(`Wrote ${out}, signed with the key ${keyId}. The customer installs it in the product on ${machine}.`));
+  print(
+    plain(
+      `Wrote ${out}, signed with the key ${keyId}. The customer must install the file in the product on ${machine}.`,
+    ),
+  );
   print(
     `The file works ${until === null ? 'permanently' : `until ${until}`} without your service, and can't be recalled.`,
   );

@@ -156,7 +156,9 @@ function addressOf(
 
 async function signersOf({ key: keys = [], signer: commands = [] }: ServeOptions): Promise<LicenseSigner[]> {
   if (commands.length > keys.length)
-    throw usageError('Each --signer requires its public key in -k, in the same order.');
+    throw usageError(
+      'Each --signer requires its public key, specified with -k. List the keys in the same order as the signers.',
+    );
   const signers: LicenseSigner[] = [];
   for (const [at, key] of keys.entries()) signers.push(await signerOf({ key, signer: commands[at] }, signerMsMax));
   return signers;

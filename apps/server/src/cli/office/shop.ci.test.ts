@@ -26,7 +26,7 @@ it('lic office orders lists and dismisses an unusable invoice, and accepts none'
   );
   expect((await orders('web', '--accept', 'in_1')).stderr).toContain('nothing to accept');
   expect((await orders('web', '--dismiss', 'in_1')).stdout).toBe('The invoice was dismissed.\n');
-  expect((await orders()).stdout).toBe('No orders are waiting.\n');
+  expect((await orders()).stdout).toBe('There are no pending orders.\n');
 });
 
 it('lic office orders says what a clerk can do about the refund of an imported payment', async () => {

@@ -44,7 +44,7 @@ export async function orders(customer: string | undefined, options: OrdersOption
     const { waiting, invoices, serverRequests, damaged = [] } = await api.call('orders', { customer });
     const parts = [describeInvoices(invoices), describe(waiting, serverRequests, api.isRemote ? '' : ' -k vendor.key')];
     if (json) print(JSON.stringify({ ok: damaged.length === 0, waiting, invoices, serverRequests }));
-    else print(parts.filter((part) => part !== '').join('\n') || 'No orders are waiting.');
+    else print(parts.filter((part) => part !== '').join('\n') || 'There are no pending orders.');
     for (const message of damaged) printError(plain(`Warning: ${message}`));
     return damaged.length === 0 ? 0 : 1;
   }
@@ -69,14 +69,15 @@ export async function orders(customer: string | undefined, options: OrdersOption
     if (json) print(JSON.stringify({ ok: true, file, files, isMove }));
     else if (isMove === true)
       print(
-        `The move was accepted. The hosted server will close, and the service will issue ${file} once that server has been backed up.`,
+        `The move was accepted. The hosted server will be closed and backed up. Your service will then issue ${file}.`,
       );
     else if (isCallOff === true) print('The move was cancelled. The hosted server will reopen within ten minutes.');
     else if (file === undefined) print('The request was declined.');
-    else if (files === undefined) print(`Issued ${file}. You don't need to send it: the machines download it.`);
+    else if (files === undefined)
+      print(`Issued ${file}. You don't need to send it: the customer's servers will download it.`);
     else
       print(
-        `Issued ${files.join(' and ')}, one for each server. You don't need to send them: the machines download them in order.`,
+        `Issued ${files.join(' and ')}, one for each server. You don't need to send them: the customer's servers will download them in order.`,
       );
     return 0;
   }

@@ -43,7 +43,7 @@ export function warnIfNotValid(verdict: UsageVerdict): void {
 }
 
 const unsignedAdvice: Readonly<Record<UnsignedReason, string>> = {
-  NO_SIGNATURE: 'To get signed records, run `lic report export` while the servers have a quorum.',
+  NO_SIGNATURE: 'To get signed records, run `lic report export` at a time when the servers have a quorum.',
   NO_LICENSE: 'The signing key is not listed in any known license. Use --license FILE.',
   NO_VENDOR_KEY: "Signatures can't be verified without the vendor's key. Use --vendor-key KEY.",
 };
@@ -69,7 +69,13 @@ function lateText({ unsigned, last }: UsageVerdict): readonly (readonly [string,
   if (unsigned === null || last === null || Date.parse(last.at) - Date.parse(unsigned.at) < unsignedMsMax) return [];
   const since = `record ${unsigned.record}, ${plain(momentText(unsigned.at))}`;
   return [
-    ['', style('yellow', `Servers normally sign within minutes. Find out why nothing has been signed since ${since}.`)],
+    [
+      '',
+      style(
+        'yellow',
+        `Servers normally sign new records within minutes. Find out why nothing has been signed since ${since}.`,
+      ),
+    ],
   ];
 }
 

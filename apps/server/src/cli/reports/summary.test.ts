@@ -14,7 +14,7 @@ it('opens with all features, in the order that is asked for', { tags: 'slow' }, 
   expect(firstColumn((await lic('report', example)).stdout)).toEqual(['compare', 'merge']);
   expect(firstColumn((await lic('report', example, '--sort', 'full')).stdout)).toEqual(['merge', 'compare']);
   expect(await lic('report', example, '--feature', 'compair')).toMatchObject({
-    stderr: expect.stringContaining('Not licensed in that period: compair.'),
+    stderr: expect.stringContaining('These features were not licensed in the report period: compair.'),
   });
 });
 

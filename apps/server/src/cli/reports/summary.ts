@@ -134,7 +134,7 @@ async function show(
   const { out, json, feature = [] } = options;
   const unknown = feature.filter((name) => !usage.features?.some((use) => use.feature === name));
   if (unknown.length > 0 && usage.from !== null)
-    printError(`Not licensed in that period: ${plain(unknown.join(', '))}.`);
+    printError(`These features were not licensed in the report period: ${plain(unknown.join(', '))}.`);
   if (table !== undefined) {
     const pages = new TablePages(async () => usage);
     return writeCsv(out, (after) => pages.page({ ...selection, table, after, nowMs: 0 }));

@@ -104,7 +104,7 @@ export async function agentStatus(options: AgentStatusOptions): Promise<number> 
   }
   const { holding, waiting, served, refused } = report.jobs;
   print(
-    `Current jobs: ${holding} with seats, ${waiting} waiting. Since startup: ${served} served, ${refused} refused.`,
+    `Current jobs: ${holding} with seats, ${waiting} waiting for seats. Since startup: ${served} served, ${refused} refused.`,
   );
   if (report.seats.length > 0)
     printTable(

@@ -56,7 +56,8 @@ export function borrow(feature: string | undefined, options: BorrowCliOptions): 
 export function giveBack(what: string, options: BorrowFileOptions & ServerListOptions): Promise<number> {
   if (/^b[1-9]\d*$/.test(what) && options.file === undefined) {
     // The servers in LIC_SERVERS may have another borrow with this id.
-    if (options.vendor !== undefined) throw usageError('To return borrowed seats by id, use --servers, not --vendor.');
+    if (options.vendor !== undefined)
+      throw usageError('To return borrowed seats by id, specify the servers with --servers instead of --vendor.');
     return admin({ verb: 'return', borrow: what }, options);
   }
   return attempt(options, async () => {
@@ -65,7 +66,7 @@ export function giveBack(what: string, options: BorrowFileOptions & ServerListOp
       throw usageError(`No borrowed seats found in ${borrowPath(what, options)}.`);
     await using client = await seatClient(options);
     await client.returnBorrow(store);
-    say(options, { returned: true }, `Returned: the seats of ${plain(what)} are no longer borrowed.`);
+    say(options, { returned: true }, `Returned the borrowed seats of ${plain(what)}.`);
   });
 }
 
@@ -101,7 +102,7 @@ async function take(feature: string, options: BorrowCliOptions): Promise<void> {
 
 function clockWarning(aheadMs: number, leftMs: number): string {
   const difference = `${left(Math.abs(aheadMs) + 30_000)} ${aheadMs > 0 ? 'ahead of' : 'behind'}`;
-  return `This machine's clock is ${difference} the license servers' clock. The borrowing period has ${left(leftMs)} left. Correct the clock if it is wrong.`;
+  return `This machine's clock is ${difference} the license servers' clock. The borrowing period has ${left(leftMs)} left. If this machine's clock is wrong, correct it.`;
 }
 
 async function present(feature: string, options: BorrowCliOptions): Promise<void> {

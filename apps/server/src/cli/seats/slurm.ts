@@ -71,6 +71,6 @@ async function untilBooked(files: JobFiles, run: string, forMs: number): Promise
   }
   throw new LicError(
     'NOT_BOOKED',
-    'No seats were booked in time. Check that `lic slurm loop` is running, and check its log.',
+    'Timed out waiting for seats to be booked. Check that `lic slurm loop` is running, and check its log.',
   );
 }

@@ -51,7 +51,7 @@ export async function pullLicenses({ dir, config, saved, json, ...options }: Pul
   }
   if (exitCodes.length > 0) return Math.max(...exitCodes);
   throw usageError(
-    `No server in ${dirname(first)} has a vendor service configured. Run \`lic setup URL KEY\`, or pass --dir.`,
+    `No server in ${dirname(first)} is configured to pull licenses from a vendor. Run \`lic setup URL KEY\`, or pass --dir.`,
   );
 }
 
@@ -59,7 +59,7 @@ async function loadSaved({ path }: LocalServer): Promise<Loaded> {
   using _account = await actAsOwnerOf(dirname(path));
   const server = await OwnServer.of(path);
   const file = pulledPath(server.config.data);
-  if (!existsSync(file)) return { changed: false, message: 'No downloaded license file is waiting to be loaded.' };
+  if (!existsSync(file)) return { changed: false, message: 'There is no downloaded license file to load.' };
   return await loadUnattended(server, await readFile(file, 'utf8'), { isSaved: true });
 }
 

@@ -92,7 +92,7 @@ async function setUpServer(run: Run): Promise<number> {
 
   const { server, record } = outcome;
   if (run.backup !== undefined && !isReplacing(record))
-    print('The backup was ignored because this server is already configured. To restore a backup, use lic restore.');
+    print('The backup was ignored because this server is already configured. To restore a backup, use `lic restore`.');
   const isRepeated = task.site.some(({ path }) => path === server.path);
   // The line of a server that replaces another may still list that one.
   const isJoinLine = isReplacing(record) || (record.joinedBy ?? null) === task.servers;

@@ -108,7 +108,7 @@ async function completed(
   } catch (error) {
     if (!isLicError(unwrapped(error), 'BAD_MESSAGE')) throw unwrapped(error);
     printError(
-      'This server runs an older version: it lists no queues, and only the first 1000 holders. The totals are complete.',
+      'This server runs an older version: it does not list queues, and it lists only the first 1000 holders. The totals include all holders.',
     );
     return { report, vendor, queue: [] };
   }

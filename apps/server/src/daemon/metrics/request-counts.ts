@@ -33,7 +33,7 @@ export const requestFamilies: readonly Family<RequestCounts>[] = [
   },
   {
     name: 'lic_denials_total',
-    help: `Denials by this server. The feature label is ${otherFeatures} for unlicensed features, and for any new series once there are ${denialSeriesMax} series.`,
+    help: `Denials by this server. The feature label is ${otherFeatures} for unlicensed features. Once the metric has ${denialSeriesMax} series, denials that would start a new series also get that label value.`,
     labels: ['feature', 'code'],
     samples: ({ denials }) => denials.values(),
   },

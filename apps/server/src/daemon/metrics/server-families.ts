@@ -54,7 +54,7 @@ export const serverFamilies: readonly Family<ServerReadings>[] = [
   ),
   perPool(
     'lic_checkouts_waiting',
-    'Queued checkouts that this version of the feature could satisfy.',
+    'Number of queued checkouts that are eligible for seats of this feature version.',
     ofSeats(({ queued }) => queued),
   ),
   perPool('lic_units_licensed', 'Licensed units of a metered feature for the current period.', ofUnits(licensed)),
@@ -65,7 +65,7 @@ export const serverFamilies: readonly Family<ServerReadings>[] = [
   ),
   perPool(
     'lic_feature_expiry_seconds',
-    'Time until a feature expires or has fewer seats than now, not counting its grace period. Negative after expiry, absent if the feature is permanent or a newer version takes over.',
+    'Time until a feature expires or its seat count drops, excluding any grace period. The value is negative after expiry. It is absent if the feature is permanent or will be replaced by a newer version.',
     (pool, readings) => {
       const expiryMs = readings.expiryMs(pool);
       return expiryMs === null ? undefined : Math.floor((expiryMs - readings.nowMs) / 1000);
@@ -92,7 +92,7 @@ export const serverFamilies: readonly Family<ServerReadings>[] = [
   ),
   single(
     'lic_degraded',
-    'On the leader: 0 if the triad would survive the loss of any one server, else 1.',
+    '0 if the triad would survive the loss of any one server, and 1 otherwise. Reported only by the leader.',
     ({ isDegraded }) => isDegraded,
   ),
   single('lic_ready', '1 if /ready returns 200.', ({ isReady }) => isReady),

@@ -19,7 +19,11 @@ export const timingFamilies: readonly Family<Timings>[] = [
     labels: [],
     samples: ({ commits }) => [[commits]],
   },
-  single('lic_failovers_total', 'Failovers to this server.', ({ failovers }) => failovers.count),
+  single(
+    'lic_failovers_total',
+    'Number of failovers in which this server became the leader.',
+    ({ failovers }) => failovers.count,
+  ),
   {
     name: 'lic_takeover_duration_seconds',
     type: 'histogram',
@@ -33,7 +37,7 @@ export const timingFamilies: readonly Family<Timings>[] = [
   {
     name: 'lic_event_loop_delay_seconds',
     type: 'histogram',
-    help: 'How late a timer fires, sampled ten times a second while the server is scraped.',
+    help: 'Event loop delay, sampled ten times a second as long as metrics are being scraped.',
     labels: [],
     samples: ({ delays }) => [[delays]],
   },
