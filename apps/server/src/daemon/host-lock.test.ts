@@ -72,7 +72,7 @@ describe.skipIf(hostId === undefined)('an identity that the license binds to thi
     const to = ['--servers', ...unbound.addresses, '--vendor-key', site.vendorKey];
     const token = ['--token-file', site.directory.at('unbound', 'admin.token')];
     const { code, stderr } = await lic('reload', site.directory.at('renewed.lic'), ...to, ...token);
-    expect([code, stderr]).toEqual([1, expect.stringContaining('already using its identity key')]);
+    expect([code, stderr]).toEqual([1, expect.stringContaining("already using that server's identity key")]);
     expect(unbound.inspect().ledger.licenseText()).toBe(await readFile(site.directory.at('unbound.lic'), 'utf8'));
   });
 });

@@ -108,7 +108,10 @@ async function userRequire(
   await context.commit({ kind: 'userRequire', on: isRequired });
   await keepAtHost(issuer);
   if (!isRequired)
-    return { message: 'The license key can check out seats under any user name.', result: { isRequired } };
+    return {
+      message: 'Anyone with the license key can now check out seats under any user name.',
+      result: { isRequired },
+    };
   const hasValidKey = keys.personalKeys().some(({ standing }) => standing === 'valid');
   const caution = hasValidKey ? '' : ' No user has a valid personal key, so all new checkouts will be denied.';
   return {

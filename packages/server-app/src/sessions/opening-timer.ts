@@ -80,7 +80,7 @@ export class OpeningTimer {
     const { isOpen, recoveredAtMs } = ledger.summary();
     if (isOpen) return [];
     const times = describeOpeningTimes(ledger.openingTimes(this.#waitedMsForLedger()));
-    const cause = recoveredAtMs === null ? 'forming' : 'a recovery';
+    const cause = recoveredAtMs === null ? 'triad formation' : 'a recovery';
     return [notice('CHECKOUTS_CLOSED', `Checkouts are closed after ${cause}. They open ${times.join('; ')}.`)];
   }
 

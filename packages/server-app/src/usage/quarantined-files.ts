@@ -70,7 +70,8 @@ export class QuarantinedFiles {
     );
     return [
       aside !== '' && notice('USAGE_SET_ASIDE', `Usage records were set aside in ${aside}.`),
-      lost !== '' && notice('USAGE_LOST', `The usage record has a gap that no server could fill: see ${lost}.`),
+      lost !== '' &&
+        notice('USAGE_LOST', `The usage record has a gap that could not be filled from any other server. See ${lost}.`),
     ].filter((one) => one !== false);
   }
 

@@ -150,7 +150,7 @@ export class UsageRecorder {
     return [
       notice(
         'USAGE_INCOMPLETE',
-        `This server has usage records up to ${this.#directory.records} of ${this.#parts.ledger.usage().records}, and is fetching the rest from the other servers.`,
+        `This server has ${this.#directory.records} of ${this.#parts.ledger.usage().records} usage records, and is fetching the rest from the other servers.`,
       ),
     ];
   }

@@ -101,23 +101,27 @@ const sections = [
   [
     'consumed',
     'Consumed units',
-    'These consumed units will be counted as unused. Keep the copy of the usage files for your vendor, or charge the units again with `lic consume`.',
+    'These consumed units will be counted as unused. Keep the copy of the usage files for your vendor, or record the units again with `lic consume`.',
   ],
-  ['licenses', 'Changes to licenses', 'Reapply these changes afterwards with `lic license add` or `lic reload`.'],
+  [
+    'licenses',
+    'Changes to licenses',
+    'After the repair, reapply these changes with `lic license add` or `lic reload`.',
+  ],
   [
     'policy',
     'Changes to the policy',
-    'Reapply the last change afterwards with `lic policy apply`. The usage record of that change contains the policy text.',
+    'After the repair, reapply the most recent change with `lic policy apply`. The policy text is in the usage record entry for that change.',
   ],
   [
     'administrators',
     'Changes to administrators',
-    'Reapply these changes afterwards with `lic admin add` and `lic admin remove`. Until then, a removed administrator has access again.',
+    'After the repair, reapply these changes with `lic admin add` and `lic admin remove`. Until you do, any administrator who was removed will have access again.',
   ],
   [
     'users',
     'Changes to named users and personal keys',
-    'Reapply these changes afterwards with `lic name` and `lic user`.',
+    'After the repair, reapply these changes with `lic name` and `lic user`.',
   ],
 ] as const;
 
@@ -132,6 +136,6 @@ export function givenUpLines(givenUp: GivenUp, { server, join }: Record<'server'
   const heading =
     lists.length > 0
       ? `Nothing is merged. The instance of ${server} loses the following:`
-      : `Found no checkouts, borrowed seats, consumed units or changes on ${server} that are missing on ${join}.`;
+      : `Found no checkouts, borrowed seats, consumed units or changes that ${server} has and ${join} lacks.`;
   return [heading, ...lists, ...givenUp.unknown.map((sentence) => `Note: ${sentence}`)];
 }

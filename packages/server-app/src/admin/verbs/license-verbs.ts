@@ -124,7 +124,10 @@ function checkSameServers(licenses: readonly License[], added: readonly License[
   const keys = licenses.find((one) => !added.includes(one))?.servers.map(({ key }) => key);
   const other = keys && added.find(({ servers }) => !servers.some(({ key }) => keys.includes(key)));
   if (other !== undefined)
-    throw refusal('LICENSE_SET', `License ${other.id} was issued to ${other.licensee} for different servers.`);
+    throw refusal(
+      'LICENSE_SET',
+      `License ${other.id} was issued to ${other.licensee} for servers that the active licenses do not list.`,
+    );
 }
 
 function withSetAdvice(error: unknown): never {

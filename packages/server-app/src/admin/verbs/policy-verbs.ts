@@ -59,7 +59,7 @@ async function issuesOf(context: VerbContext, policy: ReviewedPolicy, newGroups:
 function assertRevision(inForce: string | undefined, expected: string, text: string): void {
   const revision = revisionOf(inForce);
   if (revision === expected || inForce === text) return;
-  const message = `The policy was changed in the meantime: the active revision is ${revision}, not ${expected}. Nothing was applied. Merge your changes into the active policy.`;
+  const message = `The policy that you were editing was changed in the meantime: the active revision is ${revision}, not ${expected}. Nothing was applied. Merge your changes into the active policy.`;
   throw new LicError('ADMIN_FAILED', message, { details: { reason: 'POLICY_CHANGED', revision } });
 }
 
@@ -165,7 +165,7 @@ function summaryOf(preview: Preview, tense: string): readonly string[] {
     ...[...links.added, ...matching.added, ...prices.added].map((text) => `  + ${text}`),
     ...[...links.removed, ...matching.removed, ...prices.removed].map((text) => `  - ${text}`),
     deniedCount === 0
-      ? 'No current holder or queued request would be denied.'
+      ? 'No current holder or queued request would be denied under the new policy.'
       : `${deniedCount} of the current holders and queued requests would be denied. They keep their seats, but can't get more:`,
     ...denied.map(({ user, host, feature, code, rule, has }) => {
       const how = has === undefined ? '' : `, ${has} held or queued`;

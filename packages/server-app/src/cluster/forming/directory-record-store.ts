@@ -93,21 +93,28 @@ export class DirectoryRecordStore {
     await this.#change((before) => {
       assertEmpty(this.kind);
       if (before.rejoining !== undefined)
-        throw new LicError('OFFER_REFUSED', `This server is joining the instance of ${before.rejoining.server}.`);
+        throw new LicError(
+          'OFFER_REFUSED',
+          `This server is already joining the existing triad instance on ${before.rejoining.server}.`,
+        );
       const own = offer.formation.members.find(({ id }) => id === self);
       if (own?.incarnation !== before.incarnation) {
         throw new LicError(
           'OFFER_OUTDATED',
-          "The request to form a triad does not match this server's data directory.",
+          'The request to form a triad is outdated: it was made for a different data directory than the one this server now uses.',
           {
             retryable: true,
           },
         );
       }
       if (isPartial(before.offer) && before.offeredBy !== from) {
-        throw new LicError('OFFER_PENDING', 'An operator instructed this server to form a triad with another server.', {
-          retryable: true,
-        });
+        throw new LicError(
+          'OFFER_PENDING',
+          'An operator has already instructed this server to form a triad with a different server.',
+          {
+            retryable: true,
+          },
+        );
       }
       if (isSameFormed(before.offer, offer)) return before;
       const { offeredBy: _, ...rest } = before;
@@ -190,5 +197,5 @@ export class DirectoryRecordStore {
 function assertEmpty(kind: DirectoryKind): void {
   if (kind === 'formed') throw new LicError('ALREADY_FORMED', 'This server already belongs to a triad.');
   if (kind === 'data')
-    throw new LicError('FOLDER_NOT_EMPTY', "This server already has data from a triad, so it can't form a new one.");
+    throw new LicError('FOLDER_NOT_EMPTY', "This server already has data from a triad, so it can't form a new triad.");
 }

@@ -125,7 +125,7 @@ export function generateId(runtime: Runtime): string {
 function invalid(why: string, cause: unknown): LicError {
   return new LicError(
     'FOLDER_RECORD_INVALID',
-    `The data directory's record of its triad can't be read: ${why}. To save a copy of the data and resync this server from another one, run \`lic repair SERVER --join OTHER\`.`,
+    `The triad record in the data directory can't be read: ${why}. To save a copy of the data and resync this server from another one, run \`lic repair SERVER --join OTHER\`.`,
     { cause },
   );
 }

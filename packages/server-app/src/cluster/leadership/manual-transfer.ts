@@ -26,9 +26,9 @@ export async function transferManually(
 
 function whyNot(to: PeerId | undefined, self: PeerId): string {
   if (to === undefined)
-    return 'No other server can take control now: each one is unreachable, behind, drained or stopping.';
+    return 'No other server can become the leader now: each one is unreachable, behind, drained or stopping.';
   if (to === self) return 'That server is already the leader.';
-  return 'That server cannot take control now: it is unreachable, behind, drained or stopping.';
+  return 'That server cannot become the leader now: it is unreachable, behind, drained or stopping.';
 }
 
 function refusal(message: string): LicError {

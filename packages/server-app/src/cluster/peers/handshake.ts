@@ -80,7 +80,9 @@ export async function runHandshake(options: HandshakeOptions): Promise<ProvenCon
   const { connection, runtime } = options;
   const inbox = new Inbox(connection, options.firstFrame);
   const limit = runtime.setTimer(peerLimits.handshakeMsMax, () => {
-    inbox.fail(new LicError('HANDSHAKE_TIMEOUT', `No handshake within ${peerLimits.handshakeMsMax} ms.`));
+    inbox.fail(
+      new LicError('HANDSHAKE_TIMEOUT', `The handshake did not complete within ${peerLimits.handshakeMsMax} ms.`),
+    );
   });
   const abort = () =>
     inbox.fail(new LicError('HANDSHAKE_ABORTED', 'The handshake was canceled, because it is no longer needed.'));
@@ -215,7 +217,7 @@ function checkSender(hello: Hello, self: HandshakeSelf, dialled: PeerId | null):
           'SELF_CONNECTION',
           "This server connected to itself, because another member's address points to this server. Correct that address.",
         )
-      : refuse('SELF_CONNECTION', "Another process claims this server's own identity key.");
+      : refuse('SELF_CONNECTION', 'Another process claims to have the same identity key as this server.');
   }
   if (dialled !== null && hello.from !== dialled) throw wrongKey(hello.from, dialled, self);
   if (!self.isMember(hello.from)) {

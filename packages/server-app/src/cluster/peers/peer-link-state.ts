@@ -234,8 +234,8 @@ export class PeerLinkState implements LinkOwner {
     if (!isSameProcess) {
       const { refusals } = this.#context;
       const message = this.#banned.has(link.bootId)
-        ? `A process claims the identity of ${this.endpoint.name}, but an operator chose to keep another process.`
-        : `A second process claims the identity of ${this.endpoint.name}, but the first is still responding.`;
+        ? `A process claims the identity of ${this.endpoint.name}, but an operator chose to keep a different process with that identity.`
+        : `A second process claims the identity of ${this.endpoint.name}, but the original process is still responding.`;
       refusals.note({ peer: this.endpoint.id, address: link.remote, code: 'IDENTITY_IN_USE', message });
     }
     link.notice(isSameProcess ? 'replaced' : 'identity-in-use');

@@ -126,7 +126,10 @@ async function receive<Schema extends z.ZodType>(
 ): Promise<z.infer<Schema>> {
   const frame = await connection.next();
   if (frame[0] !== frameType.offer)
-    throw new LicError('FRAME_GARBAGE', 'Expected the other instance to describe itself after authenticating.');
+    throw new LicError(
+      'FRAME_GARBAGE',
+      'Expected the other instance to send its signed status message after authenticating.',
+    );
   const { text, signature } = decodeControl(signedOfferSchema, frame);
   const bytes = Buffer.from(text);
   if (!(await connection.verify(bytes, Buffer.from(signature, 'base64url'))))

@@ -134,7 +134,7 @@ export class RivalWatch {
     const { state } = this.#parts.status.view();
     if (state !== 'in-control' && state !== 'standby') return [];
     const unknown = this.#recentNames(this.#unknownMs);
-    const unknownText = `Another instance of this license is responding as ${unknown}. That instance runs a version older than 0.2.0, or failed to authenticate, so neither instance stops and both may grant the same seats.`;
+    const unknownText = `Another instance that serves this license is responding as ${unknown}. That instance either runs a version older than 0.2.0 or failed to authenticate. As a result, neither instance stops granting seats, and the same seats may be granted twice.`;
     const text = this.#isLeader ? this.#text() : undefined;
     return [
       ...(text === undefined ? [] : [notice('OTHER_INSTANCE', text)]),
@@ -148,7 +148,7 @@ export class RivalWatch {
       return `This license is also served by ${names}, with different data. ${this.isYielding ? yieldingText : 'Only this instance grants seats.'}`;
     if (!this.isYielding) return undefined;
     const seconds = Math.ceil(this.#quietMs() / 1_000);
-    return `This license was also served by another instance. ${yieldingText} This instance resumes granting seats once the other instance has been gone for ${seconds} s.`;
+    return `Another instance was recently granting seats under this license. ${yieldingText} This instance resumes granting seats once the other instance has been gone for ${seconds} s.`;
   }
 
   #recentNames(lastMessageMs: ReadonlyMap<PeerId, number>): string {

@@ -12,7 +12,7 @@ export function errorReply(
 
 /** The text of `UNAUTHORIZED`. */
 export const wrongToken =
-  "The secret is not valid for any administrator, or has expired. If you were signed in, sign in again. This server's token is in the admin.token file in its data directory.";
+  "The secret is not valid for any administrator, or has expired. If you were signed in, sign in again. You can also use the token in the admin.token file in this server's data directory.";
 
 /** The text of `ORIGIN_REFUSED`. */
 export function originRefused(origin: string): string {
@@ -24,7 +24,7 @@ const consensusTexts: Readonly<Record<string, string>> = {
   NO_QUORUM: 'Fewer than two servers can reach each other. No new seats are granted, and existing grants are kept.',
   BUSY: 'Too many requests are in flight on this server. Try again shortly.',
   UNKNOWN:
-    'The leader changed while the request was in flight, so it may or may not have been executed. Retry it with the same seq.',
+    'The leader changed while the request was in flight, so the request may or may not have been executed. Retry the request with the same `seq`.',
 };
 
 /** Makes the reply to a request that consensus has refused (codes of `Consensus.propose`). */

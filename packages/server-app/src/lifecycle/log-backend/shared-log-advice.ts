@@ -9,7 +9,7 @@ const unreachableAdvice =
 export function sharedLogAdvice({ id, code, server }: Notice, { quorum, servers }: States): string | undefined {
   if (code === 'ROLLED_BACK') return 'Run `lic recover --rolled-back` to accept the data loss.';
   if (code === 'OTHER_INSTANCE' || id.startsWith('LINK_REFUSED/OTHER_INSTANCE/'))
-    return 'Choose the log to keep. Configure the servers that use a different log to use the chosen one, and restart them. The log that they used before is left unchanged.';
+    return 'Choose the log to keep. Configure every server to use that log, and restart the servers that you changed. The other log is left unchanged.';
   if (code !== 'NO_QUORUM' && code !== 'SERVER_TROUBLE') return undefined;
   const concerned = servers.filter(({ name }) => server === undefined || name === server);
   const fenced = concerned.find(({ state }) => state === 'fenced');
@@ -17,7 +17,7 @@ export function sharedLogAdvice({ id, code, server }: Notice, { quorum, servers 
   const name = commandWord(fenced.name);
   // One recovery is enough, so only the notice about the whole triad advises it.
   if (code === 'NO_QUORUM')
-    return `If the shared log was restored from a backup, run \`lic recover ${name}\`. Otherwise see each server's notice.`;
+    return `If the shared log was restored from a backup, run \`lic recover ${name}\`. Otherwise, see the notice for each server in \`lic status\`.`;
   const when = quorum ? '' : ' once there is a leader';
-  return `If the shared log was restored from a backup, run \`lic repair ${name}\`${when}. Otherwise check that server's log messages.`;
+  return `If the shared log was restored from a backup, run \`lic repair ${name}\`${when}. Otherwise, check the log messages of ${fenced.name}.`;
 }

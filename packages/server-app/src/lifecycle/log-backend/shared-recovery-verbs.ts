@@ -51,13 +51,13 @@ export class SharedRecoveryVerbs implements RecoveryVerbs {
     }
     return {
       message:
-        'The possible loss of log entries has been recorded. Sessions that are not in the log have ended. `lic status` shows when each feature opens.',
+        'The possible loss of log entries has been recorded. Sessions that are not in the log have ended. `lic status` shows when checkouts resume for each feature.',
       result: { server, damage: null },
     };
   }
 
   async form({ name: server }: AskedServer): Promise<OutcomeOf<'form'>> {
-    const why = `The log of ${server} is in a shared service. The first server that reaches the service forms the triad automatically. See \`lic status\`.`;
+    const why = `${server} stores its log in a shared service, so you do not need to form the triad. The first server that reaches the service forms the triad automatically. See \`lic status\`.`;
     throw new LicError('FORM_NOT_NEEDED', why, { details: { server } });
   }
 }

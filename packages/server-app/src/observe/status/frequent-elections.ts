@@ -40,7 +40,8 @@ export function frequentElectionNotices(facts: ElectionFacts): readonly Notice[]
   const isCut = facts.changes.length >= controlChangesMax && oldest === facts.changes.findLast(isUnplanned);
   if (!isCut && timeOf(newest) - timeOf(oldest) < lastingMs) return [];
   const count = `There were ${isCut ? 'at least ' : ''}${series.length} unplanned elections since ${oldest.since.slice(11, 16)} UTC.`;
-  const consequence = 'Each election restarts the reclaim timeout, so dead clients may keep their seats.';
+  const consequence =
+    'Each election restarts the timeout for reclaiming seats, so clients that have crashed may keep their seats.';
   return [notice('FREQUENT_ELECTIONS', `${count} Likely cause: ${likelyCause(series, facts)}. ${consequence}`)];
 }
 

@@ -71,7 +71,7 @@ export function notFollowingNotices({
   const leader = status.consensus?.status().localLog?.refusedLeader;
   if (leader === undefined) return [];
   const [own, other] = [roster.nameOf(peers.self), roster.nameOf(leader)];
-  const text = `This server rejects log entries from ${other}, which lacks entries that were committed here. Seats may be granted twice.`;
+  const text = `This server rejects log entries from ${other}, because ${other} lacks entries that were committed on this server. Seats may be granted twice.`;
   return [notice('NOT_FOLLOWING', text, { advice: choiceAdvice([keepOne(own), keepQuorum(other, own)]) })];
 }
 
@@ -86,7 +86,7 @@ function keepOne(name: string): string {
 /** The time comes first: the last command is refused without it, and the repair can't be undone. */
 function keepQuorum(names: string, third: string): string {
   const commands = `\`lic time accept\`, \`lic repair ${commandWord(third)}\` and \`lic recover --rolled-back\``;
-  return `To keep the history of ${names}, check the clocks with \`lic time\`, and then run ${commands}.`;
+  return `To keep the history of ${names}, check the clocks with \`lic time\`, and then run ${commands}, in that order.`;
 }
 
 function isServing(side: readonly ServerWithFacts[]): boolean {
@@ -117,9 +117,9 @@ function unelectedNewest(servers: readonly ServerWithFacts[]): Notice | undefine
   const { name } = newest;
   return notice(
     'NO_QUORUM',
-    `Only ${name} has the current data, but it can't be elected. The other servers have older copies.`,
+    `Only ${name} has the current data, but that server can't be elected leader. The other servers have older copies.`,
     {
-      advice: `Continue from ${name} with \`lic recover ${commandWord(name)}\`.`,
+      advice: `To resume service with the data on ${name}, run \`lic recover ${commandWord(name)}\`.`,
     },
   );
 }

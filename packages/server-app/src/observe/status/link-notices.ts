@@ -37,7 +37,7 @@ const explanations: Record<LinkFailureReason, (failure: ReportedFailure, server:
   }),
   handshake: ({ address, detail }, server) => ({
     text: `A server is running at ${address}, but the connection was rejected: ${detail}`,
-    advice: `Check that DNS and \`servers\` point to ${server}, that ${server} has the same license as the other servers, and that all their data directories belong to the same triad.`,
+    advice: `Check that DNS and \`servers\` point to ${server}, that ${server} has the same license as the other servers, and that the data directories of all servers belong to the same triad.`,
   }),
   other: ({ address, detail }, server) => ({
     text: `Connections to ${address} fail (${detail}).`,

@@ -76,7 +76,12 @@ function takesPart(server: KnownServer | undefined): boolean {
 function lagNotices(server: KnownServer | undefined, leaderIndex: number, isUnmatched: boolean): readonly Notice[] {
   if (server?.state !== 'standby') return [];
   if (server.isConfirmed === false)
-    return [notice('SERVER_JOINING', "The server has started, but can't vote until the others confirm its log.")];
+    return [
+      notice(
+        'SERVER_JOINING',
+        "The server has started, but can't vote until the other servers have confirmed that its log is not an outdated copy.",
+      ),
+    ];
   const entries = leaderIndex - server.lastApplied;
   if (entries > caughtUpEntriesMax) return [notice('SERVER_BEHIND', `The server is ${entries} log entries behind.`)];
   // A server's own index says nothing about whose entries it has. A full or slow disk has a notice of its own.

@@ -8,7 +8,8 @@ const otherInstance = { advice: noticeCodes.OTHER_INSTANCE.advice };
 
 const stranger = {
   severity: 'info',
-  advice: 'If that server was replaced, stop it. Otherwise correct the addresses in its configuration.',
+  advice:
+    'If the connecting server was replaced, stop it. Otherwise, correct the addresses in the configuration of that server.',
 } as const;
 
 /**

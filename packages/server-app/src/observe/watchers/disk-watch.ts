@@ -92,7 +92,7 @@ export class DiskWatch extends PeriodicTask {
     }
     if (this.#stepDown !== undefined && runtime.monotonic() - this.#stepDown.atMs < stepDownNoticeMs) {
       const when = new Date(this.#stepDown.wallMs).toISOString().slice(0, 19).replace('T', ' ');
-      const text = `The server stepped down as leader on ${when} UTC, because a disk write took more than ${limit}.`;
+      const text = `The server stepped down as leader at ${when} UTC, because a disk write took more than ${limit}.`;
       notices.push(notice('CONTROL_GIVEN_UP', text));
     }
     return notices;

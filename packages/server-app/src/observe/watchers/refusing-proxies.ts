@@ -41,6 +41,6 @@ export class RefusingProxies {
 }
 
 function noticeOf(proxy: string): Notice {
-  const text = `The proxy at ${proxy} rejects this server's certificate, so the server becomes the leader only if no other server can.`;
+  const text = `The proxy at ${proxy} rejects this server's certificate, so this server will become the leader only if no other server is eligible.`;
   return notice('PROXY_REFUSES_CERTIFICATE', text, { about: proxy });
 }

@@ -98,7 +98,7 @@ export class RollbackDetector {
   notices(): readonly Notice[] {
     const loss = this.#openLoss();
     if (loss === undefined) return [];
-    const who = loss.witness === 'client' ? 'A client has a signed receipt for' : 'The usage files had';
+    const who = loss.witness === 'client' ? 'A client has a signed receipt for' : 'The usage files contained';
     const when = new Date(loss.atMs).toISOString().slice(0, 19).replace('T', ' ');
     return [
       notice(

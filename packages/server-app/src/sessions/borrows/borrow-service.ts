@@ -83,7 +83,7 @@ export class BorrowService {
     const { borrow, user, host, feature, version, count, sinceMs, untilMs } = token;
     if (!this.#isOfThisTriad(token.licenses)) {
       const message =
-        'This seat was borrowed from other servers: its license lists none of the servers in this triad. Contact the servers that the seat was borrowed from.';
+        'This seat was borrowed from other servers: the license for this seat lists none of the servers in this triad. Contact the servers that the seat was borrowed from.';
       throw new LicError('BORROW_REFUSED', message, { details: { reason: 'BORROW_OTHER_TRIAD' } });
     }
     // The instance shows that the borrow is from before a recovery: license time may have been behind then. Only an

@@ -68,7 +68,7 @@ export function notInForce(
   if (more.length > 0 && ledgerVersion < termsVersion)
     return `Checking out several features together requires ledger version ${termsVersion}, which becomes active once all servers are updated.`;
   return isHalted && ledgerVersion < recoverVersion
-    ? 'Checkouts are suspended, because the states of two servers differ.'
+    ? 'Checkouts are suspended, because the replicated state differs between two servers.'
     : undefined;
 }
 

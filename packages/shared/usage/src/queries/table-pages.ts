@@ -58,7 +58,10 @@ export class TablePages {
       });
     const usage = await this.#summary({ ...query, isWhole: true, ...(table === 'periods' && { detail: 'all' }) });
     if (usage.cut)
-      throw new LicError('USAGE_RECORD_UNREADABLE', "This server's usage reader does not support exporting all rows.");
+      throw new LicError(
+        'USAGE_RECORD_UNREADABLE',
+        'This server does not support exporting all rows of a usage table.',
+      );
     if (table.endsWith('Costs') && usage.costs === undefined)
       throw new LicError(
         'BAD_MESSAGE',

@@ -127,11 +127,11 @@ function assumptionsOf({ kind, licensed, counts, overdraft }: Counted): string[]
   return [
     `Checkouts are assumed to start and end at their recorded times. With fewer ${seats}, real waits would be longer, because delayed work also finishes later.`,
     `A denied checkout has no recorded duration. The estimate assumes that it would have lasted as long as other checkouts. Retries from the same host count as one request.`,
-    `The record does not include people who never tried because they knew that no ${seats} were free.`,
+    `The usage record does not include people who did not attempt a checkout because they knew that no ${seats} were free.`,
     ...(overdraft === undefined ? [] : [`The overdraft of ${overdraft} is added to every seat count.`]),
     ...(counts.length > 1
       ? [
-          `The licensed count changed in this period. Each estimate assumes one count for the whole period, such as the final ${countText(licensed, unitOf(kind))}.`,
+          `The licensed count changed in this period. Each estimate assumes a constant count for the whole period. The count at the end of the period was ${countText(licensed, unitOf(kind))}.`,
         ]
       : []),
   ];

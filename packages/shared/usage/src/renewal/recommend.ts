@@ -6,26 +6,29 @@ import { countText, hoursText, peopleText, percentText, unitOf } from './wording
 export const adviceReasons = {
   UNUSED: 'The feature was neither used nor requested.',
   SHORT: 'So many requests waited or were denied that the licensed count does not meet the service target.',
-  ABOVE_COUNT: 'There were no shortages, but the count has since been reduced and is too low for the earlier usage.',
-  GROWING: 'The licensed count met the service target, but will fall short if demand keeps growing.',
+  ABOVE_COUNT:
+    'There were no shortages, but the licensed count has since been reduced and would no longer cover the recorded usage.',
+  GROWING: 'The licensed count met the service target, but will be too low if demand keeps growing.',
   RARELY_SHORT:
-    'Some users waited or were denied, but the licensed count meets the service target or misses it only within the margin of error.',
-  RESERVED: 'People were denied only because free seats were reserved. Check the policy before you buy.',
+    'Some users waited or were denied, but the licensed count either meets the service target or misses it by less than the margin of error.',
+  RESERVED:
+    'People were denied only because the free seats were reserved for others. Review the reservations in the policy before you buy more seats.',
   SPARE:
-    'A lower count would meet the service target, with a margin. For metered units, the recommended count is calculated in the same way as for `USED_UP`.',
+    'A lower count would still meet the service target with room to spare. For metered units, the recommended count is calculated in the same way as for `USED_UP`.',
   ENOUGH: 'The licensed count matches the usage.',
   NAMED_SHORT:
     'Some users could not get a named seat. The recommended count covers those users and the active named users.',
   NAMED_IDLE: 'Some named seats are unassigned or unused. The recommended count is the number of active named users.',
   USED_UP:
-    'Metered units ran out, or will at this rate. The recommended count is the demand for one license period, plus 10%.',
+    'Metered units ran out, or will run out at the current rate of use. The recommended count is the demand for one license period, plus 10%.',
   UNCOUNTED: 'The feature is in use and has no seat limit.',
   COVERED: 'The feature has no seats of its own. See the advice for its suite or token pool.',
-  BLOCKED: 'The feature was not used, but people were denied for a reason other than its count, such as the policy.',
+  BLOCKED:
+    'The feature was not used, but requests were denied for a reason other than a seat shortage, such as a policy rule.',
   LAPSED: 'The feature expired or was removed, and has not been requested since.',
   LAPSED_WANTED:
-    'The feature expired or was removed, and people were denied. The recommended count is the earlier peak usage or, if there was none, the number of people denied.',
-  TOO_SHORT: 'The period has fewer than 28 days of records in which the feature was licensed.',
+    'The feature expired or was removed, and later requests were denied. The recommended count is the earlier peak usage. If the feature was never used, the count is the number of people who were denied.',
+  TOO_SHORT: 'The feature was licensed on fewer than 28 of the recorded days in this period.',
 } as const;
 
 /** A shorter time may be a holiday or a deadline, and lacks the rhythm of a month. */
@@ -185,7 +188,7 @@ function partsText(unit: string, { target, needed, growth, margin, range }: Sizi
   const more = (count: number, purpose: string) =>
     count > 0 ? `; ${count} more ${pluralForm(count, 'allows', 'allow')} for ${purpose}` : '';
   const count = `${range === undefined ? '' : 'about '}${countText(needed, unit)}`;
-  return `Serving ${percentText(target)} of requests immediately requires ${count}${more(growth, 'growth')}${more(margin, 'busier weeks')}.`;
+  return `Serving ${percentText(target)} of requests without a wait requires ${count}${more(growth, 'growth')}${more(margin, 'busier weeks')}.`;
 }
 
 /** Says which part of the advice is a guess. */

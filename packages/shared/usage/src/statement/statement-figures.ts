@@ -99,7 +99,7 @@ export async function statementFigures(
       isFirst = false;
     }
   throw unavailable(
-    `This server's usage record can't be verified up to record ${newest.record} of its log, because usage files were changed or are still being fetched. Query another server, and run \`lic report verify\`.`,
+    `This server's usage record can't be verified up to record ${newest.record}, because the usage files were changed or are still being fetched. Query another server instead. To check the files, run \`lic report verify\`.`,
   );
 }
 

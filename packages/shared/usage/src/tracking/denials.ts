@@ -43,7 +43,7 @@ function sentenceOf({ code, feature }: Denied, { id, terms, level, count }: Gaug
     case 'WAIT_OVER':
       return `The wait timed out: ${use} were in use.`;
     case 'USED_UP':
-      return `Too few units were left: ${use} were used.`;
+      return `Too few units were left: ${use} had already been consumed.`;
     case 'NOT_NAMED':
       return 'The feature is licensed for named users, and no seat could be assigned to this user.';
     case 'EXCLUDED':

@@ -369,7 +369,7 @@ describe('a denial', () => {
     const answer = await next.checkout();
     const message = answer.t === 'denied' ? answer.denial.message : '';
     expect(message).toBe(
-      '1 of 1 seats of "compare" are in use. An earlier program of this user on this host holds a seat, but has stopped responding, so the seat will be free in about 52 s, unless that program reconnects.',
+      '1 of 1 seats of "compare" are in use. An earlier program of this user on this host holds a seat, but has stopped responding. The seat will be free in about 52 s, unless that program reconnects.',
     );
     const stranger = await (await desk.program(1, { host: 'other' })).checkout();
     expect(JSON.stringify(stranger)).not.toMatch(/earlier|desk/);

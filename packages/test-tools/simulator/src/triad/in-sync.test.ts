@@ -57,7 +57,7 @@ describe('a slow disk', () => {
       degraded: false,
       notices: [
         expect.stringMatching(
-          /^CONTROL_GIVEN_UP primary: The server stepped down as leader on .* UTC, because a disk write/,
+          /^CONTROL_GIVEN_UP primary: The server stepped down as leader at .* UTC, because a disk write/,
         ),
       ],
     });

@@ -118,7 +118,9 @@ it('a rehost is added in place of the licenses that it supersedes, one server at
   });
   const others = { ...keys, 1: (await keyPair(71)).publicKey };
   expect(await add(await sign('foreign', {}, { keys: others }))).toMatchObject({
-    message: expect.stringMatching(/^License foreign was issued to .* for different servers\.$/),
+    message: expect.stringMatching(
+      /^License foreign was issued to .* for servers that the active licenses do not list\.$/,
+    ),
     details: { reason: 'LICENSE_SET' },
   });
   await add(await sign('license-1'), await sign('rehost', {}, { keys: { 3: keys[3] }, supersedes }));
