@@ -51,14 +51,14 @@ public final class Engine implements GrantedSeat.Owner {
     threads.start("lic-client", this::run);
   }
 
-  /** Starts the thread. Only hosted servers have a {@code dialer}. Throws {@code SYSTEM}. */
+  /** Starts the thread. Only hosted servers have a {@code fallback}. Throws {@code SYSTEM}. */
   public static Engine start(
-      List<Address> addresses, ProxyFallbackDialer dialer, Options options, Threads threads) {
+      List<Address> addresses, ProxyFallbackDialer fallback, Options options, Threads threads) {
     var random = new SecureRandom();
     return new Engine(
         threads,
         events -> {
-          Connection.Network network = networkOf(dialer, options, events, threads);
+          Connection.Network network = networkOf(fallback, options, events, threads);
           var dialer =
               new Dialer(
                   network,
@@ -78,14 +78,14 @@ public final class Engine implements GrantedSeat.Owner {
   }
 
   /** Takes the session with its calls and seats to other addresses. */
-  public void moveTo(List<Address> addresses, ProxyFallbackDialer dialer, Options options) {
-    post(() -> logic.moveTo(addresses, networkOf(dialer, options, this::post, threads)));
+  public void moveTo(List<Address> addresses, ProxyFallbackDialer fallback, Options options) {
+    post(() -> logic.moveTo(addresses, networkOf(fallback, options, this::post, threads)));
   }
 
   private static Connection.Network networkOf(
-      ProxyFallbackDialer dialer, Options options, Executor events, Threads threads) {
+      ProxyFallbackDialer fallback, Options options, Executor events, Threads threads) {
     var tls = new TlsNetwork(options.proxy(), new Names(), events, threads);
-    return dialer == null ? tls : dialer.over(tls);
+    return fallback == null ? tls : fallback.over(tls);
   }
 
   /** Whether an error has ended the engine with all its seats. */
