@@ -31,7 +31,7 @@ it('shows holders, denials and peaks', { timeout }, async () => {
   expect(verified).toContain('The usage record is valid');
   const backup = join(triad.directory, 'triad.backup');
   await sh(`lic backup '${backup}'`);
-  expect(await sh(`${named('lic restore --check', plainLic)} '${backup}'`)).toContain('undamaged');
+  expect(await sh(`${named('lic restore --check', plainLic)} '${backup}'`)).toContain('is complete and intact');
   expect(await sh(`${named('lic serve --reread', plainLic)} -c '${triad.servers[0]?.config}'`)).toContain('reloaded');
 
   const limits = await readFile(`/proc/${triad.pidOf(1)}/limits`, 'utf8');

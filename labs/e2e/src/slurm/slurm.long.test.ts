@@ -89,7 +89,7 @@ function slowCases(): void {
       () => cluster.submit('solver@acme:4', lab.solve(4)),
       () => desktop.checkout('solver'),
     );
-    await cluster.loop.line(`job ${job}: waits`);
+    await cluster.loop.line(`job ${job}: waiting for`);
     await cluster.run('scontrol', 'reconfigure');
     await desktop.close();
     await lab.completes(job);
@@ -158,7 +158,7 @@ function slowCases(): void {
     await using desktop = lab.triad.client('root');
     const grant = await desktop.checkout('solver');
     const job = await lab.cluster.submit('solver@acme', 'true', '--no-requeue');
-    await lab.cluster.loop.line(`job ${job}: no booking`);
+    await lab.cluster.loop.line(`job ${job}: could not book`);
     await grant.checkin();
     await lab.completes(job);
   });

@@ -119,7 +119,7 @@ describe('lic restore', () => {
     await writeFile(at('damaged.gz'), edited(from, to)(await readFile(file)));
     const { code, stdout, stderr } = await lic('restore', at('damaged.gz'), '--check');
     expect([code, stderr]).toEqual([1, expect.stringContaining('USAGE_RECORD_DAMAGED')]);
-    expect(stdout).not.toContain('undamaged');
+    expect(stdout).not.toContain('intact');
   });
 
   it('refuses while servers run, and on a directory with a log', async () => {

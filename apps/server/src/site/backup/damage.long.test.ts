@@ -149,7 +149,7 @@ describe('lic restore', () => {
       await writeFile(at('damaged.gz'), gzipSync(bytes));
       const checked = await restore('--check');
       expect(checked).toMatchObject({ code: 1, stderr: expect.stringContaining('USAGE_RECORD_DAMAGED') });
-      expect(checked.stdout).not.toContain('undamaged');
+      expect(checked.stdout).not.toContain('intact');
 
       await rm(site.at(1, 'data'), { recursive: true });
       const { setAside } = JSON.parse((await restore('-c', site.at(1, 'config.yaml'), '--yes', '--json')).stdout);
