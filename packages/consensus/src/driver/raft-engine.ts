@@ -133,7 +133,8 @@ export class RaftEngine<Result> implements Engine {
       const { file, offset, what } = contents.damage;
       this.#troubles.set(
         'stored',
-        `${file} is damaged at byte ${offset}: ${what} Run lic repair to resync the log from the other servers.`,
+        // Released servers and commands match the last sentence, and replace it with their own advice.
+        `${file} is damaged at byte ${offset}: ${what} It is resynced from the other servers by lic repair.`,
       );
       this.#step({ kind: 'mute', reason: 'damaged' });
     }
