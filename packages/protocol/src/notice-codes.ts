@@ -387,7 +387,7 @@ export const noticeCodes = {
     isPublic: true,
     meaning:
       'More requests were denied than `alerts.denials` allows. This notice appears only if alerts are configured.',
-    advice: 'Run `lic report` to see what was denied, and `lic explain CODE` for advice.',
+    advice: 'Run `lic explain CODE` for advice, and `lic report` to see what was denied.',
   },
   NO_TLS: {
     severity: 'warning',
