@@ -193,7 +193,7 @@ class Requests(DesktopCase):
 
     def test_an_answer_may_reach_its_limit(self) -> None:
         self.service.answer = sending(record().ljust(ANSWER_BYTES_MAX + 1))
-        self.assertIn("more than", self.failure(self.service.url))
+        self.assertIn(f"exceeds {ANSWER_BYTES_MAX} bytes", self.failure(self.service.url))
         self.service.answer = sending(record().ljust(ANSWER_BYTES_MAX))
         self.client(activation=self.service.url).activate("KEY")
         self.assertEqual(len(self.client(activation=self.service.url).activations()), 1)

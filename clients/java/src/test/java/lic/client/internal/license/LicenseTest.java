@@ -82,9 +82,9 @@ class LicenseTest {
   @Test
   void knowsEveryDocumentedTermAndRefusesOthers() {
     String page = Repository.read("docs/reference/license-file.md");
-    assertEquals(termsBetween(page, "## The fields", "Of each server:"), License.FILE_TERMS);
+    assertEquals(termsBetween(page, "## The fields", "Each server has"), License.FILE_TERMS);
     assertEquals(
-        termsBetween(page, "Of each feature:", "Of the signature:"), License.FEATURE_TERMS);
+        termsBetween(page, "Each feature has", "The signature has"), License.FEATURE_TERMS);
     String newer = Signer.license("\"count\":1,\"onlyOnMondays\":true").toString();
     assertThrows(MalformedException.class, () -> License.verify(newer, Signer.vendor().keys()));
   }

@@ -351,7 +351,7 @@ class VendorServiceTest {
     service.answer = FakeService.sending(" ".repeat(VendorService.ANSWER_BYTES_MAX));
     assertEquals(VendorService.ANSWER_BYTES_MAX, post(to).length());
     service.answer = FakeService.sending(" ".repeat(VendorService.ANSWER_BYTES_MAX + 1));
-    assertUnavailable("more than", to);
+    assertUnavailable("exceeds " + VendorService.ANSWER_BYTES_MAX + " bytes", to);
   }
 
   @Test
