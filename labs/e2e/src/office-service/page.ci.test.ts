@@ -77,7 +77,9 @@ describe.skipIf(needsChromium !== '')(`the customers' page${needsChromium}`, { t
       vendor.renew,
       'mailto:help@example.com',
     ]);
-    expect(await press('Release pc1')).toMatch(/Release pc1\?.*one move.*allows 2.*0 are in use.*immediately/s);
+    expect(await press('Release pc1')).toMatch(
+      /Release pc1\?.*one move.*limited to 2.*0 are in progress.*immediately/s,
+    );
     expect(await accessibilityViolations(page)).toEqual([]);
     expect(await press('No, keep it')).toContain('2 of 2');
     await press('Release pc1');

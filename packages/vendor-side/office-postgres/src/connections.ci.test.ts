@@ -90,7 +90,7 @@ describe.skipIf(whyNoPostgres !== undefined)(`a failover (${whyNoPostgres ?? 're
       const [store, idle, signer] = [await create(url), open(url), gate()];
       await expect(open(`${url}?sslmode=require`).journal()).rejects.toMatchObject(unavailable('does not support SSL'));
       const onlyStandby = open(`${url}?host=127.0.0.1&port=${standby.port}&target_session_attrs=any`);
-      await expect(onlyStandby.journal()).rejects.toMatchObject(unavailable('stand-by'));
+      await expect(onlyStandby.journal()).rejects.toMatchObject(unavailable('the host is a standby'));
       await store.exclusively(() => store.restoreWatch.write({}));
       await record(idle, 'acme', 'before');
       await keysOf(idle, 'acme');
