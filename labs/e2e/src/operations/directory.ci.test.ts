@@ -67,7 +67,7 @@ describe.skipIf(missing)(`groups from OpenLDAP${missing}`, { timeout }, () => {
       },
     });
     await slapd.modify(`dn: cn=design,${slapdBase}\nchangetype: modify\nadd: member\nmember: cn=layout,${slapdBase}\n`);
-    const features = ['compare', 'viewer'].map((name) => ({ name, version: '1.0', count: 2 }));
+    const features = ['compare', 'viewer'].map((name) => ({ name, version: '1.0', count: 3 }));
     site = await Site.start(features, ['failback=sticky', slowProfileSetting]);
   }, timeout);
   afterAll(() => Promise.all([site?.[Symbol.asyncDispose](), slapd?.[Symbol.asyncDispose]()]), timeout);
@@ -79,6 +79,8 @@ describe.skipIf(missing)(`groups from OpenLDAP${missing}`, { timeout }, () => {
     await until('the settings are in force', () => site.admin({ verb: 'directorySync' }));
     expect((await apply(policy)).stdout).toContain('+ group design: the directory group "design", with 3 members');
 
+    // Dee can wait only because one seat is not reserved. Another user holds it.
+    await site.client('zoe').checkout('compare');
     const dee = site.client('Dee');
     await expect(dee.checkout('compare')).rejects.toMatchObject({ code: 'RESERVED' });
     const waiting = dee.checkout('compare', { wait: timeout });
@@ -87,7 +89,10 @@ describe.skipIf(missing)(`groups from OpenLDAP${missing}`, { timeout }, () => {
     expect((await lic('policy explain Dee compare')).stdout).toContain(
       'group design: Dee is in the directory group "design", through its nested group "layout"',
     );
-    expect(JSON.parse((await lic('report --json')).stdout).groups).toMatchObject([{ group: 'design', users: 1 }]);
+    expect(JSON.parse((await lic('report --json')).stdout).groups).toMatchObject([
+      { group: '', users: 1 },
+      { group: 'design', users: 1 },
+    ]);
   });
 
   it("shows the nested group on the user's page and the group's", async () => {
