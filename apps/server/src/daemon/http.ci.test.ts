@@ -280,14 +280,14 @@ it.each([
   ['grants?offset=x', 400, '"offset"', undefined],
   ['grants?owner=ann', 400, 'unknown parameter', undefined],
   ['usage?zone=Mars', 400, 'not a time zone', undefined],
-  ['usage?from=2026-02-30', 400, 'expected a day', undefined],
+  ['usage?from=2026-02-30', 400, 'expected a date', undefined],
   ['usage?from=2026-02-03&to=2026-02-01', 400, 'ends before', undefined],
   ['usage.csv?table=heat', 400, '"feature"', undefined],
   ['admin/revoke', 400, 'not JSON. See /api/v1/openapi.json', '{'],
   ['admin/transfer', 400, 'expected an object', 'null'],
   ['admin/time', 400, 'name', { verb: 'adminRemove', name: 'vera' }],
   ['admin/revoke', 400, 'parts', '['.repeat(100_000)],
-  ['admin/revoke', 413, 'more than', ' '.repeat(protocolLimits.messageBytesMax + 1)],
+  ['admin/revoke', 413, 'exceeds', ' '.repeat(protocolLimits.messageBytesMax + 1)],
   ['admin/revoke', 422, 'No such grant', { grants: ['g999'], reason: 'none' }],
 ])('refuses %s with %i: %s', async (path, status, text, body) => {
   expect(await ask(path, { token: 'otto', body })).toMatchObject({
