@@ -132,10 +132,11 @@ describe.skipIf(whyNoSlapd)(`OpenLDAP${whyNoSlapd ? ` (${whyNoSlapd})` : ''}`, {
     expect(await readGroup(options, `uid=Ann,${base}`)).toContain('is not a group');
     expect(await readGroup(options, 'cn=a,,b')).toContain('not a valid distinguished name');
     expect(await readGroup({ ...options, userAttribute: 'mail' }, 'big')).toContain('has the attribute mail');
-    for (const mistake of [{ base: 'dc=lic,dc=tset' }, { bind: undefined }])
-      await expect(readGroup({ ...options, ...mistake }, 'design')).rejects.toThrow(
-        'the bind account has insufficient access rights',
-      );
+    for (const [mistake, reason] of [
+      [{ base: 'dc=lic,dc=tset' }, 'does not exist, or the bind account does not have permission to read it'],
+      [{ bind: undefined }, 'the bind account has insufficient access rights'],
+    ] as const)
+      await expect(readGroup({ ...options, ...mistake }, 'design')).rejects.toThrow(reason);
   });
 
   it("verifies the certificate's signer and its name", async () => {
@@ -172,7 +173,9 @@ describe.skipIf(whyNoSlapd)(`OpenLDAP${whyNoSlapd ? ` (${whyNoSlapd})` : ''}`, {
     expect(relay.sent).toEqual([]);
 
     const setTimer: typeof runtime.setTimer = (_ms, fire) => runtime.setTimer(0, fire);
-    await expect(readGroup({ ...options, runtime: { now: () => 0, setTimer } }, 'design')).rejects.toThrow('in time');
+    await expect(readGroup({ ...options, runtime: { now: () => 0, setTimer } }, 'design')).rejects.toThrow(
+      'the request timed out',
+    );
     const abort = new AbortController();
     const reading = readGroup(options, 'big', abort.signal);
     abort.abort();

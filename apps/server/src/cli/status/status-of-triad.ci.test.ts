@@ -85,7 +85,10 @@ describe('on three servers', { timeout }, () => {
   });
 
   it.each([
-    [{ expiresAt: '2020-12-31' }, /^All features have expired.*is denied: compare 12\.0 \(2020-12-31 UTC\)/s],
+    [
+      { expiresAt: '2020-12-31' },
+      /^All features have expired.*can't be checked out: compare 12\.0 \(2020-12-31 UTC\)/s,
+    ],
     [
       { startsAt: '2999-01-01' },
       /^The licensed period has not started.*FEATURE_GAP.* no seats until 2998-12-31, then 40/s,
@@ -140,7 +143,7 @@ describe('on three servers', { timeout }, () => {
     await Promise.all(names.map((name) => triad.stop(name)));
     triad.warnings.length = 0;
     await Promise.all(names.map((name) => triad.start(name)));
-    const stages = ['is denied: f0', 'within a day: f1', 'within 7 days: f2', 'within 30 days: f3'];
+    const stages = ["can't be checked out: f0", 'within a day: f1', 'within 7 days: f2', 'within 30 days: f3'];
     const expected = stages.map((words): unknown => expect.stringContaining(words));
     expect((await triad.inSync()).notices).toEqual(expected);
     const logged = (name: string) =>

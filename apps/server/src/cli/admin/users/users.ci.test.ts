@@ -74,7 +74,7 @@ it('issues a key, and lets the helpdesk remove it and see what remains', async (
   expect(await helpdesk('add', 'bo')).toMatchObject({ code: 1, stderr: containing('needs admin') });
   expect(await helpdesk('require', 'on')).toMatchObject({ code: 1, stderr: containing('needs admin') });
   expect(await helpdesk('list')).toEqual({ code: 0, stdout: expect.stringMatching(/ann +person +never +1/), stderr });
-  const remainder = expect.stringMatching(/These borrows.*ann.*cad.*These named seats.*ann +cad/s);
+  const remainder = expect.stringMatching(/These borrowed seats.*ann.*cad.*These named seats.*ann +cad/s);
   expect(await helpdesk('remove', 'ann')).toEqual({ code: 0, stdout: remainder, stderr });
   expect(await helpdesk('remove', 'ann')).toMatchObject({ code: 1, stderr: containing('no personal key for ann') });
 
