@@ -15,7 +15,7 @@ const answers: Readonly<Record<string, RegExp>> = {
   'getting started': /getting-started|operations\/setup/,
   'install license server': /operations\/(setup|install)/,
   'renew license': /maintenance.html#a-new-license|vendor\/office|setup.html#pulling/,
-  'license expired': /maintenance.html#a-new-license|setup.html#pulling|reference\/(denials|notices)/,
+  'license expired': /failures.html#the-license-has-expired/,
   'free trial': /getting-started.html#3|named-and-borrowed.html#trials/,
   'work offline': /named-and-borrowed.html#borrow|sales.html#offline/,
   'who is using a license': /commands.html#lic-status|administrator\/console/,

@@ -70,11 +70,12 @@ export function frameCases({ cases: { describe, it }, capabilities, withWorld }:
     );
 
     it(
-      'keep a byte order mark, line breaks, and only the bytes of a view',
+      'keep spaces and line breaks, and only the bytes of a view',
       'Kind, content and order are preserved.',
       withWorld(async (world) => {
         const { dialed, accepted } = await connect(world);
-        const sent = ['\ufeffmarked', ' one\r\ntwo\n', someBytes(20).subarray(5, 15), Uint8Array.of(10, 0, 255)];
+        // No text begins with a byte order mark: Node's own WebSocket strips it, and no transport can restore it.
+        const sent = ['in\ufeffside', ' one\r\ntwo\n', someBytes(20).subarray(5, 15), Uint8Array.of(10, 0, 255)];
         for (const { connection } of [dialed, accepted]) for (const frame of sent) connection.send(frame);
         for (const end of [dialed, accepted])
           expect((await world.run(end.received(sent.length))).map(show)).toEqual(sent.map(show));

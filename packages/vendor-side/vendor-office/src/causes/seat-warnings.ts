@@ -46,7 +46,7 @@ function effectOf({ metered, isNamed, isWhole }: Move): string {
       : 'named users stay in the old pool, and their seats can be granted a second time';
   return isWhole
     ? 'running jobs lose their seats, and borrowed seats can be granted a second time'
-    : 'seats that are checked out or borrowed can be granted a second time';
+    : 'checked-out and borrowed seats can be granted a second time';
 }
 
 function sharedTermText(term: string, product: string): string {

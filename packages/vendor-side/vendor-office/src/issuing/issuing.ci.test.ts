@@ -95,7 +95,7 @@ it.each([
   await sample.issue(order);
   await sample.issue({ add: { studio: 1 } });
   sample.today = lastDay;
-  await expect(sample.issue(order)).rejects.toMatchObject(refusal('NOT_CONFIRMED', 'acme-0002.lic has'));
+  await expect(sample.issue(order)).rejects.toMatchObject(refusal('NOT_CONFIRMED', 'acme-0002.lic already'));
   expect((await sample.office.plan({ customer: 'acme', ...order, reference: 'order 2' })).warnings).toEqual([]);
   sample.today = nextDay;
   expect((await sample.office.plan({ customer: 'acme', ...order })).warnings).toEqual([]);

@@ -112,7 +112,9 @@ it('ignores a dismissed order when the shop repeats it', async () => {
   await office.shop.dismiss(customer, 'a');
   expect(await office.post(sale, addOn)).toBe('recorded ignored');
   expect((await office.sold()).products).toBe('compare=1');
-  await expect(office.shop.dismiss(customer, 'a')).rejects.toMatchObject(refusal('ORDER_INVALID', 'No order "a"'));
+  await expect(office.shop.dismiss(customer, 'a')).rejects.toMatchObject(
+    refusal('ORDER_INVALID', 'no waiting order with the reference "a"'),
+  );
 });
 
 it("gives the shop no key of a clerk's customer", async () => {

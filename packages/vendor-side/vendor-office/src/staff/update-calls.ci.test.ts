@@ -36,7 +36,9 @@ it('updates one product as it was shown, goes on after a failure, and can be rep
 it("names the products without grace when the shop's token is made", async () => {
   await using office = await staffOffice();
   await office.sample.sell({ compare: products.compare, graceful: products.graceful });
-  expect((await office.local('shopToken', {})).warnings).toEqual([expect.stringMatching(/next pull.*: compare\./)]);
+  expect((await office.local('shopToken', {})).warnings).toEqual([
+    expect.stringMatching(/: compare\. .*next check for a renewal/),
+  ]);
   await office.sample.sell({ graceful: products.graceful });
   expect((await office.local('shopToken', {})).warnings).toEqual([]);
 });

@@ -41,13 +41,13 @@ export const transportMutants: readonly Mutant<Wrap>[] = [
     noticedBy: ['frames keep their boundaries'],
   },
   {
-    deed: 'strips a byte order mark',
+    deed: 'trims text',
     broken: broken({
       connection: (inner) => ({
-        send: (frame) => inner.send(typeof frame === 'string' ? frame.replace(/^\ufeff/, '') : frame),
+        send: (frame) => inner.send(typeof frame === 'string' ? frame.trim() : frame),
       }),
     }),
-    noticedBy: ['frames keep a byte order mark'],
+    noticedBy: ['frames keep spaces and line breaks'],
   },
   {
     deed: 'sends the whole buffer of a view',
