@@ -180,7 +180,7 @@ public final class Borrowing {
           hasToken
               ? ""
               : " Its token was never received. To get it, borrow the same feature and count"
-                    + " again.";
+                  + " again.";
       throw new LicenseException(NOT_RETURNABLE, cause.getMessage() + advice, cause.details());
     }
     file.remove();

@@ -89,7 +89,7 @@ final class HostedErrors {
 
   private static String onInspection(Address address) {
     return " Hosted seats don't work through a proxy that inspects TLS. If this network has one,"
-               + " ask your administrator to exempt "
+        + " ask your administrator to exempt "
         + address.host().replaceFirst("^[A-Za-z\\d]{20}\\.", "")
         + " from inspection.";
   }
