@@ -339,7 +339,7 @@ export class HubLink implements ClientLink, InboxOwner, DenialOwner {
 }
 
 const changesNoSeat: ReadonlySet<ClientMessage['t']> = new Set(['heartbeat', 'processesEnded', 'status', 'admin']);
-/** The messages for which a stand-by relays no answer. */
+/** The messages for which a standby relays no answer. */
 const getsNoRelayedAnswer: ReadonlySet<ClientMessage['t']> = new Set(['processesEnded', 'status', 'admin']);
 
 function isOfType(frame: Frame, type: ClientMessage['t']): boolean {

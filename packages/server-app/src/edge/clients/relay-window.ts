@@ -4,8 +4,8 @@ import { limits } from '@lic/overload';
 const bindsSession = /"t":"(?:granted|queued|resumed)"/;
 
 /**
- * The messages that a relayed client with a session may have unanswered before the stand-by's rate limit applies. The
- * leader delays denials, and the stand-by must not make the client's checkins wait for them.
+ * The messages that a relayed client with a session may have unanswered before the standby's rate limit applies. The
+ * leader delays denials, and the standby must not make the client's checkins wait for them.
  */
 export class RelayWindow {
   /** Undefined until the leader has bound a session. */

@@ -49,9 +49,9 @@ class Service {
 
 describe('a service with more callers than seats', () => {
   it.each([
-    { callers: 200, waitMs: 0, strategy: 'retry through a stand-by', unreachable: ['primary'] },
+    { callers: 200, waitMs: 0, strategy: 'retry through a standby', unreachable: ['primary'] },
     { callers: 2_000, waitMs: 0, strategy: 'retry', unreachable: [] },
-    { callers: 600, waitMs: 60_000, strategy: 'queue through a stand-by', unreachable: ['primary'] },
+    { callers: 600, waitMs: 60_000, strategy: 'queue through a standby', unreachable: ['primary'] },
   ])('keeps its seats in use with $callers callers who $strategy', async ({ unreachable, ...load }) => {
     const cluster = await Cluster.start({ features });
     cluster.network.partition(['service'], unreachable);
