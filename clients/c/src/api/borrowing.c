@@ -99,6 +99,14 @@ static bool reach_lender(const struct borrowing *borrowing, const struct borrow_
   return lender_ask(borrowing, record->token, reach_there, NULL);
 }
 
+/** On Windows, a removed file keeps its name while it is open, and saving a mark opens it. */
+static bool remove_file(const struct borrowing *borrowing) {
+  monitor_lock(&borrowing->client->marking);
+  bool is_removed = borrow_file_save(borrowing->path, &no_borrow, borrowing->error);
+  monitor_unlock(&borrowing->client->marking);
+  return is_removed;
+}
+
 static bool run_return(struct pending_return *pending) {
   const struct borrowing *borrowing = pending->borrowing;
   lic_error ignored;
@@ -110,7 +118,7 @@ static bool run_return(struct pending_return *pending) {
   if (is_refused && pending->has_spare && borrow_file_move(pending->spare.bytes, borrowing->path, &ignored))
     return false;
   borrow_file_save(pending->spare.bytes, &no_borrow, &ignored);
-  if (is_returned) return borrow_file_save(borrowing->path, &no_borrow, borrowing->error);
+  if (is_returned) return remove_file(borrowing);
   if (is_refused) {
     save_if_possible(borrowing, &pending->restored);
   } else if (is_disabled && !pending->is_recorded) {

@@ -51,7 +51,7 @@ struct lic_client {
 
   /** Held while a function borrows or returns, and taken before `monitor`. */
   struct monitor borrowing;
-  /** Keeps a mark from restoring a borrow that is being returned. Taken after `borrowing`, and before `monitor`. */
+  /** Keeps marks out of a borrow file during its return. Taken after `borrowing`, and before `monitor`. */
   struct monitor marking;
 
   /** Guards everything below. */
