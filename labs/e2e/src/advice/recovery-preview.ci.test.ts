@@ -32,7 +32,7 @@ it('names the silent servers, the license and the opening times, and changes not
   expect(JSON.parse(stdout)).toMatchObject({
     code: 'NOT_CONFIRMED',
     server: 'secondary-2',
-    consequences: expect.arrayContaining([expect.stringContaining('Data held only by the other servers is lost')]),
+    consequences: expect.arrayContaining([expect.stringContaining('Data held only by the other servers will be lost')]),
     licenses: [{ id: expect.any(String), issuedAt: expect.any(String) }],
     opening: { earlier: [{ inMs: expect.any(Number), features: ['compare'] }], othersInMs: expect.any(Number) },
     warning: expect.arrayContaining([stayStopped]),
@@ -59,7 +59,7 @@ it('warns without a token that the survivor accepts', async () => {
   const { code, stderr } = await terminal.lic('recover');
   expect(code).toBe(2);
   expect(stderr).toContain(
-    'The wait before checkouts resume is unknown, because a token that secondary-2 accepts is required.',
+    "The time until checkouts resume can't be estimated, because a token that secondary-2 accepts is required.",
   );
   expect(stderr).toContain(stayStopped);
 });
@@ -117,7 +117,9 @@ it('shows no opening times from a ledger that is newer than the restored shared 
   restore();
   await cluster.until('all to be fenced', () => cluster.servers.every(({ state }) => state === 'fenced'));
   const { stderr } = await terminal.lic('recover', 'primary');
-  expect(stderr).toContain('The wait before checkouts resume is unknown until primary has applied its log.');
+  expect(stderr).toContain(
+    "The time until checkouts resume can't be estimated, because primary has not applied its log yet.",
+  );
 });
 
 it('lic form warns of the absent server', async () => {

@@ -77,7 +77,7 @@ it("an administrator's commands need no options after lic login, and follow the 
   expect(await lic(['admin', 'list'])).toEqual(success('ann'));
   expect(await lic(['status'])).toEqual(success('cad'));
 
-  expect(await lic(['logout'])).toEqual(success('The profile of admin was deleted'));
+  expect(await lic(['logout'])).toEqual(success('The saved credentials for admin were deleted'));
   expect(await readdir(profiles)).toEqual([]);
 
   // After the sale has ended, an administrator still signs in and reads.

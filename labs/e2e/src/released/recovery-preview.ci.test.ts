@@ -20,7 +20,7 @@ describeLastWithoutRecoveryPreview((released) => {
     expect(preview.code).toBe(2);
     expect(preview.stderr).toContain('License on secondary-2:\n  lic-test, issued ');
     expect(preview.stderr).toContain(
-      'The wait before checkouts resume is unknown, because secondary-2 runs an older version.',
+      "The time until checkouts resume can't be estimated, because secondary-2 runs an older version.",
     );
     expect(preview.stderr).toContain(warning);
 

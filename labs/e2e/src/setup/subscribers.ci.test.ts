@@ -133,7 +133,7 @@ it('admits two machines after the old term has expired, and the second brings th
   await using fourth = new LicProcess(...line(key, 4, [1, 4, 5]));
   await using fifth = new LicProcess(...line(key, 5, [1, 4, 5]));
   const admitted = await admit(notices);
-  expect(admitted).toContain('The renewed license will be loaded when the last new server is admitted');
+  expect(admitted).toContain('The renewed license will be loaded when you admit the last new server');
   await fourth.line(ready);
   await admit(admitted);
   await fifth.line(ready);

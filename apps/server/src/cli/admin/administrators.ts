@@ -80,7 +80,7 @@ function withAdvice(error: LicError, name: string, out: string | undefined): Lic
     out === undefined ? 'Save the new secret above in a file.' : `Keep the new secret, which is in ${out}.`,
     `Once the servers have a quorum, run \`lic admin list --token-file ${out === undefined ? 'FILE' : quoted(out)}\`.`,
     `If that command succeeds, the new secret is valid and has replaced any previous secret for ${name}.`,
-    'If the secret is rejected, nothing has changed: delete the file and rerun `lic admin add`.',
+    'If that command rejects the secret, nothing has changed: delete the secret file and rerun `lic admin add`.',
   ];
   const details = { ...error.details, ...(out === undefined ? {} : { secretFile: out }) };
   return new LicError(error.code, [error.message, ...advice].join(' '), { cause: error, details });

@@ -28,7 +28,7 @@ export async function backup(file: string, options: AdminOptions): Promise<numbe
   warnOfDamage(facts);
   if (facts.usageDamage === null) return 0;
   printError(
-    "None of the servers that responded has an intact copy of the usage record. To try all servers, use an administrator's secret: an admin.token file works only on the server that created it.",
+    "None of the servers that responded has an intact copy of the usage record. To try all servers, authenticate with an administrator's secret, because an admin.token file is valid only on the server that created it.",
   );
   if (keptAs !== undefined) printError(`The previous backup is intact and was kept as ${keptAs}.`);
   return 1;

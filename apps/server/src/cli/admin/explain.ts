@@ -140,7 +140,7 @@ interface Forecast {
 function printForecast({ message, denial, details: { dependsOn = [], lines = [] } }: Forecast): void {
   if (dependsOn.length > 0) {
     const properties = [...new Set(dependsOn.map(({ property }) => property))];
-    print(`The answer depends on the ${properties.join(' and the ')}.`);
+    print(`The answer depends on the client's ${properties.join(' and ')}.`);
     for (const { line, text } of dependsOn) print(`  line ${line}: ${plain(text)}`);
     print(`  Hint: add ${properties.map((property) => `--${property}`).join(' and ')}.`);
     print('\nProvisional result:');

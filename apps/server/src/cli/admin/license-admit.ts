@@ -75,7 +75,7 @@ export async function admitServer(key: string, options: AdmitOptions): Promise<n
   }
   if (exitCodes.length > 0) return Math.max(...exitCodes);
   throw usageError(
-    `No license file with this identity key has been issued for the servers that \`lic setup\` configured in ${dirname(first)}. Check the key and --dir. Also check that the vendor accepted the new machine, and has not accepted a different machine in its place since then.`,
+    `No license file with this identity key has been issued for the servers that \`lic setup\` configured in ${dirname(first)}. Check the key and --dir. Also check that the vendor has accepted the new machine, and has not since replaced it with a different one.`,
   );
 }
 
@@ -171,7 +171,7 @@ async function load(admission: Of<'load'>, task: Task): Promise<number> {
   showPreview(previewSchema.parse(tried));
   if (remaining.length > 0 && licenses.every((one) => licenseEndMs(one) <= nowMs))
     print(
-      'This license file has expired, but it is only an intermediate step: it still lists a server that is being replaced. The renewed license will be loaded when the last new server is admitted.',
+      'This license file has expired, but it is needed only as an intermediate step, and still lists a server that is being replaced. The renewed license will be loaded when you admit the last new server.',
     );
   if (down !== undefined) printError(plain(downWarning(down)));
   if (yes !== true && !(await isConfirmed())) {
@@ -207,15 +207,15 @@ function printNextSteps(
 const describe = ({ name, address }: LicenseServer): string => `${name} at ${endpointOf(address)}`;
 
 const ifLostAdvice =
-  "If that server's machine is permanently lost, replace the server first by running `lic setup` on another machine.";
+  "If that server's machine is permanently lost, replace that server before any other: run `lic setup` on a new machine.";
 
 const refusalTexts = {
   singleServer:
-    'A single server cannot be replaced while it is running, so there is nothing to admit. Stop the old server, and run `lic setup` on each new machine.',
+    'This command does not apply to a single server, which cannot be replaced while it is running. Stop the old server, and run `lic setup` on each new machine.',
   newTriad:
-    "The vendor's latest file is for a new triad, so there is nothing to admit. Stop the old servers, and run `lic setup` on each new machine. To keep the data, run `lic backup` before you stop the old servers, and pass the backup to `lic setup` with --backup.",
+    "The vendor's latest file is for a new triad, so no server can be admitted to the existing triad. Stop the old servers, and run `lic setup` on each new machine. To keep the data, run `lic backup` before you stop the old servers, and pass the backup to `lic setup` with --backup.",
   severalAtOnce:
-    "The vendor's latest file also adds another server's key, and no intermediate file is available. Only one server can join at a time. Ask the vendor for the earlier file that adds only one server. Load that file with `lic license add`, and then rerun this command.",
+    "Only one server can join at a time, but the vendor's latest license file adds more than one, and no intermediate file is available. Ask the vendor for the earlier file that adds only one server. Load that file with `lic license add`, and then rerun this command.",
 };
 
 function notReadyError(state: Exclude<Triad['state'], 'ready'>, server: OwnServer): LicError {
@@ -233,7 +233,7 @@ function notReadyError(state: Exclude<Triad['state'], 'ready'>, server: OwnServe
     case 'forming':
       return new LicError(
         'NO_QUORUM',
-        'This server has not joined a triad yet, so it cannot admit other servers. If one of the old servers is still available, run this command on that server. Otherwise there is nothing to admit: run `lic setup` on each new machine. The new machines form a new triad once the vendor has accepted all of them.',
+        'This server has not joined a triad yet, so it cannot admit other servers. If one of the old servers is still available, run this command on that server. If none is available, run `lic setup` on each new machine instead. The new machines will form a new triad once the vendor has accepted all of them.',
       );
     case 'noQuorum':
       return new LicError(

@@ -77,7 +77,8 @@ async function sendPolicy(ask: Ask, request: AdminRequest): Promise<AdminResult>
 /** Servers up to 0.2.0 say this about an empty group, and about one from the directory. */
 function withVersionAdvice(error: LicError): LicError {
   if (!error.message.includes('has no members: write a list of them.')) return error;
-  const advice = 'Empty groups and groups from a directory require servers newer than 0.2.0. Update all servers first.';
+  const advice =
+    'Empty groups and groups synced from a directory require a server version later than 0.2.0. Update all servers first.';
   return new LicError(error.code, `${error.message} ${advice}`, { details: error.details });
 }
 

@@ -16,10 +16,10 @@ export interface RecoveryPreview {
 }
 
 const wait =
-  'New checkouts of each feature are blocked until the longest reclaim timeout for that feature has passed, because clients may still be using seats that are missing from the log.';
+  'New checkouts will be blocked for a while, because clients may still be using seats that are missing from the log. Each feature becomes available again after its longest reclaim timeout.';
 const borrows =
-  'Borrowed seats that are missing from the log count as free until the borrowers run `lic borrow FEATURE --present`.';
-const damage = 'If the data directory is damaged, log entries after the damaged point are lost.';
+  'Borrowed seats that are missing from the log will be treated as available until the borrowers register them again with `lic borrow FEATURE --present`.';
+const damage = 'If the data directory is damaged, log entries after the damaged point will be lost.';
 
 /** The preview of `lic recover SERVER`. */
 export function previewRecovery(survey: RecoverySurvey): RecoveryPreview {
@@ -61,35 +61,35 @@ function triadConsequences(survey: RecoverySurvey): readonly string[] {
   const mayBeShared = isLogShared(survey) === undefined;
   return [
     !mayBeShared && hasQuorum(survey) && `${name} has a quorum, so the recovery would be rejected.`,
-    'Data held only by the other servers is lost. Clients may still be using seats that those servers granted. The sessions of those clients are closed (reason: recovered).',
+    "Data held only by the other servers will be lost. Clients may still be using seats that those servers granted. Those clients' sessions will be closed (reason: recovered).",
     wait,
     borrows,
     damage,
-    'Any running server whose log is older or has diverged saves a copy of that log and is then resynced.',
+    "If a running server's log is older or has diverged, that server will save a copy of its log and then be resynced.",
     `Any other server that has data must stay stopped until it rejoins with \`lic repair SERVER --join ${commandWord(name)}\`.`,
     mayBeShared &&
-      "With a shared log such as etcd, entries lost from that log can't be recovered. In that case, run `lic repair SERVER` for each of the other servers to make it rejoin.",
+      "If the servers use a shared log such as etcd, entries lost from that log can't be recovered, and you must run `lic repair SERVER` for each of the other servers to make it rejoin.",
   ].filter((text) => text !== false);
 }
 
 const singleConsequences = [
-  `${damage} Sessions recorded in the lost entries are closed (reason: recovered).`,
+  `${damage} Sessions recorded in the lost entries will be closed (reason: recovered).`,
   wait,
   borrows,
 ];
 
 const sharedConsequences = [
-  'Lost log entries cannot be restored. Clients may still be using seats that were granted in those entries. The sessions of those clients are closed (reason: recovered).',
+  "Lost log entries cannot be restored. Clients may still be using seats that were granted in those entries. Those clients' sessions will be closed (reason: recovered).",
   wait,
   borrows,
   'If other servers are fenced, run `lic repair SERVER` for each one to make it rejoin.',
-  'If the log was restored into another cluster, the old cluster must stay stopped. Otherwise, servers that still use the old cluster can grant seats that are already in use.',
+  'If the log was restored into another cluster, keep the old cluster stopped. Otherwise, servers that are still connected to the old cluster could grant seats that are already in use.',
 ];
 
 const rollbackConsequences = [
   `${wait} Grants that the servers know about are kept.`,
-  'Seats borrowed since the copy was made count as free until the borrowers run `lic borrow FEATURE --present`.',
-  'The license, policy, administrators, named users and metered units revert to their state in the older copy of the data. Reapply any later changes.',
+  'Seats borrowed since the copy was made will be treated as available until the borrowers register them again with `lic borrow FEATURE --present`.',
+  'The license, policy, administrators, named users and metered units revert to their state in the restored copy. Reapply any changes made since that copy was taken.',
   'A "recovered" entry is added to the usage record, and the ROLLED_BACK notice is cleared.',
 ];
 
@@ -109,11 +109,12 @@ function licenseLines({ name, licenses }: RecoverySurvey): readonly string[] {
 }
 
 function openingLines({ name, preview }: RecoverySurvey): readonly string[] {
-  if ('whyUnknown' in preview) return [`The wait before checkouts resume is unknown, because ${preview.whyUnknown}.`];
+  if ('whyUnknown' in preview)
+    return [`The time until checkouts resume can't be estimated, because ${preview.whyUnknown}.`];
   const { opening, unappliedEntries } = preview;
   if (opening === undefined)
     return [
-      `The wait before checkouts resume is unknown until ${name} has applied its log. After the recovery, \`lic status\` shows the remaining wait.`,
+      `The time until checkouts resume can't be estimated, because ${name} has not applied its log yet. After the recovery, run \`lic status\` to see the remaining time.`,
     ];
   const lines = [
     'Time from the recovery until checkouts resume:',
@@ -122,7 +123,7 @@ function openingLines({ name, preview }: RecoverySurvey): readonly string[] {
   if (unappliedEntries === 0) return lines;
   return [
     ...lines,
-    `Log entries that ${name} has not applied yet: ${unappliedEntries}. Applying these entries may change the license and the wait times above.`,
+    `Log entries that ${name} has not applied yet: ${unappliedEntries}. Once these entries are applied, the license and the times shown above may change.`,
   ];
 }
 

@@ -45,11 +45,11 @@ export function hostedLogin(url: string, options: AdminOptions): Promise<number>
     await saveProfile({ ...service, name, secret, record });
 
     const { licenseId, licensee } = record;
-    const message = `${name} is signed in as ${role} for the seats of ${licensee} (${vendor} ${licenseId}), until lic logout.`;
+    const message = `${name} is signed in as ${role} for the seats of ${licensee} (${vendor} ${licenseId}), until you run \`lic logout\`.`;
     printAnswer({ message, result: { name, role, vendor, licenseId } }, options, () => {});
     if (!(await isChosenByDefault(licenseId)))
       printError(
-        `Other servers or hosted seats are also configured on this machine, so pass --activation ${licenseId} to commands that should use this sign-in.`,
+        `Other servers or hosted seats are also configured on this machine. To use this sign-in, pass --activation ${licenseId} to each command.`,
       );
     return 0;
   });
@@ -60,7 +60,7 @@ export async function hostedLogout(profile: HostedProfile, options: AdminOptions
   await forgetProfile(profile);
   const { name } = profile;
   printAnswer(
-    { message: `The profile of ${name} was deleted from this machine.`, result: { name } },
+    { message: `The saved credentials for ${name} were deleted from this machine.`, result: { name } },
     options,
     () => {},
   );

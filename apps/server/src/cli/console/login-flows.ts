@@ -39,7 +39,7 @@ export async function signInByRedirect(
   if (!isLoginRedirect(loginRedirect))
     throw new LicError(
       'BAD_MESSAGE',
-      'Sign-in was stopped because the server specified a redirect to another machine.',
+      'Sign-in was aborted because the redirect URL provided by the server does not point to this machine.',
     );
   const [state, verifier] = [randomText(), randomText()];
   using redirect = await listenForRedirect(loginRedirect, state);

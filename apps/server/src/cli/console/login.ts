@@ -44,7 +44,7 @@ export async function login(options: LoginOptions): Promise<number> {
     const message = `${name} is signed in as ${role} until ${momentText(until)}.`;
     printAnswer({ message, result: { name, role, until } }, options, () => {});
     if (servers.some(({ token }) => token !== undefined))
-      printError('Commands use this sign-in only if LIC_ADMIN_TOKEN is not set and --dir contains no admin.token.');
+      printError('Note: LIC_ADMIN_TOKEN and an admin.token file in --dir take precedence over this sign-in.');
     return 0;
   });
 }

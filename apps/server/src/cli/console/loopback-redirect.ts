@@ -23,7 +23,7 @@ export async function listenForRedirect(loopbackUrl: string, state: string): Pro
         response.end('You can close this tab. The result is shown in your terminal.', () =>
           resolve(String(parameters)),
         );
-      else response.end('This request does not belong to the sign-in that `lic login` is waiting for.');
+      else response.end('This request does not match the sign-in started by `lic login`.');
     });
   });
   server.listen(Number(url.port), url.hostname === 'localhost' ? '127.0.0.1' : url.hostname.replaceAll(/[[\]]/g, ''));

@@ -45,7 +45,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   licenses
     .command('pull')
     .description(
-      'download the latest license files from your vendors, and load those that need no approval; run this on a server',
+      "download your vendors' latest license files, and load any that do not require an administrator's approval. Run this command on a server",
     )
     .option('--dir <dir>', 'the directory passed to `lic setup`')
     .addOption(
@@ -60,20 +60,20 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     )
     .option(
       '--saved',
-      "don't contact the vendor; only load a previously downloaded license file whose scheduled load time has arrived",
+      "don't contact the vendor; only load a license file that was downloaded earlier and is now due to be loaded",
     )
     .option('--json', 'print one JSON line per vendor')
     .action(runs(() => import('../servers/license-pull.ts'), 'pullLicenses'));
   licenses
     .command('admit <key>')
     .description(
-      "admit the replacement server that has this identity key by downloading and loading the vendor's new license file (run this command on an existing server)",
+      "add a replacement server, specified by its identity key, to the triad. Run this command on an existing server; it downloads and loads the vendor's new license file",
     )
     .option('--dir <dir>', 'the directory passed to `lic setup`')
     .option('--proxy <url>', 'the HTTP proxy to use, as in `lic license pull`')
     .option('--yes', "don't ask for confirmation")
     .action(runs(() => import('../admin/license-admit.ts'), 'admitServer'));
-  licenseCommand('list', "list the active licenses, and each feature's seats over time").action(
+  licenseCommand('list', "list the active licenses, and show how each feature's seat count changes over time").action(
     runs(loadInForce, 'listLicenses'),
   );
   licenseCommand('get [id...]', 'print or save the signed files of active licenses (default: all)')
@@ -89,7 +89,10 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   admin('revoke <grant...>', 'revoke grants')
     .option('--reason <text>', 'the reason shown to the client', 'revoked by an administrator')
     .action((grants, options) => send({ verb: 'revoke', grants, reason: options.reason }, options));
-  admin('remove', 'revoke all grants held by a dead session, a user, a host, or a user on a specific host')
+  admin(
+    'remove',
+    'revoke all grants held by a session (for example, after a client crash), a user, a host, or a user on a specific host',
+  )
     .option('--session <id>', "a client's session id, as shown to administrators by `lic status --json`")
     .option('--user <user>', "revoke this user's grants, on all hosts unless --host is given")
     .option('--host <host>', 'revoke the grants on this host, for all users unless --user is given')
@@ -144,7 +147,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
 
   admin(
     'acknowledge <notice>',
-    'acknowledge a notice, given by code or id; the acknowledgment applies to all administrators and lasts until the notice changes',
+    'acknowledge a notice on behalf of all administrators. Specify the notice by code or id. The acknowledgment lasts until the notice changes',
   )
     .option('--note <text>', 'a note explaining why no action is needed')
     .option('--undo', 'withdraw the acknowledgement')
@@ -160,9 +163,10 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   const policy = addCommand('policy', 'show, check and change the seat allocation policy');
   const policyCommand = <Usage extends string>(usage: Usage, description: string) =>
     withAdminOptions(policy.command(usage).description(description));
-  policyCommand('check <file>', 'print what a policy would change, and who would be denied now').action(
-    runs(loadPolicy, 'checkPolicy'),
-  );
+  policyCommand(
+    'check <file>',
+    'preview a policy: show what would change, and who would be denied if it were applied now',
+  ).action(runs(loadPolicy, 'checkPolicy'));
   policyCommand('apply <file>', 'check a policy and apply it on all servers')
     .option(
       '--if-revision <revision>',
@@ -194,7 +198,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   )
     .option(
       '--confirm <group...>',
-      "accept a suspicious directory change to these policy groups (a deleted group, the removal of most members, or members who can't be found)",
+      "for these policy groups, accept a directory change that requires confirmation: the group was deleted, most members were removed, or some members can't be found",
     )
     .action(runs(loadDirectory, 'syncDirectory'));
   directory.command('read', { hidden: true }).action(runs(() => import('../servers/read-groups.ts'), 'readGroups'));
@@ -220,36 +224,43 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     .action(runs(() => import('../admin/explain.ts'), 'explain'));
   admin('time', 'show the time used for licensing, and the system clock of each server')
     .addArgument(
-      new Argument('[accept]', 'advance license time to the time that the servers agree on').choices(['accept']),
+      new Argument('[accept]', "move the time used for licensing forward to match the servers' clocks").choices([
+        'accept',
+      ]),
     )
     .action(runs(loadAdmin, 'time'));
 
   admin(
     'repair [server]',
-    'resync a server whose log is damaged or was restored from an older copy; after a disk failure, make the server retry writing to disk',
+    'resync a server whose log is damaged or was restored from an older copy. If the server has had a disk failure, this command makes it retry the write',
   )
     .option(
       '--join <server>',
-      "instead of resyncing, move the repaired server's log and usage files aside, and make it join the triad instance that this other server belongs to",
+      "make the server being repaired join the same triad instance as the server given here. The repaired server's log and usage files are moved aside instead of being resynced",
     )
-    .option('--yes', 'confirm --join; otherwise only a preview is shown')
+    .option('--yes', 'confirm the action requested by --join; otherwise only a preview is shown')
     .action(runs(loadRecovery, 'repair'));
-  admin('form', 'form a triad with two of three servers; the third can join later').action(runs(loadRecovery, 'form'));
-  admin('recover [server]', 'let one server continue alone when the other servers are lost or stopped')
+  admin('form', 'form a new triad without waiting for the third server, which can join later').action(
+    runs(loadRecovery, 'form'),
+  );
+  admin('recover [server]', 'resume service on a single server when the other servers are lost or stopped')
     .option('--yes', 'confirm the action; otherwise only a preview is shown')
     .option(
       '--keep [boot]',
-      'if two server processes have the same identity, keep the one with this boot id (or the one at the address given by --servers); no recovery is performed',
+      'instead of recovering, choose between two server processes that have the same identity: keep the process with this boot id, or the process at the address given by --servers',
     )
     .option(
       '--rolled-back',
-      'accept and record the data loss after the data directories of all servers were restored from older copies',
+      "accept and record the data loss caused by restoring every server's data directory from an older copy",
     )
     .action(runs(loadRecovery, 'recover'));
   admin('backup <file>', 'copy the ledger, license, policy and usage record from running servers into one file').action(
     runs(() => import('../admin/backup.ts'), 'backup'),
   );
-  addCommand('restore <file>', 'restore a stopped server from a backup, if the data of all servers is lost')
+  addCommand(
+    'restore <file>',
+    'restore a stopped server from a backup; use this command if every server has lost its data',
+  )
     .option('-c, --config <file>', "the server's configuration")
     .option('--yes', 'confirm the action; otherwise only a preview is shown')
     .option('--check', 'only verify the backup, and show its contents')

@@ -36,12 +36,12 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     .option('--usage-keep-days <n>', 'delete usage records after this many days (default: keep them)', wholeNumber)
     .option(
       '--usage-daily-mb <n>',
-      "throttle a customer's checkouts when the customer's usage records for one day exceed this many MB plus 0.2 MB per seat (default: 50)",
+      "the daily limit on each customer's usage records, in MB; 0.2 MB per seat is added to this limit. Above the limit, the customer's checkouts are throttled (default: 50)",
       wholeNumber,
     )
     .option(
       '--restored',
-      "indicate that the data was restored in a way that lic can't detect, such as from a VM snapshot",
+      "use this option after restoring the data in a way that lic can't detect, such as from a VM snapshot",
     )
     .option('--json', 'print one line of JSON when ready to accept connections')
     .action(runs(() => import('../hosting/serve.ts'), 'serve'));
@@ -57,7 +57,7 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     .argument('<label>', "the customer's label, as shown in the hosting log or by `lic customers NAME`")
     .option('--yes', 'confirm the recovery; otherwise only a preview is shown')
     .action(runs(loadMaintenance, 'recover'));
-  onStorage('time', 'show or correct the time used for licensing by the hosting processes and by each hosted server')
+  onStorage('time', 'show or correct the time that the hosting processes and the hosted servers use for licensing')
     .addArgument(
       new Argument(
         '[action]',
@@ -66,7 +66,7 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--customer <label>',
-      'also show the license time of this customer (`lic customers NAME` shows the label); with `reset`, reset only this customer',
+      "also show the time used for licensing by the server of the customer with this label (see `lic customers NAME`). With `reset`, only that server's time is reset",
     )
     .option('--yes', 'confirm a reset; otherwise only a preview is shown')
     .action(runs(loadMaintenance, 'time'));
@@ -74,14 +74,14 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     'unknown',
     'list hosted seat pools that have no matching sale in the office, are awaiting approval, or are closed',
   ).action(runs(() => import('../hosting/unknown-pools.ts'), 'unknown'));
-  onStorage('close', 'stop serving a hosted seat pool that has no matching sale in the office')
+  onStorage('close', 'stop serving a pool of hosted seats for which the office has no record of a sale')
     .argument('<label>', "the pool's label, as shown by `lic hosting unknown`")
-    .option('--yes', 'confirm that the pool should be closed; otherwise only a preview is shown')
+    .option('--yes', 'confirm that you want to close the pool; otherwise only a preview is shown')
     .action(runs(loadMaintenance, 'close'));
   onStorage('reopen', 'serve a closed pool again')
     .argument('<label>', "the pool's label, as shown by `lic hosting unknown`")
     .action(runs(loadMaintenance, 'reopen'));
-  onStorage('erase', 'remove the log, documents and usage record of a terminated sale or a closed pool')
+  onStorage('erase', 'delete the hosted data (log, documents and usage record) of a terminated sale or a closed pool')
     .argument('<label>', "the customer's label, as shown by `lic customers NAME` or `lic hosting unknown`")
     .option('--yes', 'confirm the erasure; otherwise only a preview is shown')
     .action(runs(loadMaintenance, 'erase'));
@@ -93,11 +93,11 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     .argument('<source>', 'a directory, or a URL that begins with postgres://')
     .argument(
       '<target>',
-      'the destination directory or database; it must contain no hosting data, unless you are moving the data back to its earlier location',
+      'the destination directory or database, which must not contain hosting data unless you are moving the data back to its previous location',
     )
     .option(
       '--move',
-      'move the data instead of copying it: the source can no longer be used, and the target starts without a recovery (first stop the hosting processes that use the source)',
+      'move the data instead of copying it. Stop the hosting processes that use the source first. After the move, the source can no longer be used, and the target needs no recovery when it starts',
     )
     .option('--json', 'print single-line JSON')
     .action(runs(() => import('../hosting/copy.ts'), 'copy'));

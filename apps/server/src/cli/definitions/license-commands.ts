@@ -34,10 +34,13 @@ export function addLicenseCommands({ addCommand, runs }: CommandLine): void {
     .addOption(new Option('--user', 'install the license only for the current user').conflicts('machine'))
     .option('--json', 'print single-line JSON')
     .action(runs(() => import('../licenses/install.ts'), 'install'));
-  addCommand('activate <url> <key>', "use a license key to get this machine's license or hosted seats from the vendor")
+  addCommand(
+    'activate <url> <key>',
+    'redeem a license key with the vendor, to get a license for this machine or access to hosted seats',
+  )
     .option(
       '--vendor-key <key>',
-      'the only vendor public key to trust, or a file containing it (default: the keys that the service provides)',
+      "trust only this vendor public key, given directly or as a file (default: trust the keys that the vendor's service provides)",
     )
     .option(
       '--proxy <url>',
@@ -58,7 +61,7 @@ export function addLicenseCommands({ addCommand, runs }: CommandLine): void {
   imports
     .command('flexnet-options <file>')
     .description('convert a FlexNet options file to a policy')
-    .option('-o, --out <policy>', 'the policy to write (default: standard output)')
+    .option('-o, --out <policy>', 'the policy file to write (default: standard output)')
     .option(
       '--license <license>',
       'the FlexNet license file; used to expand packages, correct the spelling of feature names and find rules that have no effect',

@@ -58,7 +58,7 @@ export const withOfficeOption = optionSet((command) =>
 const secretOption = () =>
   new Option(
     '--secret <file>',
-    "the file containing the office's secret (LIC_OFFICE_SECRET; default: office.secret in the office directory)",
+    'the path of the office secret file (LIC_OFFICE_SECRET; default: office.secret in the office directory)',
   ).env('LIC_OFFICE_SECRET');
 
 const office = () => import('../office/office.ts');
@@ -70,7 +70,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('-o, --out <file>', 'the request file to write', 'request.json')
     .option(
       '--identity <dir>',
-      'write a request for this machine only, using identity.key in this directory (generated if missing)',
+      'write a request that covers only this machine, using the identity.key file in the given directory (the key is generated if missing)',
     )
     .option(
       '--address <address>',
@@ -118,10 +118,10 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--reference <text>',
-      'a unique order number; repeating the same order prints the same key, and reusing the number for another order is an error',
+      'a unique order number. If you repeat an order with the same number, the same key is printed. Using the number for a different order is an error',
     )
     .option('--note <text>', "a note for the customer's history")
-    .option('-k, --key <file>', 'has no effect, because this command does not sign a license')
+    .option('-k, --key <file>', 'ignored, because this command does not sign a license')
     .addOption(secretOption())
     .option('--dry-run', 'only show what would be sold')
     .option('--yes', 'sell despite warnings')
@@ -135,7 +135,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--host-id <id>',
-      "lock a single-seat or trial license to the machine with this host id, so that no server is needed. To move the license to another machine, specify that machine's host id",
+      "lock a single-seat or trial license to the machine with this host id; such a license needs no server. To move an existing license, specify the new machine's host id",
     )
     .option(
       '--machines <count>',
@@ -144,7 +144,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--trial <days>',
-      'issue a trial license that needs no server and expires this many days after first use, such as 30d',
+      'issue a trial license for this many days (such as 30d), counted from first use; the license needs no server',
       days,
     )
     .option(
@@ -159,7 +159,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--start <date>',
-      'the start date of a first license, add-on or reduction. Also applies to a renewal if the license or maintenance has already expired (default: today)',
+      'the date on which a first license, an add-on or a reduction takes effect. For a renewal, this date is used only if the license or maintenance has already expired (default: today)',
       date,
     )
     .option('--renew <term>', 'extend the license and its maintenance by this term', term)
@@ -176,13 +176,13 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--seats <which>',
-      'which seats to reduce, update or renew: permanent, subscription, rented or all; a date selects the seats that expire on that day',
+      'the seats to reduce, update or renew: permanent, subscription, rented or all. Specify a date instead to select the seats that expire on that date',
       term,
     )
     .addOption(
       new Option(
         '--edition <which>',
-        'which definition to use for added products: the one in the current catalog, or the one originally sold to the customer',
+        'the edition of the products being added: the current edition in the catalog, or the edition originally sold to the customer',
       ).choices(['catalog', 'sold'] as const),
     )
     .option(
@@ -190,9 +190,15 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
       "if several products include the same feature, take the feature's vendorData and lease settings from this product",
     )
     .option('--cancel', "remove all of the customer's products, and revoke the licenses")
-    .option('--reissue', "reissue the customer's products under new license ids, after the current license was revoked")
-    .option('--undo <order>', 'undo an incorrect order, by reference or file name')
-    .option('--merge', "merge the customer's order history if two copies of the office have recorded different orders")
+    .option(
+      '--reissue',
+      "reissue the customer's products under new license ids; use this option if the current license has been revoked",
+    )
+    .option('--undo <order>', 'undo an incorrect order, specified by its order number (--reference) or file name')
+    .option(
+      '--merge',
+      "merge the customer's order histories after different orders were recorded in two copies of the office",
+    )
     .option('--rehost <file>', 'replace one server with the machine described in this request file')
     .option(
       '--replaces <name>',
@@ -201,14 +207,14 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--rekey', 'sign with a different vendor key')
     .option('--update', "update the customer's products to their current editions in the catalog")
     .option('--only <product>', 'limit --update to this product')
-    .option('--start-over', "discard the customer's current products, and start again with those given in --product")
+    .option('--start-over', "replace all of the customer's current products with those given by --product")
     .option(
       '--licensee <text>',
-      "the customer's name in the license (default: the previous name, or CUSTOMER if there is none)",
+      "the customer's name in the license (default: the name in the previous license, or CUSTOMER for a first license)",
     )
     .option(
       '--bind-hosts',
-      "bind the servers to their machines (default: the previous setting, or the catalog's setting for a first license)",
+      'bind the servers to their machines (default: as in the previous license; for a first license, as set in the catalog)',
     )
     .option('--no-bind-hosts', "don't bind the servers to their machines")
     .option(
@@ -218,7 +224,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--reference <text>',
-      'a unique order number; repeating the same order returns the same file, and reusing the number for another order is an error',
+      'a unique order number. If you repeat an order with the same number, the same file is returned. Using the number for a different order is an error',
     )
     .option('--note <text>', "a note for the customer's history")
     .option('-k, --key <file>', "the vendor's private key, or the public key if --signer is used")
@@ -267,7 +273,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
   );
   withAdminOptions(statement)
     .option('--month <month>', 'the month in UTC, such as 2026-11', month)
-    .option('-o, --out <file>', 'the statement to write (default: statement-MONTH.json)')
+    .option('-o, --out <file>', 'the statement file to write (default: statement-MONTH.json)')
     .enablePositionalOptions()
     .action(runs(statements, 'writeStatement'));
   withOfficeOption(statement.command('check <file>'))
@@ -289,16 +295,22 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
   commands
     .command('copy <source> <target>')
     .description(
-      'copy an office into an empty directory or PostgreSQL database. Existing sales must be approved in the copy before they allow new activations',
+      'copy an office into an empty directory or PostgreSQL database. In the copy, new activations are blocked for each existing sale until you approve the sale with `lic office approve`',
     )
-    .option('--move', 'close the source office permanently, so that the copied sales do not need to be approved')
+    .option(
+      '--move',
+      'permanently close the source office; the copied sales then do not need to be approved with `lic office approve`',
+    )
     .option('--json', 'print single-line JSON')
     .action(runs(() => import('../office/copy.ts'), 'copy'));
   withOfficeOption(commands.command('key <customer>'))
     .description("print a customer's license key, creating one if necessary")
     .option('--replace', 'generate a new key; the old one stops working, but activated desktops are unaffected')
     .addOption(secretOption())
-    .option('--yes', 'agree to convert a single-seat license to a key that activates one desktop (irreversible)')
+    .option(
+      '--yes',
+      "confirm the conversion of a single-seat license into a license key for one desktop; the conversion can't be undone",
+    )
     .option('--json', 'print single-line JSON')
     .action(runs(sales, 'key'));
   withOfficeOption(commands.command('admin-secret <customer>'))
@@ -308,7 +320,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--json', 'print single-line JSON')
     .action(runs(sales, 'adminSecret'));
   withOfficeOption(commands.command('update <product>'))
-    .description("preview the changes, then update all customers of a product to the product's current edition")
+    .description('update all customers who own a product to its current edition, after showing a preview')
     .option('--seats <which>', 'the seats to update: permanent, subscription, rented or all', term)
     .option(
       '-k, --key <file>',
@@ -317,7 +329,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--signer <command>', 'an external command that creates the signature (see `lic help sign`)')
     .option('--dry-run', 'only show the preview')
     .option('--yes', "don't ask for confirmation")
-    .option('--despite-warnings', 'also update the customers for whom the preview shows warnings')
+    .option('--despite-warnings', 'update customers even if the preview shows warnings for them')
     .action(runs(() => import('../office/update.ts'), 'update'));
   withOfficeOption(commands.command('email <customer> [address]'))
     .description("replace or erase a customer's e-mail address")
@@ -336,7 +348,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--yes', "allow -o to overwrite another customer's file")
     .action(runs(sales, 'file'));
   withOfficeOption(commands.command('approve [customer]'))
-    .description('allow new activations for an existing sale after restoring or copying the office')
+    .description('unblock new activations for a sale; they are blocked after the office is restored or copied')
     .option('--all', 'approve all sales')
     .action(runs(sales, 'approve'));
   withOfficeOption(
@@ -364,7 +376,7 @@ function addImportCommands(commands: Command, runs: CommandLine['runs']): void {
     .description('check a CSV file of customers and keys from another system, and import it if --yes is given')
     .option(
       '--column <column=heading>',
-      'map a column to the heading that it has in the CSV file, such as key=Serial (repeatable)',
+      'specify which CSV heading corresponds to a column, such as key=Serial (repeatable)',
       collect,
     )
     .option(
@@ -385,7 +397,7 @@ function addImportCommands(commands: Command, runs: CommandLine['runs']): void {
     .option('--json', 'print single-line JSON')
     .action(runs(() => import('../office/import-customers.ts'), 'importCustomers'));
   withOfficeOption(commands.command('export'))
-    .description('write the customers as a CSV file, in the format that lic office import reads')
+    .description('export the customers to a CSV file, in the format that `lic office import` reads')
     .requiredOption('-o, --out <file>', 'the file to write (created with permissions 0600)')
     .option('--with-keys', 'include the license keys')
     .addOption(secretOption())
@@ -415,7 +427,7 @@ function addServiceCommands(commands: Command, runs: CommandLine['runs']): void 
     .option('--metrics-from <range>', 'addresses that may read /metrics (repeatable; default: loopback)', collect)
     .option(
       '--restored',
-      "indicate that the data was restored in a way that lic can't detect, such as from a VM snapshot",
+      "use this option after restoring the data in a way that lic can't detect, such as from a VM snapshot",
     )
     .option('--staff-url <url>', "the staff page's public URL, for the OpenID Connect redirect")
     .option('--sign-in-issuer <url>', 'the issuer URL of the OpenID Connect provider')
@@ -428,8 +440,12 @@ function addServiceCommands(commands: Command, runs: CommandLine['runs']): void 
       collect,
     )
     .option('--sign-in-name-claim <claim>', "the claim that contains the user's name (default: preferred_username)")
-    .option('--sign-in-roles-claim <claim>', 'the claim that assigns roles (default: groups)')
-    .option('--sign-in-role <role=value>', 'a claim value that assigns a role (repeatable)', collect)
+    .option('--sign-in-roles-claim <claim>', "the claim that determines the user's role (default: groups)")
+    .option(
+      '--sign-in-role <role=value>',
+      'assign this role to users whose roles claim contains this value (repeatable)',
+      collect,
+    )
     .addOption(
       new Option('--demo', 'serve a temporary office with sample customers, on free loopback ports')
         .conflicts(['key', 'signer', 'tlsCert', 'tlsKey', 'trustedProxy', 'restored'])
@@ -439,7 +455,7 @@ function addServiceCommands(commands: Command, runs: CommandLine['runs']): void 
     .action(runs(() => import('../office/serve.ts'), 'serve'));
 
   withOfficeOption(commands.command('hosting-secret'))
-    .description("write the secret that the hosting processes need; this secret can't be used to sign licenses")
+    .description("write the secret for `lic hosting serve` to a file; this secret can't be used to sign licenses")
     .requiredOption('-o, --out <file>', 'the file to write (created with permissions 0600)')
     .addOption(secretOption())
     .action(runs(() => import('../office/hosting-secret.ts'), 'hostingSecret'));
@@ -455,7 +471,10 @@ function addServiceCommands(commands: Command, runs: CommandLine['runs']): void 
   withOfficeOption(commands.command('orders [customer]'))
     .description('list shop orders and server requests that are awaiting approval, or accept or dismiss one')
     .option('--accept <reference>', "record the customer's order despite the listed warnings")
-    .option('--digest <digest>', 'accept the order only if it still has this digest (use --json to list the digests)')
+    .option(
+      '--digest <digest>',
+      'accept the order only if its digest matches this value, which shows that the order has not changed (--json lists the digests)',
+    )
     .option(
       '--continue <customer>',
       'with --accept: link the order to this existing customer, who keeps the same license key',
@@ -485,7 +504,7 @@ function addServiceCommands(commands: Command, runs: CommandLine['runs']): void 
 function addStaffCommands(commands: Command, runs: CommandLine['runs']): void {
   withOfficeOption(commands.command('catalog').description('print the catalog, or replace it'))
     .option('--replace <file>', 'validate this YAML file and save it as the catalog')
-    .option('--base <file>', 'replace the catalog only if the current catalog still matches this file')
+    .option('--base <file>', 'replace the catalog only if it has not changed since it was saved to this file')
     .action(runs(() => import('../office/catalog.ts'), 'catalog'));
 
   const staff = () => import('../office/staff.ts');

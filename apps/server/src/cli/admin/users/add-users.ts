@@ -89,7 +89,7 @@ function adviceAfterFailure(
         ];
   }
   const keep = `Keep ${out}, which contains ${keysText(issued + uncertain)}, and rerun the command with a different file for --out.`;
-  return uncertain === 0 ? [keep] : [keep, 'If a name appears in both files, only its newer key is valid.'];
+  return uncertain === 0 ? [keep] : [keep, 'If a user has a key in both files, only the newer key is valid.'];
 }
 
 function fileText(keys: readonly NewKey[], { from }: AddUsersOptions): string {

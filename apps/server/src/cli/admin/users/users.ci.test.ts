@@ -114,7 +114,7 @@ it('removes the people whom a list lacks, unless the list looks wrong', async ()
     code: 2,
     stderr: containing('none of the people'),
   });
-  expect(await keepOnly(['ann'])).toMatchObject({ code: 2, stderr: containing('3 of the 4 people') });
+  expect(await keepOnly(['ann'])).toMatchObject({ code: 2, stderr: containing('have a key (3 of 4)') });
   expect(await keepOnly(['ann'], '--dry-run')).toMatchObject({ code: 0, stdout: containing('007\n  bo\n  cy') });
   expect(await namesWithKeys()).toHaveLength(5);
   expect(await keepOnly(['ann@example.com', '7'])).toMatchObject({ code: 0, stderr: containing('"007" was kept') });
