@@ -79,12 +79,12 @@ export const withServerOptions = optionSet((command) =>
     )
     .option(
       '--activation <url|id>',
-      "use hosted seats; specify the URL of the vendor's activation service or a license id (LIC_ACTIVATION)",
+      'use the hosted seats identified by this license id or activation service URL (LIC_ACTIVATION)',
     )
     .option('--vendor-key <key>', "the vendor's public key, or a file containing it (LIC_VENDOR_KEY)")
     .option(
       '--dir <dir>',
-      'read the server addresses, vendor key and admin tokens from this directory, created by lic setup or lic triad',
+      'read the server addresses, vendor key and admin tokens from a directory created by `lic setup` or `lic triad`',
     )
     .option('--ca <file>', 'CA certificates (PEM) for verifying tls and wss servers (LIC_CA)')
     .option('--proxy <url>', 'connect through this HTTP proxy: http://[user:password@]host:port (LIC_PROXY)'),
@@ -137,7 +137,7 @@ export const withSeatOptions = optionSet((command) =>
     )
     .option(
       '--share-key <key>',
-      'the key for sharing a seat, such as a project or document name. If the license shares seats by key, only checkouts with the same key can share a seat',
+      'a share key, such as a project or document name. If the license allows sharing by key, only checkouts with the same share key can share a seat',
     ),
 );
 
@@ -152,5 +152,5 @@ export const onlyOption = () =>
 export const ignoreOption = () =>
   new Option(
     '--ignore <heading>',
-    'include rows even if this column marks them as inactive with a value such as "revoked" or "disabled" (repeatable)',
+    'ignore this status column, so that rows marked "revoked", "disabled" or similar are included (repeatable)',
   ).argParser<string[]>(collect);

@@ -29,7 +29,7 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
   const load = () => import('../reports/report.ts');
   const report = addCommand(
     'report [path...]',
-    'summarize usage from the servers or from files: recommendations, costs, denials and users',
+    'report on license usage, including recommendations, costs, denials and users; reads from the servers or from files',
   );
   withSelectionOptions(report)
     .addOption(
@@ -40,12 +40,9 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
     .option('--target <percent>', target, targetPercent)
     .option('--reasons', 'explain each recommendation')
     .option('--user <user>', "show only this user's share of usage, waits and denials; omit recommendations and costs")
-    .option(
-      '--group <group>',
-      'like --user, but for a policy group; usage counts if the user was a member of the group at the time',
-    )
+    .option('--group <group>', 'like --user, but for a policy group, based on group membership at the time of use')
     .addOption(new Option('--sort <column>', 'how to sort the features').choices(sortColumns).default('advice'))
-    .option('--csv <table>', 'write all rows of this table as CSV, such as features, users or groupCosts')
+    .option('--csv <table>', 'write one complete report table (such as features, users or groupCosts) as CSV')
     .option('-o, --out <file>', csvFile)
     .option(
       '--verify',
@@ -88,13 +85,10 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--known <record:hash>',
-      'check that this record still exists; specify the newest record reported by an earlier run of `lic report verify` (repeatable)',
+      'check that this record is still present. Use the last record printed by a previous run of `lic report verify` (repeatable)',
       collect,
     )
-    .option(
-      '--require-signed',
-      'exit with code 1 unless all records are signed by a server that the vendor has licensed',
-    )
+    .option('--require-signed', 'exit with code 1 unless all records are signed by a licensed server')
     .action(runs(load, 'verifyReport'));
   withSelectionOptions(report.command('export [path...]'))
     .description('export the usage records in their original JSON Lines format, or as CSV')

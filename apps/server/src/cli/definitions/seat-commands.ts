@@ -31,7 +31,7 @@ const asProxy = <Declared extends CommandUnknownOpts>(command: Declared): Declar
 const withVendorOption = optionSet((command) =>
   command.option(
     '--vendor <name>',
-    "also read settings from this vendor's environment variable and from the vendor's settings files, as the vendor's products do",
+    "also use the settings that this vendor's products use (from the vendor's environment variable and settings files)",
   ),
 );
 
@@ -47,13 +47,16 @@ const withLocalOptions = optionSet((command) =>
     )
     .option(
       '--license-store <file>',
-      "the state file for licenses that need no server (default: the file that the vendor's products use)",
+      "the file that stores the state of trials and other licenses that need no server (default: the same file that the vendor's products use)",
     ),
 );
 
 const withPurposeOptions = optionSet((command) =>
   withLocalOptions(withPolicyOptions(command))
-    .option('--agent', 'use the local agent through its default socket; an agent is also used if LIC_AGENT is set')
+    .option(
+      '--agent',
+      'check out through the local agent, using its default socket (setting LIC_AGENT also enables the agent)',
+    )
     .option('--wait <seconds>', 'wait in the queue if too few seats are free (single feature only)', seconds),
 );
 
@@ -99,7 +102,10 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
     )
     .option('-a, --all', 'show the seats and holders of all features')
     .option('-A, --active', 'show the features that have seats in use')
-    .option('-c, --license <list>', 'the servers: PORT@HOST, addresses or license files (LM_LICENSE_FILE)')
+    .option(
+      '-c, --license <list>',
+      'the servers to query, given as PORT@HOST entries, addresses or license files (LM_LICENSE_FILE)',
+    )
     .option('-f, --feature [feature]', 'show the seats and holders of this feature (default: all features)')
     .option('-i, --info [feature]', 'list the seats and expiry dates of this feature (default: all features)')
     .option('-s, --server [host]', 'has no effect: all servers are always shown')
@@ -174,7 +180,7 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--keep <seconds>',
-      'how long after checkout a seat may be reused for other jobs. If set to 0, each seat is checked in as soon as its job finishes',
+      'how long the agent may reuse a seat for other jobs, measured from the checkout. If set to 0, each seat is checked in as soon as its job finishes',
       seconds,
       0,
     )
@@ -200,12 +206,12 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
     .option('--until <time>', 'when the borrowed seats expire, such as 2026-12-24T18:00Z', moment)
     .option(
       '--present',
-      'after a server recovery, re-register the seats already borrowed on this machine instead of borrowing new seats',
+      "re-register this machine's borrowed seats with the servers after a recovery; no new seats are borrowed",
     )
     .action(runs(loadBorrowing, 'borrow'));
   const giveBack = addCommand(
     'return <feature-or-id>',
-    'return borrowed seats. To return the seats of a lost machine, specify an admin token and the borrow id from a usage report',
+    'return borrowed seats. If the machine that borrowed them is lost, specify an admin token and the borrow id shown in the usage report',
   );
   withBorrowFile(withAdminOptions(giveBack)).action(runs(loadBorrowing, 'giveBack'));
 

@@ -21,7 +21,7 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
       '--replaces <address>',
       'the server that this machine replaces (default: inferred from the server addresses, or prompted for)',
     )
-    .option('--backup <file>', 'restore this backup; use this option if all of the previous servers were lost')
+    .option('--backup <file>', 'restore from this backup file after losing all servers')
     .option('--dir <dir>', 'keep all files in this directory, and run the server in the foreground')
     .option(
       '--name <name>',
@@ -29,11 +29,11 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--proxy <url>',
-      'always contact the vendor through this HTTP proxy, including for later license downloads (LIC_PROXY; default: try the proxy in HTTPS_PROXY)',
+      'the HTTP proxy for all connections to the vendor, including future license downloads (LIC_PROXY; default: try the proxy in HTTPS_PROXY)',
     )
     .option(
       '--pull',
-      'download renewed licenses automatically. This is enabled by default on the first setup, unless --offline or --answer is given. Later setups keep the existing setting',
+      'download renewed licenses automatically (default: enabled, except with --offline or --answer; rerunning setup keeps the current setting)',
     )
     .option('--no-pull', "don't download renewals automatically")
     .option('--offline', "don't connect to the vendor; write a request file to upload on the vendor's web page")
@@ -45,7 +45,7 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     .option('-y, --yes', 'move hosted seats to your own servers without prompting')
     .option(
       '--call-off',
-      'cancel a move from hosted seats to your own servers, if the new license has not been signed yet',
+      'cancel a pending move from hosted seats to your own servers (possible only until the vendor signs the new license)',
     )
     .action(runs(() => import('../servers/setup.ts'), 'setup'));
   addCommand('init', "create and check a server's configuration, prompting for missing values if run in a terminal")
@@ -94,7 +94,7 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     .option('-c, --config <file>', 'the configuration, in YAML or JSON', 'lic.yaml')
     .option(
       '--new',
-      "allow checkouts immediately. Use this option only if no client still holds seats from previous servers. Specify it on each server's first start only",
+      "allow checkouts immediately on a new server. Use only on the server's first start, and only if no client still holds seats granted by previous servers",
     )
     .option('--check', 'check the configuration without starting or changing anything')
     .addOption(
@@ -119,7 +119,7 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--terms <file>',
-      'a license terms file to sign with a generated vendor key on the first start (default: sample terms with the features "compare" and "merge")',
+      'a license terms file. On the first start, the terms are signed with a newly generated vendor key (default: sample terms with the features "compare" and "merge")',
     )
     .option(
       '--license <file>',

@@ -18,7 +18,7 @@ export function addSlurmCommands({ addCommand, runs }: CommandLine): void {
   const load = () => import('../seats/slurm.ts');
   const slurm = addCommand('slurm', 'book the seats of Slurm jobs before they start');
   withConfig(slurm.command('loop'))
-    .description("hold the seats booked for running jobs, and keep Slurm's counts of free seats up to date")
+    .description("hold the seats booked for running jobs, and keep Slurm's license counts up to date")
     .action(runs(load, 'loop'));
   withMunge(withConfig(slurm.command('prolog')))
     .description("for PrologSlurmctld: wait until the job's seats are booked (exit code 1 if they could not be booked)")

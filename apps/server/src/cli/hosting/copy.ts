@@ -33,11 +33,11 @@ export async function copy(from: string, to: string, { move: isMove = false, jso
 function* adviceOn(isMove: boolean, isRestore: boolean): Generator<string> {
   if (isMove) {
     yield "Start the hosting processes on the target now. Clients keep their seats if the processes start before the clients' leases expire.";
-    yield 'The source is retired. Its data, including user names, is kept until you delete it or move the customers back.';
+    yield 'The source can no longer serve seats. Its data, including user names, is kept until you delete the data or move the customers back to the source.';
   } else {
     yield 'The copy contains user names, but not the hosting secret.';
     yield 'Never serve both copies at the same time, because every seat could be granted twice.';
   }
   if (isRestore)
-    yield 'The target is treated as restored from a backup. After the first hosting process starts on the target, new checkouts wait until the longest reclaim timeout has passed.';
+    yield 'The target is treated as restored from a backup. When hosting first starts on the target, new checkouts are delayed for the longest reclaim timeout, because clients may still be using seats.';
 }

@@ -28,17 +28,17 @@ interface TimeOptions extends ConfirmedOptions {
 const timeVerbs = { show: 'time', accept: 'timeAccept', reset: 'timeReset' } as const;
 
 const recoveryConsequences = [
-  "The customer's connections will be closed, and its log will be truncated at the point of damage.",
-  'Grants, borrowed seats, consumed units, and policy or administrator changes recorded after the damaged part of the log will be lost.',
+  "The customer's connections will be closed, and the customer's log will be truncated where the damage begins.",
+  'Everything recorded after the damaged part of the log will be lost: checkouts, borrowed seats, consumed units, and changes to the policy or administrators.',
   "New checkouts of each feature will wait until the feature's longest reclaim timeout has passed, because clients may still be using seats that are missing from the log.",
 ];
 const erasureConsequences = [
-  "The customer's log, documents and usage record will be permanently deleted.",
-  'Erasing is allowed only if the office reports that the sale has ended. If the office has no record of the pool, you must close the pool first.',
+  "The customer's log, stored documents and usage records will be permanently deleted.",
+  "The data can be erased only if your office reports that the sale has ended. If the office has no record of the customer's seat pool, you must close the pool first.",
   'If the customer renews later, the policy, borrowed seats and consumed units will not be restored. Existing backups will still contain the erased data.',
 ];
 const closingConsequences = [
-  "The pool's connections will be closed, and its users and administrators will be denied access. You can close a pool only if the office has no record of it.",
+  "All connections to the pool will be closed, and the pool's users and administrators will be denied access. Only a pool that has no matching sale in the office can be closed.",
   'Clients lose their seats when their leases expire. Borrowed seats work until they expire.',
   'The data is kept, and you can reopen the pool with `lic hosting reopen`.',
 ];
@@ -61,7 +61,9 @@ export async function recover(label: string, options: ConfirmedOptions): Promise
   const { damage, lastIndex, keptAt } = salvage;
   print(plain(damage ?? 'The log is not damaged.'));
   print(
-    lastIndex === 0 ? "The customer's server starts with an empty log." : `The log is kept up to entry ${lastIndex}.`,
+    lastIndex === 0
+      ? "The customer's server starts with an empty log."
+      : `Log entries up to and including ${lastIndex} were preserved.`,
   );
   if (keptAt !== null) print(`The damaged file is kept as ${plain(keptAt)}.`);
   print(`${label} is being served again. New checkouts resume after the longest reclaim timeout.`);
@@ -75,7 +77,8 @@ export async function erase(label: string, options: ConfirmedOptions): Promise<n
   await using mailboxes = await mailboxesAt(options.data);
   await requestErasure(mailboxes, label, runtime);
   if (options.json === true) print(JSON.stringify({ ok: true, label }));
-  else print(`Erased the log, the documents and the usage record of ${label}. Earlier backups still contain them.`);
+  else
+    print(`Erased the log, stored documents and usage records of ${label}. Existing backups still contain this data.`);
   return 0;
 }
 
@@ -111,11 +114,11 @@ export async function time(action: 'accept' | 'reset' | undefined, options: Time
   if (options.json === true) print(JSON.stringify({ ok, ...result }));
   else {
     if (result.processes > 1) print(`Hosting processes whose license time was corrected: ${result.processes}.`);
-    if (action === 'reset') print(`Customers whose time was set back: ${result.corrected.length}.`);
+    if (action === 'reset') print(`Customers whose license time was set back: ${result.corrected.length}.`);
     printTime(result);
   }
   if (result.silentProcesses > 0) {
-    const advice = 'If any of these processes is still running but has lost its database connection, restart it.';
+    const advice = 'Restart any hosting process that is still running but has lost its database connection.';
     printError(`Processes that stopped recently or are not responding: ${result.silentProcesses}. ${advice}`);
   }
   for (const failure of result.failed) printError(plain(`${failure.label} was not corrected: ${failure.reason}`));
@@ -144,21 +147,21 @@ function printTime({ licenseTime, clock, pendingLeapMs, customerTime }: HostingT
   const minutesAhead = (later: string, earlier: string): number =>
     Math.trunc((Date.parse(later) - Date.parse(earlier)) / 60_000);
   print(
-    `License time is ${licenseTime}. On the machine that runs the hosting process, the system clock shows ${clock}.`,
+    `License time is ${licenseTime} (used to check expiry dates). The system clock of the hosting machine shows ${clock}.`,
   );
   if (pendingLeapMs !== null)
     print(
-      `The clock is ${minutesAhead(clock, licenseTime)} min ahead of license time. If the clock is correct, run \`lic hosting time accept\`.`,
+      `The system clock is ${minutesAhead(clock, licenseTime)} min ahead of license time. If the clock is correct, run \`lic hosting time accept\`.`,
     );
   if (minutesAhead(licenseTime, clock) > 0)
     print(
-      `The clock is ${minutesAhead(licenseTime, clock)} min behind license time. If the clock is correct, run \`lic hosting time reset\`.`,
+      `The system clock is ${minutesAhead(licenseTime, clock)} min behind license time. If the clock is correct, run \`lic hosting time reset\`.`,
     );
   if (customerTime === undefined) return;
   print(`The customer's license time is ${customerTime}.`);
   const aheadMinutes = minutesAhead(customerTime, licenseTime);
   if (aheadMinutes > 0)
     print(
-      `The customer's time is ${aheadMinutes} min ahead of the license time of the hosting process. To set the customer's time back, run \`lic hosting time reset --customer LABEL\`.`,
+      `The customer's license time is ${aheadMinutes} min ahead of the hosting process's license time. To correct this, run \`lic hosting time reset --customer LABEL\`.`,
     );
 }

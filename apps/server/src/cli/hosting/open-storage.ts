@@ -30,7 +30,7 @@ export function isDatabase(place: string): boolean {
   const mistake = mistakeInDirectory(place);
   if (mistake === undefined) return false;
   throw usageError(
-    `The data location for hosted seats looks like ${mistake}. It must be a directory on this machine, or a database URL that begins with postgres://. You can set LIC_HOSTING_DATA instead of passing --data. If you did mean a directory with that name, write ./NAME.`,
+    `The data location for hosted seats looks like ${mistake}. Set --data or LIC_HOSTING_DATA to a directory on this machine, or to a database URL that begins with postgres://. If the value really is a directory name, prefix it with ./ (as in ./NAME).`,
   );
 }
 

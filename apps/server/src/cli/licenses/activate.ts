@@ -45,6 +45,6 @@ function scopeFor(key: string, options: InstallOptions): ReturnType<typeof scope
   if (scope !== 'machine') return 'user';
   throw new LicError(
     'LICENSE_KEY_WRONG_KIND',
-    "This is a personal key. If it were activated for the whole machine, all users would check out seats under the name of the key's owner. Run `lic activate` with --user from the account that runs the product.",
+    "This is a personal key. It can't be activated for the whole machine, because all users would then check out seats as the key's owner. Run `lic activate` with --user from the account that runs the product.",
   );
 }

@@ -31,12 +31,12 @@ export function explainHost(facts: HostFacts): void {
   );
   if (removable.length > 0)
     print(
-      'Removable devices are not used for new host ids, but they are still considered when an existing host id is checked.',
+      'Removable devices are ignored when generating a host id, but are still used when verifying an existing one.',
     );
   if (facts.unreadable !== undefined || known.every(([, hashes]) => hashes.length === 0)) return;
   print('');
   print(
-    'A license bound to this hostId stays valid as long as more than half of the readable machine attributes are unchanged.',
+    'A license bound to this host id stays valid as long as more than half of the machine attributes that can be read are unchanged.',
   );
   const older = singleFactIdOf(facts);
   if (older !== undefined) print(`Older servers need a single-attribute host id: ${older}`);

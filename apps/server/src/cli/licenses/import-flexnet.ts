@@ -30,10 +30,11 @@ export async function importFlexnet(
   if (options.out === undefined) print(JSON.stringify(terms, null, 2));
   for (const path of files)
     print(`Wrote ${path}. Fill in the missing fields, then run: lic sign ${path} -k vendor.key -o acme.lic`);
-  if (files.length > 0) print("To sell license keys instead of files, copy the features into your office's catalog.");
+  if (files.length > 0)
+    print("To sell license keys instead of files, add the imported features to your office's product catalog.");
   if (options.out === undefined && moreTerms.length > 0)
     printError(
-      `The imported features need more than one license. Only the terms of the first license were printed (${moreTerms.length} omitted). Use -o FILE to write a terms file for each license.`,
+      `The imported features need more than one license. Only the terms of the first license were printed (licenses omitted: ${moreTerms.length}). Use -o FILE to write a terms file for each license.`,
     );
   if ([terms, ...moreTerms].some(({ features }) => features.some((one) => one.expiresAt ?? one.startsAt)))
     printError(

@@ -34,7 +34,7 @@ async function hostIdWarnings(terms: Terms): Promise<readonly string[]> {
     .filter((hostId) => !hostIdSchema.safeParse(hostId).success)
     .map(
       (hostId) =>
-        `The hostId "${hostId}" is not in the format printed by "lic identity", so the license may not match any machine. Copy the whole id, in lower case.`,
+        `The hostId "${hostId}" is not in the format printed by \`lic identity\`, so the license may not match any machine. Copy the whole id, in lower case.`,
     );
 }
 

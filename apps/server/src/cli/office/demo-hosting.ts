@@ -26,7 +26,7 @@ export async function hostDemo(office: Office, officeUrl: string, logger: Logger
   const clerk = { name: 'demo', role: 'admin' } as const;
   const answer = await runCall('hostingSecret', {}, { office, clerk, order: (...args) => office.issue(...args) });
   const secret = parseHostingSecret(answer.secret);
-  if (secret === undefined) throw new LicError('INTERNAL', "The demo's office has no hosting secret.");
+  if (secret === undefined) throw new LicError('INTERNAL', 'The demo office did not return a valid hosting secret.');
 
   const data = join(dirname(office.directory.path), 'seats');
   const service = await openHostingService({ officeUrl, secret, data, listen: '127.0.0.1:0', logger });

@@ -28,7 +28,7 @@ export async function exportCustomers({ out, withKeys = false, ...options }: Exp
   const keyless = rows.filter(({ key }) => key === undefined);
   if (keyless.length > 0)
     printError(
-      `Warning: The key column is empty for ${customersIn(keyless)}: either no key exists, or the key was derived from a lost secret.`,
+      `Warning: The key column is empty for ${customersIn(keyless)}: either no license key was issued, or the office secret used to generate the key has been lost.`,
     );
   return 0;
 }

@@ -123,10 +123,12 @@ async function deliver(issued: IssuedFile, options: IssueOptions, api: StaffApi)
     );
   else if (plan.after.length === 0 && entry.sale !== undefined)
     print(
-      'Cancelled. If the customer has offline machines, run `lic customers --revoked` to list the revoked licenses of those machines.',
+      'Cancelled. If the customer has offline machines, run `lic customers --revoked` to list the licenses that were revoked for those machines.',
     );
   else if (plan.after.length === 0)
-    print('Cancelled. Include the output of `lic customers --revoked` in the next release of your products.');
+    print(
+      'Cancelled. Include the output of `lic customers --revoked` in the next release of your products, so that they reject the cancelled license.',
+    );
   else if (entry.sale !== undefined)
     print(
       `Recorded ${entry.file}. ${entry.sale.machines === undefined ? 'The servers download it with lic setup' : 'Each machine downloads it at its next refresh'}.`,
@@ -148,15 +150,16 @@ async function deliver(issued: IssuedFile, options: IssueOptions, api: StaffApi)
       print(`Issued ${where}. The customer runs: ${next} FILE`);
     else {
       print(
-        `Issued ${where}. You don't need to send it: servers that pull updates will download the file within a day, or within an hour if a license is about to expire.`,
+        `Issued ${where}. You don't need to send the file. Servers with automatic downloads enabled will fetch it within a day, or within an hour if a license is about to expire.`,
       );
       print(
-        "If the new license removes anything or has a different signing key, the servers load it only after the customer's administrator approves the change.",
+        "If the new license reduces the customer's entitlements or is signed with a different key, the servers load it only after the customer's administrator approves the change.",
       );
       print(`To get it now, the customer can run this on a server: sudo lic license pull (offline: ${next} FILE)`);
     }
   }
-  if (out !== options.out) printError(`Note: ${options.out} was not written. A cancellation has no file to send.`);
+  if (out !== options.out)
+    printError(`Note: ${options.out} was not written, because a cancellation does not produce a license file.`);
   if (!hasFiles && !isCancelled && out === undefined && entry.sale === undefined && entry.isHosted !== true)
     printError(`Note: The file is in the office. To get the latest one: lic customers ${entry.customer} -o FILE`);
   // After the result is printed, so that a failure here does not look as if nothing was issued.

@@ -34,9 +34,9 @@ export async function migrate({ office }: OfficeOptions): Promise<number> {
   await using _ = opened.store;
   if (await opened.migrate()) {
     print(
-      `Each customer now has a journal in ${join(office, 'journals')}. lic 0.4.0 and earlier can't open this office.`,
+      `Each customer now has a journal in ${join(office, 'journals')}. This office can no longer be opened by lic 0.4.0 or earlier.`,
     );
-    print('Commit it with the new files: git add --all && git commit');
+    print('Commit the changes, including the new files: git add --all && git commit');
   } else print('Each customer already has a journal. Nothing was changed.');
   return 0;
 }

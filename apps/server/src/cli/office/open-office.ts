@@ -5,7 +5,7 @@ import { printError } from '../../output/print.ts';
 import { openDirectory } from './owned-directory.ts';
 
 const misnamedSecretWarning =
-  'Warning: The value of --secret or LIC_OFFICE_SECRET looks like a secret, but it is used as a file name; the actual secret is the content of that file. Rename the file, back it up, and specify its new path.';
+  'Warning: The value of --secret or LIC_OFFICE_SECRET looks like a secret, but is treated as a file name. The actual secret is stored in the file with that name. Rename the file, back it up, and specify the new path.';
 
 /** The options of every command that works in a vendor's office. */
 export interface OfficeOptions {

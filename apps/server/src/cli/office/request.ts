@@ -23,7 +23,9 @@ export interface RequestOptions extends ServerListOptions {
 export async function request(options: RequestOptions): Promise<number> {
   const { out, identity, address, name, servers, dir } = options;
   if (identity === undefined ? (address ?? name) !== undefined : (servers ?? dir) !== undefined)
-    throw usageError('Use either --identity with --address and --name for this machine, or --servers for a triad.');
+    throw usageError(
+      'Invalid combination of options. For a running triad, use --servers. For this machine, use --identity; --address and --name are valid only with --identity.',
+    );
   await checkOutput(out, 'request');
   const made = identity === undefined ? await requestOfTriad(options) : await requestOfMachine(identity, options);
   await writeOutput(out, formatRequest(made));
@@ -57,7 +59,7 @@ async function requestOfTriad(options: RequestOptions): Promise<LicenseRequest> 
   const source = answers.find((answer) => 'report' in answer && answer.report === report);
   if (source === undefined || !('report' in source)) {
     const [cause] = answers.flatMap((answer) => ('error' in answer ? [answer.error] : []));
-    const advice = 'If the server is not running yet, use --identity DIR on its machine.';
+    const advice = 'If the server is not running yet, run this command with --identity DIR on the server machine.';
     throw new LicError(errorCode(cause), `No server responded: ${errorMessage(cause)}\n${advice}`, { cause });
   }
   // Only administrators are told host ids.

@@ -47,7 +47,7 @@ export function printAdminAccess({
   if (adminSecret === undefined) return;
   print(`\nAdministrator's secret: ${adminSecret}`);
   print(consoleLine(consoleUrl));
-  print("Send the secret only to the customer's administrator, who signs in with it.");
+  print("Send this secret only to the customer's administrator, who needs it to sign in.");
 }
 
 function consoleLine(consoleUrl: string | undefined): string {
@@ -80,8 +80,8 @@ export async function key(customer: string, { office, secret, replace, yes, json
   const { record } = await api.call('customer', { customer });
   printError(
     record.isHosted === true
-      ? 'The old key no longer works, and its connections will be closed within ten minutes. Every machine needs the new key.'
-      : `The old key no longer works. Machines activated with it keep working: see \`lic customers ${customer}\`.`,
+      ? 'The old key no longer works, and connections that use it will be closed within ten minutes. Every machine needs the new key.'
+      : `The old key no longer works. Machines that are already activated keep working. To list them, run \`lic customers ${customer}\`.`,
   );
   return 0;
 }
@@ -161,8 +161,6 @@ export async function approve(
   if (all === (customer !== undefined)) throw usageError('Specify either one customer or --all.');
   await using api = await openStaffApi({ office });
   await (customer === undefined ? api.call('approveAll', {}) : api.call('approve', { customer }));
-  print(
-    `New machines belonging to ${customer ?? 'all customers'} can now activate through a service that uses this copy of the office.`,
-  );
+  print(`This copy of the office now allows ${customer ?? 'all customers'} to activate new machines.`);
   return 0;
 }
