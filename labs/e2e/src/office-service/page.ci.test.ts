@@ -78,7 +78,7 @@ describe.skipIf(needsChromium !== '')(`the customers' page${needsChromium}`, { t
       'mailto:help@example.com',
     ]);
     expect(await press('Release pc1')).toMatch(
-      /Release pc1\?.*one move.*limited to 2.*0 are in progress.*immediately/s,
+      /Release pc1\?.*one move.*allows 2 moves at a time.*0 are currently in progress.*immediately/s,
     );
     expect(await accessibilityViolations(page)).toEqual([]);
     expect(await press('No, keep it')).toContain('2 of 2');
@@ -136,7 +136,7 @@ describe.skipIf(needsChromium !== '')(`the customers' page${needsChromium}`, { t
     await page.getByLabel('Choose').setInputFiles({ name: 'request.json', mimeType: 'text/plain', buffer });
     await press('Get the license');
     expect(parseLicense(await download())).toMatchObject({ features: [{ expiresAt: '2060-01-31' }] });
-    expect(await enter(body.key)).toContain('Only the vendor can release it');
+    expect(await enter(body.key)).toContain('Only the vendor can release this machine');
   });
 
   it("exchanges three servers' requests for one answer", async () => {

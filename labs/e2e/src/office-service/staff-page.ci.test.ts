@@ -303,7 +303,7 @@ describe.skipIf(needsChromium !== '')(`the staff's page${needsChromium}`, { time
     );
     await tab.page.goto(other);
     const posted = tab.page.waitForRequest((one) => one.method() === 'POST');
-    expect(await tab.press('Win')).toContain("not sent from the office's page");
+    expect(await tab.press('Win')).toContain('submitted from another site');
     expect(await (await posted).headerValue('cookie')).toContain('lic-office=');
     expect(await served.sales.key('carl')).toBe(key);
   });

@@ -15,17 +15,17 @@ export const subscriptionWordings = {
     page: `use “Add” with a ${field('start')} and a ${field('for')}.`,
   }),
   periodsDecideMachines: ({ customer }: { customer: string }, reader) =>
-    `The shop's paid periods determine the ${reader === 'command' ? 'machines' : 'desktops'} of ${customer}. Change the subscription in the shop.`,
+    `The shop's paid periods determine the number of ${reader === 'command' ? 'machines' : 'desktops'} for ${customer}. Change the subscription in the shop.`,
   periodOfOwnServers: ({ customer }: { customer: string }) =>
-    `The period is for hosted seats, but ${customer} does not have hosted seats, and accepting the order will not change that. Sell hosted seats under another customer name.`,
+    `The period is for hosted seats, but ${customer} does not have hosted seats, and accepting the order will not change that. To sell hosted seats to this buyer, use a different customer name.`,
   periodNeedsMachines: ({ customer }: { customer: string }) =>
     `${customer} has a key for desktops, so a period must specify the number of machines.`,
   periodTakesNoMachines: ({ customer }: { customer: string }) =>
     `${customer} has no key for desktops, so a period can't specify a number of machines.`,
   /** `names` are the customers whom the subscription may continue. */
   mayBeReturn: ({ names }: { names: readonly string[] }) => ({
-    text: `The buyer of this new subscription has also paid for ${names.join(', ')}. If the same company is returning, continue the existing customer, which keeps its key, data and servers. Otherwise create a new customer, and send the buyer the key.`,
-    command: 'Accept the order with --continue or --new.',
+    text: `The buyer of this new subscription has also paid for ${names.join(', ')}. If the buyer is a returning customer, assign the subscription to the existing customer, whose key, data and servers stay the same. Otherwise create a new customer, and send the buyer the key.`,
+    command: 'Accept the order with --continue for the existing customer, or with --new for a new customer.',
     page: 'Ask the buyer if you are not sure.',
   }),
   notACandidate: ({ customer, names }: { customer: string; names: readonly string[] }) =>

@@ -17,14 +17,20 @@ function fallText({ before, after, from, until }: Fall): string {
   return `${after === 0 ? 'none' : after} instead of ${before}, from ${from} ${untilText(until)}`;
 }
 
-const sentFiles = 'A file that was already sent works until it ends.';
+const sentFiles = 'License files that were already sent remain valid until they expire.';
 
-/** Why a shop's order waits, and what accepting it would take away. */
+/**
+ * Why a shop's order waits, and what accepting it would take away. Where `command` and `page` say the same in other
+ * words, `command` is a text that 0.6.0 has stored, and `isListed` compares it.
+ */
 export const waitingOrderWordings = {
-  saleIsMissing: 'Its sale has not arrived.',
+  saleIsMissing: {
+    command: 'Its sale has not arrived.',
+    page: 'The shop has not yet sent the original sale that this order refers to.',
+  },
   keyOfClerksCustomer: ({ customer }: Named) =>
-    `The customer ${customer} was created by a clerk. Accepting this order gives the shop that customer's license key.`,
-  orderAfterRefund: 'The sale was cancelled, and this order may have been placed before the refund.',
+    `The customer ${customer} was created by a clerk. If you accept this order, the shop will receive that customer's license key.`,
+  orderAfterRefund: 'The sale was cancelled or refunded, and this order may have been placed before that happened.',
   /** `quantities` has the differences, which are negative where the renewal has less. */
   lateRenewalDiffers: (facts: Named & { quantities: Quantities; machines?: number | undefined }) => {
     const { customer, quantities, machines } = facts;
@@ -36,19 +42,21 @@ export const waitingOrderWordings = {
     }
     return {
       text: "This renewal does not extend the license, but its quantities differ from the customer's current ones.",
-      command: `To change the quantities as of today, run lic issue ${customer} ${options.join(' ')}. Then dismiss this order.`,
-      page: `The renewal is for ${changes.join(', and ')}. To change the quantities as of today, use “Add” or “Reduce”. Then dismiss this order.`,
+      command: `To change the quantities as of today, run \`lic issue ${customer} ${options.join(' ')}\`. Then dismiss this order.`,
+      page: `Compared with the current license, the renewal has ${changes.join(', and ')}. To change the quantities as of today, use “Add” or “Reduce”. Then dismiss this order.`,
     };
   },
-  lowersDesktops: ({ before, after }: { before: number; after: number }) =>
-    `This lowers the desktops from ${before} to ${after} at once. Accept it once that is due.`,
+  lowersDesktops: ({ before, after }: { before: number; after: number }) => ({
+    command: `This lowers the desktops from ${before} to ${after} at once. Accept it once that is due.`,
+    page: `Accepting this order immediately reduces the number of desktops from ${before} to ${after}. Wait until the reduction is due.`,
+  }),
   /** `names` are the products that the renewal omits, and `quantities` would end them. */
   renewsOmitted: (
     facts: Named & { until: string; names: readonly string[]; added: readonly string[]; quantities: Quantities },
   ) => ({
-    text: `This order also renews ${facts.names.join(', ')}, in addition to the new ${facts.added.join(', ')}. Accept it if both are paid for.`,
-    command: `Otherwise run lic issue ${facts.customer} --renew ${facts.until} --product ${quantitiesText(facts.quantities, 'command')}, and dismiss this order.`,
-    page: `Otherwise use “Renew” until ${facts.until} with ${quantitiesText(facts.quantities, 'page')}, and dismiss this order.`,
+    text: `This order adds ${facts.added.join(', ')} and also renews ${facts.names.join(', ')}. Accept the order if the customer has paid for all of these products.`,
+    command: `Otherwise run \`lic issue ${facts.customer} --renew ${facts.until} --product ${quantitiesText(facts.quantities, 'command')}\`, and dismiss this order.`,
+    page: `Otherwise use “Renew” with the end date ${facts.until} and ${quantitiesText(facts.quantities, 'page')}. Then dismiss this order.`,
   }),
 
   periodOfClerksCustomer: ({ customer }: Named) =>
@@ -56,14 +64,19 @@ export const waitingOrderWordings = {
   periodAfterCancellation: 'The sale was cancelled, and this order may have been placed before the cancellation.',
   periodOverlapsSale: ({ quantities }: { quantities: Quantities }, reader: Reader) =>
     `This period's seats are in addition to the ${quantitiesText(quantities, reader)} that the customer has from other orders.`,
-  periodReduces:
-    'The period is recorded, but has less than another one for the same days. The customer has the most of each, unless you accept this reduction.',
+  periodReduces: {
+    command:
+      'The period is recorded, but has less than another one for the same days. The customer has the most of each, unless you accept this reduction.',
+    page: 'This period was recorded, but it has lower quantities than another period that covers the same days. The customer keeps the higher quantities unless you accept this reduction.',
+  },
   periodLeavesLess: 'Combined with the other paid periods, this period reduces what the customer is licensed for.',
   /** `quantities` has the number of desktops for each product. */
   desktopsDiffer: ({ quantities }: { quantities: Quantities }) =>
     `The subscription would have ${quantities.map(([name, count]) => `${name} on ${count}`).join(' and ')} desktops, but a key gives all its desktops the same products. Move the item to a subscription of its own in the shop, and dismiss this order.`,
-  takesPeriodBack: ({ from, until }: { from: string; until: string }) =>
-    `This takes back the period from ${from} until ${until}. ${sentFiles}`,
+  takesPeriodBack: ({ from, until }: { from: string; until: string }) => ({
+    command: `This takes back the period from ${from} until ${until}. A file that was already sent works until it ends.`,
+    page: `This order cancels the paid period from ${from} until ${until}. ${sentFiles}`,
+  }),
   endsPeriods: ({ until }: { until: string }) => `This order cancels the paid days after ${until}. ${sentFiles}`,
   endWithoutPeriods: ({ customer }: Named) => `${customer} has no paid period that this order could end.`,
   /** An obstacle whose error has no cause, because its message suits every reader. */

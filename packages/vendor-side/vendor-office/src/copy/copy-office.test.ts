@@ -213,7 +213,9 @@ describe('a move', () => {
       async () => copyOffice(source, await emptyStore(shop.sample)),
     ];
     for (const call of calls) await expect(call()).rejects.toMatchObject(closed);
-    await expect(copyOffice(target, source, { move: true })).rejects.toMatchObject(refusal('USAGE', 'has been moved'));
+    await expect(copyOffice(target, source, { move: true })).rejects.toMatchObject(
+      refusal('USAGE', 'was moved elsewhere'),
+    );
     const service = await serve(target, shop.sample);
     await service.activate(requestOf(shop.key, 'two'));
     await expect(service.activate(requestOf(shop.key, 'three'))).rejects.toMatchObject(refusal('NO_PLACES'));

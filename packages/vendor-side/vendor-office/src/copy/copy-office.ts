@@ -67,7 +67,7 @@ export async function copyOffice(
     if (!isComplete || !move) throw cause;
     throw new LicError(
       'OFFICE_CHANGED',
-      `The move was interrupted: ${errorMessage(cause)}\nIf ${source.name} still opens, empty ${target.name} and rerun the move. If ${source.name} reports OFFICE_MOVED, use ${target.name}, which is complete but is treated as an office restored from a backup.`,
+      `The move was interrupted: ${errorMessage(cause)}\nIf the office at ${source.name} can still be opened, empty ${target.name} and rerun the move. If ${source.name} reports OFFICE_MOVED, use ${target.name} instead. That copy is complete, but is treated as if it had been restored from a backup.`,
       { cause },
     );
   }
@@ -96,7 +96,7 @@ async function* inspected(items: AsyncIterable<StoredItem>, tally: Tally, { fing
       tally.hasSecret ||= item.document === fingerprintName;
       if (item.document.startsWith(`${folders.damaged}/`))
         tally.notes.push(
-          `The copy's ${item.document} contains the raw bytes of a journal that is in the wrong location or is not valid text.`,
+          `A journal is in the wrong location or is not valid text. The copy contains that journal, unchanged, as ${item.document}.`,
         );
     }
     yield item;

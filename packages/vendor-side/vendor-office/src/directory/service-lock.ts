@@ -50,7 +50,7 @@ export class ServiceLock {
     if (other === undefined) return;
     throw new LicError(
       'OFFICE_BUSY',
-      `Process ${other} is already serving this office. Stop that process first, or remove ${lockPath(this.#directory)} if that process is a different program.`,
+      `Process ${other} is already serving this office. Stop that process first. If the process ID now belongs to a different program, remove ${lockPath(this.#directory)} instead.`,
     );
   }
 }

@@ -36,7 +36,7 @@ export async function issueHostedFile(
       if (sale.history.licenses.some(({ replaced }) => replaced?.some(({ key }) => key === publicKey)))
         throw new LicError(
           'CATALOG_INVALID',
-          `The hosting secret of generation ${generation} was replaced. Increase hosting.generation in the catalog again.`,
+          `Generation ${generation} of the hosting secret was replaced and can't be reused. Increase hosting.generation in the catalog again.`,
         );
       await context.assertApproved(sale);
 

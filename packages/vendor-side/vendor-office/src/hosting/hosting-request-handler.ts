@@ -60,7 +60,7 @@ export class HostingRequestHandler {
     if (secret !== undefined && this.recognizes(token)) return secret;
     throw new LicError(
       'UNAUTHORIZED',
-      "The hosting secret does not match the office's, or the office's catalog has no hosting section. Export the secret again with `lic office hosting-secret`.",
+      "The hosting secret does not match the secret in the office, or the office's catalog has no hosting section. Export the secret again with `lic office hosting-secret`.",
     );
   }
 

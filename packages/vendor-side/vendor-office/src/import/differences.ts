@@ -22,7 +22,7 @@ interface Comparison {
 }
 
 const changedHere =
-  "The office has its own orders for this customer. Check which is correct: the office's records or the file.";
+  "The office has recorded changes for this customer that did not come from an import. Check which is correct: the office's records or the file.";
 const lastDayOf = ({ until }: Goods): Day => dayOf(until ?? undefined);
 
 /** Warns of each sale that the office has in another form than the file. */

@@ -159,7 +159,7 @@ function checkOwner(sale: ListedSale, { customer, importedAs, shopNames }: Known
   const isConnected = subscription !== undefined && shopNames.includes(subscription);
   const isSame = name === importedAs || isConnected || name.toLowerCase() === customer.toLowerCase();
   if (!isSame) {
-    const message = `The office's customer ${customer} uses or previously used this key. Remove the row if it is for that customer; otherwise clear the cell that contains the key.`;
+    const message = `This key is a current or former key of the existing customer ${customer}. If the row is for that customer, remove the row. Otherwise clear the cell that contains the key.`;
     findings.refuse(sale, 'KEY_SHARED', message);
   } else if (subscription !== undefined && !isConnected) {
     const message = `The office already has this key for ${customer} and will not change that customer's record. The import does not link the key to this subscription.`;

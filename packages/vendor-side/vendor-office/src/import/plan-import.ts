@@ -82,7 +82,8 @@ export async function planImport(
   const fresh = listed.filter((sale) => !existing.has(sale));
   for (const sale of fresh) checkNewSale(sale, context);
   for (const sale of withGuessableKeys(listed)) {
-    const message = 'This key is easy to guess. To be safe, clear the cell, and send the customer the new key.';
+    const message =
+      'This key is easy to guess. To have a new key generated, clear the cell that contains the key. After the import, send the new key to the customer.';
     if (!existing.has(sale)) findings.warn(sale, 'KEY_GUESSABLE', message);
   }
 

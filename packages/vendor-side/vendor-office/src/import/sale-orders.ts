@@ -108,7 +108,7 @@ function desktopsIn(rows: readonly CustomerRow[], findings: Findings): number {
     const [first] = group;
     const odd = seatsIn(group) < machines ? first : group.find(({ until }) => until !== first.until);
     if (odd === undefined) continue;
-    const message = `All ${machines} desktops that share a key must have the same products for the same term, but this row is for ${odd.seats} of those desktops. Make the rows match, or give this row a different key.`;
+    const message = `All ${machines} desktops that share a key must have the same products for the same term, but this row, which covers ${odd.seats} of those desktops, differs from the others. Make the rows match, or give this row a different key.`;
     findings.refuse(odd, 'DESKTOPS_DIFFER', message);
   }
   return machines;

@@ -231,7 +231,7 @@ function releaseOwn(places: Places, machine: Machine): void {
   if (places.isOffline(machine))
     throw new LicError(
       'NEEDS_CLERK',
-      'This machine has a license for the whole term, so only the vendor can release it.',
+      'Only the vendor can release this machine, because its license file is valid for the whole license term.',
     );
   places.release(machine);
 }

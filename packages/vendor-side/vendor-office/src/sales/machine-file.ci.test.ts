@@ -31,7 +31,7 @@ it('gives a file for the whole term with a refresh once that is recorded, and ho
   expect(last).not.toHaveProperty('fileEndsAtMs');
   // An urgent record would make the product wait for a service that is gone.
   expect(new Date(last.urgentAtMs).getUTCFullYear()).toBeGreaterThan(2100);
-  await expect(shop.service.deactivate(last)).rejects.toMatchObject(refusal('NEEDS_CLERK', 'whole term'));
+  await expect(shop.service.deactivate(last)).rejects.toMatchObject(refusal('NEEDS_CLERK', 'whole license term'));
   await shop.sales.release('acme', 'pc');
   shop.sample.today = '2040-01-01';
   await expect(shop.activate('next')).rejects.toMatchObject(refusal('NO_PLACES', 'Ask the vendor'));

@@ -45,7 +45,7 @@ export class ServiceContext {
     if (headsOf(sale.history.licenses).length > 1)
       throw new LicError(
         'NEEDS_CLERK',
-        'The vendor has to merge two orders for this license before new machines can use the license. Contact the vendor.',
+        "New machines can't use this license until the vendor has merged two conflicting orders. Contact the vendor.",
       );
     if (await this.restores.needsApproval(sale))
       throw new LicError(

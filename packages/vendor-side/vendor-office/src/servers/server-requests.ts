@@ -139,7 +139,7 @@ export class ServerRequests {
     if (found?.request.reference === reference) return { ...found, sale };
     throw new LicError(
       'OFFICE_CHANGED',
-      `This request from ${customer} has changed or been decided since it was listed. Nothing was changed. List the requests again.`,
+      `The request from ${customer} was modified, accepted or declined after you listed it. Nothing was changed. List the requests again.`,
     );
   }
 

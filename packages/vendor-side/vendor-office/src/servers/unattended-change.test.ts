@@ -19,7 +19,7 @@ it('lets renewals and add-ons pass, and names any other change', { tags: 'slow' 
   expect(await reasonAfter({ renew: '1y' })).toBeUndefined();
   expect(await reasonAfter({ add: { studio: 1, named: 1, stock: 1 }, for: '3m' })).toBeUndefined();
   await sample.sell({ ...products, studio: [compare] });
-  expect(await reasonAfter({ update: true })).toBe('The new license has worse terms for "compare": borrow.');
+  expect(await reasonAfter({ update: true })).toBe('The new license has more restrictive terms for "compare": borrow.');
   expect(await reasonAfter({ rehost: await machine(3) })).toBe('The new license lists different servers.');
   const signer = (await ed25519Scheme.generate()).privateKeyPem;
   expect(await reasonAfter({ rekey: true }, { signer })).toContain('different vendor key');

@@ -26,7 +26,7 @@ export function whyNotUnattended(
       // A renewal moves the grace period to its own end, and the servers compare those days.
       .map((next) => worseTerms(old, next).filter((term) => term !== 'graceDays'));
     if (losses[0] !== undefined && losses.every((terms) => terms.length > 0))
-      return `The new license has worse terms for "${old.name}": ${losses[0].join(', ')}.`;
+      return `The new license has more restrictive terms for "${old.name}": ${losses[0].join(', ')}.`;
   }
   return undefined;
 }

@@ -16,7 +16,7 @@ export function openApiOf(routes: readonly Route[], version: string): object {
   return openApiDocument({ info, servers: [{ url: '.' }] }, routes.map(operationOf), {
     securitySchemes: {
       shop: { type: 'http', scheme: 'bearer', description: 'A token created with `lic office shop-token`.' },
-      hosting: { type: 'http', scheme: 'bearer', description: 'Derived from the hosting secret.' },
+      hosting: { type: 'http', scheme: 'bearer', description: 'A token derived from the hosting secret.' },
     },
     responses: { Refused: { description: codes.join(', '), content: contentOf(refusalSchema) } },
   });

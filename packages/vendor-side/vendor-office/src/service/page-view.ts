@@ -93,9 +93,9 @@ function overview({ key = '', sale }: PageState, catalog: Catalog | undefined) {
 
 function releaseQuestion(question: NonNullable<PageState['question']>, key: string) {
   const { id, name, heldUntil, earlyMoves, held, blockedUntil } = question;
-  const moves = `The number of moves in progress is limited to ${earlyMoves}, and ${held} ${pluralForm(held, 'is', 'are')} in progress now.`;
+  const moves = `This license allows ${earlyMoves} ${pluralForm(earlyMoves, 'move', 'moves')} at a time, and ${held} ${pluralForm(held, 'is', 'are')} currently in progress.`;
   return html`<h2>Release ${plain(name)}?</h2>
-  <p>The product stops working on that machine by ${heldUntil} UTC, unless you activate it there again.</p>
+  <p>The product will stop working on that machine by ${heldUntil} UTC, unless you activate it there again.</p>
   ${earlyMoves > 0 && html`<p>Until then, the release uses up one move to another machine. ${moves}</p>`}
   <p><strong>${successorText(blockedUntil)}</strong></p>
   <form method="post">
@@ -155,8 +155,8 @@ function machineTable({ machines, places }: Sale, key: string) {
 function statusOf({ id, name, isOffline, isReleased, heldUntil }: Sale['machines'][number]) {
   if (isReleased)
     return typeof heldUntil === 'string'
-      ? `Released. The product stops working on that machine by ${heldUntil} UTC.`
+      ? `Released. The product will stop working on that machine by ${heldUntil} UTC.`
       : 'Released.';
-  if (isOffline) return 'Activated for offline use. Only the vendor can release it.';
+  if (isOffline) return 'Activated for offline use. Only the vendor can release this machine.';
   return html`In use <button name="ask" value="${id}" aria-label="Release ${plain(name)}">Release</button>`;
 }

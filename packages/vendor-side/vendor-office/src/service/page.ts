@@ -54,7 +54,7 @@ async function readForm(exchange: HttpExchange): Promise<FormData> {
   const headers = { 'content-type': exchange.headers['content-type'] ?? '' };
   // oxlint-disable-next-line typescript/no-deprecated -- Its fault is that it buffers, and this body is limited.
   return new Response(await readBody(exchange), { headers }).formData().catch(() => {
-    throw new LicError('REQUEST_INVALID', 'The request did not come from a form on this page.');
+    throw new LicError('REQUEST_INVALID', 'The request does not contain valid form data.');
   });
 }
 

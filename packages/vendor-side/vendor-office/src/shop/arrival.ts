@@ -40,7 +40,7 @@ function checkTime(order: ShopOrder, { at: now }: ShopCustomer): void {
   if (at === undefined || Date.parse(at) <= Date.parse(now) + atLeadMinutesMax * 60_000) return;
   throw new LicError(
     'REQUEST_INVALID',
-    `The order's "at" is ${at}, more than ${atLeadMinutesMax} minutes after the office's time, ${now}. For a period that is billed in advance, send the time of its invoice.`,
+    `The order's "at" field (${at}) is more than ${atLeadMinutesMax} minutes after the office's time (${now}). For a period that is billed in advance, set "at" to the time of the invoice.`,
   );
 }
 

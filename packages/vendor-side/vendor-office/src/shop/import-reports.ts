@@ -45,7 +45,7 @@ export function reductionOfImport(order: Recorded, customer: ShopCustomer): stri
   const after = spans.find(({ first, last }) => first <= lastDay && lastDay <= last);
   const before = grantOf(itemsOf(imported));
   if (after === undefined || covers(after, before, featuresOf)) return undefined;
-  return `The customer was imported with ${inWords(before)}, but the period ${order.reference}, which starts on ${period.from}, leaves the customer with ${inWords(after)}.`;
+  return `The customer was imported with ${inWords(before)}, but the billing period ${order.reference}, which starts on ${period.from}, reduces the license to ${inWords(after)}.`;
 }
 
 function inWords({ products, machines }: Grant): string {

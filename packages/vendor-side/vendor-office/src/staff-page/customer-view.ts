@@ -19,7 +19,7 @@ const outcomes = new Map([
     'The order was recorded. Servers set up with a key will download the updated license. For other servers, send the customer the latest file.',
   ],
   ['hosted', 'The order was recorded. The hosted server will receive the updated license within ten minutes.'],
-  ['cancel', 'The license was cancelled. Files that were already sent work until they expire.'],
+  ['cancel', 'The license was cancelled. License files that were already sent remain valid until they expire.'],
   ['release', 'The machine was released.'],
   ['replace-key', 'The key was replaced. Display the new key, and send it to the customer.'],
   [

@@ -18,9 +18,9 @@ const [axisY, barHeightMax] = [140, 120];
 /** The page's words for the problems whose messages name a command. */
 const problemTexts: Partial<Record<Problem['kind'], string>> = {
   forked:
-    'Multiple copies of the office have issued licenses to this customer independently. An admin must merge the orders under “Waiting”.',
+    'Multiple copies of the office have issued licenses to this customer independently. An admin must go to “Waiting” and merge the orders.',
   restored:
-    'The office was restored from a backup. New machines for licenses sold before the restore need approval under “Waiting”.',
+    'The office was restored from a backup. New machines for licenses sold before the restore need approval. Approve them under “Waiting”.',
   secret: "The office's secret can't be read. An admin can find details in the service's log.",
 };
 

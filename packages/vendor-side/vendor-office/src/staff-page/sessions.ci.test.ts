@@ -116,7 +116,7 @@ it('lets no other site, port or subdomain sign anybody in or out', async () => {
   const others = [from('cross-site'), from('same-site'), from(), from(undefined, 'null')];
   for (const other of [...others, from(undefined, 'http://localhost:82')]) {
     await expect(sessions.signIn(office.tokens.get('ann') ?? '', other)).rejects.toMatchObject({ code: 'FORBIDDEN' });
-    expect(() => sessions.signOut(other)).toThrow('not sent from');
+    expect(() => sessions.signOut(other)).toThrow('submitted from another site');
   }
   for (const own of [from('same-origin', 'null'), from(undefined, 'http://localhost:81')])
     expect(sessions.signOut(own).status).toBe(303);

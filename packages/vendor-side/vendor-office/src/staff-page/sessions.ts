@@ -56,7 +56,10 @@ export class Sessions {
   assertSameOrigin({ headers, isEncrypted }: HttpExchange): void {
     const { 'sec-fetch-site': site, origin, host } = headers;
     if (site === undefined ? origin === `${isEncrypted ? 'https' : 'http'}://${host}` : site === 'same-origin') return;
-    throw new LicError('FORBIDDEN', "This form was not sent from the office's page, or the browser is too old.");
+    throw new LicError(
+      'FORBIDDEN',
+      "The form was submitted from another site, or the browser is too old to report the form's origin.",
+    );
   }
 
   /** Answers `POST /sign-in`. Throws `UNAUTHORIZED`, `BUSY` or `FORBIDDEN`. */

@@ -53,7 +53,7 @@ export const supportForms: Readonly<Record<string, Handler>> = {
     if (confirmed === undefined) {
       const [found, back] = [await active(), urlOf('customer', { customer })];
       if (found === undefined) return redirect(back);
-      const text = `After the release, ${customer} can activate another machine instead of ${found.name}. As long as the released machine's license file is still valid, the release counts as an early move.`;
+      const text = `After the release, ${customer} can activate another machine instead of ${found.name}. Until the released machine's license file expires, the release counts toward the limit on early moves to another machine.`;
       return question('Release the machine', text, { fields: { customer, machine }, back });
     }
     await call('release', { customer, machine }).catch(async (error: unknown) => {

@@ -10,10 +10,10 @@ import type { Content, Fields, Handler, View, Visit } from './visit.ts';
 import { waitingOrderText } from './waiting-order.ts';
 
 const outcomes = new Map([
-  ['recorded', "The order was recorded. If it is a sale, the key is on the customer's page."],
+  ['recorded', "The order was recorded. For a new sale, the license key is on the customer's page."],
   [
     'continued',
-    "The subscription was assigned to this customer, whose key works again. You don't need to send a new key.",
+    "The subscription was assigned to this customer, whose existing license key is valid again. You don't need to send a new key.",
   ],
   ['separate', 'The customer was recorded. Send the key to the buyer, because the shop did not receive it.'],
   ['waiting', 'The order is still waiting.'],
@@ -81,7 +81,10 @@ export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit
           'The office was restored from a backup. New machines for licenses sold before the restore need approval.',
         ),
       more > 0 &&
-        notice('info', `Additional items (up to ${more}) will appear once you have dealt with the items below.`),
+        notice(
+          'info',
+          `Not all waiting items are shown. Up to ${more} more will appear as you resolve the items below.`,
+        ),
       card(
         'Decisions',
         table(['Customer', 'Kind', 'Why', 'Action'], rows) || html`<p>Nothing is waiting for review.</p>`,
@@ -221,7 +224,7 @@ export const waitingForms: Readonly<Record<string, Handler>> = {
       const kind = invoices.find((one) => one.reference === reference)?.kind;
       const text =
         kind === undefined
-          ? `The buyer has received nothing for the invoice ${reference} of ${customer}, and the shop may stop retrying. Dismiss the invoice once you have refunded the payment or given the buyer a license in another way.`
+          ? `The buyer has not received a license for the invoice ${reference} of ${customer}, and the shop may stop trying to process the invoice. Dismiss the invoice once you have refunded the payment or given the buyer a license in another way.`
           : `This only removes ${reference} of ${customer} from the list. ${importReportWords[kind].advice}`;
       return question('Dismiss the invoice', text, { fields: { customer, reference, origin }, back: originOf(fields) });
     }

@@ -68,7 +68,7 @@ export const lookupCalls = {
       invoicesCount: z.int(),
       licensees: z
         .array(named)
-        .describe('The existing customers that the listed orders, invoices, requests and forks refer to.'),
+        .describe('The existing customers that are named in the listed orders, invoices, server requests and `forks`.'),
       serverRequests: z.array(serverRequestSchema),
       serverRequestsCount: z.int(),
       approvals: z.array(named),
@@ -83,7 +83,7 @@ export const lookupCalls = {
       sharedPlaces: z
         .array(sharedPlace)
         .describe(
-          'Occupied activation slots that several machines have used. `usedBy` is a lower bound on the number of machines.',
+          'Activation slots that are in use and have been used by more than one machine. `usedBy` is a lower bound on the number of machines.',
         ),
       sharedPlacesCount: z.int(),
       damaged: z.array(z.string()),
@@ -150,7 +150,7 @@ export const lookupCalls = {
       // A signer's error may quote its PIN, so only the log has it.
       const shown = ((await problems?.()) ?? []).map((one) =>
         one.kind === 'signer'
-          ? { ...one, message: "This signer is unable to sign licenses. See the service's log for details." }
+          ? { ...one, message: "Licenses can't be signed with this vendor key. See the service's log for details." }
           : one,
       );
       return {

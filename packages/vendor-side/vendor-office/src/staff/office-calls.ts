@@ -156,7 +156,7 @@ function graceWarnings({ products }: Catalog): string[] {
   );
   if (names.length === 0) return [];
   return [
-    `These products have features without a grace period: ${names.join(', ')}. A subscriber's license therefore lapses after the last paid day, until the servers next check for a renewal. Set graceDays for those features in the catalog, for example to 7.`,
+    `These products have features without a grace period: ${names.join(', ')}. After the last paid day, a subscriber can't use those features until the subscriber's servers download the renewal. Set graceDays for those features in the catalog, for example to 7.`,
   ];
 }
 

@@ -25,7 +25,9 @@ const confirmedOrderSchema = orderSchema.extend({
   confirmed: z
     .union([z.boolean(), digestSchema], 'expected true, or the digest of a plan')
     .optional()
-    .describe('The digest of the plan that was shown. Pass true instead to accept all warnings.'),
+    .describe(
+      'The digest from the preview of this order, to confirm the warnings in that preview. Pass true instead to accept all warnings.',
+    ),
 });
 
 const ordering = {
@@ -114,7 +116,7 @@ export const orderCalls = {
         .string()
         .optional()
         .describe(
-          'The customer to assign the order to, if the office could not determine the customer. Specify the name of an existing customer, or the name given in the order to create a new customer.',
+          'The customer to assign the order to, if the office could not determine the customer. Specify the name of an existing customer. To create a new customer instead, specify the customer name from the order.',
         ),
     }),
     answer: shopAnswerSchema,

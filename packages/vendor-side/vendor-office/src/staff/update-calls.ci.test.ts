@@ -37,7 +37,7 @@ it("names the products without grace when the shop's token is made", async () =>
   await using office = await staffOffice();
   await office.sample.sell({ compare: products.compare, graceful: products.graceful });
   expect((await office.local('shopToken', {})).warnings).toEqual([
-    expect.stringMatching(/: compare\. .*next check for a renewal/),
+    expect.stringMatching(/: compare\. .*download the renewal/),
   ]);
   await office.sample.sell({ graceful: products.graceful });
   expect((await office.local('shopToken', {})).warnings).toEqual([]);

@@ -47,7 +47,7 @@ function gaps(month: string, filed: readonly Statement[]): Finding[] {
 function overlap(statement: Statement, sameMonth: readonly Statement[]): Finding[] {
   const other = sameMonth.find((one) => contradicts(statement, one) || contradicts(one, statement));
   if (other === undefined) return [];
-  const message = `The statement for ${other.month} that was signed at ${minuteText(other.signedAt)} is based on different records: it ends with record ${other.head.record}, but this statement ends with record ${statement.head.record}.`;
+  const message = `Another statement for ${other.month}, signed at ${minuteText(other.signedAt)}, is based on different records. That statement ends with record ${other.head.record}, and this one ends with record ${statement.head.record}.`;
   return [{ code: 'OVERLAP', message }];
 }
 
@@ -71,6 +71,6 @@ function chainBreak(earlier: readonly Statement[], later: readonly Statement[]):
 /** Reports a change of instance, unless a recovery after the earlier statement explains it. */
 function secondInstance(earlier: Statement, later: Statement): Finding[] {
   if (earlier.instance === later.instance || later.recoveryLog.some(({ at }) => at > earlier.signedAt)) return [];
-  const message = `Instance ${earlier.instance} signed a statement at ${minuteText(earlier.signedAt)}, and instance ${later.instance} signed another at ${minuteText(later.signedAt)}, with no recovery in between.`;
+  const message = `Two different server installations signed statements: instance ${earlier.instance} at ${minuteText(earlier.signedAt)}, and instance ${later.instance} at ${minuteText(later.signedAt)}. No recovery was recorded that would explain the change.`;
   return [{ code: 'SECOND_INSTANCE', message }];
 }

@@ -46,7 +46,10 @@ function* ownFindings(statement: Statement, { files, nowMs }: Issued): Generator
   }
   for (const { code, times } of incidents)
     yield code === 'OTHER_INSTANCE'
-      ? { code: 'SECOND_INSTANCE', message: `The servers detected another instance of their license in ${month}.` }
+      ? {
+          code: 'SECOND_INSTANCE',
+          message: `In ${month}, the servers detected that another server installation was using the same license.`,
+        }
       : { code: 'INCIDENT', message: `The servers recorded ${code} ${times === 1 ? 'once' : `${times} times`}.` };
   if (Date.parse(signedAt) > nowMs + dayMs)
     yield {

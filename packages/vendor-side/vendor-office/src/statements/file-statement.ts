@@ -95,8 +95,8 @@ function signerOf({ key, licenses }: Statement, journal: Journal): CustomerHisto
   throw new LicError(
     'UNKNOWN_CUSTOMER',
     owners.length === 0
-      ? `No license from this office lists the server that signed the statement (${key}). Nothing was filed.`
-      : `The server that signed the statement belongs to ${owners.map((one) => one.customer).join(' and ')}. The office can't tell from the listed licenses which customer the statement is for. Nothing was filed.`,
+      ? `The statement was signed by a server (${key}) that is not listed in any license from this office. Nothing was filed.`
+      : `The server that signed the statement is listed in licenses of ${owners.map((one) => one.customer).join(' and ')}. The licenses listed in the statement do not identify a single customer. Nothing was filed.`,
   );
 }
 

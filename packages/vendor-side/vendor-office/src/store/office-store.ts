@@ -88,7 +88,7 @@ export function officeMoved(store: string, target: string): LicError {
 export function targetNotEmpty(store: string, found: string): LicError {
   return new LicError(
     'USAGE',
-    `A copy requires an empty target, but ${store} contains ${found}. Specify a different target. If ${store} contains only an interrupted copy or an office that has been moved, you can empty it instead.`,
+    `A copy requires an empty target, but ${store} contains ${found}. Specify a different target. If ${store} contains only the remains of an interrupted copy, or of an office that was moved elsewhere, you can delete those contents instead.`,
   );
 }
 

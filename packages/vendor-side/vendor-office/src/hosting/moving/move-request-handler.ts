@@ -139,8 +139,8 @@ export class MoveRequestHandler {
       return undefined;
     }
     const message = hasBackup
-      ? 'The first server has reported that its backup is complete. Waiting for the hosted server to confirm that it is closed.'
-      : 'The vendor has accepted the move. Waiting for the first server to make a backup of the hosted server.';
+      ? 'Your first new server has completed the backup. Waiting for confirmation that the hosted server is closed.'
+      : 'The vendor has accepted the move. Waiting for your first new server to make a backup of the hosted server.';
     const hosted = await this.#wayToHosted(sale, open, versionKnownBy([body, ...acceptedMachines(document, open)]));
     return { state: 'accepted', message, moveId: open.id, hosted };
   }
@@ -233,7 +233,7 @@ export class MoveRequestHandler {
       'FORBIDDEN',
       adminKey === undefined
         ? 'The license key is shared with all users, so moving hosted seats also requires the secret of an administrator with the admin role.'
-        : "The secret you entered is not the current secret of an administrator with the admin role, according to the hosted server's last report. If that administrator is new, rerun the command in a minute. If the secret is lost, ask the vendor to replace the first administrator's secret.",
+        : "The secret you entered is not the current secret of an administrator with the admin role. The vendor checks the secret against the hosted server's last report, so if the administrator was just added, rerun the command in a minute. If the secret is lost, ask the vendor to replace the first administrator's secret.",
     );
   }
 
@@ -270,7 +270,7 @@ function assertAccepted({ servers }: MoveEntry, body: MoveBody<'move'>): void {
   if (own?.key === body.identity && endpointOf(own.address) === endpointOf(addressOf(body))) return;
   throw new LicError(
     'NEEDS_CLERK',
-    `The vendor has accepted a move to ${servers.map(({ address }) => address).join(', ')}, but this machine's identity key and rank match none of those servers. To move to other machines, cancel that move first.`,
+    `The vendor has accepted a move to ${servers.map(({ address }) => address).join(', ')}, but this machine's address, identity key or rank differs from the accepted request. To move to other machines, cancel that move first.`,
   );
 }
 
@@ -280,7 +280,7 @@ function calledOff({ by, isSignerRemoved, isOutdated }: Ending): LicError {
   if (isSignerRemoved === true)
     return new LicError(
       'NEEDS_CLERK',
-      'This move was cancelled because an administrator who requested it no longer has the admin role. The seats stay hosted. To start again, rerun this command on each machine with the secret of a current admin.',
+      'This move was cancelled because an administrator who requested it no longer has the admin role. The seats stay hosted. To start again, rerun this command on each machine, using the secret of an administrator who has that role.',
     );
   return new LicError(
     'NEEDS_CLERK',

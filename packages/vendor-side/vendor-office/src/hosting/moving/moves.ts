@@ -151,7 +151,7 @@ export class Moves {
     }
     throw new LicError(
       'OFFICE_CHANGED',
-      `This request from ${customer} has changed or been decided since it was listed. Nothing was changed. List the requests again.`,
+      `The request from ${customer} was modified, accepted or declined after you listed it. Nothing was changed. List the requests again.`,
     );
   }
 

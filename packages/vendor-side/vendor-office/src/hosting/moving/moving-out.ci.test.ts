@@ -148,7 +148,7 @@ describe('a move out of hosted seats', () => {
     expect(hosted.access.id).not.toBe(record.access.id);
     expect(hosted.access.secret).toBe(accessSecretOf(await office.hostingSecret(), hosted.access.id));
     expect((await office.ask(1, { server: stranger })).error).toMatchObject(
-      refusal('NEEDS_CLERK', 'none of those servers'),
+      refusal('NEEDS_CLERK', 'differs from the accepted request'),
     );
 
     await office.start();

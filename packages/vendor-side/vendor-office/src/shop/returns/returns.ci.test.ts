@@ -193,7 +193,7 @@ it('completes a choice that was interrupted, and allows no other one', async () 
 });
 
 it.each([
-  ['acme', 'whose key works again', ['acme']],
+  ['acme', 'whose existing license key is valid again', ['acme']],
   ['sub_2', 'Send the key', ['acme', 'sub_2']],
 ])("lets a clerk choose %s on the staff's page", async (as, outcome, names) => {
   await using served = await officeAfter(old, deletion, renamed);
