@@ -183,7 +183,7 @@ describe.skipIf(!canRun)('as another user (needs Linux and root)', () => {
       await expect.poll(status, { timeout: 60_000 }).toMatch(/read-only file system.*source/s);
       expect(await inSite('ls -A etc')).toBe('config.json\nidentity.key\nlicense.lic\n');
       await inSite('cat next.lic >etc/license.lic');
-      await expect.poll(status, { timeout: 60_000, interval: 500 }).not.toContain('not the license in force');
+      await expect.poll(status, { timeout: 60_000, interval: 500 }).not.toContain('does not match the active license');
     },
   );
 

@@ -294,7 +294,10 @@ describe('two processes with one identity', () => {
     const logged = cluster.server(1).logger.lines.find(({ message }) => message.includes('Neither votes'));
     const bootId = how === 'with' ? `=${logged?.fields?.['here']}` : '';
     const kept = await terminal.lic('recover', `--keep${bootId}`);
-    expect(kept).toMatchObject({ code: 0, stdout: expect.stringContaining('process of secondary-2 keeps running') });
+    expect(kept).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('you chose for secondary-2 will keep running'),
+    });
     removeCopy(cluster, copy);
     await terminal.untilStatus(/^In sync/);
   });

@@ -77,7 +77,7 @@ it.for(['tcp', 'tls'] as const)('the status names the MTU if jumbo frames are dr
   await using _applying = triad.run('desktop', 'policy', 'apply', policy);
   // Each path is found by itself, and each server has two.
   const text = await statusWith(triad, /LARGE_MESSAGES_LOST.*LARGE_MESSAGES_LOST/s);
-  expect(text).toMatch(/Small messages .* arrive,\s+but\s+large\s+ones.*MTU/s);
+  expect(text).toMatch(/Large messages .*\sare\s+being\s+dropped,\s+although\s+small\s+messages.*MTU/s);
   expect(text).not.toMatch(/^In sync|Start the|paused/);
   for (const name of serverNames) runOn(lab, name, 'ip link set eth0 mtu 1500');
   expect(await statusWith(triad, /^In sync/)).not.toContain('MTU');

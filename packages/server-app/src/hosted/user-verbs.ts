@@ -141,7 +141,11 @@ async function keepAtHost(issuer: Issuer): Promise<void> {
   try {
     await issuer.keep();
   } catch (cause) {
-    throw new LicError('UNKNOWN', 'The change to the personal keys could not be fully saved.', { cause });
+    throw new LicError(
+      'UNKNOWN',
+      'The change to the personal keys was committed, but the hosting service could not save its own copy of the key list.',
+      { cause },
+    );
   }
 }
 

@@ -151,7 +151,7 @@ it('loads a new version without a question, and says what undoing that means', {
   expect(added).toMatchObject({ code: 0, stderr: '' });
   expect(added.stdout).toMatch(/^compare +13.0 +20 +20 +0 +takes over from 12.0$/m);
   const { stdout, stderr } = await triad.lic('reload', old, '--dry-run');
-  expect(stdout).toContain("in this month's statement for the vendor");
+  expect(stdout).toContain("in this month's usage statement for the vendor");
   expect(stderr).toContain('INCIDENT');
   expect(stderr).not.toContain('lic license add');
   // A server that still writes its file would disturb the removal of the directory.

@@ -138,7 +138,7 @@ export class Administrators {
         : [
             notice(
               'SECRET_SENT',
-              `Requests from ${senders.join(', ')} contained the secret itself instead of a signature.`,
+              `Requests from ${senders.join(', ')} contained an administrator's secret instead of being signed with it.`,
             ),
           ];
     return [...this.#attempts.notices(), ...secretsSent];
@@ -175,7 +175,7 @@ export class Administrators {
     }
     return new LicError(
       'UNAUTHORIZED',
-      `This is the admin.token of ${this.#context.roster.nameOf(peer)}, which is valid only on that server. Connect to that server, or use an administrator's secret.`,
+      `This token is from the admin.token file on ${this.#context.roster.nameOf(peer)}, and is valid only on that server. Connect to that server, or use an administrator's secret.`,
     );
   }
 
@@ -188,7 +188,7 @@ export class Administrators {
 }
 
 const roleInDoubt =
-  "This server can't read all of its log, so it can't tell whether your secret is still valid. Try another server, or use the admin.token file in this server's data directory.";
+  "This server can't verify that your secret is still valid, because part of its log is unreadable. Try another server, or use the admin.token file in this server's data directory.";
 
 const wrongProof =
-  'The signature is not valid for this request. It may have been replayed, or belong to another connection. Sign each request separately.';
+  'The signature is not valid for this request. The signature may have been reused from an earlier request or from another connection. Sign each request separately.';

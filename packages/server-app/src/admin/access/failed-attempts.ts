@@ -8,7 +8,7 @@ const { freeMax, answers, delayedMax, forgottenMs } = limits.failedAttempts;
 
 /** Blocking a loopback address would lock out all clients of a proxy. */
 const localAdvice =
-  'Correct the secret on that machine. If a proxy runs on that machine, add the proxy to `trustedProxies` to see the addresses of its clients.';
+  'Correct the secret on the host that sent the requests. If that host runs a proxy, add the proxy to `trustedProxies`, so that the real client addresses are reported.';
 
 interface Failures {
   count: number;

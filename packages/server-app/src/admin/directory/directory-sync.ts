@@ -86,7 +86,7 @@ export class DirectorySync extends PeriodicTask {
       const about = { about: name, values: { GROUP: name } };
       const found = state === 'current' ? [] : [notice(noticeCodeOf[state], `Group "${name}": ${problem}`, about)];
       if (ledger.directoryGroup(directory)?.isRead === true) return found;
-      const text = `Group "${name}" was never read from the directory, so it has no members. Rules that exclude the group apply to all users.`;
+      const text = `Group "${name}" has not been read from the directory yet, so it has no members. As a precaution, rules that exclude the group apply to all users.`;
       return [...found, notice('DIRECTORY_UNREAD', text, about)];
     });
     return [...whole, ...ofGroups];

@@ -49,7 +49,7 @@ export class PolicyReviewer {
    */
   async readForCheck(request: ReviewRequest): Promise<ReviewedPolicy> {
     if (this.#pendingChecks >= pendingChecksMax)
-      throw new LicError('BUSY', 'Too many policies are being checked. Try again later.', { retryable: true });
+      throw new LicError('BUSY', 'Too many policy checks are in progress. Try again later.', { retryable: true });
     this.#pendingChecks++;
     try {
       return await this.#checks.run(() => this.read(request));

@@ -188,7 +188,8 @@ export class RecordQueries {
   async reader(): Promise<UsageReader> {
     const { options, usage } = this.#parts;
     const reader = options.usage?.reader;
-    if (reader === undefined) throw new LicError('NO_USAGE_RECORD', 'This server has no usage record to report on.');
+    if (reader === undefined)
+      throw new LicError('NO_USAGE_RECORD', 'Cannot generate the report, because this server keeps no usage record.');
     await usage?.keep();
     return reader;
   }

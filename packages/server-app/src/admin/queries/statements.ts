@@ -63,7 +63,9 @@ export class Statements {
     });
     for (let waitedMs = 0; ledger.usage().records < records; waitedMs += catchUpStepMs) {
       if (waitedMs >= confirmMs)
-        throw new LicError('NOT_READY', 'This server is behind the others. Try another server.', { retryable: true });
+        throw new LicError('NOT_READY', 'This server has not caught up with the other servers. Try another server.', {
+          retryable: true,
+        });
       await sleep(runtime, catchUpStepMs);
     }
     return nowMs;

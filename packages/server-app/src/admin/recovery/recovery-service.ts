@@ -109,7 +109,7 @@ export class RecoveryService {
     await keepProcess(peer, keep === true ? undefined : keep);
     const server = roster.nameOf(peer);
     return {
-      message: `The chosen process of ${server} keeps running. The servers now reject connections from the other process. Stop that process.`,
+      message: `The process that you chose for ${server} will keep running. Stop the other process; the servers now reject its connections.`,
       result: { server, kept: keep === true ? 'this' : keep },
     };
   }

@@ -27,7 +27,7 @@ export async function findGivenUp(parts: RejoinPreviewParts, { server: other }: 
   const fork = await comparisons.compareWith(other.id);
   if (fork === undefined) {
     unknown.push(
-      `The usage records of ${own} and ${other.name} could not be compared, so only held seats are listed. A comparison requires usage files on both servers, a connection from ${own} to ${other.name}, and a version of \`lic\` that supports \`--join\` on both servers.`,
+      `The usage records of ${own} and ${other.name} could not be compared, so only the seats that are currently checked out are listed. For a comparison, ${own} must be able to connect to ${other.name}. Both servers must also have usage files, and run a version of \`lic\` that supports \`--join\`.`,
     );
   } else {
     if (!fork.isShared)
@@ -91,7 +91,7 @@ const sections = [
   [
     'seats',
     'Held seats',
-    'These seats will be revoked, unless the sessions that hold them are also known to the other instance. Tell these users to save their work and check out again.',
+    'These seats will be revoked, unless the sessions that hold them also exist on the other instance. Tell the listed users to save their work and check out their seats again.',
   ],
   [
     'borrows',
@@ -101,7 +101,7 @@ const sections = [
   [
     'consumed',
     'Consumed units',
-    'These consumed units will be counted as unused. Keep the copy of the usage files for your vendor, or record the units again with `lic consume`.',
+    'These units will no longer count as consumed. Either keep the saved copy of the usage files for your vendor, or record the consumption again with `lic consume`.',
   ],
   [
     'licenses',
@@ -136,6 +136,6 @@ export function givenUpLines(givenUp: GivenUp, { server, join }: Record<'server'
   const heading =
     lists.length > 0
       ? `Nothing is merged. The instance of ${server} loses the following:`
-      : `Found no checkouts, borrowed seats, consumed units or changes that ${server} has and ${join} lacks.`;
+      : `No checkouts, borrowed seats, consumed units or changes were found on ${server} that are missing from ${join}.`;
   return [heading, ...lists, ...givenUp.unknown.map((sentence) => `Note: ${sentence}`)];
 }

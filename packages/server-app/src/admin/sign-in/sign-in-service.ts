@@ -60,7 +60,7 @@ export class SignInService {
       if (signIn === undefined)
         throw new LicError(
           'SIGN_IN_NOT_CONFIGURED',
-          "This server has no `signIn` in its configuration. Use an administrator's secret instead.",
+          "Sign-in is not configured on this server (the `signIn` setting is missing). Use an administrator's secret instead.",
         );
       // A code works only once, so it is not redeemed unless the sign-in can be registered.
       this.#leader();

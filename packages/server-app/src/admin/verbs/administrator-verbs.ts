@@ -18,7 +18,7 @@ export const admins: Verb<'admins'> = async ({ adminHooks, ledger, consensus, cl
   const count = `${plural(administrators.length, 'administrator')}.`;
   const message =
     administrators.length === 0
-      ? 'There are no named administrators. The admin.token of a server gives full access.'
+      ? "There are no named administrators. Each server's admin.token file grants full access."
       : [count, ...adminHooks.otherAccess].join(' ');
   return { message, result: { administrators, ...(signIns.length > 0 && { signIns }) } };
 };
@@ -71,7 +71,11 @@ async function keepCopy(hooks: VerbContext['adminHooks']): Promise<void> {
   try {
     await hooks.keepAdministrators?.();
   } catch (cause) {
-    throw new LicError('UNKNOWN', 'The change to the administrators could not be fully saved.', { cause });
+    throw new LicError(
+      'UNKNOWN',
+      'The change to the administrators was committed, but the hosting service could not save its own copy of the administrator list.',
+      { cause },
+    );
   }
 }
 

@@ -15,7 +15,7 @@ export const alertsTest: Verb<'alertsTest'> = async ({ alerts, roster, calls, se
       const results = resultsSchema.parse(await asked);
       return results.length > 0
         ? results
-        : [{ to: null, error: "The server's configuration has no receiver in `alerts`." }];
+        : [{ to: null, error: "No alert receivers are configured in the server's `alerts` setting." }];
     } catch (error) {
       if (isLicError(error, 'METHOD_UNKNOWN'))
         return [{ to: null, error: "The server's version does not support alerts." }];

@@ -8,7 +8,10 @@ export const backup: Verb<'backup'> = async ({ backups }, { next, ledgerVersionM
 
 export const usageSign: Verb<'usageSign'> = async ({ signer, ledger }) => {
   const { records, unsigned } = await signer.signAll(() => ledger.usage());
-  return { message: `The usage record has ${records} records, ${unsigned} of them unsigned.`, result: { records } };
+  return {
+    message: `The usage record has ${records} entries, of which ${unsigned} are unsigned.`,
+    result: { records },
+  };
 };
 
 /** Records a recovery while all servers stay members (guarantee M5 Recovery). */
@@ -23,7 +26,7 @@ export const rollbackAccept: Verb<'rollbackAccept'> = async ({ clock, ledger, re
   await recover();
   const holdMs = ledger.openingWait()?.longestMs ?? ledger.longestHoldMs();
   return {
-    message: `The data loss has been recorded. Checkouts will open within ${Math.ceil(holdMs / 1000)} s, and users can re-register lost borrowed seats with \`lic borrow FEATURE --present\`.`,
+    message: `The data loss has been recorded. Checkouts will resume within ${Math.ceil(holdMs / 1000)} s. If the record of a borrowed seat was lost, the user can register the seat again with \`lic borrow FEATURE --present\`.`,
     result: { holdMs },
   };
 };

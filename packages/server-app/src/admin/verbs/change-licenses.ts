@@ -145,7 +145,7 @@ function supersededWarning(superseded: readonly SupersededLicense[]): readonly s
   if (superseded.length === 0) return [];
   const which = superseded.map(({ id, by }) => `license ${by} has superseded license ${id}`).join(', and ');
   return [
-    `Warning: ${which}. Using a superseded license raises a critical notice. The incident is also recorded in the usage record and in this month's statement for the vendor.`,
+    `Warning: ${which}. Using a superseded license raises a critical notice. Such use also appears in the usage record and in this month's usage statement for the vendor.`,
   ];
 }
 

@@ -48,7 +48,7 @@ function messageOf(
   troubled: number,
 ): string {
   const { isRunning, at, failure } = facts;
-  if (isRunning) return 'The directory is being read.';
+  if (isRunning) return 'A directory sync is in progress.';
   if (failure !== undefined) return groups === 0 ? failure : `${failure} The last known member lists remain active.`;
   if (groups === 0) return 'The policy has no directory groups.';
   if (at === undefined) return 'The leader has not synced the directory yet.';

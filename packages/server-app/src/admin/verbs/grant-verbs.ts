@@ -54,7 +54,7 @@ function whenFree({ ledger, freeInMs }: VerbContext, ids: readonly string[]): st
   const grants = ids.flatMap((id) => ledger.grant(id) ?? []);
   const waitMs = grants.reduce((longestMs, grant) => Math.max(longestMs, freeInMs(grant)), 0);
   if (waitMs === 0) return 'The seats are free.';
-  return `The seats will be freed when the client stops, or in about ${roundedUpText(waitMs)} at the latest, when its lease expires.`;
+  return `The seats will be freed when the client stops or its lease expires (in about ${roundedUpText(waitMs)} at the latest).`;
 }
 
 /** A time in the largest unit of which it has at least two. */

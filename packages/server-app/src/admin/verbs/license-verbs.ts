@@ -54,7 +54,7 @@ export const licenseAdd: Verb<'licenseAdd'> = (context, request) =>
     const remarks = dropped.flatMap(remarkOn);
     if (next.refusal !== undefined)
       remarks.push(
-        'Warning: a license that remains active is signed with a retired vendor key. Ask the vendor to sign it again.',
+        'Warning: one of the active licenses is signed with a retired vendor key. Ask the vendor to re-sign that license.',
       );
     return { next, incoming, message: `${subject(added)} added.`, remarks };
   });

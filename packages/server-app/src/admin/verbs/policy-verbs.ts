@@ -165,7 +165,7 @@ function summaryOf(preview: Preview, tense: string): readonly string[] {
     ...[...links.added, ...matching.added, ...prices.added].map((text) => `  + ${text}`),
     ...[...links.removed, ...matching.removed, ...prices.removed].map((text) => `  - ${text}`),
     deniedCount === 0
-      ? 'No current holder or queued request would be denied under the new policy.'
+      ? 'The new policy would not deny any current checkout or queued request.'
       : `${deniedCount} of the current holders and queued requests would be denied. They keep their seats, but can't get more:`,
     ...denied.map(({ user, host, feature, code, rule, has }) => {
       const how = has === undefined ? '' : `, ${has} held or queued`;

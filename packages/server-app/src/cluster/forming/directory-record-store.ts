@@ -110,7 +110,7 @@ export class DirectoryRecordStore {
       if (isPartial(before.offer) && before.offeredBy !== from) {
         throw new LicError(
           'OFFER_PENDING',
-          'An operator has already instructed this server to form a triad with a different server.',
+          'An operator has already instructed this server to form a triad with another peer.',
           {
             retryable: true,
           },

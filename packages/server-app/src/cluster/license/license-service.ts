@@ -118,8 +118,8 @@ export class LicenseService {
     if (hash === this.#latestHash) return [];
     const advice = mountCodes.has(this.#writeErrorCode)
       ? 'The file contains an older license, and is on a read-only mount. Copy the active license to the source of that mount.'
-      : "The file contains an older license. Replace it with the active license (if the file is mounted, replace the source of the mount). Alternatively, give the server write access to the file's directory and restart it.";
-    const text = 'The license file on disk is not the license in force.';
+      : "The file contains an older license. Replace the file with the active license. If the file is mounted, update the source of the mount. Alternatively, make the file's directory writable and restart the server, which then updates the file.";
+    const text = 'The license file on disk does not match the active license.';
     return [notice('LICENSE_NOT_LOADED', text, this.#logged.has(hash) ? { advice } : {})];
   }
 
@@ -233,7 +233,7 @@ export class LicenseService {
     if (found.license.servers.length === 0)
       throw new LicError(
         'LICENSE_INVALID',
-        `License ${found.license.id} lists no servers: it is a trial or single-seat license, which the product reads directly, without a server. Ask the vendor for a license for these servers.`,
+        `License ${found.license.id} lists no servers. It is a trial or single-seat license, which the licensed application reads directly. Ask the vendor for a license issued to your servers.`,
       );
     for (const license of found.licenses)
       try {

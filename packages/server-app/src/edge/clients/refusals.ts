@@ -21,7 +21,7 @@ export function originRefused(origin: string): string {
 
 const consensusTexts: Readonly<Record<string, string>> = {
   NOT_IN_CONTROL: 'This server is not the leader. Send the request to the leader.',
-  NO_QUORUM: 'Fewer than two servers can reach each other. No new seats are granted, and existing grants are kept.',
+  NO_QUORUM: 'There is no quorum. New seats cannot be granted, but existing checkouts are kept.',
   BUSY: 'Too many requests are in flight on this server. Try again shortly.',
   UNKNOWN:
     'The leader changed while the request was in flight, so the request may or may not have been executed. Retry the request with the same `seq`.',

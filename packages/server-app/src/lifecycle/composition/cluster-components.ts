@@ -24,7 +24,7 @@ import { ServerAddresses } from '../../cluster/roster/server-addresses.ts';
 import type { MemberClusterComponents, ServerParts } from './components.ts';
 
 const resyncedText =
-  "This server's state differed from that of the other servers, so this server discarded its state and is reloading it.";
+  "This server's state diverged from that of the other servers. The server has discarded its state and is resyncing.";
 const keptText = 'Two processes had the same identity, and an operator chose to keep this one.';
 
 /** What the cluster needs from components that are composed after it. */

@@ -45,7 +45,7 @@ export const ownBehaviour = {
   onChange: () => {},
 
   adminHooks: {
-    otherAccess: ['The admin.token of a server also gives full access.'],
+    otherAccess: ["Each server's admin.token file also grants full access."],
     callerDetails: () => ({}),
     unconfirmedUsageError(cause) {
       const message = `A statement requires a leader running version 0.2.0 or later to confirm the usage record: ${errorMessage(cause)}`;

@@ -135,7 +135,7 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     if (!isSupersededBy(this.#condition(), peer)) return false;
     // A peer of version 0.5.0 has not asked before. This server then keeps its log, as another instance.
     await this.#parts.store.checkRoom?.('copy');
-    const why = `An operator recovered ${peer.name}, so this server is setting its own log aside and resyncing from ${peer.name}.`;
+    const why = `An operator recovered ${peer.name}, so this server is archiving its own log and resyncing from ${peer.name}.`;
     // Otherwise it could send its log to the third server, which has just been emptied.
     this.#parts.suspend(why);
     this.#setAside(why);

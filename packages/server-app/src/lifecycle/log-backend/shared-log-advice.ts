@@ -9,7 +9,7 @@ const unreachableAdvice =
 export function sharedLogAdvice({ id, code, server }: Notice, { quorum, servers }: States): string | undefined {
   if (code === 'ROLLED_BACK') return 'Run `lic recover --rolled-back` to accept the data loss.';
   if (code === 'OTHER_INSTANCE' || id.startsWith('LINK_REFUSED/OTHER_INSTANCE/'))
-    return 'Choose the log to keep. Configure every server to use that log, and restart the servers that you changed. The other log is left unchanged.';
+    return 'Decide which of the two shared logs to keep. Configure every server to use that log, and restart the servers that you changed. The other log is left unchanged.';
   if (code !== 'NO_QUORUM' && code !== 'SERVER_TROUBLE') return undefined;
   const concerned = servers.filter(({ name }) => server === undefined || name === server);
   const fenced = concerned.find(({ state }) => state === 'fenced');
@@ -19,5 +19,5 @@ export function sharedLogAdvice({ id, code, server }: Notice, { quorum, servers 
   if (code === 'NO_QUORUM')
     return `If the shared log was restored from a backup, run \`lic recover ${name}\`. Otherwise, see the notice for each server in \`lic status\`.`;
   const when = quorum ? '' : ' once there is a leader';
-  return `If the shared log was restored from a backup, run \`lic repair ${name}\`${when}. Otherwise, check the log messages of ${fenced.name}.`;
+  return `If the shared log was restored from a backup, run \`lic repair ${name}\`${when}. Otherwise, check the log output on ${fenced.name} for errors.`;
 }

@@ -51,7 +51,7 @@ export class SharedRecoveryVerbs implements RecoveryVerbs {
     }
     return {
       message:
-        'The possible loss of log entries has been recorded. Sessions that are not in the log have ended. `lic status` shows when checkouts resume for each feature.',
+        'The servers have recorded that log entries may have been lost. Any session that is missing from the log has been terminated. `lic status` shows when checkouts resume for each feature.',
       result: { server, damage: null },
     };
   }

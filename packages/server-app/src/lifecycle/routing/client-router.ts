@@ -212,7 +212,7 @@ export class ClientRouter {
     const message =
       page.lines.length > 0
         ? `Records ${from} to ${last} of ${page.records}.`
-        : `Record ${from} does not exist on this server, which has records ${page.first} to ${page.records}.`;
+        : `Record ${from} does not exist on this server. The available records are ${page.first} to ${page.records}.`;
     return { message, result: { ...page } };
   }
 

@@ -19,7 +19,7 @@ export interface TriadSpeed {
   readonly paths: readonly NamedPath[];
 }
 
-const consequence = 'A failover could exceed the checkout timeout.';
+const consequence = 'A failover could take longer than the checkout timeout.';
 
 /**
  * Names the disks, paths and processes that are too slow together (guarantee F8 In sync). Each of them alone may be

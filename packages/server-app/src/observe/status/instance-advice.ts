@@ -68,7 +68,7 @@ export function choiceAdvice(
       return `To keep the data of ${kept.names.join(' and ')}, run ${commands.join(', and then ')}.`;
     });
   if (choices.length === 0) return undefined;
-  return `These are separate instances: ${described.join('; ')}. ${choices.join(' ')} Each command first lists the data that its server would lose, and saves a copy of that data.`;
+  return `The servers belong to separate instances: ${described.join('; ')}. ${choices.join(' ')} Each command first lists the data that would be lost on that server, and saves a copy of the data.`;
 }
 
 function sidesOf(parts: InstanceAdviceParts): { readonly own: Side; readonly others: readonly Side[] } {

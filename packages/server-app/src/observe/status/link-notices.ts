@@ -12,7 +12,7 @@ const explanations: Record<LinkFailureReason, (failure: ReportedFailure, server:
   refused: ({ address }) => ({
     text: `Connections to ${address} fail: connection refused.`,
     advice:
-      'Start the server; it catches up automatically. If it is already running, check `listen` in its configuration, and the firewall.',
+      'Start the server; it catches up automatically. If the server is already running, check its `listen` setting and the firewall rules.',
   }),
   timeout: ({ address }) => ({
     text: `Connections to ${address} time out.`,
@@ -29,7 +29,7 @@ const explanations: Record<LinkFailureReason, (failure: ReportedFailure, server:
   }),
   silent: ({ address }, server) => ({
     text: `Connections to ${address} are accepted, but get no response.`,
-    advice: `Check whether ${server} is paused, overloaded, or waiting for its disk. If it is not, check the MTU: the network may drop large packets.`,
+    advice: `Check whether ${server} is paused, overloaded, or blocked on disk I/O. Otherwise, check the MTU, because the network may be dropping large packets.`,
   }),
   'wrong-server': ({ address, detail }, server) => ({
     text: `The address ${address} points to the wrong server: ${detail}`,
@@ -37,7 +37,7 @@ const explanations: Record<LinkFailureReason, (failure: ReportedFailure, server:
   }),
   handshake: ({ address, detail }, server) => ({
     text: `A server is running at ${address}, but the connection was rejected: ${detail}`,
-    advice: `Check that DNS and \`servers\` point to ${server}, that ${server} has the same license as the other servers, and that the data directories of all servers belong to the same triad.`,
+    advice: `Check that DNS and the \`servers\` setting point to ${server}. Also check that all servers have the same license, and that their data directories belong to the same triad.`,
   }),
   other: ({ address, detail }, server) => ({
     text: `Connections to ${address} fail (${detail}).`,
@@ -76,7 +76,7 @@ export function lostNotice(server: string, { error, waitedMs, failure }: Silence
     );
   return lost(
     `The server is connected, but did not respond within ${waitedMs / 1_000} s.`,
-    'Check whether the server is paused, overloaded, or waiting for its disk, and check the network to it.',
+    'Check whether the server is paused, overloaded, or blocked on disk I/O. Also check the network connection to that server.',
   );
 }
 

@@ -10,7 +10,7 @@ export interface NamedPath extends Omit<PathFacts, 'peer'> {
   readonly to: string;
 }
 
-const mtuAdvice = 'Correct the MTU first: the network between the servers drops large messages.';
+const mtuAdvice = 'The network between the servers is dropping large messages. Correct the MTU setting first.';
 
 /** The findings of all servers that have answered. */
 export function pathsOf(
@@ -54,7 +54,8 @@ function unreachable({ to, losesLargeMessages }: NamedPath, failure: ReportedFai
     const { text, advice } = explainFailure(failure, to);
     return notice('ADDRESS_UNREACHABLE', `Existing connections work, but new ones fail. ${text}`, { advice });
   }
-  const advice = 'Open the port in the firewalls, and check that the address points to that machine.';
+  const advice =
+    'Open the port in all firewalls between the servers, and check that the address points to the correct host.';
   return notice('ADDRESS_UNREACHABLE', `Existing connections work, but new ones to ${failure.address} time out.`, {
     advice,
   });
@@ -63,7 +64,7 @@ function unreachable({ to, losesLargeMessages }: NamedPath, failure: ReportedFai
 export function largeMessageNotices(paths: readonly NamedPath[]): readonly Notice[] {
   const lossy = paths.filter(({ losesLargeMessages }) => losesLargeMessages);
   return pairNotices(lossy, (other) => {
-    const text = `Small messages between this server and ${other} arrive, but large ones don't.`;
+    const text = `Large messages between this server and ${other} are being dropped, although small messages are delivered.`;
     return notice('LARGE_MESSAGES_LOST', text, { about: other });
   });
 }

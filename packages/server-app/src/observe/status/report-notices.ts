@@ -14,7 +14,7 @@ export function noticesOfServer(server: KnownServer, inForce: string | null): re
   const notices: Notice[] = [];
   if (closed.length > 0) notices.push(unreachableNotice(server));
   if (refusal !== undefined) {
-    const text = `The server's certificate at ${refusal.address} was rejected (${refusal.detail}). A restarted server would be unable to connect to it.`;
+    const text = `The server's certificate at ${refusal.address} was rejected (${refusal.detail}). If another server restarts, it will be unable to reconnect to this address.`;
     notices.push(notice('CERTIFICATE_REFUSED', text));
   }
   return [...notices, ...own];
@@ -29,7 +29,7 @@ function unreachableNotice({ closed, listen = [] }: KnownServer): Notice {
   const where = closed.join(' and ');
   if (!needIPv4.every((one) => !one.startsWith('[') && isBoundAt(one, '0.0.0.0')))
     return notice('ADDRESS_UNREACHABLE', `The server is running, but is not accepting connections at ${where}.`);
-  const advice = `Open the port in the firewalls, and check that the address points to that machine${needIPv4.length > 0 ? ' over IPv4' : ''}.`;
+  const advice = `Open the port in all firewalls, and check that the address points to the server's host${needIPv4.length > 0 ? ' over IPv4' : ''}.`;
   return notice('ADDRESS_UNREACHABLE', `The server is listening, but connections to ${where} are rejected.`, {
     advice,
   });

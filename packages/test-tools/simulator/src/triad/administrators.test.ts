@@ -63,7 +63,10 @@ it("another server's token does not count as a failed attempt, however often lic
   const link = await cluster.link(first);
   await expect(link.status(second.adminToken)).rejects.toThrow('UNAUTHORIZED');
   for (let times = 0; times < 12; times++) {
-    const refusal = { ...unauthorized, message: expect.stringContaining(`admin.token of ${second.name}`) as string };
+    const refusal = {
+      ...unauthorized,
+      message: expect.stringContaining(`admin.token file on ${second.name}`) as string,
+    };
     expect(await link.admin(second.adminToken, { verb: 'time' })).toMatchObject(refusal);
     expect(await link.ask({ ...drain(link.nextId()), token: second.adminToken })).toMatchObject(refusal);
   }
@@ -81,7 +84,9 @@ it('a sender of the plain token, such as lic 0.0.0, is served and reported', asy
   const message = { ...drain(link.nextId()), token: leader.adminToken };
   expect(await link.ask(message)).toMatchObject({ t: 'adminAnswer' });
   const { notices } = await link.status(leader.adminToken);
-  expect(notices).toEqual([expect.stringMatching(/Requests from admin\.token from .* contained the secret itself/)]);
+  expect(notices).toEqual([
+    expect.stringMatching(/Requests from admin\.token from .* contained an administrator's secret/),
+  ]);
   const forEverybody = await link.status();
   expect(forEverybody.noticeDetails).toMatchObject([{ code: 'SECRET_SENT' }]);
   expect(JSON.stringify(forEverybody)).not.toContain('admin.token from');

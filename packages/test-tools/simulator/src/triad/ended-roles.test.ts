@@ -57,7 +57,7 @@ describe('a server that restarts without a quorum', () => {
     for (const server of cluster.servers) server.kill();
     expect(leader.disk.damage()).toBeDefined();
     await restartAlone(cluster, leader);
-    const refusal = { ...unauthorized, message: expect.stringContaining("can't read all of its log") as string };
+    const refusal = { ...unauthorized, message: expect.stringContaining('part of its log is unreadable') as string };
     for (const secret of ['removed', 'ann']) expect(await recover(cluster, leader, secret)).toMatchObject(refusal);
     expect(await recover(cluster, leader, leader.adminToken)).toMatchObject(answered);
   });

@@ -237,8 +237,10 @@ describe('a license file', () => {
     await cluster.run(5_000);
     expect(hashOf(second)).toBe(inForce);
     expect(second.licenseFile).toBe(license);
-    expect(second.logger.lines.filter(({ message }) => message.includes('not the license in force'))).toHaveLength(1);
-    const notice = 'secondary-1: The license file on disk is not the license in force';
+    expect(
+      second.logger.lines.filter(({ message }) => message.includes('does not match the active license')),
+    ).toHaveLength(1);
+    const notice = 'secondary-1: The license file on disk does not match the active license';
     expect((await cluster.status(cluster.server(1))).notices).toEqual([expect.stringContaining(notice)]);
     await reload(cluster, second);
     await cluster.run(6_000);

@@ -267,7 +267,7 @@ describe('the preview', () => {
     const reverse = await previewOf(cluster, 3, 1);
     expect(reverse.givenUp?.sharedRecords).toBe(givenUp?.sharedRecords);
     expect(reverse.lines).toEqual([
-      expect.stringMatching(/^Found no checkouts, borrowed seats, consumed units or changes/),
+      expect.stringMatching(/^No checkouts, borrowed seats, consumed units or changes were found/),
     ]);
     expect(await Promise.all(cluster.servers.map(copiesOf))).toEqual([[], [], []]);
   });
@@ -303,10 +303,10 @@ describe('the advice', () => {
     const all = new Set<string>();
     for (const rank of [1, 2, 3]) for (const advice of await adviceOf(cluster, rank)) all.add(advice);
     expect([...all].map((advice) => advice.replace(/\d{4}-\d\d-\d\d \d\d:\d\d/, 'TIME'))).toEqual([
-      'These are separate instances: secondary-2 (recovered at TIME UTC); primary and secondary-1. ' +
+      'The servers belong to separate instances: secondary-2 (recovered at TIME UTC); primary and secondary-1. ' +
         'To keep the data of secondary-2, run `lic repair primary --join secondary-2` on primary, and then `lic repair secondary-1 --join secondary-2` on secondary-1. ' +
         'To keep the data of primary and secondary-1, run `lic repair secondary-2 --join primary` on secondary-2. ' +
-        'Each command first lists the data that its server would lose, and saves a copy of that data.',
+        'Each command first lists the data that would be lost on that server, and saves a copy of the data.',
     ]);
   });
 });
