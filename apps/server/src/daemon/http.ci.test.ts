@@ -281,7 +281,7 @@ it.each([
   ['grants?owner=ann', 400, 'unknown parameter', undefined],
   ['usage?zone=Mars', 400, 'not a time zone', undefined],
   ['usage?from=2026-02-30', 400, 'expected a date', undefined],
-  ['usage?from=2026-02-03&to=2026-02-01', 400, 'ends before', undefined],
+  ['usage?from=2026-02-03&to=2026-02-01', 400, 'is earlier than the start', undefined],
   ['usage.csv?table=heat', 400, '"feature"', undefined],
   ['admin/revoke', 400, 'not JSON. See /api/v1/openapi.json', '{'],
   ['admin/transfer', 400, 'expected an object', 'null'],

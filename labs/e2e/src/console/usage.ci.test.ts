@@ -222,7 +222,7 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
     await tab.page.locator('.on-paper canvas[width="640"]').first().waitFor();
     await tab.page.evaluate("dispatchEvent(new Event('afterprint'))");
     await tab.page.getByLabel('From', { exact: true }).fill('2999-01-01');
-    await tab.shows('ends before it begins');
+    await tab.shows('is earlier than the start');
     await tab.loaded();
     expect(await tab.page.getByRole('alert').count()).toBe(1);
   });

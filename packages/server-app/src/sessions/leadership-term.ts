@@ -201,7 +201,11 @@ export class LeadershipTerm {
       ledgerVersion: ledgerVersion ?? versionNeededBy(texts, licenses),
     });
     if (ledger.summary().licenseHash === null)
-      throw new LicError('NOT_OPENED', 'The ledger rejected its first entry.', retryable);
+      throw new LicError(
+        'NOT_OPENED',
+        'The ledger could not be initialized, because the first log entry was rejected.',
+        retryable,
+      );
   }
 
   /**

@@ -81,7 +81,12 @@ export class OpeningTimer {
     if (isOpen) return [];
     const times = describeOpeningTimes(ledger.openingTimes(this.#waitedMsForLedger()));
     const cause = recoveredAtMs === null ? 'triad formation' : 'a recovery';
-    return [notice('CHECKOUTS_CLOSED', `Checkouts are closed after ${cause}. They open ${times.join('; ')}.`)];
+    return [
+      notice(
+        'CHECKOUTS_CLOSED',
+        `Checkouts are temporarily suspended after ${cause}. They will be allowed ${times.join('; ')}.`,
+      ),
+    ];
   }
 
   #waitedMs(): number {

@@ -280,7 +280,8 @@ export class SessionService {
   /** Has the client repeat a request whose reply is outdated. */
   #withholds(link: ClientLink, id: number, reply: LedgerReply): boolean {
     if (!this.#components.events.isOutdated(reply)) return false;
-    const what = 'A grant or queue entry of this session changed in the meantime. Retry the request.';
+    const what =
+      'A checkout or queue entry in this session changed while the request was being processed. Retry the request.';
     link.send(errorReply('BUSY', what, { id, details: { reason: 'OUTDATED' } }));
     return true;
   }

@@ -69,7 +69,7 @@ export class QuarantinedFiles {
       listed(this.#names.filter((name) => name.startsWith(prefix))),
     );
     return [
-      aside !== '' && notice('USAGE_SET_ASIDE', `Usage records were set aside in ${aside}.`),
+      aside !== '' && notice('USAGE_SET_ASIDE', `Damaged or inconsistent usage records were moved to ${aside}.`),
       lost !== '' &&
         notice('USAGE_LOST', `The usage record has a gap that could not be filled from any other server. See ${lost}.`),
     ].filter((one) => one !== false);

@@ -52,7 +52,7 @@ export async function leaveMark(database: Database): Promise<string> {
      from (${selectNewestMarks(1)}) as newest returning name`,
     suffix,
   );
-  if (row === undefined) throw new Error('Inserting a mark returned no row.');
+  if (row === undefined) throw new Error('Inserting a change marker into lic_documents returned no row.');
 
   const { number } = parseMark(row.name);
   if (number % pruneEvery === 0 && number > marksKept)

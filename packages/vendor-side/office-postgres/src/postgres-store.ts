@@ -195,7 +195,10 @@ export class PostgresStore extends OfficeStore {
 
   override async rivals(): Promise<string | undefined> {
     const rivals = await this.#database.findRivals();
-    return rivals && `In ${this.name}, ${rivals}. Stop the old database server, or make it a standby.`;
+    return (
+      rivals &&
+      `The database ${this.name} has conflicting servers: ${rivals}. Stop the old database server, or make it a standby.`
+    );
   }
 
   override acceptLosses(): void {

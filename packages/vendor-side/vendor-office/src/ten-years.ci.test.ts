@@ -131,7 +131,10 @@ it.each([
   await sample.issue({ add: { [product]: 1 }, for: '5y' }, { confirmed: true });
   for (let order = 0; order < 55; order++) sample.load(await sample.issue({ reissue: true, reference: `PO-${order}` }));
   const rentedSeat = { products: { [product]: 1 }, for: '2031-01-10' };
-  const advice = refusal('ORDER_INVALID', '--start-over. If that is also rejected, use --cancel, and then order');
+  const advice = refusal(
+    'ORDER_INVALID',
+    '--start-over to give all seats a common end date. If that is also rejected, use --cancel, and then order',
+  );
   for (const order of [
     { reduce: { [product]: 1 }, seats: 'permanent' },
     { ...rentedSeat, startOver: true },

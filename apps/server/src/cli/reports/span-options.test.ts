@@ -17,5 +17,5 @@ it.each(['yesterday', '2026-02-30', '17.12.2026', '2026-12-17T08:00', ''])('refu
 });
 
 it('refuses a time that ends before it begins', () => {
-  expect(() => spanOf({ from: '2026-12-02', to: '2026-12-01' })).toThrow('ends before it begins');
+  expect(() => spanOf({ from: '2026-12-02', to: '2026-12-01' })).toThrow('is earlier than the start');
 });

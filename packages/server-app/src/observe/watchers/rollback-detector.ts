@@ -103,7 +103,7 @@ export class RollbackDetector {
     return [
       notice(
         'ROLLED_BACK',
-        `The servers are running on an older copy of their data. ${who} record ${loss.records} (${when} UTC), but that record is missing from the log.`,
+        `The servers are running on an older copy of their data. ${who} usage record ${loss.records} (${when} UTC), but that record is missing from the log.`,
       ),
     ];
   }

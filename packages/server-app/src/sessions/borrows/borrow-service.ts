@@ -24,13 +24,9 @@ export class BorrowService {
     const { ledger, options } = this.#parts;
     const { publicKey } = options.identity;
     if (ledger.license()?.servers.some(({ key }) => key === publicKey) !== true)
-      return errorReply(
-        'UNKNOWN',
-        'This server is being replaced. Retry the request, and its replacement will handle it.',
-        {
-          id,
-        },
-      );
+      return errorReply('UNKNOWN', 'This server is being replaced. Retry the request; the new server will handle it.', {
+        id,
+      });
     const { feature, version, count, user, host, sinceMs, untilMs = sinceMs, vendorData } = view;
     const token = await signBorrowToken(
       {
@@ -83,7 +79,7 @@ export class BorrowService {
     const { borrow, user, host, feature, version, count, sinceMs, untilMs } = token;
     if (!this.#isOfThisTriad(token.licenses)) {
       const message =
-        'This seat was borrowed from other servers: the license for this seat lists none of the servers in this triad. Contact the servers that the seat was borrowed from.';
+        'This seat was borrowed under a license that lists none of the servers in this triad. Connect to the servers that the seat was borrowed from.';
       throw new LicError('BORROW_REFUSED', message, { details: { reason: 'BORROW_OTHER_TRIAD' } });
     }
     // The instance shows that the borrow is from before a recovery: license time may have been behind then. Only an

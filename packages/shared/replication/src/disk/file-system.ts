@@ -198,7 +198,7 @@ export async function writeFully(
     const written = await file.write(bytes, done, lengthBytes - done, position + done).catch((error: unknown) => {
       throw new WriteFailure(error, begun);
     });
-    if (written === 0) throw new DiskError('EIO', 'A write stored zero bytes.');
+    if (written === 0) throw new DiskError('EIO', 'A disk write returned without writing any data.');
     done += written;
   }
 }

@@ -54,6 +54,7 @@ export function spanOf({ from, to, zone: name = 'UTC' }: Range): TimeSpan {
   const zone = new Zone(name);
   const fromMs = from === undefined ? Number.NEGATIVE_INFINITY : zone.startMs(from);
   const toMs = to === undefined ? Number.POSITIVE_INFINITY : zone.startMs(to, 1);
-  if (fromMs >= toMs) throw new LicError('BAD_MESSAGE', `The period from ${from} to ${to} ends before it begins.`);
+  if (fromMs >= toMs)
+    throw new LicError('BAD_MESSAGE', `Invalid period: the end (${to}) is earlier than the start (${from}).`);
   return { fromMs, toMs };
 }

@@ -231,7 +231,7 @@ it("lists a user's grants, waits and denials, with the count and the rule of the
     rows: [{ kind: 'denial', at: timeAt(7 * 24 + 15), code: 'EXCLUDED', rule }],
   });
   expect(await history('dan', { offset: days - 2 })).toMatchObject({
-    rows: [{ at: timeAt(23.6), reason: 'Too few seats were free: 2 of 3 seats were in use.' }],
+    rows: [{ at: timeAt(23.6), reason: 'Not enough seats were available: 2 of 3 seats were in use.' }],
     total: days - 1,
   });
   expect((await history('cy', { limit: 2 })).rows).toMatchObject([

@@ -37,11 +37,11 @@ function sentenceOf({ code, feature }: Denied, { id, terms, level, count }: Gaug
   const use = `${level} of ${count.licensed ?? 'unlimited'} ${what}${id.feature === feature ? '' : ` of ${id.feature}`}`;
   switch (code) {
     case 'NO_SEATS':
-      return `Too few ${what} were free: ${use} were in use.`;
+      return `Not enough ${what} were available: ${use} were in use.`;
     case 'RESERVED':
-      return `The free ${what} were reserved for others: ${use} were in use.`;
+      return `${use} were in use, and the remaining ${what} were reserved for others.`;
     case 'WAIT_OVER':
-      return `The wait timed out: ${use} were in use.`;
+      return `The request timed out in the queue while ${use} were in use.`;
     case 'USED_UP':
       return `Too few units were left: ${use} had already been consumed.`;
     case 'NOT_NAMED':
@@ -59,7 +59,7 @@ function sentenceOf({ code, feature }: Denied, { id, terms, level, count }: Gaug
     case 'KEY_REPLACED':
       return 'The personal key had been replaced.';
     case 'KEY_REQUIRED':
-      return 'The client used the license key while personal keys were required.';
+      return 'A personal key was required, but the client used the shared license key.';
     case 'KEY_OTHER_USER':
       return 'The program was started under a user name that does not match its personal key.';
     default:

@@ -96,7 +96,7 @@ describe('two servers whose states differ, the third away', () => {
     expect(await again.checkout()).toMatchObject({ t: 'granted' });
     await cluster.until('its return', () => second.state === 'standby' && hashAt(second) === hashAt(leader), 40_000);
     expect((await cluster.status(leader)).notices).toEqual(
-      ['were set aside', "This server's state diverged"].map((text) => expect.stringContaining(text)),
+      ['usage records were moved to', "This server's state diverged"].map((text) => expect.stringContaining(text)),
     );
   });
 });

@@ -64,7 +64,11 @@ export class CustomerRules implements Pick<ServerHost, 'refusalOf' | 'delayAfter
     if (message.t === 'admin') return refusalOfVerb(message) ?? this.#refusalOfReport(message);
     if (message.t === 'status') return this.#refusalOfReport(message);
     // Any client can say that it is a command, and the file of a revoked sale still has seats.
-    if (this.#parts.isLapsed?.() === true) return { code: 'ACCESS_REFUSED', message: 'These hosted seats have ended.' };
+    if (this.#parts.isLapsed?.() === true)
+      return {
+        code: 'ACCESS_REFUSED',
+        message: 'These hosted seats have ended, because the license has expired or been cancelled.',
+      };
     if (room === undefined || !('opening' in message) || message.opening === undefined) return undefined;
     // A repeated first request has its session already.
     if (ledger().session(message.session) !== undefined || room.admitsSession()) return undefined;

@@ -12,7 +12,9 @@ export function renewalAdvice(renewUrl: string | undefined): string {
 export function lapseNotices({ isLapsed, renewUrl }: Pick<CustomerServerOptions, 'isLapsed' | 'renewUrl'>): Notice[] {
   if (isLapsed?.() !== true) return [];
   const advice = renewalAdvice(renewUrl?.());
-  return [notice('SEATS_LAPSED', 'The license has ended, so no seats can be checked out.', { advice })];
+  return [
+    notice('SEATS_LAPSED', 'The license has expired or been cancelled, so no seats can be checked out.', { advice }),
+  ];
 }
 
 /** The advice of a notice for a hosted customer, who can't load a license file. */

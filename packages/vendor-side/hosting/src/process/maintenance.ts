@@ -128,7 +128,10 @@ async function assertErasable(parts: MaintenanceParts, label: string): Promise<v
     throw new LicError('NOT_READY', message);
   }
   if (!sale.hasEnded && !hasMovedOut({ sale }))
-    throw new LicError('SALE_NOT_ENDED', `Nothing was erased, because the sale of ${label} has not ended.`);
+    throw new LicError(
+      'SALE_NOT_ENDED',
+      `Nothing was erased, because the license of ${label} has not expired or been cancelled.`,
+    );
 }
 
 async function recover({ customerOf, clock, logger }: MaintenanceParts, label: string): Promise<Salvage> {

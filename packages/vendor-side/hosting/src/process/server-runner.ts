@@ -57,12 +57,12 @@ type StartRefusal = TakeRefusal | StateRefusal;
 
 /** Why a server does not start, for the vendor. */
 const startRefusalTexts: Record<StartRefusal, string> = {
-  elsewhere: 'Another process has just taken over this customer.',
+  elsewhere: 'Another hosting process has just taken over this customer.',
   unready: "See the process's health check.",
   office:
-    "The customer's server is waiting for a response from the office. Either the server's license file is missing, or that file belongs to another generation of the hosting secret, or the server's data was restored from a backup.",
+    "The customer's server is waiting for a response from the office. Possible causes: the license file is missing, the license file was issued for a different hosting secret, or the server's data was restored from a backup.",
   access:
-    "Either the customer's license has expired or been cancelled and its server can't start, or the customer has moved to its own servers.",
+    "The hosted server can't start. Either the license has expired or been cancelled, or the customer has moved to its own servers.",
   failed: "The customer's server can't start. See the process's log for details.",
   stopping: 'The process is stopping.',
 };
@@ -178,7 +178,8 @@ export class ServerRunner {
     const { runtime, storage, silence, secret, version, startServer } = this.#parts;
     const { label } = this.#owner;
     const { sale, start } = pulls.record;
-    if (sale?.license === undefined) throw new LicError('NOT_READY', 'The storage has no license for the customer.');
+    if (sale?.license === undefined)
+      throw new LicError('NOT_READY', "The customer's license file is missing from the hosting storage.");
     const { lossNoticedAtMs, lossAgeMs, ledgerVersionMax } = tenure;
     const server = await startServer({
       runtime,

@@ -81,7 +81,7 @@ export async function closePool(parts: PoolParts, label: string): Promise<void> 
     );
   if (office !== 'unknown') {
     const approval = office === 'waiting' ? ', and then run `lic office approve NAME`' : '';
-    const advice = `To end the hosted seats, run \`lic issue NAME --cancel\`${approval}.`;
+    const advice = `To cancel the hosted seats, run \`lic issue NAME --cancel\`${approval}.`;
     throw new LicError(
       'SALE_KNOWN',
       `Nothing was closed, because the office has a sale on record for ${label}. ${advice}`,

@@ -20,7 +20,7 @@ export const noteWordings = {
   productsDiffer: ({ difference }: { difference: Difference }) =>
     `${differenceText(difference)}. All seats of that feature get the same terms.`,
   versionRises: ({ names }: { names: readonly string[] }) =>
-    `The version of ${quoted(names)} increases. Seats in use, named users and used units carry over if all servers run a version of lic newer than 0.3.0.`,
+    `This order raises the licensed version of ${quoted(names)}. Seats in use, named users and consumed units carry over to the new version if all servers run a version of lic newer than 0.3.0.`,
   unitsKeepVersion: ({ feature, version, count }: { feature: string; version: string; count: number }) =>
     `${count} units of "${feature}" stay at version ${version}, because they have their own counter.`,
   /** `lic sign` prints the same sentence, so `@lic/core` has its words. */
@@ -34,14 +34,13 @@ export const noteWordings = {
   desktopsFall: (facts: { before: number; after: number; day?: string | undefined }) =>
     `The number of desktops falls from ${facts.before} to ${facts.after}${facts.day === undefined ? '' : ` on ${facts.day}`}.`,
   oneProcess: ({ names, isFirst }: { names: readonly string[]; isFirst: boolean }) => ({
-    text: `Only one process at a time can use ${quoted(names)}, so a second window is denied.`,
-    command: `To allow any number of processes, for all users of the machine, put "localSeats: uncounted" in the catalog${isFirst ? '' : ' and add --update'}.`,
+    text: `Only one process at a time can use ${quoted(names)}, so a second instance of the application will be denied.`,
+    command: `To let all users of the machine run any number of processes, set "localSeats: uncounted" in the catalog${isFirst ? '' : ' and add --update'}.`,
     page: 'An admin can remove this limit in the catalog.',
   }),
   permanentNeedsService: ({ days }: { days: number }) => ({
     text: `The sale is permanent, but its desktops stop working at most ${days} days after your service shuts down.`,
-    command:
-      'Before you shut down the service, run it for that many days with "wholeTerm: true" under "activation" in the catalog. For a single machine, `lic office file` writes a file that covers the whole term.',
+    command: `Before you shut down the service, set "wholeTerm: true" under "activation" in the catalog. Then keep the service running for ${days} days, so that each desktop can download a file that covers the whole term. For a single machine, \`lic office file\` writes such a file.`,
     page: 'Before the service shuts down, an admin must give each desktop a file that covers the whole term.',
   }),
   productDiscontinued: ({ product }: { product: string }) =>

@@ -63,17 +63,17 @@ export const officeRefusals = {
         : 'An admin must merge these orders under “Waiting”.',
     ].join('\n'),
   noFile: ({ customer }: { customer: string }) => ({
-    command: `The office has no file for ${customer}, whose machines activate with a key. To see the key, run: lic office key ${customer}`,
-    page: `The office has no file for ${customer}, whose machines activate with a key.`,
+    command: `The office has no license file for ${customer}, because this customer's machines are activated with a license key. To see the key, run: lic office key ${customer}`,
+    page: `The office has no license file for ${customer}, because this customer's machines are activated with a license key.`,
   }),
   sameVendorKey: ({ customer, keyId }: { customer: string; keyId: string }) => ({
     command: `--rekey requires a new vendor key, but key ${keyId} signed the latest file for ${customer}.`,
     page: `The vendor key ${keyId} already signed the latest file for ${customer}.`,
   }),
   otherVendorKey: ({ customer, keyId, lastKeyId }: { customer: string; keyId: string; lastKeyId: string }) => ({
-    text: `The latest file for ${customer} was signed with key ${lastKeyId}, not with ${keyId}.`,
-    command: "Sign with the previous key, or add --rekey once the customer's products and servers list the new one.",
-    page: 'Ask an admin to give the service the key that signed that file.',
+    text: `The latest file for ${customer} was signed with vendor key ${lastKeyId}, but this order would be signed with ${keyId}.`,
+    command: "Sign with the previous key, or add --rekey once the customer's products and servers trust the new key.",
+    page: 'Ask an admin to add the previous vendor key to the service.',
   }),
   trialHasNoKey: ({ customer }: { customer: string }) => ({
     text: `${customer} has a trial.`,
@@ -86,7 +86,7 @@ export const officeRefusals = {
     page: 'and the office no longer writes files. To assign a key, use “Give a key”.',
   }),
   keyOfLostSecret: ({ customer }: { customer: string }) => ({
-    text: `The key of ${customer} still works, but was derived from a lost secret.`,
+    text: `The license key of ${customer} still works, but can't be shown, because the office secret that generated it was lost.`,
     command: 'Use --replace.',
     page: 'Use “Replace the key”.',
   }),

@@ -9,7 +9,7 @@ type Named = {
 
 /** A conflict between options that the page does not have. */
 function conflict(command: string): Words {
-  return { command, page: "The parts of this order can't be combined." };
+  return { command, page: "This order contains options that can't be combined." };
 }
 
 /** Why the steps of an order don't fit each other, or the customer. */
@@ -65,7 +65,7 @@ export const orderRefusals = {
   }),
   productsWithoutRenewal: ({ customer }: Named) => ({
     command: `${customer} already has a license. Use --add for more seats, --renew with --product for the next period, or --reduce, --undo or --start-over to correct it.`,
-    page: `The quantities are for the next period. Enter its term under ${field('renew')}, or use “Add” or “Reduce”.`,
+    page: `These quantities apply to a renewal, which requires a term. Enter the term under ${field('renew')}. To change the current seats instead, use “Add” or “Reduce”.`,
   }),
   noChange: ({ customer, file }: Named & { file?: string | undefined }) => ({
     command:
@@ -105,7 +105,7 @@ export const orderRefusals = {
     "A sale for desktops has no servers, so the order can't include --request, --bind-hosts or --supersedes.",
   ),
   hostedWithMachines: ({ customer }: Named) => ({
-    text: `The seats of ${customer} are hosted, and the service decides where they run.`,
+    text: `The seats of ${customer} are hosted, so the hosting service assigns their server.`,
     command:
       "The order can't include --machines, --request, --rehost, --host-id, --trial, --bind-hosts or --supersedes.",
     page: `Leave ${field('machines')} empty.`,
@@ -123,7 +123,7 @@ export const orderRefusals = {
   ),
 
   undoOfPlace: {
-    text: "That order determined where the license runs, so the order can't be undone.",
+    text: "That order can't be undone, because it determined where the license is used.",
     command: 'Use --cancel or --rehost.',
     page: 'Use “Cancel”.',
   },

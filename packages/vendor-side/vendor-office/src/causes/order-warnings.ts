@@ -13,7 +13,7 @@ function renewedText({ quantities, until, hasEnded }: Renewed, reader: Reader): 
 }
 
 function idleText(names: readonly string[]): string {
-  return `Adding more of ${names.join(', ')} has no effect, because the customer already has uncounted use of those features.`;
+  return `Adding seats of ${names.join(', ')} has no effect, because the customer's seats are already uncounted (unlimited).`;
 }
 
 /** The warnings about a whole order: it can be read in two ways, seems to be a repeat, or corrects a file that is out. */
@@ -57,12 +57,13 @@ export const orderWarnings = {
   renewsNoAddOn: (facts: Renewed & { addOns: Quantities }, reader: Reader) => ({
     text: `${renewedText(facts, reader)}, but not the add-on ${quantitiesText(facts.addOns, reader)}.`,
     command:
-      'To proceed anyway, add --seats subscription. Otherwise continue the add-on with --add, --start and --for.',
-    page: `To continue the add-on, use “Add” with a ${field('start')} and a ${field('for')}.`,
+      'To renew without the add-on, add --seats subscription. To extend the add-on, use --add with --start and --for.',
+    page: `To extend the add-on, use “Add” with a ${field('start')} and a ${field('for')}.`,
   }),
   unclearRenewedEdition: ({ product, count, isGrowing }: { product: string; count: number; isGrowing: boolean }) => ({
     text: `The subscription has ${product} in ${count} editions. ${isGrowing ? 'Seats are added to the edition that was bought last' : 'Seats are removed from the edition that was bought first'}.`,
-    command: 'Add --update to give all seats the current edition, or use --add with --edition.',
+    command:
+      'To move all seats to the current edition, add --update. To add seats of a specific edition, use --add with --edition.',
     page: `To add seats of a specific edition, use “Add” with an ${field('edition')}.`,
   }),
   updatesPermanentToo: ({ quantities }: { quantities: Quantities }, reader: Reader) => ({
@@ -73,7 +74,7 @@ export const orderWarnings = {
   grantsRevokedSeats: ({ day, quantities }: { day: string; quantities: Quantities }, reader: Reader) => ({
     text: `The current license was revoked on ${day}, and the new file grants the revoked seats again${quantities.length > 0 ? `: ${quantitiesText(quantities, reader)}` : ''}.`,
     command:
-      'To grant the seats again, add --reissue. If the seats were refunded, use --cancel first, or --start-over.',
+      'To grant the seats again, add --reissue. If the seats were refunded, either use --cancel first, or use --start-over.',
     page: 'If the seats were refunded, use “Cancel” first.',
   }),
   idleSeats: ({ names }: { names: readonly string[] }) => idleText(names),
@@ -99,11 +100,11 @@ export const orderWarnings = {
   saleCorrected:
     'This correction reaches each machine with its next file. A file that a machine already has works until it ends.',
   fileCancelled:
-    "No seats remain, so all of the customer's licenses are revoked. A file that was already sent can't be recalled: it works until it expires, except in products that list it as revoked.",
+    "No seats remain, so all of the customer's licenses are revoked. A file that was already sent can't be recalled: it remains valid until it expires, except in product releases whose revocation list includes it.",
   fileCorrected:
     "A file that was already sent can't be recalled: the customer can keep using it until it expires. This correction takes effect only when the customer loads the new file.",
   maintenanceDropped: {
-    text: 'The customer had maintenance.',
+    text: "The customer's previous license had a maintenance term, but this order has none.",
     command: 'Without --maintenance, the permanent seats can run all future releases.',
     page: `Without ${field('maintenance')}, the permanent seats can run all future releases.`,
   },

@@ -44,7 +44,7 @@ export const seatRefusals = {
     page: `Renew the license first, or enter a ${field('for')}.`,
   }),
   noCommonEnd: {
-    text: 'The license has no common end date that the add-on could share.',
+    text: 'The add-on needs its own term, because the license has no common end date.',
     command: 'Add --for TERM.',
     page: `Enter a ${field('for')}.`,
   },
@@ -84,7 +84,7 @@ export const seatRefusals = {
     page: `a quantity can only be 0, which excludes one of the customer's products. To change ${product}, use “Add” or “Reduce”.`,
   }),
   maintenanceWithGap: ({ from }: { from: string }, reader: Reader) =>
-    `The renewed maintenance starts on ${from}. ${reader === 'command' ? '--start' : field('start')} can set a later date only after the maintenance has lapsed.`,
+    `The renewed maintenance starts on ${from}. ${reader === 'command' ? '--start' : field('start')} can specify a later date only if the current maintenance has already expired.`,
   addOnAfterMaintenance: ({ until }: { until: string }) => ({
     text: `The maintenance expired on ${until} UTC, before the add-on starts.`,
     command: 'Add --maintenance TERM.',
@@ -92,8 +92,8 @@ export const seatRefusals = {
   }),
   productsConflict: ({ difference }: { difference: Difference }) => ({
     text: `${differenceText(difference)}, so they can't be combined.`,
-    command: 'Make the products match in the catalog, and add --update.',
-    page: "An admin must make the products match in the catalog, and update the customer's products.",
+    command: 'In the catalog, give this feature the same terms in all products. Then add --update.',
+    page: "An admin must edit the catalog so that this feature has the same terms in all products, and then update the customer's products.",
   }),
   localCountChanges: ({ feature }: { feature: string }) => ({
     text: `A license without servers can have only one count and one expiry date for "${feature}". Change the quantity starting today,`,
@@ -108,7 +108,7 @@ export const seatRefusals = {
   tooManyDates: ({ customer }: { customer: string }) => ({
     text: tooManyDates(customer),
     command:
-      'Give all seats a common end date with --start-over. If that is also rejected, use --cancel, and then order all seats again.',
+      'Use --start-over to give all seats a common end date. If that is also rejected, use --cancel, and then order all seats again.',
     page: 'Ask an admin to give all seats a common end date. If that is also rejected, the admin can cancel the seats and order them again on the command line.',
   }),
 } satisfies Wordings;

@@ -75,7 +75,7 @@ export const seatWarnings = {
   }),
   termOfEitherEdition: ({ term, product }: { term: string; product: string }) => ({
     text: `${sharedTermText(term, product)} The product's editions differ in this term.`,
-    command: 'Give all seats the same edition with --update --seats all.',
+    command: 'To move all seats to the same edition, use --update --seats all.',
     page: 'Updating to the current catalog gives all seats the same edition.',
   }),
   useGoesBack: ({ source, target, higher }: Record<'source' | 'target' | 'higher', PoolName>) =>
@@ -89,8 +89,8 @@ export const seatWarnings = {
     if (!isNewVersion) return text;
     return {
       text,
-      command: 'Usage carries over if --update gives all products the same version.',
-      page: 'Usage carries over if an update to the current catalog gives all products the same version.',
+      command: 'To carry the usage over, use --update so that all products have the same version.',
+      page: 'To carry the usage over, update to the current catalog so that all products have the same version.',
     };
   },
 } satisfies Wordings;

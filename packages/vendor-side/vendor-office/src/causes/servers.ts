@@ -27,7 +27,7 @@ export const serverWordings = {
   requestedServersLicensed: ({ customer, file }: { customer: string; file: string }) => ({
     text: `Nothing needs to be issued: ${file}, the latest file for ${customer}, already lists these machines.`,
     command: `If the customer has a license key, rerunning \`lic setup\` on each machine downloads the file. To send it instead: lic customers ${customer} -o FILE`,
-    page: 'If the customer has a license key, rerunning the setup on each machine downloads the file. Otherwise send the latest file.',
+    page: 'If the customer has a license key, the customer can download the file by rerunning the setup on each machine. Otherwise, send the file to the customer.',
   }),
   requestedServersUnlicensed: (facts: { customer: string; names: readonly string[]; isTriad: boolean }) => ({
     text: `The request for ${facts.names.join(' and ')} does not match the servers in the license of ${facts.customer}.`,
@@ -54,7 +54,7 @@ export const serverWordings = {
     const list = servers.map(({ name, address }) => `${name} (${address})`).join(', ');
     return {
       command: `Specify the server that the new machine replaces with --replaces NAME: ${list}.`,
-      page: `The request does not say which server the new machine replaces: ${list}.`,
+      page: `The request does not specify which of these servers the new machine replaces: ${list}.`,
     };
   },
   revokedServerKey: ({ name }: { name: string }) => ({
@@ -66,10 +66,10 @@ export const serverWordings = {
   sharedAddress: ({ names, address }: { names: readonly string[]; address: string }) =>
     `The servers ${names.join(', ')} have the same address, ${address}, so only one of them can be reached there.`,
   unknownLicense: ({ id }: { id: string }) => ({
-    text: `The customer has license "${plain(id)}", which this office has not issued to them.`,
+    text: `The customer has license "${plain(id)}", but this office did not issue that license to this customer.`,
     command:
-      'The seats of that license would be available in addition to the new ones, unless you specify that license with --supersedes.',
-    page: 'The seats of that license would be available in addition to the new ones.',
+      'The customer could use the seats of both that license and the new one. To replace that license, specify it with --supersedes.',
+    page: 'The customer could use the seats of both that license and the new one.',
   }),
   otherVendor: ({ name, vendor }: { name: string; vendor: string }) =>
     `The servers have a license from the vendor ${name}, so they will reject a file from ${vendor}.`,
@@ -77,13 +77,14 @@ export const serverWordings = {
     `The key of ${name} is also in a license of ${customer}.`,
   replacedKeyReturns: ({ name, file }: { name: string; file: string }) =>
     `${name} would revert to a server key that was replaced in ${file}. The request may be outdated.`,
-  newTriad: "Several servers change, so the running triad can't load this file. The file is for a new triad.",
+  newTriad:
+    "This order replaces more than one server, so the running triad can't load the new file. The customer must set up a new triad.",
   severalServersMove: ({ count }: { count: number }) =>
-    `The request moves ${count} servers to other machines, so the old machines are enough for a second triad.`,
+    `The request moves ${count} servers to other machines, so the old machines could form a quorum and run as a second triad.`,
   seatMovesWithPurchase: ({ customer }: { customer: string }) => ({
     text: `This moves all seats of ${customer} to the new machine, and the old machine's license will be revoked.`,
     command:
-      'For a second machine, order --product with --host-id under another customer name. To move the seats, order --host-id alone first.',
+      'To license a second machine, use --product and --host-id under another customer name. To move the seats, first place a separate order with only --host-id.',
     page: 'Sell a second machine under another customer name.',
   }),
   unitsMoveWithSeat: 'the count of used units restarts at zero on the new machine.',
@@ -92,13 +93,13 @@ export const serverWordings = {
   singleServerStays: ({ file, until }: { file: string; until: string | undefined }) =>
     `The single server's file ${file} still serves its seats ${untilText(until)}, and can't be recalled. The customer must stop that server first.`,
   oldTriadStays: ({ file, until }: { file: string; until: string | undefined }) =>
-    `The old triad's file ${file} remains valid ${untilText(until)} and can't be recalled. The customer must stop the old servers.`,
+    `The old triad's license file ${file} remains valid ${untilText(until)} and can't be recalled. The customer must stop the old servers.`,
   borrowsLostInGrowth:
-    "The servers form a new triad, so the single server's record of borrowed seats is lost. Those seats can be granted a second time, and the count of used units restarts at zero.",
+    "The new triad does not inherit the single server's state. Seats that are currently borrowed can be granted a second time, and the count of used units restarts at zero.",
   secondTriad: ({ names, file, until }: { names: readonly string[]; file: string; until: string | undefined }) =>
-    `The old machines of ${names.join(' and ')} can form a second triad with ${file}, and grant that file's seats again ${untilText(until)}. Only products that list the old servers as revoked will reject that triad.`,
+    `The old machines of ${names.join(' and ')} can form a second triad with ${file}. That triad could grant a duplicate set of seats ${untilText(until)}, and would be rejected only by products that list the old servers as revoked.`,
   activatedInClone: ({ customer }: { customer: string }) =>
-    `A service on another copy of the office may already have activated other servers with the key of ${customer}, or may do so before it receives this order. The customer would then have two sets of seats.`,
+    `If another copy of the office is running as a service, it may activate other servers with the key of ${customer} before it receives this order, or may already have done so. The customer would then have two sets of seats.`,
 
   formerFileServes: ({ customer, until }: { customer: string; until: string | undefined }) =>
     `A file issued to ${customer} remains valid ${until === undefined ? 'with no known expiration date' : `until ${until}`} and can't be recalled. Its seats are available in addition to the new ones, and the servers no longer pull its renewals.`,
@@ -110,11 +111,11 @@ export const serverWordings = {
   movePauses:
     'After you accept, checkouts pause for at least six minutes, and seats in use may be lost. Agree on a time with the customer.',
   moveIsFinal:
-    "The service signs the new license once the first server has a backup of the hosted server. Until then the move can be cancelled; afterwards it can't be undone.",
+    "The service signs the new license once the customer's first server has downloaded a backup of the hosted server. Until then the move can be cancelled; afterwards it can't be undone.",
   moveWillClose:
-    'The hosted server will close at its next pull from the office. The service signs the new license once the first server has a backup of the hosted server.',
+    "The hosted server will close the next time it contacts the office. The service signs the new license once the customer's first server has downloaded a backup of the hosted server.",
   moveHasClosed:
-    'The hosted server is closed, so no seats can be checked out. The service signs the new license once the first server has a backup of the hosted server. Cancelling the move reopens the hosted server.',
+    "The hosted server is closed, so no seats can be checked out. The service signs the new license once the customer's first server has downloaded a backup of the hosted server. Cancelling the move reopens the hosted server.",
   moveMayBeSigned:
     "The office was restored and may have lost the license for this move. Cancel the move only if the customer's own servers have no license; otherwise those servers and the hosted server would both grant the seats.",
   moveRefused: ({ message }: { message: string }) => message,
@@ -128,23 +129,23 @@ export const serverWordings = {
   }) => {
     const advice =
       facts.mayBeNeeded === true
-        ? 'The triad may still need the old machine for a quorum, and gets no renewal until all new machines are admitted. Ask the customer to admit the new machines by following the setup instructions, and to stop the old machine only after its replacement has joined.'
-        : 'Ask the customer to stop it.';
+        ? 'The triad may still need the old machine for a quorum. Renewals will not reach the triad until all new machines are admitted. Ask the customer to admit them by following the setup instructions. The old machine must keep running until its replacement has joined.'
+        : 'Ask the customer to stop the old machine.';
     return `The old machine of ${facts.name} (${facts.address}) was replaced on ${facts.replacedOn}, but still pulled updates on ${facts.pulledOn}. Its file is valid ${untilText(facts.until)}. ${advice}`;
   },
 
   oldSeatRevoked: ({ from }: { from: string }) =>
-    `The old machine's file can't be recalled. Its license will be on the list of revoked licenses starting ${from}.`,
+    `The old machine's license file can't be recalled. That license will be added to the revocation list on ${from}.`,
   requestOfOtherServers: {
     text: 'The servers in the request differ from those in the license.',
-    command: 'Only --rehost changes a server.',
+    command: 'To replace a server, use --rehost.',
     page: 'This order does not change any server.',
   },
   earlierFileNeeded: ({ file }: { file: string }) =>
-    `A triad replaces one server at a time, so the customer must have loaded ${file} or a later file.`,
+    `A triad can replace only one server at a time, so the customer must have loaded ${file} or a later file before loading this one.`,
   oldServerRevoked: ({ name, from }: { name: string; from: string }) =>
     `The old key of ${name} is in the list of revoked keys from ${from} on.`,
   singleServerReplaced:
     'A single server is not exchanged while it runs: the customer starts the new one with this file.',
-  newVendorKey: "The customer's products and servers must list the new vendor key before this file is loaded.",
+  newVendorKey: "The customer's products and servers must trust the new vendor key before this file is loaded.",
 } satisfies Wordings;

@@ -44,7 +44,7 @@ it("continues the catalog's fixed date, which comes back if the renewal is undon
   await expect(sample.issue({ renew: '2026-06-30' })).rejects.toThrow('does not extend any maintenance');
   expect(endsIn(await sample.issue({ renew: '1y' }))).toEqual({ compare: '2027-12-31' });
   await expect(sample.issue({ startOver: true, products: { compare: 6 }, for: 'permanent' })).rejects.toThrow(
-    'had maintenance',
+    'had a maintenance term',
   );
   expect(endsIn(await sample.issue({ undo: 'acme-0002' }, { confirmed: true }))).toEqual({ compare: '2026-12-31' });
 });

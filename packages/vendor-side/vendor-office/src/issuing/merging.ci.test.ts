@@ -115,7 +115,7 @@ it("takes over the other copy's new server and vendor key", async () => {
   await ben.issue({ add: { studio: 1 } });
   await ann.pull(ben);
   ann.today = ben.today;
-  await expect(ann.issue({ merge: true })).rejects.toThrow(`signed with key ${entry.keyId}`);
+  await expect(ann.issue({ merge: true })).rejects.toThrow(`signed with vendor key ${entry.keyId}`);
   expect((await ann.issue({ merge: true }, { signer })).entry.servers).toEqual(entry.servers);
   expect(await ann.office.customers()).toMatchObject([{ state: 'active', rehosts: 1, products: [{ quantity: 6 }] }]);
 });

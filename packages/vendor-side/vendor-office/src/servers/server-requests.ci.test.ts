@@ -115,7 +115,7 @@ it.each([[[1, 2, 3]], [[2, 3, 4]]])('grows the single server 1 into %j once all 
   await office.post('replace', list[2]!, list);
   const [request, ...more] = await office.listed();
   expect(more).toEqual([]);
-  expect(request.reasons.join()).toMatch(/still serves.*borrowed seats is lost/);
+  expect(request.reasons.join()).toMatch(/still serves.*borrowed can be granted a second time/);
   await office.decide('acceptServers', request);
   const { issued, former } = await office.post('replace', 2, list);
   const [license] = licensesIn({ text: issued.license });

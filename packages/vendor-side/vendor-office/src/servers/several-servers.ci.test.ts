@@ -127,7 +127,7 @@ it('leads a living triad to three new servers that were accepted one by one, wit
   await office.accept();
   expect((await office.ask(4, [4, 5, 6])).awaited).toEqual([address(5), address(6)]);
   for (const n of [5, 6]) await office.ask(n, [4, 5, 6]);
-  expect((await office.listed())[0]?.reasons.join()).toContain("The old triad's file");
+  expect((await office.listed())[0]?.reasons.join()).toContain("The old triad's license file");
   await office.accept();
   await office.sample.issue({ add: { studio: 2 } }, { confirmed: true });
 

@@ -284,6 +284,10 @@ class SharedStorage implements HostingStorage, Sharing {
       if (contents === undefined) return;
       if (await this.#space.watch(this.#store.swapDocument(key, stored, contents))) return;
     }
-    throw new LicError('STORE_IN_USE', `Other processes keep changing the document ${key.name}.`, { retryable: true });
+    throw new LicError(
+      'STORE_IN_USE',
+      `Could not update the document ${key.name}, because other processes repeatedly modified it at the same time.`,
+      { retryable: true },
+    );
   }
 }

@@ -86,7 +86,9 @@ export class Vendor {
   async serversToStop(): Promise<string[]> {
     const { replacedServers = [] } = await runCall('customer', { customer: this.#customer }, this.#context);
     return replacedServers
-      .filter((one) => causeInWords({ code: 'replacedServerPulls', ...one }, 'page').endsWith('to stop it.'))
+      .filter((one) =>
+        causeInWords({ code: 'replacedServerPulls', ...one }, 'page').endsWith('to stop the old machine.'),
+      )
       .map(({ key }) => key);
   }
 
