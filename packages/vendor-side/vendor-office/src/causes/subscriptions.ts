@@ -31,5 +31,5 @@ export const subscriptionWordings = {
   notACandidate: ({ customer, names }: { customer: string; names: readonly string[] }) =>
     plain(`The order can't be recorded for ${customer}, only for ${names.join(' or ')}.`),
   subscriptionsShareDesktops:
-    "This period overlaps another of the customer's subscriptions, which has other products. If you accept, all desktops get the products of both subscriptions during the overlap.",
+    'The customer has another subscription, for different products, that overlaps this period. If you accept this order, all desktops get the products of both subscriptions during the overlap.',
 } satisfies Wordings;

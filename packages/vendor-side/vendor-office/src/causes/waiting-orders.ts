@@ -41,7 +41,7 @@ export const waitingOrderWordings = {
       changes.push(`${machines} desktops in all`);
     }
     return {
-      text: "This renewal does not extend the license, but its quantities differ from the customer's current ones.",
+      text: "This renewal does not extend the license, but the quantities in the renewal differ from the customer's current quantities.",
       command: `To change the quantities as of today, run \`lic issue ${customer} ${options.join(' ')}\`. Then dismiss this order.`,
       page: `Compared with the current license, the renewal has ${changes.join(', and ')}. To change the quantities as of today, use “Add” or “Reduce”. Then dismiss this order.`,
     };
@@ -63,13 +63,13 @@ export const waitingOrderWordings = {
     `The customer ${customer} was created by a clerk. Accepting this order lets the shop control that customer's license.`,
   periodAfterCancellation: 'The sale was cancelled, and this order may have been placed before the cancellation.',
   periodOverlapsSale: ({ quantities }: { quantities: Quantities }, reader: Reader) =>
-    `This period's seats are in addition to the ${quantitiesText(quantities, reader)} that the customer has from other orders.`,
+    `The customer already has ${quantitiesText(quantities, reader)} from other orders. The seats of this period would be added to those.`,
   periodReduces: {
     command:
       'The period is recorded, but has less than another one for the same days. The customer has the most of each, unless you accept this reduction.',
     page: 'This period was recorded, but it has lower quantities than another period that covers the same days. The customer keeps the higher quantities unless you accept this reduction.',
   },
-  periodLeavesLess: 'Combined with the other paid periods, this period reduces what the customer is licensed for.',
+  periodLeavesLess: "Adding this period to the other paid periods would reduce the customer's licensed quantities.",
   /** `quantities` has the number of desktops for each product. */
   desktopsDiffer: ({ quantities }: { quantities: Quantities }) =>
     `The subscription would have ${quantities.map(([name, count]) => `${name} on ${count}`).join(' and ')} desktops, but a key gives all its desktops the same products. Move the item to a subscription of its own in the shop, and dismiss this order.`,

@@ -50,7 +50,10 @@ export async function acquireLock(directory: string, runtime: Runtime): Promise<
 
 function assertExists(path: string): void {
   if (!existsSync(path))
-    throw new LicError('OFFICE_BUSY', 'This command took too long and lost its lock. Nothing was changed. Try again.');
+    throw new LicError(
+      'OFFICE_BUSY',
+      'This command took too long and lost its lock on the office. Nothing was changed. Try again.',
+    );
 }
 
 /** The name of another live lock file, if there is one. */

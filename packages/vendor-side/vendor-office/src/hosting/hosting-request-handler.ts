@@ -79,7 +79,7 @@ export class HostingRequestHandler {
     const { label, identity, knownFile, startId, isSecretCheck = false } = body;
     const { office, signers } = this.#context;
     if (identity !== (await hostedIdentityOf(secret, label)).publicKey)
-      throw new LicError('REQUEST_INVALID', 'The identity key does not match this label.');
+      throw new LicError('REQUEST_INVALID', 'The identity key does not belong to the hosted server with this label.');
     const at = await reachedNow(office.store);
     const recorded = await noteLosses(this.#context, await this.#find(label), body);
     const found = isSecretCheck ? recorded : await this.#withFileFor(recorded, body, at);

@@ -101,7 +101,7 @@ function unrecorded(batch: readonly Prepared[], { customers }: Journal): Prepare
     if (owner?.licenses[0]?.reference === importPrefix + sale.name) return false;
     throw new LicError(
       'OFFICE_CHANGED',
-      `During the import, another sale was recorded with the same customer name or key as row ${sale.line}. Run the import again for the remaining rows.`,
+      `During the import, another sale was recorded with the same customer name or key as row ${sale.line}. Run the import again to import the remaining rows.`,
     );
   });
 }

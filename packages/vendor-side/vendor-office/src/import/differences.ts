@@ -138,7 +138,7 @@ export function warnOfExcluded(excluded: readonly ExcludedRow[], comparison: Com
   );
   const keptLines = new Map(Array.from(existing, ([{ line }, held]) => [held, line]));
   const advice = (held: Known): string => {
-    if (keptLines.has(held)) return `Row ${keptLines.get(held)} already matches the sale recorded in the office.`;
+    if (keptLines.has(held)) return `Row ${keptLines.get(held)} already matches the office's record of this sale.`;
     if (!held.isAsImported) return changedHere;
     return hasProblems
       ? 'Fix the problems in the file first.'

@@ -86,7 +86,7 @@ export class KnownCustomers {
       matches.set(sale, namesake);
       claimed.add(customer);
       if (sale.oldKey !== undefined) {
-        const message = `The office already has ${customer} with a different key and will not change that key. The key in this row will not work.`;
+        const message = `The office already has ${customer} with a different key, which the import will not change. The key in this row will not work.`;
         findings.warn(sale, 'CUSTOMER_EXISTS', message);
       }
     }
@@ -162,7 +162,7 @@ function checkOwner(sale: ListedSale, { customer, importedAs, shopNames }: Known
     const message = `This key is a current or former key of the existing customer ${customer}. If the row is for that customer, remove the row. Otherwise clear the cell that contains the key.`;
     findings.refuse(sale, 'KEY_SHARED', message);
   } else if (subscription !== undefined && !isConnected) {
-    const message = `The office already has this key for ${customer} and will not change that customer's record. The import does not link the key to this subscription.`;
+    const message = `The office already has this key for ${customer} and will not change that customer's record. The key will not be linked to the subscription in this row.`;
     findings.warn(sale, 'CUSTOMER_EXISTS', message);
   }
 }

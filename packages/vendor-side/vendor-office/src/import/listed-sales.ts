@@ -107,7 +107,7 @@ function checkSharedSubscriptions(sales: readonly ListedSale[], findings: Findin
   const subscribers = sales.filter(({ subscription }) => subscription !== undefined);
   for (const [first, ...others] of groupsOf(subscribers, ({ subscription }) => subscription?.toLowerCase()))
     for (const sale of others) {
-      const message = `Row ${first.line} has the same subscription with a different customer, key or kind. A subscription can belong to only one sale.`;
+      const message = `Row ${first.line} has the same subscription as this row, but a different customer, key or kind. A subscription can belong to only one sale.`;
       findings.refuse(sale, 'SUBSCRIPTION_SHARED', message);
     }
 }

@@ -133,7 +133,7 @@ function checkNewSale(sale: ListedSale, { catalog, isRestored, findings }: Conte
     }
     if (row.hasServers === true) {
       const message =
-        "This customer's servers already have a license, so a new sale would give the customer a second pool of seats. Remove the row, or move the whole office with `lic office copy --move`.";
+        "This customer's servers already have a license, so importing this row would give the customer a second pool of seats. Remove the row, or move the whole office with `lic office copy --move`.";
       findings.refuse(row, 'SERVERS_ISSUED', message);
     }
   }
@@ -152,7 +152,7 @@ function checkNewSale(sale: ListedSale, { catalog, isRestored, findings }: Conte
   }
   if (sale.kind === 'servers' && isRestored) {
     const message =
-      "This office was restored or copied, so it may have no record of this customer's servers. After the import, run `lic office approve`. Until then, the office's service rejects `lic setup`.";
+      "This office was restored or copied, so the record of this customer's servers may be missing. After the import, run `lic office approve`. Until then, the office's service rejects `lic setup`.";
     findings.warn(sale, 'NEEDS_APPROVAL', message);
   }
 }

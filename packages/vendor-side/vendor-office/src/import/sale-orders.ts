@@ -68,13 +68,13 @@ function checkOtherRow(row: CustomerRow, firstDay: Day, findings: Findings): voi
     findings.refuse(
       row,
       'SUBSCRIPTION_INVALID',
-      'Another row of this subscription ends later, but a billing period can have only one end date. Give the rows the same end date.',
+      'Another row of this subscription has a later end date, but a billing period can have only one end date. Give the rows the same end date.',
     );
   else if (row.until !== null)
     findings.warn(
       row,
       'ROW_NOT_RENEWED',
-      'The row is imported as an add-on that has its own expiry date and is not included in renewals.',
+      'The row is imported as an add-on with its own expiry date. Renewing the license will not extend the add-on.',
     );
 }
 

@@ -57,7 +57,7 @@ it('ignores marks, reads letters that look like Latin ones, and finds one key am
 
 it('says what is wrong with a key', () => {
   const [key = '', other] = fc.sample(keys, { seed: 1, numRuns: 2 });
-  expect(() => parseLicenseKey(`"${key.slice(1)}".`)).toThrow('this one has 24');
+  expect(() => parseLicenseKey(`"${key.slice(1)}".`)).toThrow('the key you entered has 24');
   expect(() => parseLicenseKey(`Ж${key.slice(1)}`)).toThrow('this one contains "Ж"');
   expect(() => parseLicenseKey(`License key: U${key.slice(1)}`)).toThrow('typo');
   expect(() => parseLicenseKey(`${key} or ${other}`)).toThrow('more than one');

@@ -63,7 +63,7 @@ export function parseLicenseKey(text: string): string {
     );
   if (candidates.length > 0) throw invalid('The license key contains a typo. Check each character.');
   throw invalid(
-    `A license key usually has ${randomChars + 1} letters and digits, but this one has ${whole.length}. Check each character.`,
+    `A license key usually has ${randomChars + 1} letters and digits, but the key you entered has ${whole.length}. Check each character.`,
   );
 }
 

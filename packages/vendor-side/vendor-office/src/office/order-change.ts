@@ -91,7 +91,7 @@ export async function changeFor(
     return { entries: [...otherEntries, entry], result: { text: '', path: '', entry, plan } };
   }
   if (signer === undefined)
-    throw orderInvalid(`Signing the next license file for ${order.customer} requires the vendor's key.`);
+    throw orderInvalid(`Issuing a new license file for ${order.customer} requires the vendor's key.`);
   const keyId = keyIdOf(signer.publicKey);
   checkKey(order, keyId, lastKeyId);
   checkConfirmed(plan, options.confirmed);

@@ -53,7 +53,7 @@ it('an add-on that ends does not end the file', async () => {
 it('a sale that starts later activates once a file reaches its start', async () => {
   await using shop = await salesOffice({ start: '2026-03-01' });
   await expect(shop.activate('early')).rejects.toMatchObject(
-    refusal('NEEDS_CLERK', 'starts on 2026-03-01 UTC. Activate it on or after 2026-01-31 UTC'),
+    refusal('NEEDS_CLERK', 'starts on 2026-03-01 UTC. Activate the license on or after 2026-01-31 UTC'),
   );
   shop.sample.today = '2026-01-31';
   expect(featuresIn(await shop.activate('pc'))).toMatchObject([

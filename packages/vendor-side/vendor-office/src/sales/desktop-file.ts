@@ -43,7 +43,7 @@ export function desktopFile(
   if (features.length === 0)
     throw new LicError(
       'NEEDS_CLERK',
-      `The license starts on ${dateOf(nextChange)} UTC. Activate it on or after ${dateOf(nextChange - lastDay + today)} UTC, or ask the vendor for an earlier start.`,
+      `The license starts on ${dateOf(nextChange)} UTC. Activate the license on or after ${dateOf(nextChange - lastDay + today)} UTC, or ask the vendor for an earlier start date.`,
     );
   const cutShort = features.filter((one) => graceEndOf(one) < lastDayIn(pools.get(poolOf(one)) ?? []));
   const fileEndsAtMs = (Math.min(lastDayIn(features), ...cutShort.map(graceEndOf)) + 1) * dayMs;

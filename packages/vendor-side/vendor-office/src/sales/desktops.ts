@@ -108,7 +108,7 @@ export class Desktops {
     if (this.#context.startup.isRestoreUnrecorded || (await this.#context.restores.needsApproval(sale)))
       throw new LicError(
         'ACTIVATION_UNAVAILABLE',
-        "The vendor's records were restored from a backup, and are being checked. This machine keeps its license.",
+        "The vendor's records were restored from a backup, and are being checked. Meanwhile, this machine keeps its current license file.",
       );
   }
 

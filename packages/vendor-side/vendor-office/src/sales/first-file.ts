@@ -56,7 +56,7 @@ export async function issueFirstFile(
       if (!isLicError(cause, 'NOT_CONFIRMED')) throw cause;
       // The warnings may name other customers.
       const message =
-        'The vendor must confirm these servers, for example because one of them is listed in another license. Send the vendor the files created by `lic request`.';
+        'The vendor must confirm these servers. One possible reason is that one of the servers is listed in another license. Send the vendor the files created by `lic request`.';
       throw new LicError('NEEDS_CLERK', message, { cause });
     });
     await context.remember(customer);

@@ -124,7 +124,7 @@ it('still explains a typo', async () => {
   await using office = await officeWith(plainKey, { machines: 1 });
   const mistakes = [
     [`U${office.ownKey.slice(1)}`, 'typo'],
-    [office.ownKey.slice(1), 'this one has 24'],
+    [office.ownKey.slice(1), 'the key you entered has 24'],
     [plainKey.replace('7', '8'), 'Check each character'],
   ] as const;
   for (const [key, words] of mistakes)

@@ -129,7 +129,10 @@ export class Places {
       (one) => one.hostId === hostId && dayAt(this.#table.activatedAtMs(one)) === dayOf(this.at),
     );
     if (today.length >= activationsPerDayMax)
-      throw new LicError('NO_PLACES', `This machine was activated ${today.length} times today. Try again tomorrow.`);
+      throw new LicError(
+        'NO_PLACES',
+        `This machine has been activated ${today.length} times today, which is the daily limit. Try again tomorrow.`,
+      );
     const place = this.#freePlace();
     this.#assertMove(hostId);
     return this.#add({

@@ -83,7 +83,7 @@ export class StaffPort extends HttpPort {
       if (!this.#failures.take(address))
         throw new LicError(
           'BUSY',
-          'This token is not valid, and there have been too many requests with invalid tokens.',
+          'This token is not valid, and the limit on requests with invalid tokens has been reached.',
         );
       this.#logger.warn('a staff token was rejected', { address });
       throw error;

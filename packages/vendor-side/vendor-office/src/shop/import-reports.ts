@@ -15,12 +15,12 @@ export const importReportWords = {
   importRefunded: {
     title: 'A payment made before the import was refunded',
     advice:
-      "The office made no changes. To make the key stop working, cancel the customer's license. Cancelling also ends any later paid periods.",
+      "The office has not changed the license. To disable the license key, cancel the customer's license. Cancelling also ends any later paid periods.",
   },
   importReduced: {
     title: 'The shop is billing for less than was imported',
     advice:
-      'The office has recorded the period with the quantity that was billed. If the customer should keep the imported quantity, increase the quantity in the shop.',
+      'The office has recorded the new billing period with the lower quantity that the shop billed. If the customer should keep the imported quantity, increase the quantity in the shop.',
   },
 } as const;
 

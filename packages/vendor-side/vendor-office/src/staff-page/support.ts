@@ -27,7 +27,7 @@ export const supportForms: Readonly<Record<string, Handler>> = {
       const effect =
         record.isHosted === true
           ? 'Connections that use that key will be closed, and every machine will need the new key.'
-          : 'Machines activated with that key keep their licenses.';
+          : 'Machines that were already activated with that key will keep their licenses.';
       const text = `The current key of ${customer} will stop working. ${effect}`;
       return question('Replace the key', text, { fields: { customer }, back: urlOf('customer', { customer }) });
     }

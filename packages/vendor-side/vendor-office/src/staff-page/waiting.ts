@@ -49,7 +49,7 @@ export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit
     ...approvals.map(({ customer, licensee }) => [
       customerLink(customer, licensee),
       badge('approval', 'warning'),
-      'The office was restored from a backup, so recent activations or orders may have been lost. New machines and changes to hosted seats need approval.',
+      'The office was restored from a backup, so recent activations or orders may have been lost. New machines and changes to hosted seats need staff approval.',
       may('approve') && button('Approve', 'approve', { customer, subject: customer }),
     ]),
     ...forks.map(({ customer, cause }) => [

@@ -75,7 +75,7 @@ export const lookupCalls = {
       approvalsCount: z
         .int()
         .describe(
-          'The number of customers awaiting approval. If `approvals` is truncated, the number may include customers who were already approved individually.',
+          'The number of customers awaiting approval after a restore. If `approvals` is truncated, the number may include customers who were already approved individually.',
         ),
       isRestorePending: z.boolean(),
       forks: z.array(z.object({ customer: z.string(), fork: z.string(), cause: z.looseObject({ code: z.string() }) })),

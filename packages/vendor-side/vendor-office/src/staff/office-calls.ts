@@ -48,7 +48,7 @@ export const officeCalls = {
         .string()
         .optional()
         .describe(
-          'The text of the catalog before it was edited. If the current catalog differs from this text, the catalog is not replaced.',
+          'The text of the catalog before it was edited. The catalog is replaced only if it still matches this text.',
         ),
     }),
     // As a string in JSON, each of the two texts may take twice its size.

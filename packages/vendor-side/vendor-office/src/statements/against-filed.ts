@@ -64,7 +64,7 @@ function chainBreak(earlier: readonly Statement[], later: readonly Statement[]):
   const [end, start] = [ends.at(-1), starts.at(-1)];
   if (end === undefined || start === undefined) return [];
   if (ends.some(({ head }) => starts.some(({ after }) => after.hash === head.hash))) return [];
-  const message = `The usage record of ${start.month} does not continue from the usage record of ${end.month}, which ended with record ${end.head.record}. Records were lost, or the statements come from different servers.`;
+  const message = `The usage record of ${start.month} does not start where the usage record of ${end.month} ended, at record ${end.head.record}. Records were lost, or the statements come from different servers.`;
   return [{ code: 'CHAIN_BROKEN', message }];
 }
 
