@@ -74,7 +74,7 @@ it.each([
 it("says which commands can't work with a plug-in", async () => {
   build({ transports: [serving('h2')], engines: { db: () => engine } });
   expect(() => addressServers('h2://a:1', [{ name: 'a', address: 'h2://a:1' }], true)).toThrow('sets up only tls://');
-  await expect(planRestore({} as never, configWith(onDatabase))).rejects.toThrow('keeps its log in db');
+  await expect(planRestore({} as never, configWith(onDatabase))).rejects.toThrow('stores the replicated log in db');
 });
 
 it('starts the same program, and never the stock service', () => {

@@ -59,7 +59,7 @@ const emailSchema = (file: z.ZodType<string, string>) =>
         .meta({
           default: "the machine's name",
           description:
-            "The host name in the SMTP greeting. If this machine's name is not fully qualified, the default is its IP address instead. If the mail server is on loopback, an unqualified name is completed with the domain of `from`.",
+            "The host name in the SMTP greeting. By default, this machine's name is used if it is fully qualified. Otherwise, the machine's IP address is used or, for a mail server on loopback, the machine's name followed by the domain of the `from` address.",
         }),
       starttls: z.boolean().optional().meta({
         default: '`true`, except on loopback',

@@ -166,7 +166,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
       tls: z
         .strictObject({
           cert: file.describe("This server's certificate, PEM."),
-          key: file.describe('The private key of the certificate, PEM.'),
+          key: file.describe('The private key (PEM) for the certificate.'),
           ca: file.optional().describe("CA certificates (PEM) for verifying the other servers' certificates."),
         })
         .optional()
@@ -200,7 +200,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
       borrowMargin: durationSchema(leaseMsMax)
         .prefault(`${ledgerLimits.borrowMarginMs / 60_000}m`)
         .describe(
-          'How long a [borrowed seat](../guides/vendor/named-and-borrowed.md#borrowed-seats) stays reserved after the borrowing period ends. At most `24h`. This extra time covers a borrower whose clock is slow.',
+          "How long a [borrowed seat](../guides/vendor/named-and-borrowed.md#borrowed-seats) stays reserved after the borrowing period ends. At most `24h`. This margin allows for a slow clock on the borrower's machine.",
         ),
       allowShortLeases: z
         .boolean()
@@ -215,12 +215,12 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
       failbackAfter: durationSchema(timerMsMax).optional().meta({
         default: '100 rounds',
         description:
-          'How long the higher-ranked server must be healthy before leadership returns to it. With the `lan` timing, 100 heartbeat rounds take `10s`.',
+          'How long a higher-ranked server must be healthy before leadership returns to it. The default is 100 heartbeat rounds, which is `10s` with the `lan` profile.',
       }),
       snapshotEntries: z.int().min(10).optional().meta({
         default: '16 384',
         description:
-          'The number of log entries between snapshots, at least 10. The interval grows if snapshots exceed 1 MiB. The servers stagger their snapshots.',
+          'The number of log entries between snapshots, at least 10. The interval grows if snapshots exceed 1 MiB. The servers take their snapshots at different times.',
       }),
       usage: z
         .strictObject({
@@ -231,7 +231,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
         })
         .default({})
         .describe(
-          'The [usage record](../guides/administrator/usage.md#files-and-retention), stored in the `usage` subdirectory of `data`. Each server has its own setting.',
+          'Settings for the [usage record](../guides/administrator/usage.md#files-and-retention), which is stored in the `usage` subdirectory of `data`. They apply only to this server.',
         ),
       limits: z
         .strictObject({
@@ -282,7 +282,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
         .enum(['nothing', 'names'])
         .default('nothing')
         .describe(
-          'What users can see without being an [administrator](../operations/maintenance.md#administrators). `names` shows who holds seats, in `lic status` and in denials, so that users can contact each other.',
+          'What is visible to users who are not [administrators](../operations/maintenance.md#administrators). With `names`, denial messages and `lic status` show who holds seats, so that users can contact each other.',
         ),
       logLevel: z
         .enum(['debug', 'info', 'warn', 'error'])

@@ -32,7 +32,7 @@ const etcdSchema = (file: z.ZodType<string, string>) =>
           ca: file
             .optional()
             .describe("CA certificates (PEM) that signed the cluster's certificates. Default: the public CAs."),
-          cert: file.optional().describe("This server's client certificate, PEM, if the cluster requires one."),
+          cert: file.optional().describe("This server's client certificate (PEM), if the cluster requires one."),
           key: file.optional().describe('The private key (PEM) for the client certificate.'),
         })
         .refine(({ cert, key }) => (cert === undefined) === (key === undefined), 'expected cert and key, or neither')

@@ -29,7 +29,8 @@ export const directorySchema = (file: z.ZodType<string, string>) =>
         .describe('The base DN of all users and groups, such as `dc=example,dc=com`.'),
       bindDn: z.string().min(1).optional().meta({
         default: 'anonymous',
-        description: 'The account that reads the directory. Active Directory also accepts `reader@example.com`.',
+        description:
+          'The DN of the account used to read the directory. Active Directory also accepts a user principal name, such as `reader@example.com`.',
       }),
       passwordFile: file.optional().describe('A file with the password of `bindDn`.'),
       ca: file.optional().meta({

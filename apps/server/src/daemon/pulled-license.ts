@@ -137,7 +137,7 @@ export class PulledLicense {
       this.dueText === undefined
         ? "A license pulled from the vendor needs an administrator's approval."
         : `A license pulled from the vendor reduces the number of seats. The server will load it automatically on ${this.dueText}.`;
-    const advice = `The file is ${path}. Run \`lic license pull\` on that server to see why the license is pending and how to load it now.`;
+    const advice = `The license was saved as ${path}. Run \`lic license pull\` on the server that saved it to see why the license is pending and how to load it now.`;
     this.notices = this.#waiting === undefined ? [] : [notice('LICENSE_NOT_LOADED', text, { about: 'pulled', advice })];
   }
 }

@@ -46,7 +46,7 @@ export function replacementText({ atMs, isSecondPool, servers }: Replacement): s
   const successors = servers.map(({ address }) => endpointOf(address)).join(', ');
   const effect = isSecondPool
     ? 'This server keeps granting seats, but no longer receives renewals.'
-    : 'This server stays in the triad until its replacement is admitted, but no longer receives renewals.';
+    : 'This server no longer receives renewals, but stays in the triad until its replacement is admitted.';
   return `The vendor replaced this server on ${startText(atMs)}, and the license is now for ${successors}. ${effect}`;
 }
 
@@ -54,13 +54,13 @@ export function replacementText({ atMs, isSecondPool, servers }: Replacement): s
 export function plannedAdvice({ isSecondPool }: Replacement): string {
   return isSecondPool
     ? 'If this is a planned move, give your users the new addresses. Then stop and disable this server.'
-    : 'If this is a planned replacement, admit the new server by following the instructions that its setup printed. Once the new server has joined, stop and disable this server.';
+    : 'If this is a planned replacement, admit the new server: follow the instructions that `lic setup` printed on the new machine. Once the new server has joined, stop and disable this server.';
 }
 
 /** Says which machines wait to be admitted. */
 export function acceptanceText(joining: readonly { readonly address: string }[]): string {
   const addresses = joining.map(({ address }) => endpointOf(address)).join(' and ');
   return joining.length === 1
-    ? `The vendor has accepted a new server at ${addresses}, which is waiting to be admitted. Until it is admitted, the triad receives no renewals.`
-    : `The vendor has accepted new servers at ${addresses}, which are waiting to be admitted. The triad receives no renewals until all of them are admitted.`;
+    ? `The vendor has accepted a new server at ${addresses}. The triad receives no renewals until that server has been admitted.`
+    : `The vendor has accepted new servers at ${addresses}. The triad receives no renewals until all of these servers have been admitted.`;
 }

@@ -55,7 +55,10 @@ export async function seatClientOptions(
   const { addresses, paths } = isWhole ? { addresses: [], paths: [] } : settingOf(options);
   if (paths.length === 0 && (isNamed || trial === undefined)) return { ...(await clientOptions(options)), ...local };
   const access = await accessAs(options);
-  if (access.insecure) throw usageError('A license file needs --vendor-key or LIC_VENDOR_KEY.');
+  if (access.insecure)
+    throw usageError(
+      "The vendor's public key is required to verify a license file. Use --vendor-key or LIC_VENDOR_KEY.",
+    );
   const servers = [...paths.map((path) => `"${path}"`), ...addresses];
   return {
     ...access,

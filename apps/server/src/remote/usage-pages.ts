@@ -70,7 +70,7 @@ export async function* usagePages(
   // A server with a full disk still has the older records.
   if (!isBehind) throw unwrapped(failure);
   printError(
-    `Records ${position.next} to ${last} are omitted because the servers have not written them. Run \`lic status\` for details.`,
+    `Records ${position.next} to ${last} are omitted because the servers have not written them to disk yet. Run \`lic status\` for details.`,
   );
 }
 
@@ -114,7 +114,7 @@ export async function readCommittedPage(connection: ServerConnection, token: str
     if (attempts >= attemptsMax)
       throw new LicError(
         'USAGE_RECORD_BEHIND',
-        `The server has only ${plural(page.records, 'usage record')}, but the replicated log contains more records. Run \`lic status\` for details.`,
+        `The server has only ${plural(page.records, 'usage record')}, but the replicated log shows that there should be more. Run \`lic status\` for details.`,
       );
     await sleep(runtime, pauseMs);
   }

@@ -84,7 +84,8 @@ export class RemoteControl {
 
   async #release(feature: string): Promise<void> {
     const held = this.#occupied.filter((grant) => grant.feature === feature && grant.ended === undefined);
-    if (held.length === 0) throw invalid(`No seats of "${feature}" are occupied.`);
+    if (held.length === 0)
+      throw invalid(`There are no seats of "${feature}" to release: none are held by the \`occupy\` command.`);
     await Promise.all(held.map((grant) => grant.checkin()));
   }
 }

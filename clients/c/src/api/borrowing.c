@@ -150,7 +150,7 @@ static bool return_token(const struct borrowing *borrowing, const struct borrow_
   bool is_over = borrowed_next_mark_ms(token, record->mark_ms, system_now().wall_ms) >= token->offer.until_ms;
   if (is_over || !token_is_never_returnable(token)) return send_return(borrowing, record, token->id);
   return fail(borrowing->error, "BORROW_NOT_RETURNABLE",
-              "The license forbids an early return of this borrow of \"%s\". It stays valid until %s.",
+              "The license forbids returning \"%s\" early. The borrow stays valid until %s.",
               token->offer.feature, date_format_end(token->offer.until_ms).text);
 }
 

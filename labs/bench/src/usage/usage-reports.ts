@@ -31,7 +31,7 @@ function viewsOf(triad: TriadUnderTest): Readonly<Record<string, () => Promise<u
     const { status, body } = await askHttp(`${origin}/api/v1/${path}`, { token: triad.token });
     if (status === 200) return;
     // A reader that runs out of time keeps its summaries, and a user would ask again.
-    if (JSON.stringify(body).includes('failed, or exceeded')) return get(path);
+    if (JSON.stringify(body).includes('failed or exceeded')) return get(path);
     throw new Error(`${path}: ${JSON.stringify(body)}`);
   };
   const day = (daysAgo: number) => new Date(Date.now() - daysAgo * dayMs).toISOString().slice(0, 10);

@@ -179,7 +179,7 @@ it('moves a customer out to a triad, with each step interrupted, and never excee
   first = customer.setUp(1);
   await first.line('Still trying to take the backup');
   await vendor.startHosting();
-  await first.line('Reporting the backup');
+  await first.line('that the backup is complete');
   await first.stop('SIGKILL');
   await killHosting(vendor);
   await vendor.startHosting();

@@ -219,7 +219,7 @@ it(
     const outdated = await untilStatus(1, /(ADDRESS_OUTDATED.*){2}/s);
     expect(outdated).not.toMatch(/ACME_LICENSE_SERVERS|ADDRESS_UNREACHABLE/);
     let yaml = await readFile(config(1), 'utf8');
-    for (const [, name, addresses] of outdated.matchAll(/lic1\/config.yaml, give (\S+) `(addresses: .*?)`/g))
+    for (const [, addresses, name] of outdated.matchAll(/lic1\/config.yaml, set `(addresses: .*?)` for (\S+)\./g))
       yaml = yaml.replace(new RegExp(`(name: ${name}\\s+)addresses: .*`), `$1${addresses}`);
     await writeFile(config(1), yaml);
     await survivor?.stop('SIGINT');

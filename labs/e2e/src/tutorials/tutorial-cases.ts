@@ -59,7 +59,7 @@ async function firstHour(stage: GuideStage): Promise<void> {
   const printed = await leaveRunning(stage, 'server', stage.block('server'), /The server is running in the foreground/);
   expect(printed).toMatch(shown(stage, 'server'));
   expect(printed).toMatch(/^ {2}lic console /m);
-  expect(printed).not.toContain('the servers to agree');
+  expect(printed).not.toContain('the servers to elect a leader');
   await check(stage, 'floating');
   await stage.stop('server', 'SIGINT');
   await check(stage, 'shop');

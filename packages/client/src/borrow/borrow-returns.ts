@@ -107,7 +107,7 @@ export class BorrowReturns {
     if (Math.max(stored.markMs, believedWallMs(token, this.#parts.runtime)) >= untilMs) return;
     throw new LicError(
       'BORROW_NOT_RETURNABLE',
-      `The license forbids an early return of this borrow of "${feature}". It stays valid until ${new Date(untilMs).toISOString()}.`,
+      `The license forbids returning "${feature}" early. The borrow stays valid until ${new Date(untilMs).toISOString()}.`,
       { details: { feature, count, untilMs } },
     );
   }
@@ -131,7 +131,7 @@ export class BorrowReturns {
   async present(store: BorrowStore): Promise<void> {
     const stored = await loadBorrow(store);
     if (stored === undefined || !('token' in stored))
-      throw new LicError('BORROW_UNKNOWN', 'The store has no borrow token to present to the servers.');
+      throw new LicError('BORROW_UNKNOWN', 'The borrow store has no token to present to the servers.');
     const { messageBytesMax: limit } = protocolLimits;
     const message = { t: 'present', id: 1, token: stored.token } as const;
     // A server can't read the id of a longer message, so it would never answer. The token contains all licenses of the

@@ -49,7 +49,7 @@ export async function serve(options: ServeOptions): Promise<number> {
   if (options.demo !== true) return serveOffice(options);
   for (const listen of [options.listen, options.staffListen])
     if (isBindable(`ws://${listen}`) && !isLoopback(hostIn(`ws://${listen}`)))
-      throw usageError('The demo listens only on loopback, such as 127.0.0.1:8080.');
+      throw usageError('The demo can listen only on loopback addresses, such as 127.0.0.1:8080.');
   // A signal must not kill the process while it fills the directory, which would then stay.
   using interrupted = untilInterrupted();
   const { office, keyFile, access } = await makeDemo();
@@ -150,7 +150,7 @@ function addressOf(
     throw usageError(`${option} must be HOST:PORT, such as 127.0.0.1:8080, not ${plain(listen)}.`);
   if (isProtected || isLoopback(hostIn(address))) return address;
   throw usageError(
-    `License keys would be sent to ${listen} without TLS. Add --tls-cert and --tls-key, or specify your HTTPS proxy with --trusted-proxy.`,
+    `Customers would send license keys to ${listen} without TLS. Add --tls-cert and --tls-key, or specify your HTTPS proxy with --trusted-proxy.`,
   );
 }
 

@@ -91,7 +91,9 @@ async function localApi(options: SecretOptions): Promise<StaffApi> {
 function remoteApi({ office, key, signer }: StaffApiOptions): StaffApi {
   const url = checkedVendorUrl(office.trim());
   if ((key ?? signer) !== undefined)
-    throw usageError("The office's service signs with its own keys. Omit -k and --signer.");
+    throw usageError(
+      'Omit -k and --signer when the office is a URL: the office service signs licenses with its own keys.',
+    );
   const token = pastedSecret(process.env['LIC_OFFICE_TOKEN'] ?? '');
   if (!/^[!-~]+$/.test(token))
     throw usageError(

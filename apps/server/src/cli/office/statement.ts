@@ -33,9 +33,7 @@ export async function writeStatement(options: StatementOptions): Promise<number>
     showTotals(`Statement for ${month}`, statement);
     for (const reason of statement.incomplete)
       printError(`Incomplete (${reason}): ${incompleteReasons[reason]} The figures may be too low.`);
-    print(
-      `Wrote ${out}.${ok ? ' Send it to the vendor;' : ' Like any statement,'} it contains no user, host or project names.`,
-    );
+    print(`Wrote ${out}.${ok ? ' Send it to the vendor.' : ''} The statement contains no user, host or project names.`);
   }
   return ok ? 0 : 1;
 }

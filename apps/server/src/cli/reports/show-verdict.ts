@@ -43,7 +43,7 @@ export function warnIfNotValid(verdict: UsageVerdict): void {
 }
 
 const unsignedAdvice: Readonly<Record<UnsignedReason, string>> = {
-  NO_SIGNATURE: 'To get signed records, run `lic report export` at a time when the servers have a quorum.',
+  NO_SIGNATURE: 'To get signed records, run `lic report export` while the servers have a quorum.',
   NO_LICENSE: 'The signing key is not listed in any known license. Use --license FILE.',
   NO_VENDOR_KEY: "Signatures can't be verified without the vendor's key. Use --vendor-key KEY.",
 };
@@ -73,7 +73,7 @@ function lateText({ unsigned, last }: UsageVerdict): readonly (readonly [string,
       '',
       style(
         'yellow',
-        `Servers normally sign new records within minutes. Find out why nothing has been signed since ${since}.`,
+        `Servers normally sign new records within minutes. However, nothing has been signed since ${since}. Investigate the cause.`,
       ),
     ],
   ];

@@ -108,7 +108,7 @@ function clockWarning(aheadMs: number, leftMs: number): string {
 async function present(feature: string, options: BorrowCliOptions): Promise<void> {
   await using client = await seatClient(options);
   await client.presentBorrow(fileBorrowStore(borrowPath(feature, options)));
-  say(options, { presented: true }, `The servers have recorded the borrowed seats of ${plain(feature)}.`);
+  say(options, { presented: true }, `The borrowed seats of ${plain(feature)} are now registered with the servers.`);
 }
 
 function expiryOf(options: BorrowCliOptions): { readonly for: number } | { readonly until: Date } {

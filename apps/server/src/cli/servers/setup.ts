@@ -149,7 +149,7 @@ async function withoutVendor({ task, recorder }: Run, known: LocalServer | undef
   );
   if (isReplacing(known.record) && isReady) return recorder.repeat(known);
   throw usageError(
-    "Changing servers requires the vendor's service, or request files created with `lic request --identity`.",
+    "To replace servers, either connect to the vendor's service or send the vendor request files created with `lic request --identity`.",
   );
 }
 

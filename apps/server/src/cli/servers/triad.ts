@@ -100,8 +100,8 @@ export async function triad(options: TriadOptions): Promise<number> {
   }
   say('Stopping the standbys, then the leader …');
   await stopAll(processes, prepared);
-  const next = options.demo === undefined ? 'reuses' : 'replaces';
-  say(`Stopped. The data stays in ${typed(prepared.directory)}; rerunning the command ${next} it.`);
+  const next = options.demo === undefined ? 'reused' : 'replaced';
+  say(`Stopped. The data remains in ${typed(prepared.directory)} and will be ${next} if you rerun the command.`);
   return 0;
 }
 
@@ -210,7 +210,7 @@ function showReady(
   const signIn = 'token' in prepared ? `/#token=${prepared.token}` : '';
   const url = plain && `${plain.replace('ws', 'http')}${signIn}`;
   print(`Console: ${style('cyan', url ?? `${typedCommand()} console --dir ${dir}`)}`);
-  if (url !== undefined && signIn !== '') print(style('dim', 'This URL signs you in as the administrator olga.'));
+  if (url !== undefined && signIn !== '') print(style('dim', 'This URL signs you in as the administrator "olga".'));
   const pid = processes.find(({ server }) => server.rank === inControl)?.pid ?? 0;
   const commands = [
     [`${typedCommand()} status --dir ${dir}`, 'show the leader and the seats in use'],

@@ -33,7 +33,7 @@ export const requestFamilies: readonly Family<RequestCounts>[] = [
   },
   {
     name: 'lic_denials_total',
-    help: `Denials by this server. The feature label is ${otherFeatures} for unlicensed features. Once the metric has ${denialSeriesMax} series, denials that would start a new series also get that label value.`,
+    help: `Requests denied by this server. Unlicensed features are counted under feature=${otherFeatures}. Once the metric has ${denialSeriesMax} series, any new combination of labels is also counted under feature=${otherFeatures}.`,
     labels: ['feature', 'code'],
     samples: ({ denials }) => denials.values(),
   },

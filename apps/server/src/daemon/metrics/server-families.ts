@@ -49,7 +49,7 @@ export const serverFamilies: readonly Family<ServerReadings>[] = [
   ),
   perPool(
     'lic_seats_reserved',
-    'Unused seats that the policy reserves for certain clients.',
+    'Unused seats that the policy reserves for specific clients.',
     ofSeats(({ reserved = 0 }) => reserved),
   ),
   perPool(
@@ -65,7 +65,7 @@ export const serverFamilies: readonly Family<ServerReadings>[] = [
   ),
   perPool(
     'lic_feature_expiry_seconds',
-    'Time until a feature expires or its seat count drops, excluding any grace period. The value is negative after expiry. It is absent if the feature is permanent or will be replaced by a newer version.',
+    'Time until a feature expires or its seat count drops, excluding any grace period. The value is negative after expiry. The metric is omitted if the feature is permanent or will be replaced by a newer version.',
     (pool, readings) => {
       const expiryMs = readings.expiryMs(pool);
       return expiryMs === null ? undefined : Math.floor((expiryMs - readings.nowMs) / 1000);
@@ -121,7 +121,7 @@ export const serverFamilies: readonly Family<ServerReadings>[] = [
   },
   {
     name: 'lic_clock_offset_seconds',
-    help: "The other server's clock minus this server's clock.",
+    help: "Offset of the peer's clock from this server's clock. Positive if the peer is ahead.",
     labels: ['peer'],
     samples: ({ peers }) =>
       peers.map(({ name, clockOffsetMs }) => [clockOffsetMs && Math.round(clockOffsetMs) / 1000, name]),

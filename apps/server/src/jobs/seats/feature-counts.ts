@@ -64,7 +64,7 @@ function groupedByFeature(given: Group): readonly Group[] {
 /** Why repeated counts can't be assigned to features, if they can't. */
 function ambiguityOf(beforeFeatures: Group, groups: readonly Group[]): string | undefined {
   if (groups.length === 0)
-    return 'This command accepts only one --count and one --count-min, which apply to all features. Use lic run for per-feature counts.';
+    return 'This command accepts only one --count and one --count-min, which apply to all features. Use `lic run` for per-feature counts.';
   const hasOwnCounts = valuesOf('count', [beforeFeatures, ...groups].flat()).length > 1;
   const stray = beforeFeatures.find(({ option }) => hasOwnCounts || option === 'count-min');
   const fault =

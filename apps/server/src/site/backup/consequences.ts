@@ -16,24 +16,24 @@ export function consequencesOf(
     license.features.some((feature) => feature[term] !== undefined);
   const keysBefore = new Set(ledger.license()?.servers.map(({ key }) => key));
   const laterBorrows = license.servers.some(({ key }) => keysBefore.has(key))
-    ? 'count as free until their users run lic borrow FEATURE --present'
-    : "count as free, and can't be registered with servers that have new keys";
+    ? 'the servers count them as free until their users run `lic borrow FEATURE --present`'
+    : "the servers count them as free. These borrows can't be registered again, because the servers have new identity keys";
   const { earlier, othersInMs } = ledger.openingTimesAfterRecovery();
   const hold = hash === licenseHash ? `${Math.ceil(othersInMs / 1000)} s` : 'one maximum reclaim timeout';
   const sooner = earlier.length > 0 ? ', or sooner for features with shorter leases' : '';
   return [
-    `Seats granted since the backup may be in use, so checkouts resume ${hold} after startup${sooner}. Clients that hold those seats are told that their grants have ended.`,
+    `Seats granted since the backup may still be in use, so checkouts resume ${hold} after startup${sooner}. Clients that hold those seats are notified that they have lost them.`,
     has('borrow') && `Seats borrowed since the backup stay usable, but ${laterBorrows}.`,
     has('borrow') &&
-      'Borrowed seats returned since the backup count as borrowed again until they expire or an operator returns them.',
-    has('metered') && 'Metered units used since the backup count as unused. Notify the vendor.',
+      'Seats that were returned after the backup was taken count as borrowed again, until the borrow expires or an operator returns them.',
+    has('metered') && 'Metered usage since the backup is no longer counted. Tell the vendor about the missing usage.',
     has('named') && 'Named seats revert to the owners recorded in the backup.',
-    'The policy, drained servers and administrators revert to their state in the backup. Reapply later changes, especially any made with `lic admin remove`.',
-    'The usage record has a gap from the time of the backup, marked by a "recovered" entry.',
+    'The policy, the list of administrators and the list of drained servers revert to their state in the backup. Repeat any changes made since then, especially removals with `lic admin remove`.',
+    'The usage record has a gap between the backup and the restore. A "recovered" entry marks the gap.',
     hash === licenseHash
       ? "The backup's license is active. Add any newer licenses with `lic license add`."
       : `License ${license.id} from the license file replaces the one in the backup.`,
     nowMs - licenseTimeMs > clockRules.leapMs &&
-      "License time resumes from the time of the backup. It catches up with the servers' clocks after 10 minutes, or immediately if you run `lic time accept`.",
+      'License time (the clock used to check license dates) resumes from the time of the backup. It advances to the current time after 10 minutes, or immediately if you run `lic time accept`.',
   ].filter((text) => text !== false);
 }

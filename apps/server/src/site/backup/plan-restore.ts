@@ -31,7 +31,7 @@ export async function planRestore({ ledger }: Backup, config: ServerConfig): Pro
   const { kind } = config.consensus;
   if (hasSharedLog(config))
     throw notPossible(
-      `This server keeps its log in ${kind}. Restore ${kind} from its own backup, or configure the server to keep its log on disk.`,
+      `This server stores the replicated log in ${kind}. Restore a backup of ${kind} instead, or configure the server to store the log on disk.`,
     );
   await checkOwner(config.data);
   const identity = await readIdentity(config.identity);

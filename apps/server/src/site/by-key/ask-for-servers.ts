@@ -26,7 +26,7 @@ export async function askForServers(
   const byDefault = as ?? ((await leadsNowhere(hostname())) ? undefined : hostname());
   if (byDefault === undefined && keyboard.isTTY !== true)
     throw usageError(
-      `Nothing was registered: the host name ${hostname()} resolves to a loopback address here, so users may be unable to reach it. Pass --servers with this machine's name or address in your network.`,
+      `Nothing was registered: the host name ${hostname()} resolves to a loopback address on this machine, so users may be unable to reach the server. Pass --servers with a name or address that other machines can reach.`,
     );
   using questions = new Questions(keyboard);
   if (keyboard.isTTY === true)

@@ -51,5 +51,5 @@ function checkOrder(list: string, licensed: readonly License['servers'][number][
   const hosts = licensed.map(({ address }) => hostIn(address));
   const typed = addressed(list).map(({ address }) => hostIn(address));
   if (typed.some((host, at) => host !== hosts[at] && hosts.includes(host)))
-    throw usageError(`The license lists its servers in a different order: ${hosts.join()}. Omit --servers.`);
+    throw usageError(`The order of --servers differs from the order in the license: ${hosts.join()}. Omit --servers.`);
 }

@@ -31,7 +31,7 @@ const pollMs = 250;
 const secretBytes = 32;
 const starting = 'Waiting for this server to start.';
 const delayAfterMove =
-  'Checkouts resume once no hosted seats are in use, but no sooner than six minutes after the first server starts.';
+  'Checkouts resume when all hosted seats have been released and at least six minutes have passed since the first server started.';
 /** The refusals of a triad whose leader is just changing. */
 const transientCodes: ReadonlySet<string> = new Set(['NOT_READY', 'NOT_IN_CONTROL', 'NO_QUORUM', 'BUSY']);
 
@@ -73,7 +73,7 @@ export async function finishSetup(server: OwnServer, record: SetupRecord, hasMov
       ? 'This server pulls renewals from the vendor automatically. To turn that off, rerun the command with --no-pull.'
       : 'This server does not pull renewals automatically. Fetch them with `lic license pull`, or rerun the command with --pull.',
     ...(record.pulls === true && isOutdated
-      ? ['The server is still running an earlier version. Restart it so that it can pull renewals.']
+      ? ['The server is still running an earlier version of lic. Restart the server so that it can pull renewals.']
       : []),
     `The license for ${license.licensee} is served on TCP ports ${[...ports].join(', ')}.`,
     ...(report.open ? [] : [delayNote]),
@@ -117,12 +117,12 @@ function formedTriad(server: OwnServer, joining: string | undefined): Promise<St
     }
     answeredAtMs = runtime.monotonic();
     if (report.servers.some(({ name, member = 'voter' }) => name === joining && member !== 'voter'))
-      return 'Waiting to join the triad. If this persists after the replacement is confirmed, check the firewalls.';
+      return 'Waiting to join the triad. If this server does not join after the replacement has been confirmed, check the firewalls.';
     if (report.quorum && report.licenseTime !== null) return report;
     if (report.servers.length === 1) return starting;
     const missing = report.servers.filter(({ state }) => state === 'unreachable');
     if (missing.length === 0)
-      return 'Waiting for the servers to agree. If this persists, run `lic status` for details.';
+      return 'Waiting for the servers to elect a leader. If the wait continues, run `lic status` for details.';
     const admission = await awaitedAdmission(
       server,
       missing.flatMap(({ addresses }) => addresses.slice(0, 1)),

@@ -81,7 +81,7 @@ export async function firstRank(task: SetupTask, sale: TimedSale, identity: Iden
   if (existing !== undefined) return returningRank(task, existing, identity);
   if (task.servers === undefined && sale.servers.length > 1)
     throw usageError(
-      `Another machine has registered with --servers ${sale.servers.map(endpointOf).join()}. Pass the same list here. To set up a single server instead, list only this machine in --servers.`,
+      `Another machine has registered with --servers ${sale.servers.map(endpointOf).join()}. Pass the same list on this machine. To set up a single server instead, pass only this machine's address to --servers.`,
     );
   return checkedRank({ ...task, others: task.site, clockOffsetMs: sale.clockOffsetMs });
 }

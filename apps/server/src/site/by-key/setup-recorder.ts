@@ -59,7 +59,7 @@ export class SetupRecorder {
         if (isReturn) await saveNewSale(server, license);
         if (isReturn && changesMachines(before, license)) joinedBy = this.#task.servers;
         const next = isReturn
-          ? 'The existing server will use the license for the key that you entered.'
+          ? 'The existing server will switch to the license that belongs to the license key you entered.'
           : "Run `lic license pull` to load the vendor's latest file.";
         print(plain(`${path} already exists and was not changed. ${next}`));
       }
@@ -99,7 +99,9 @@ export class SetupRecorder {
     const proxy = this.#usedProxy;
     const way = proxy === undefined ? laterProxy(task, before) : { proxy, isSiteProxy: true };
     if (proxy !== undefined && proxy !== before?.proxy)
-      print('The proxy from HTTPS_PROXY, including any password, was saved in setup.json for renewals.');
+      print(
+        'The proxy URL from HTTPS_PROXY, including any password, was saved in setup.json and will be used to download renewals.',
+      );
     const pulls = task.pull ?? before?.pulls ?? (task.offline !== true && task.answer === undefined);
     const record = { url: task.url, ...way, keyHash: this.keyHash, ...state, pulls };
     await writeRecord(path, record);

@@ -19,9 +19,9 @@ export async function checkListApplied(
   const inForce = configured.map(endpointOf).join();
   if (typed.map(endpointOf).join() === inForce) return true;
   const lines = [
-    `Warning: ${servers === undefined ? '--as' : '--servers'} ${list} differs from the configuration and was not applied. The configuration has ${inForce}.`,
-    `If only the addresses have changed, edit \`servers\` and \`listen\` in ${path} on each machine, and restart the servers.`,
-    'To move a server to a different machine, run this command on the new machine. The command asks the vendor to approve the move.',
+    `Warning: ${servers === undefined ? '--as' : '--servers'} ${list} differs from the configuration and was not applied. Configured servers: ${inForce}.`,
+    `If the machines are the same and only their addresses have changed, edit \`servers\` and \`listen\` in ${path} on each machine, and restart the servers.`,
+    'To move a server to a different machine, run this command on the new machine. The vendor will then be asked to approve the move.',
   ];
   for (const line of lines) printError(plain(line));
   return false;

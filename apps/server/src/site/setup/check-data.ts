@@ -97,7 +97,7 @@ async function checkSecret(path: string): Promise<void> {
   if (needsRestricting(path, found) && (await isInReadOnlyMount(path)))
     throw new LicError(
       'EROFS',
-      `Other users can access ${path}, which is on a read-only file system. Set its mode to 0600.`,
+      `Other users can access ${path}, and its permissions can't be changed because it is on a read-only file system. Mount the file with mode 0600.`,
     );
 }
 
@@ -138,6 +138,6 @@ async function checkSpace(directory: string, config: ServerConfig): Promise<void
   if (freeMiB < firstStartMiB)
     throw new LicError(
       'ENOSPC',
-      `The disk of ${directory} has ${freeMiB} MiB free, but the log needs ${firstStartMiB} MiB.`,
+      `The disk that holds ${directory} has ${freeMiB} MiB free, but the replicated log needs ${firstStartMiB} MiB.`,
     );
 }

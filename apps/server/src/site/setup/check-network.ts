@@ -147,13 +147,13 @@ export async function checkServers(
     ...unserved.map((address) =>
       warning(
         'servers',
-        `This build of lic has no transport for ${address}. Use the vendor's build, or set \`servers\`.`,
+        `This build of lic does not support the protocol of ${address}. Use the vendor's build, or override the address with the \`servers\` setting.`,
       ),
     ),
     ...unbound.map((address) =>
       warning(
         'listen',
-        `Clients connect to this server at ${address}, but the server does not listen on that address. Make sure that the port is forwarded to this server.`,
+        `This server advertises ${address} to clients, but does not listen on that address. Make sure that connections to that address are forwarded to this server.`,
       ),
     ),
     ...(await Promise.all(own.filter(hasHostAndPort).map((address) => checkFamilies(address, config.listen)))).flat(),

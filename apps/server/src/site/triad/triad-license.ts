@@ -119,7 +119,7 @@ async function checkIdentities(directory: string, license: License): Promise<voi
     });
     if (found?.publicKey === key) continue;
     throw usageError(
-      `The license specifies the key ${key} for ${name}, but ${typed(path)} is ${found?.publicKey ?? 'missing'}. Copy the identity key that the license was issued for to that path.`,
+      `The license specifies the key ${key} for ${name}, but ${typed(path)} ${found === undefined ? 'is missing' : `contains the key ${found.publicKey}`}. Copy the matching identity key file to that path.`,
       'IDENTITY_MISSING',
     );
   }

@@ -72,6 +72,6 @@ async function hasAnyData(servers: readonly string[]): Promise<boolean> {
 function backupMissing(): LicError {
   return new LicError(
     'RESTORE_NOT_POSSIBLE',
-    'The server was not started: the license is signed, but the backup of the hosted seats is missing on this machine. Rerun the command with --backup FILE. If no copy of the backup is left, delete identity.key and rerun the command. The vendor can then allow the servers to start without data.',
+    'The server was not started: the license has been issued, but the backup of the hosted seats is missing on this machine. Rerun the command with --backup FILE. If you have no copy of the backup, delete identity.key and rerun the command. The vendor can then allow the servers to start without the hosted data.',
   );
 }

@@ -26,7 +26,7 @@ export async function moveOut(task: MoveTask, sale: TimedSale): Promise<Arrived>
   const taken = task.site.find(({ vendor }) => vendor === sale.vendor);
   if (taken !== undefined)
     throw usageError(
-      `Hosted seats can only be moved to new servers, but ${taken.path} already configures a server for ${sale.vendor}.`,
+      `Hosted seats can only be moved to new servers, but this machine already has a server for ${sale.vendor}, configured in ${taken.path}.`,
     );
   await confirmMove(task);
   const secret = await administratorsSecret(task);
@@ -50,7 +50,7 @@ async function register(task: MoveTask, sale: TimedSale, secret: string): Promis
     const answer = await callForMove(task, 'move', body).catch((error: unknown) => {
       if (!awaitsReport(errorCode(error), progress, runtime.monotonic())) throw error;
     });
-    if (answer === undefined) return "Waiting for the vendor's service to recognize this administrator.";
+    if (answer === undefined) return "Waiting for the vendor's service to recognize your administrator secret.";
     progress.confirmedAtMs = undefined;
     const step = planStep(answer, progress);
     switch (step.kind) {
@@ -64,7 +64,7 @@ async function register(task: MoveTask, sale: TimedSale, secret: string): Promis
           return waitIfTransient(error);
         }
         progress.backupOf = step.moveId;
-        return "Reporting the backup to the vendor's service.";
+        return "Notifying the vendor's service that the backup is complete.";
       case 'wake':
         await new HostedServer(step.hosted, secret, task).wake();
         return answer.message;
@@ -78,10 +78,10 @@ async function register(task: MoveTask, sale: TimedSale, secret: string): Promis
 
 function waitIfTransient(error: unknown): string {
   const verdict = isLicError(error) ? planAfterFailedBackup(error.code) : 'giveUp';
-  if (verdict === 'awaitClosing') return 'Waiting for the hosted server to close.';
+  if (verdict === 'awaitClosing') return 'Waiting for the hosted server to stop granting seats.';
   if (verdict === 'tryAgain') return `Still trying to take the backup: ${errorMessage(error)}`;
   const advice =
-    'The hosted server may already be refusing checkouts. Fix the problem and rerun the command, or add --call-off to cancel the move.';
+    'The hosted server may already be refusing checkouts. Fix the problem and rerun the command, or cancel the move by rerunning the command with --call-off.';
   throw new LicError(errorCode(error), `The backup failed: ${errorMessage(error)} ${advice}`, { cause: error });
 }
 

@@ -33,7 +33,7 @@ export function tryHostedServer(task: SetupTask, secret: string): Promise<Progre
       case 'unknownSecret':
         throw new LicError(
           'FORBIDDEN',
-          `This is not a current administrator secret for the hosted seats. ${unasked} If all secrets are lost, the vendor can reset the first administrator's secret.`,
+          `The secret that you provided is not a current administrator secret for the hosted seats. ${unasked} If all secrets are lost, the vendor can reset the first administrator's secret.`,
         );
       case 'lesserRole':
         throw new LicError(

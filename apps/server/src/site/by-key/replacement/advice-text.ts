@@ -37,15 +37,15 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
       return ['The backup was ignored because a server with newer data is still running.'];
     case 'recover':
       return [
-        `Only ${endpointOf(advice.on)} still has the triad's data, and one server is not a quorum. If another server is merely stopped, start it.`,
+        `Only ${endpointOf(advice.on)} still has the triad's data, and one server can't form a quorum. If another server is stopped but still has its data, start it.`,
         `Otherwise, first run the following command on ${endpointOf(advice.on)}. Checkouts resume after the longest reclaim timeout:`,
         `  ${recoverCommand(advice.on, layout)}`,
-        'Then wait until the vendor has accepted the request. Finally, run `lic license admit` on the recovered server to confirm each new machine.',
+        'After the recovery, wait until the vendor has accepted the replacement request. Then run `lic license admit` on the recovered server for each new machine.',
       ];
     case 'exchangeStalled':
       return [
         `${endpointOf(advice.leaving)} can't leave the triad while ${endpointOf(advice.down)} is down. Start that server.`,
-        `If ${endpointOf(advice.down)} is permanently lost and this message persists, stop ${endpointOf(advice.leaving)}. This command then prints the \`lic recover\` command to run next.`,
+        `If ${endpointOf(advice.down)} is permanently lost and this message persists, stop ${endpointOf(advice.leaving)}. Setup will then print the \`lic recover\` command that you need to run.`,
       ];
     case 'emptyDataDirectory':
       return [
@@ -64,7 +64,7 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
       return addressChange(advice);
     case 'waitingToJoin':
       return [
-        `Waiting to join the triad. If this persists${advice.isAdmitted ? '' : ' after the confirmation'}, check the firewalls.`,
+        `Waiting to join the triad. If this server does not join ${advice.isAdmitted ? 'soon' : 'after it has been admitted'}, check the firewalls.`,
       ];
     case 'stopOldServers':
       return [
@@ -78,7 +78,7 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
       ];
     case 'repeatSetup':
       return [
-        `Waiting for ${listed(advice.on)} to receive the vendor's latest file. Rerun this command on each of those machines.`,
+        `Waiting for ${listed(advice.on)} to receive the latest license file. Rerun this command on each machine listed.`,
       ];
     case 'setUpOthers':
       return [
@@ -86,8 +86,8 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
       ];
     case 'noSurvivor':
       return [
-        `No server with the triad's data responds at ${listed(advice.addresses, 'or')}. If such a server exists but is stopped, start it.`,
-        'If one is running, check the firewalls, and confirm this machine there:',
+        `No server with the triad's data responds at ${listed(advice.addresses, 'or')}. If one of those servers is stopped, start it.`,
+        'If one is running, check the firewalls. Then admit this machine by running the following command on that server:',
         `  ${admitCommand(advice.key, layout.dir)}`,
       ];
   }
@@ -96,18 +96,18 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
 function newLedgerText({ after, hasBackup }: Extract<Advice, { kind: 'newLedger' }>): string[] {
   const cause =
     after === 'singleServer'
-      ? 'The single server must be stopped once the vendor has accepted the request. When that server stops, all seats in use are lost.'
-      : 'If none of the old servers remains, a new triad forms, and all seats in use are lost.';
+      ? 'Once the vendor has accepted the request, you must stop the existing single server. All clients will then lose their seats.'
+      : 'If none of the old servers remains, a new triad will be formed, and all clients will lose their seats.';
   if (hasBackup) return [`${cause} The backup is restored, and all later changes are lost.`];
   return [
     `${cause} Without a backup, borrows, administrators, the policy, named users, meter readings and the usage record are lost.`,
-    'To keep this data, interrupt this command, and rerun it with --backup FILE. You only need to do this on one machine.',
+    'To keep that data, press Ctrl-C and rerun the command with --backup FILE. The backup is needed on only one machine.',
   ];
 }
 
 function stopOwnText({ path, address, isOld }: Extract<Advice, { kind: 'stopOwnServer' }>): string {
   if (!isOld)
-    return `The server at ${endpointOf(address)} must be restarted to load the vendor's latest file or the backup. Stop it (with Ctrl-C if it runs in this terminal), and rerun this command.`;
+    return `The server at ${endpointOf(address)} must be restarted before it can load the latest license file or restore the backup. Stop the server (press Ctrl-C if it is running in this terminal), and then rerun this command.`;
   const unit = unitOf(path);
   const how = unit === undefined ? '' : `: sudo systemctl stop ${unit}`;
   return `The vendor has accepted the request. Waiting for you to stop the old server at ${endpointOf(address)}${how}`;

@@ -125,7 +125,7 @@ it('says beforehand what a new triad loses, and restores the backup on one machi
   expect(site.granting()).toMatchObject([{ voters: { length: 3 } }]);
   const text = printed.flatMap((advice) => adviceText(advice, { config: '/srv/config.yaml', dir: '/srv' })).join('\n');
   expect(text).toContain('Waiting to join');
-  expect(text).not.toContain('confirmation');
+  expect(text).not.toContain('has been admitted');
 });
 
 it('moves the data of an unfinished restore aside, if the command is repeated without the backup', async () => {

@@ -194,7 +194,7 @@ function listsOfFormerSale({ servers, identity }: MachineFacts, first: License):
 
 /** A value that an earlier stage of the round has provided. */
 function planned<Value>(value: Value | undefined): Value {
-  if (value === undefined) throw new Error('A replacement step ran before a step that it depends on.');
+  if (value === undefined) throw new Error('Internal error: the steps of a server replacement ran out of order.');
   return value;
 }
 

@@ -100,7 +100,7 @@ public final class Borrowing {
             && token.license().entitlements().forbidsReturn(token.seats())) {
           throw token.error(
               NOT_RETURNABLE,
-              "The license forbids an early return of this borrow of \"%s\". It stays valid until"
+              "The license forbids returning \"%s\" early. The borrow stays valid until"
                   + " %s.");
         }
         send(new StoredBorrow.Returning(token.id(), usable));
