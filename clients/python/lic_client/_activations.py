@@ -99,7 +99,7 @@ class Activations:
             paths_of = self.records.paths_of if isinstance(record, Record) else self.hosted.paths_of
             for path in paths_of(record.id):
                 if not may_remove(path):
-                    why = f"This user can't remove {path}, so nothing was released."
+                    why = f"The current user can't remove {path}, so nothing was released."
                     raise LicenseError("STORE_FAILED", f"{why} Ask an administrator to deactivate.", {"file": path})
         _for_each(records, lambda record: self._release(record, patience))
 

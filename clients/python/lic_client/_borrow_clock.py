@@ -28,9 +28,9 @@ def check_clock(wall_ms: float, servers_ms: float, ends: Message) -> float:
         return ahead_ms
     hours, minutes = divmod(round(ahead_ms / 60_000), 60)
     message = (
-        f"This machine's clock is {hours} h {minutes} min ahead of the license servers', so the borrow would expire "
-        "early. Correct the clock, then borrow again. "
-        "If the clock is right, the servers may have just restarted after a long outage: try again in ten minutes."
+        f"This machine's clock is {hours} h {minutes} min ahead of the license servers, so the borrow would expire "
+        "early. Correct the clock and borrow again. "
+        "If the clock is right, retry in ten minutes: the servers may have just restarted after a long outage."
     )
     raise LicenseError("CLOCK_AHEAD", message, {"aheadMs": ahead_ms})
 

@@ -184,7 +184,7 @@ class Borrowing:
             token = verify_token(text, self._trust)
             coverage = check_token(token, self._trust, self._host, request, self._clock().wall_ms)
             if token.fields["borrow"] != request["borrow"]:
-                raise unusable("BORROW_INVALID", "the server sent the token of another borrow")
+                raise unusable("BORROW_INVALID", "the server sent the wrong borrow token")
         except LicenseError:
             self._give_back_if_allowed()
             raise

@@ -89,7 +89,7 @@ def check_request(claim: Claim) -> NotCovered | None:
     if count_min <= answer["count"] <= count:
         return None
     wanted = f"{count_min} to {count}" if count_min < count else count
-    return NotCovered("REQUEST", f"A count of {wanted} was requested, not {answer['count']}.")
+    return NotCovered("REQUEST", f"Seats requested: {wanted}, granted: {answer['count']}.")
 
 
 def _serving(sources: Iterable[Source], version: tuple[int, ...]) -> list[Source]:
@@ -211,11 +211,11 @@ def _check_borrow(pool: Pool, claim: Claim, use: Use) -> NotCovered | None:
     if borrow is None:
         return NotCovered("BORROW", f'"{feature}" may not be borrowed.')
     if answer["untilMs"] > pool.last_part.ends_at_ms:
-        return NotCovered("BORROW", f'A borrow of "{feature}" must end by {end_text(pool.last_part.ends_at_ms)}.')
+        return NotCovered("BORROW", f'"{feature}" cannot be borrowed past {end_text(pool.last_part.ends_at_ms)}.')
     if answer["untilMs"] - answer["sinceMs"] > borrow["longestSeconds"] * 1000:
-        return NotCovered("BORROW", f'A borrow of "{feature}" is limited to {borrow["longestSeconds"]} s.')
+        return NotCovered("BORROW", f'"{feature}" may be borrowed for up to {borrow["longestSeconds"]} s.')
     if use.amount > borrow["countMax"]:
-        return NotCovered("BORROW", f'At most {borrow["countMax"]} of "{pool.terms["name"]}" may be borrowed.')
+        return NotCovered("BORROW", f'The borrow limit for "{pool.terms["name"]}" is {borrow["countMax"]}.')
     return None
 
 
@@ -223,15 +223,15 @@ def _check_count(pool: Pool, use: Use, held: Sequence[Use], licensed: float) -> 
     terms, name = pool.terms, pool.terms["name"]
     others = [other for other in held if other.pool == use.pool]
     if "named" in terms and use.amount > 1:
-        return NotCovered("COUNT", f'A named user gets one seat of "{name}", not {use.amount}.')
+        return NotCovered("COUNT", f'"{name}" allows one seat per named user; got {use.amount}.')
     if "named" in terms and sum(other.share == use.share for other in others) >= terms.get("sharersMax", math.inf):
-        return NotCovered("COUNT", f'A named user is limited to {terms["sharersMax"]} uses of "{name}".')
+        return NotCovered("COUNT", f'"{name}" allows {terms["sharersMax"]} checkouts per named user.')
     seats = _seats_of([*others, use])
     # A grant that only shares held seats adds none, even if a smaller license has fewer than are held.
     count = use.amount if seats == _seats_of(others) else seats
     if count <= licensed:
         return None
-    return NotCovered("COUNT", f'The license allows {licensed} of "{name}", but this client would have {count}.')
+    return NotCovered("COUNT", f'The license limit for "{name}" is {licensed}; this client would hold {count}.')
 
 
 def _seats_of(uses: Iterable[Use]) -> int:

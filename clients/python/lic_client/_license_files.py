@@ -104,7 +104,7 @@ class LicenseFiles(Sources):
     def _advised(self, path: str, one: Usable | LicenseError) -> Usable | LicenseError:
         if isinstance(one, Usable) or one.code != "HOST_ID_MISMATCH" or not is_activated_file(path):
             return one
-        cause = "This license was activated for another machine, or this machine has changed."
+        cause = "This license was activated for another machine, or this machine's host id has changed."
         return LicenseError(one.code, f"{cause} {self.site.key_advice} T{host_id_clause(host_facts())[1:]}.")
 
 

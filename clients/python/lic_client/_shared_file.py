@@ -134,6 +134,6 @@ class SharedFile:
 
     def _failure(self, error: OSError) -> LicenseError:
         is_full = error.errno in (errno.ENOSPC, errno.EDQUOT)
-        cure = "Free some space on its disk" if is_full else "Make it and its directory writable for this user"
+        cure = "Free up disk space" if is_full else "Make it and its directory writable for this user"
         message = f"{self.path} can't be used: {error.strerror}. {cure}."
         return LicenseError("STORE_FAILED", message, {"file": self.path})

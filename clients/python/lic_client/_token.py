@@ -60,7 +60,8 @@ def check_token(token: Token, trust: Trust, host: str, request: Message, now_ms:
     """Whether the token may serve a request on this host. It does not check whether the borrow has expired."""
     fields = token.fields
     if not token.is_for(host):
-        message = f"The borrow is for host {fields['host']}, not {host}. Use it there, or return it."
+        message = f"The seat was borrowed for host {fields['host']}, not {host}."
+        message += " Use the original host, or return the seat."
         raise LicenseError("BORROW_OTHER_HOST", message)
     if why := trust.revocation(token.license, fields["server"]):
         message = f"The borrowed seat cannot be used: {why}. Ask the vendor for a new license."

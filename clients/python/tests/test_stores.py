@@ -38,7 +38,7 @@ class Faults(DesktopCase):
     def test_a_new_seat_of_a_trial_needs_a_file_and_no_damaged_one_before_it(self) -> None:
         client = self.client(trial=local(days=30))
         with full_disk():
-            self.assertRegex(self.fails("STORE_FAILED", client), f"{STORE}.*No space left.*Free some space")
+            self.assertRegex(self.fails("STORE_FAILED", client), f"{STORE}.*No space left.*Free up disk space")
         self.write(f"machine/{STORE}", "damaged")
         self.fails("LICENSE_STORE_INVALID", client)
         self.write(LICENSE, local(id="PAID"))

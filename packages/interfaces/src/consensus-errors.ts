@@ -14,8 +14,8 @@ export const consensusErrors = {
 
   /** `NOT_IN_CONTROL`: certainly not applied. `leader` is null during an election. */
   notInControl(leader: PeerId | null): LicError {
-    const where = leader === null ? 'a new election is in progress' : `${leader} is`;
-    return new LicError('NOT_IN_CONTROL', `This server is not in control; ${where}.`, {
+    const where = leader === null ? 'an election is in progress' : `the current leader is ${leader}`;
+    return new LicError('NOT_IN_CONTROL', `This server is not the leader; ${where}.`, {
       retryable: true,
       details: { leader },
     });
@@ -27,7 +27,9 @@ export const consensusErrors = {
 
   /** `BUSY`: certainly not applied. */
   busy: (limit: string): LicError =>
-    new LicError('BUSY', `The limit of ${limit} in flight would be exceeded. Try again later.`, { retryable: true }),
+    new LicError('BUSY', `Too many commands are pending (the limit is ${limit}). Try again later.`, {
+      retryable: true,
+    }),
 
   /** `TRANSFER_FAILED`: this server is still the leader, or the leader is unknown. */
   transferFailed: (to: PeerId, why: string): LicError =>

@@ -92,7 +92,7 @@ export const noticeCodes = {
     meaning:
       'There have been five or more unplanned leader elections, at most 5 minutes apart, over a period of at least a minute. Each election restarts the reclaim timeout, so dead clients may keep their seats. The notice clears 5 minutes after the last election.',
     advice:
-      'Fix the cause given in the notice. Until then, run `lic remove --host HOST` for each dead client. The seats of that client are then freed after one reclaim timeout, even if the elections continue.',
+      "Fix the cause of the elections, which is shown in the notice. In the meantime, run `lic remove --host HOST` for each dead client. That client's seats are then freed after one reclaim timeout, even if the elections continue.",
   },
   CERTIFICATE_REFUSED: {
     severity: 'warning',
@@ -136,7 +136,7 @@ export const noticeCodes = {
     meaning:
       'All servers are running on an older copy of their data. Checkouts, borrowed seats and changes that are newer than that copy are missing.',
     advice:
-      'Start any server that is down. If all are up, stop them and restore the newer data directories. If the newer directories are lost, run `lic recover --rolled-back`.',
+      'Start any server that is down. If all servers are already running, stop them and restore their most recent data directories. If those directories are lost, run `lic recover --rolled-back`.',
   },
   TWO_HISTORIES: {
     severity: 'critical',
@@ -144,7 +144,7 @@ export const noticeCodes = {
     meaning:
       "The servers' logs have diverged, because two servers were restored from older copies and ran without the third. Each server keeps its own data.",
     advice:
-      'Choose which version of the data to keep, using the commands in the notice. A copy of the other version is saved.',
+      'Decide which version of the data to keep, then run the matching command shown in the notice. A copy of the discarded version is saved.',
   },
   NOT_FOLLOWING: {
     severity: 'critical',
@@ -152,7 +152,7 @@ export const noticeCodes = {
     meaning:
       "A server rejects the leader's log entries, because the leader lacks entries that this server has committed. The other two servers were probably restored from older copies.",
     advice:
-      'Choose which version of the data to keep, using the commands in the notice. A copy of the other version is saved.',
+      'Decide which version of the data to keep, then run the matching command shown in the notice. A copy of the discarded version is saved.',
   },
   STATE_DIFFERS: {
     severity: 'critical',
@@ -290,7 +290,8 @@ export const noticeCodes = {
     isPublic: true,
     meaning:
       'The server clocks jumped forward by more than an hour, but license time (the time used for expiry checks) was not advanced.',
-    advice: 'Check the clocks with `lic time`. If they are correct, run `lic time accept`.',
+    advice:
+      'Check the server clocks with `lic time`. If the clocks are correct, run `lic time accept` to advance license time.',
   },
   FEATURE_ENDING: {
     severity: 'warning',
@@ -330,7 +331,8 @@ export const noticeCodes = {
   LICENSE_SUPERSEDED: {
     severity: 'critical',
     isPublic: true,
-    meaning: 'An active license has been superseded by another one. This is recorded as an incident.',
+    meaning:
+      'The servers are using a license that the vendor has superseded with a newer one. The continued use is recorded as an incident.',
     advice: 'Load the newer license with `lic license add FILE`, or ask the vendor for a license with a new id.',
   },
   LICENSE_NOT_LOADED: {

@@ -120,7 +120,7 @@ bool record_files_check_removal(const struct site *site, const struct record *re
   }
   bool is_removable = (causes.length == 0 && !causes.has_failed) ||
                       fail(error, "STORE_FAILED",
-                           "This user can't remove the activation's files, so nothing was released. Ask an "
+                           "The current user can't remove the activation's files, so nothing was released. Ask an "
                            "administrator to deactivate this machine.%s",
                            buffer_text(&causes));
   buffer_free(&causes);

@@ -35,9 +35,9 @@ bool borrow_clock_reach_server(const struct borrowing *borrowing) {
 static bool refuse(lic_error *error, int64_t ahead_ms) {
   int64_t minutes = (ahead_ms + 30000) / 60000;
   fail(error, "CLOCK_AHEAD",
-       "This machine's clock is %d h %d min ahead of the license servers', so the borrow would expire early. "
-       "Correct the clock, then borrow again. "
-       "If the clock is right, the servers may have just restarted after a long outage: try again in ten minutes.",
+       "This machine's clock is %d h %d min ahead of the license servers, so the borrow would expire early. "
+       "Correct the clock and borrow again. "
+       "If the clock is right, retry in ten minutes: the servers may have just restarted after a long outage.",
        (int)(minutes / 60), (int)(minutes % 60));
   text_format(error->details, sizeof error->details, "{\"aheadMs\":%.0f}", (double)ahead_ms);
   return false;

@@ -93,8 +93,7 @@ bool borrowed_open(struct borrowed *borrowed, struct instant now, lic_error *err
   save_mark(borrowed, now);
   if (borrowed->end_reason == NULL) return true;
   if (text_equal(borrowed->end_reason, "checkedIn")) {
-    return fail(error, "BORROW_UNKNOWN", "The borrow of \"%s\" was returned. Borrow again to continue.",
-                offer->feature);
+    return fail(error, "BORROW_UNKNOWN", "The borrowed seat of \"%s\" was returned. Borrow it again.", offer->feature);
   }
   if (borrowed->mark_ms < offer->until_ms) {
     return fail(

@@ -226,7 +226,7 @@ static bool check_new_token(const struct borrowing *borrowing, const struct toke
   struct covered terms;
   if (!token_check(token, &check, &terms, borrowing->error)) return false;
   if (text_equal(token->id, id)) return true;
-  return fail(borrowing->error, "BORROW_INVALID", "The server sent the token of another borrow. Try again.");
+  return fail(borrowing->error, "BORROW_INVALID", "The server sent the wrong borrow token. Try again.");
 }
 
 /** Saves a token that passes its checks, and otherwise returns the borrow. */

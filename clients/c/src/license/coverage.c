@@ -36,7 +36,7 @@ bool coverage_check_request(const struct claim *claim, struct refusal *refusal) 
                   wanted->feature, offer->version);
   }
   if (offer->count >= wanted->count_min && offer->count <= wanted->count) return true;
-  return refuse(refusal, REFUSAL_REQUEST, "A count of at %s %d was requested, not %d.",
+  return refuse(refusal, REFUSAL_REQUEST, "Seats requested: at %s %d, granted: %d.",
                 offer->count > wanted->count ? "most" : "least",
                 offer->count > wanted->count ? wanted->count : wanted->count_min, offer->count);
 }
@@ -79,24 +79,25 @@ static bool check_borrow(struct pool pool, const struct claim *claim, const stru
   double count_max = json_number(terms, "countMax");
   if (terms == NULL) return refuse(refusal, REFUSAL_BORROW, "\"%s\" may not be borrowed.", offer->feature);
   if (offer->until_ms > ends_at_ms) {
-    return refuse(refusal, REFUSAL_BORROW, "A borrow of \"%s\" must end by %s.", offer->feature,
+    return refuse(refusal, REFUSAL_BORROW, "\"%s\" can't be borrowed past %s.", offer->feature,
                   date_format_end(ends_at_ms).text);
   }
   if ((double)(offer->until_ms - offer->since_ms) > longest_seconds * 1000) {
-    return refuse(refusal, REFUSAL_BORROW, "A borrow of \"%s\" is limited to %.0f s.", offer->feature, longest_seconds);
+    return refuse(refusal, REFUSAL_BORROW, "\"%s\" may be borrowed for up to %.0f s.", offer->feature, longest_seconds);
   }
   if (use->amount <= count_max) return true;
-  return refuse(refusal, REFUSAL_BORROW, "At most %.0f of \"%s\" may be borrowed.", count_max, use->feature);
+  return refuse(refusal, REFUSAL_BORROW, "The borrow limit for \"%s\" is %.0f.", use->feature, count_max);
 }
 
 static bool check_named_user(const struct json *terms, const struct use *use, struct refusal *refusal) {
   if (json_member(terms, "named") == NULL) return true;
   if (use->amount > 1) {
-    return refuse(refusal, REFUSAL_COUNT, "A named user gets one seat of \"%s\", not %.0f.", use->feature, use->amount);
+    return refuse(refusal, REFUSAL_COUNT, "\"%s\" allows one seat per named user; got %.0f.", use->feature,
+                  use->amount);
   }
   double uses_max = json_number_or(terms, "sharersMax", INFINITY);
   if (use_sharers(use->next, use) < uses_max) return true;
-  return refuse(refusal, REFUSAL_COUNT, "A named user is limited to %.0f uses of \"%s\".", uses_max, use->feature);
+  return refuse(refusal, REFUSAL_COUNT, "\"%s\" allows %.0f checkouts per named user.", use->feature, uses_max);
 }
 
 static double seats_at(struct pool pool, const struct claim *claim, int64_t at_ms) {
@@ -127,8 +128,8 @@ static bool check_count(struct pool pool, const struct claim *claim, const struc
   double count = total == use_total(use->next, use) ? use->amount : total;
   double licensed = most_at_once(pool, claim);
   if (count <= licensed) return true;
-  return refuse(refusal, REFUSAL_COUNT, "The license allows %.0f of \"%s\", but this client would have %.0f.", licensed,
-                use->feature, count);
+  return refuse(refusal, REFUSAL_COUNT, "The license limit for \"%s\" is %.0f; this client would hold %.0f.",
+                use->feature, licensed, count);
 }
 
 static bool check_source(const struct source *source, const struct claim *claim, struct refusal *refusal) {

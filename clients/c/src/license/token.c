@@ -110,8 +110,9 @@ bool token_check(const struct token *token, const struct token_check *check, str
                  lic_error *error) {
   if (!token_is_for_host(token, check->host)) {
     return fail(error, "BORROW_OTHER_HOST",
-                "The borrow is for host %s, not %s. Use it there, or return it and borrow again.", token->host,
-                check->host);
+                "The seat was borrowed for host %s, not %s. Use the original host, or return the seat and "
+                "borrow again.",
+                token->host, check->host);
   }
   lic_error cause;
   if (!trust_check_revoked(check->trust, token->license, token->server_key, &cause)) {

@@ -83,8 +83,8 @@ static bool check_host(const struct sources *sources, const char *path, const st
   if (!is_activated(path))
     return fail(error, "HOST_ID_MISMATCH", "The license is for another machine. %s", cause.message);
   return fail(error, "HOST_ID_MISMATCH",
-              "This license was activated for another machine, or this machine has changed. %s %s", sources->advice,
-              cause.message);
+              "This license was activated for another machine, or this machine's host id has changed. %s %s",
+              sources->advice, cause.message);
 }
 
 static bool admit(const struct sources *sources, struct local_source *source, lic_error *error) {

@@ -72,7 +72,7 @@ void stores_free(struct stores *stores) {
 
 bool store_fail(const char *path, int cause, lic_error *error) {
   return fail(error, "STORE_FAILED", "The license store %s can't be used: %s. %s.", path, system_describe(cause).text,
-              file_lacks_space(cause) ? "Free some space on that disk"
+              file_lacks_space(cause) ? "Free up disk space"
                                       : "Make the file readable and its directory writable for this user");
 }
 

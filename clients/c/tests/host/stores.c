@@ -55,7 +55,7 @@ void test_trial_store(void) {
   lic_client *client = open_client();
   set_disk_full(true);
   lic_error error = expect_failure(client, "STORE_FAILED");
-  CHECK_FOR(error.message, strstr(error.message, STORE " can't be used: File too large. Free some space") != NULL);
+  CHECK_FOR(error.message, strstr(error.message, STORE " can't be used: File too large. Free up disk space") != NULL);
   CHECK(remove_drafts() == 0);
   set_disk_full(false);
   finish(client, take_seat(client));

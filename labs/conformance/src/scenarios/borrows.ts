@@ -94,7 +94,7 @@ export const borrowScenarios: readonly Scenario[] = [
       const product = await player.open(server);
       const borrow = { file: await player.file('a.borrow'), feature: 'compare' };
       const advice =
-        'If the clock is right, the servers may have just restarted after a long outage: try again in ten minutes.';
+        'If the clock is right, retry in ten minutes: the servers may have just restarted after a long outage.';
       const { message } = await expectError(product.borrow({ ...borrow, forMs: dayMs }), 'CLOCK_AHEAD');
       expectThat(message.includes(advice), `The advice does not say that the clock may be right: ${message}`);
       await product.borrow({ ...borrow, forMs: 2 * dayMs });

@@ -187,7 +187,7 @@ describe('a client that borrows', () => {
     await served.run(clientOf(served, 'dhcp-17').borrow('compare', { store, for: hourMs }));
     await expect(openOf(served, store)).rejects.toMatchObject({
       code: 'BORROW_OTHER_HOST',
-      message: expect.stringContaining('return it and borrow again'),
+      message: expect.stringContaining('return the seat and borrow again'),
     });
     const client = clientOf(served);
     await served.run(client.returnBorrow(store));

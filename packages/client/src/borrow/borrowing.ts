@@ -189,7 +189,7 @@ export class Borrowing {
     try {
       const verified = await verifiedBorrow(text, { vendorKey, revoked, host, request, nowMs: runtime.now() });
       if (verified.token.borrow === id) return verified;
-      throw new LicError('BORROW_INVALID', 'The server sent the token of another borrow. Try again.');
+      throw new LicError('BORROW_INVALID', 'The server sent the wrong borrow token. Try again.');
     } catch (error) {
       await this.#giveBackIfAllowed(store);
       throw error;

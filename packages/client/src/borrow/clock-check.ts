@@ -21,7 +21,7 @@ export function checkClock(wallMs: number, serversMs: number, ends: BorrowEnd): 
   const minutes = Math.round(aheadMs / 60_000);
   throw new LicError(
     'CLOCK_AHEAD',
-    `This machine's clock is ${Math.floor(minutes / 60)} h ${minutes % 60} min ahead of the license servers', so the borrow would expire early. Correct the clock, then borrow again. If the clock is right, the servers may have just restarted after a long outage: try again in ten minutes.`,
+    `This machine's clock is ${Math.floor(minutes / 60)} h ${minutes % 60} min ahead of the license servers, so the borrow would expire early. Correct the clock and borrow again. If the clock is right, retry in ten minutes: the servers may have just restarted after a long outage.`,
     { details: { aheadMs } },
   );
 }

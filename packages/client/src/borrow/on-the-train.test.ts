@@ -86,7 +86,7 @@ describe('a wrong clock afterwards', () => {
     setAhead(dayMs + recordedPastEndMsMax + hourMs);
     expect(running.holds).toBe(false);
     await running.close();
-    const message = expect.stringContaining('Either it has expired, or the clock is wrong');
+    const message = expect.stringContaining('" has expired, or the clock is wrong');
     await expect(open()).rejects.toMatchObject({ code: 'BORROW_OVER', message });
     setAhead(0);
     expect(await open()).toMatchObject({ holds: true });

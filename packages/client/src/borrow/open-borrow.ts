@@ -259,7 +259,7 @@ export async function tokenIn(store: BorrowStore): Promise<Extract<StoredBorrow,
 }
 
 function returnedError({ feature }: BorrowToken): LicError {
-  return new LicError('BORROW_UNKNOWN', `The borrow of "${feature}" was returned. Borrow again to continue.`, {
+  return new LicError('BORROW_UNKNOWN', `The borrowed seat of "${feature}" was returned. Borrow it again.`, {
     details: { feature },
   });
 }

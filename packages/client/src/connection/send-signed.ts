@@ -56,7 +56,7 @@ function notHosted({ name, key }: WelcomeMessage['server']): ClientError {
 function notLicensed({ name, key }: WelcomeMessage['server']): ClientError {
   return new ClientError(
     'SERVER_NOT_TRUSTED',
-    `The server "${name}" runs version 0.0.0, which needs the raw admin token. To verify the server first, pass the vendor's public key.`,
+    `The server "${name}" (version 0.0.0) requires the raw admin token, so it must be verified. Pass the vendor's public key.`,
     { server: name, key },
   );
 }

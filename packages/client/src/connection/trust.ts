@@ -104,7 +104,7 @@ export function checkCertificate({
         : `${remote.address} presented the certificate ${shown}, but the server signed ${signed}, so the connection may be intercepted`;
   throw new ClientError(
     'SERVER_NOT_TRUSTED',
-    `The connection to the server "${welcome.server.name}" is not safe: ${why}. Connect directly to the server, or let proxies pass TLS through.`,
+    `The connection to "${welcome.server.name}" is not secure: ${why}. Connect directly, or enable TLS passthrough on the proxy.`,
     details,
   );
 }

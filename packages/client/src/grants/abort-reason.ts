@@ -4,5 +4,5 @@ import type { Holding } from '../logic/grants/holding.ts';
 export function abortReason({ feature, end }: Holding): Error {
   if (end === null) return Object.assign(new Error(`The seat for "${feature}" was lost.`), { type: 'lost' });
   const why = end.note ? `${end.code}: ${end.note}` : end.code;
-  return Object.assign(new Error(`The grant of "${feature}" has ended (${why}).`), { type: 'ended', ...end });
+  return Object.assign(new Error(`The checkout of "${feature}" ended (${why}).`), { type: 'ended', ...end });
 }

@@ -39,7 +39,7 @@ test("the signal's reason is an Error with the fields of the event", async () =>
   await run(grant.checkin());
   const reason: unknown = grant.signal.reason;
   expect(reason).toBeInstanceOf(Error);
-  expect(String(reason)).toBe('Error: The grant of "compare" has ended (checkedIn).');
+  expect(String(reason)).toBe('Error: The checkout of "compare" ended (checkedIn).');
   expect(JSON.stringify(reason)).toBe('{"type":"ended","code":"checkedIn"}');
 });
 

@@ -16,7 +16,7 @@ export function licensesIn(content: string | Uint8Array): readonly string[] {
   const licenses: string[] = [];
   for (let found = beginning.exec(text); found !== null; found = beginning.exec(text)) {
     if (licenses.length === fileLicensesMax)
-      throw new LicError('LICENSE_INVALID', `The text has more than ${fileLicensesMax} licenses. Split it.`);
+      throw new LicError('LICENSE_INVALID', `The file contains more than ${fileLicensesMax} licenses. Split the file.`);
     beginning.lastIndex = endOfObject(text, found.index);
     licenses.push(cut(found.index, beginning.lastIndex));
   }

@@ -51,7 +51,7 @@ export class Entropy {
   }
 
   #take(count: number): Uint8Array {
-    if (this.left < count) throw new RangeError('Too few random bytes were supplied; see entropyBytesMin.');
+    if (this.left < count) throw new RangeError('Out of random bytes: supply at least entropyBytesMin.');
     const taken = this.#bytes.subarray(this.#at, this.#at + count);
     this.#at += count;
     return taken;

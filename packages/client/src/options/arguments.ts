@@ -106,7 +106,7 @@ export function checkedRequest(
 
 export function checkedEnd({ for: forMs, until }: BorrowOptions): BorrowMessage['ends'] {
   if ((forMs === undefined) === (until === undefined))
-    throw invalid('for', 'Pass either "for" (ms) or "until" (a Date) to a borrow, not both.');
+    throw invalid('for', 'Pass exactly one of "for" (milliseconds) and "until" (a Date).');
   if (forMs !== undefined) {
     checkNumber(forMs, 'for', 1, protocolLimits.borrowMsMax);
     return { inMs: forMs };
@@ -128,7 +128,7 @@ export function checkedSeveral(wanted: readonly FeatureRequest[]): readonly Omit
   if (wanted.some((one) => 'wait' in one))
     throw invalid(
       'wait',
-      'A checkout of several features can\'t wait in the queue: leave "wait" out, or check out each separately.',
+      'checkoutAll does not support "wait". Omit the option, or check out each feature separately.',
     );
   for (const one of wanted) checkOptions(one, 'A feature of checkoutAll', optionNames.request);
   return requests;

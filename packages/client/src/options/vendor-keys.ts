@@ -16,7 +16,7 @@ export function checkedKeys(vendorKey: VendorKeys): VendorKeys {
 export function checkedTrust({ vendorKey, insecure }: TrustOptions): VendorKeys | undefined {
   if (vendorKey !== undefined) return checkedKeys(vendorKey);
   if (insecure === true) return undefined;
-  throw invalid("No vendor key was given. Pass the vendor's public key, or insecure: true in a tool.");
+  throw invalid("Set vendorKey to the vendor's public key. Admin tools may set insecure: true instead.");
 }
 
 function invalid(message: string): ClientError {

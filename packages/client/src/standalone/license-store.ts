@@ -120,18 +120,15 @@ export async function updateLicense(
 }
 
 const cures: readonly (readonly [codes: RegExp, cure: string])[] = [
-  [/ENOSPC|EDQUOT/, 'Free some space on its disk.'],
-  [/EROFS/, 'Make its disk writable, or use another home directory.'],
-  [
-    /EACCES|EPERM/,
-    'Let this user read the file and write to its directory, or use a home directory that this user owns.',
-  ],
+  [/ENOSPC|EDQUOT/, 'Free up disk space.'],
+  [/EROFS/, 'Make the disk writable, or use another home directory.'],
+  [/EACCES|EPERM/, 'Make the file readable and its directory writable, or use a home directory that you own.'],
 ];
 
 const storeName = (path: string | undefined): string => `The license store${path === undefined ? '' : ` ${path}`}`;
 
 function storeFailed(cause: unknown, path: string | undefined): LicError {
-  const [, cure = 'Check its path, disk and permissions.'] =
+  const [, cure = 'Check the path, disk and permissions.'] =
     cures.find(([codes]) => codes.test(errorCode(cause))) ?? [];
   const reason = errorMessage(cause).replace(/, \w+ '.*\.draft\..*/, '');
   return new LicError('STORE_FAILED', `${storeName(path)} can't be read or written (${reason}). ${cure}`, { cause });

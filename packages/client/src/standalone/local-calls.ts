@@ -64,7 +64,7 @@ async function giveBackIfAborted(grants: readonly Grant[], signal: AbortSignal |
 
 function denialIn(reply: Outcome['reply']): Denial {
   if (reply?.kind === 'denied') return reply.denial;
-  throw new LicError('INTERNAL', `The ledger answered a request with "${reply?.kind}".`);
+  throw new LicError('INTERNAL', `Unexpected internal reply: "${reply?.kind}".`);
 }
 
 function denialError({ holders, versions, ...facts }: Denial): DenialError {

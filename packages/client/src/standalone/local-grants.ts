@@ -259,7 +259,7 @@ export class LocalGrants {
   }
 }
 
-const licenseClosed = (): ClientError => new ClientError('CLOSED', 'The license is closed. Open it again.');
+const licenseClosed = (): ClientError => new ClientError('CLOSED', 'The license was closed. Call openLicense again.');
 
 function endOf(view: GrantView, { ledger }: LedgerTransaction): number {
   const { feature, version } = poolOf(view);

@@ -244,7 +244,7 @@ describe('without a usable store', () => {
   test('a trial and metered units are refused with the cause and the cure', async () => {
     const { start, store } = await machineWith({ days: 30 }, { name: 'export', metered: 'day' });
     store.before = fullDisk;
-    await expect(start()).rejects.toThrow(/no space left.*Free some space/);
+    await expect(start()).rejects.toThrow(/no space left.*Free up disk space/);
     store.before = () => {};
     const license = await start();
     store.before = fullDisk;

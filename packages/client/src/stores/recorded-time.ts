@@ -11,5 +11,5 @@ export const dayText = (atMs: number): string => `${new Date(atMs).toISOString()
 
 /** Builds the message for a date far past an expiry, which may also mean that the clock is wrong. */
 export function expiredOrWrongClock(what: string, endMs: number, wallMs: number): string {
-  return `The ${what} expires on ${endText(endMs)}, and this machine's date is ${dayText(wallMs)}. Either it has expired, or the clock is wrong.`;
+  return `The ${what} is valid until ${endText(endMs)}, but this machine's date is ${dayText(wallMs)}. Either the ${what} has expired, or the clock is wrong.`;
 }

@@ -266,7 +266,7 @@ export class CoreNetwork {
 
   #remove(each: InTransit, what: string): void {
     const at = this.#transit.indexOf(each);
-    if (at < 0) throw new LicError('HARNESS_STATE', `The message is not in flight: ${transitText(each)}.`);
+    if (at < 0) throw new LicError('HARNESS_STATE', `The message ${transitText(each)} is not in flight.`);
     this.#transit.splice(at, 1);
     this.options.trace?.(`${transitText(each)} (${what})`);
   }

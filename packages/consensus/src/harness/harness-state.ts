@@ -14,7 +14,7 @@ export const lanTiming = { roundMs: 100, electionTimeoutMinMs: 500, electionTime
 export const defaultMembers: readonly PeerId[] = ['a', 'b', 'c'];
 
 function demand(holds: boolean, what: string): asserts holds {
-  if (!holds) throw new LicError('HARNESS_STATE', `The requested server state is impossible: ${what}.`);
+  if (!holds) throw new LicError('HARNESS_STATE', `Cannot create a test server in the requested state: ${what}.`);
 }
 
 /** The constants of a core from the options. */

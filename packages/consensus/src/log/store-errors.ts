@@ -116,7 +116,7 @@ export function storeGap(index: number, firstIndex: number, nextIndex: number): 
 export function snapshotOld(index: number, newestIndex: number): LicError {
   return new LicError(
     'SNAPSHOT_OLD',
-    `The snapshot at entry ${index} was not saved, because it is not newer than the one at entry ${newestIndex}.`,
+    `The snapshot at entry ${index} was not saved, because the latest snapshot is already at entry ${newestIndex}.`,
     { details: { index, newestIndex } },
   );
 }

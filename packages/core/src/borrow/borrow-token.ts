@@ -111,7 +111,7 @@ export const verifyBorrowToken = async (
   if (host !== undefined && !isSameHostName(token.host, host))
     throw new LicError(
       'BORROW_OTHER_HOST',
-      `The borrow is for host ${token.host}, not ${host}. Use it there, or return it and borrow again when a server is reachable.`,
+      `The seat was borrowed for host ${token.host}, not ${host}. Use the original host, or return the seat and borrow again when a server is reachable.`,
     );
   return token;
 };

@@ -56,7 +56,7 @@ function checkRequest(request: ClaimRequest, answer: ClaimAnswer): NotCovered | 
     return refuse('REQUEST', `Version ${version} of "${feature}" was requested, not ${answer.version}.`);
   if (answer.count >= countMin && answer.count <= count) return undefined;
   const range = countMin < count ? `${countMin} to ${count}` : `${count}`;
-  return refuse('REQUEST', `A count of ${range} was requested, not ${answer.count}.`);
+  return refuse('REQUEST', `Seats requested: ${range}, granted: ${answer.count}.`);
 }
 
 /**
@@ -166,11 +166,11 @@ function checkBorrow(pool: EntitledPool, claim: NewClaim, { count }: PoolUse): N
   const { borrow } = pool.terms;
   if (borrow === undefined) return refuse('BORROW', `"${feature}" may not be borrowed.`);
   const { endsAtMs } = lastPart(pool);
-  if (untilMs > endsAtMs) return refuse('BORROW', `A borrow of "${feature}" must end by ${endText(endsAtMs)}.`);
+  if (untilMs > endsAtMs) return refuse('BORROW', `"${feature}" can't be borrowed past ${endText(endsAtMs)}.`);
   if (untilMs - sinceMs > borrow.longestSeconds * 1000)
-    return refuse('BORROW', `A borrow of "${feature}" is limited to ${borrow.longestSeconds} s.`);
+    return refuse('BORROW', `"${feature}" may be borrowed for up to ${borrow.longestSeconds} s.`);
   if (count <= borrow.countMax) return undefined;
-  return refuse('BORROW', `At most ${borrow.countMax} of "${pool.terms.name}" may be borrowed, not ${count}.`);
+  return refuse('BORROW', `The borrow limit for "${pool.terms.name}" is ${borrow.countMax}; got ${count}.`);
 }
 
 function checkCount(
@@ -181,16 +181,16 @@ function checkCount(
 ): NotCovered | undefined {
   const { seats, added, sharers } = held.with(use);
   if (terms.named !== undefined && use.count > 1)
-    return refuse('COUNT', `A named user gets one seat of "${terms.name}", not ${use.count}.`);
+    return refuse('COUNT', `"${terms.name}" allows one seat per named user; got ${use.count}.`);
   if (terms.named !== undefined && sharers > (terms.sharersMax ?? Infinity))
-    return refuse('COUNT', `A named user is limited to ${terms.sharersMax} uses of "${terms.name}".`);
+    return refuse('COUNT', `"${terms.name}" allows ${terms.sharersMax} checkouts per named user.`);
   // Overdraft seats are never borrowed.
   const licensed = mostAtOnce(parts, nowMs - clockAheadMsMax, kind !== 'borrow');
   // A grant that only shares held seats adds no seats, so it is covered even if a smaller license has fewer than are
   // held.
   const count = added === 0 ? use.count : seats;
   if (count <= licensed) return undefined;
-  return refuse('COUNT', `The license allows ${licensed} of "${terms.name}", but this client would have ${count}.`);
+  return refuse('COUNT', `The license limit for "${terms.name}" is ${licensed}; this client would hold ${count}.`);
 }
 
 /**

@@ -67,7 +67,7 @@ export const canonicalize = (value: unknown): string => {
   if (text !== undefined) return text;
   const problem = found?.problem ?? 'no JSON value';
   const path = formatPath(found?.steps.reverse() ?? []);
-  throw new LicError('NOT_JSON', `Only JSON has a canonical form: ${path === '' ? 'the value' : path} is ${problem}.`, {
+  throw new LicError('NOT_JSON', `Cannot serialize as JSON: ${path === '' ? 'the value' : path} is ${problem}.`, {
     details: { path, problem },
   });
 };

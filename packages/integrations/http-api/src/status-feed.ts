@@ -46,7 +46,7 @@ export class StatusFeed {
         if (!access.isValid())
           throw new LicError(
             'ENDED',
-            'Your access has expired or was revoked, or the server was restarted. Reconnect to continue.',
+            'The status stream was closed because your access expired or was revoked, or because the server restarted. Reconnect to continue.',
           );
         controller.enqueue(sent === number ? ping : sent === number - 1 ? change : whole);
         sent = number;

@@ -19,10 +19,10 @@ export function adviceSentence({ kind, pool }: Pick<FeatureUse, 'kind' | 'pool'>
     return `Buy ${about}${countText(change, `more ${unit}`)}, for a total of ${recommended?.toLocaleString('en-US')}.`;
   if (reason === 'NAMED_SHORT') return `Reassign the idle seats and ${change < 0 ? 'reduce to' : 'keep'} ${count}.`;
   if (action === 'reduce') return `Reduce to ${count}.`;
-  if (reason === 'RESERVED') return `Keep ${count} and review the reservations.`;
+  if (reason === 'RESERVED') return `Keep ${count} and review the seat reservations in the policy.`;
   if (action === 'keep') return recommended === null ? 'Keep this feature.' : `Keep ${count}.`;
   if (pool !== undefined) return `See the advice for ${pool.feature}.`;
-  if (reason === 'BLOCKED') return 'Check why people were denied.';
+  if (reason === 'BLOCKED') return 'Check why checkouts were denied.';
   if (reason === 'TOO_SHORT') return 'The period is too short for a recommendation.';
   return 'No action needed.';
 }

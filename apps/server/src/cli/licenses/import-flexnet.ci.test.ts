@@ -92,7 +92,7 @@ it('counts a line that several files have once, and refuses a wrong file among t
   await writeFile(other, 'Dear customer');
   const { stdout, stderr } = await lic('import', 'flexnet', may, june);
   expect((JSON.parse(stdout) as Terms).features).toMatchObject([{ name: 'plot', count: 8 }]);
-  expect(stderr).toContain(`line 3 of ${june}  INCREMENT: Left out: this line repeats line 2 of ${may},`);
+  expect(stderr).toContain(`line 3 of ${june}  INCREMENT: This line was omitted, because it repeats line 2 of ${may}.`);
   const refusal = expect.stringContaining(`${other} is not a FlexNet license file`);
   expect(await lic('import', 'flexnet', may, other)).toEqual({ code: 2, stdout: '', stderr: refusal });
 });

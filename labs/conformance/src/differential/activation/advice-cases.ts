@@ -29,7 +29,7 @@ export const adviceCases = activationCases({
     ann.site.fault = undefined;
     await ann.checkout();
     ann.moveTo(2);
-    const changed = 'This license was activated for another machine, or this machine has changed.';
+    const changed = "This license was activated for another machine, or this machine's host id has changed.";
     const mismatch = await expectError(ann.checkout(), 'HOST_ID_MISMATCH');
     for (const text of [`${changed} ${withPage}`, (await ann.desk.hostId())!]) expectMessage(mismatch, text);
     const without = await expectError(ann.checkout({ activation: undefined, localLicenses: true }), 'HOST_ID_MISMATCH');

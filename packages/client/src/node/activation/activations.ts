@@ -216,7 +216,7 @@ export class Activations implements ActivationCalls {
       if (!(await canRemove(path)))
         throw new LicError(
           'STORE_FAILED',
-          `This user can't remove ${path}, so nothing was released. Ask an administrator to deactivate ${licenseId}.`,
+          `The current user can't remove ${path}, so nothing was released. Ask an administrator to deactivate ${licenseId}.`,
         );
   }
 

@@ -79,18 +79,18 @@ async function usableLicense(text: string, name: SeatSource, checks: LicenseChec
     if (addressesOf(license, checks).length > 0) return license;
     throw new LicError(
       'ADDRESS_INVALID',
-      `License ${license.id} lists no server that this product can reach over ${checks.schemes?.join(' or ')}. Specify the servers' addresses instead.`,
+      `License ${license.id} lists no server address with a protocol that this product supports (${checks.schemes?.join(' or ')}). Specify the server addresses instead of the license file.`,
     );
   }
   if (kind === 'file' && checks.localLicenses !== true)
     throw new LicError(
       'LOCAL_LICENSES_DISABLED',
-      `License ${license.id} has no servers, and this product does not accept such licenses. Ask its vendor.`,
+      `License ${license.id} is a standalone license, which this product does not accept. Contact the vendor.`,
     );
   await checkUsableHere(license, thisMachine).catch(async (error: unknown) => {
     if (!isLicError(error, 'HOST_ID_MISMATCH') || !isActivatedFile(name)) throw error;
     const hostId = shownHostId(await thisMachine.hostFacts());
-    const cause = 'This license was activated for another machine, or this machine has changed.';
+    const cause = "This license was activated for another machine, or this machine's host id has changed.";
     throw reworded(error, `${cause} ${keyAdvice(checks.activation)} This machine's host id: ${hostId}.`);
   });
   return license;

@@ -47,7 +47,7 @@ export function findSettings(options: NodeClientOptions, transports: TransportCh
   if (first?.error && !first.isGeneral && (own.length > 0 || !directories.some(hasLicenseFile))) throw first.error;
   if (first === undefined && directories.length === 0 && trial === undefined)
     throw vendor === undefined
-      ? invalid('servers', 'Pass "vendor", or "servers" with at least one entry.')
+      ? invalid('servers', 'Set either the "vendor" option or a non-empty "servers" list.')
       : notConfigured(locations);
   if (vendorKey !== undefined)
     return { directories, settings, trial: settings.every(({ isGeneral }) => isGeneral) ? trial : undefined };

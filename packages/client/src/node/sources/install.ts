@@ -25,7 +25,7 @@ export async function installForProduct(content: string | Uint8Array, parts: Ins
   if (!parts.localLicenses)
     throw new LicError(
       'LOCAL_LICENSES_DISABLED',
-      'This product has no license directory, because it does not set "localLicenses".',
+      'This product has no license directory, because the client option "localLicenses" is not set.',
     );
   if (!isVendorName(parts.vendor)) throw mustBe('vendor', "the vendor's name, to install a license", parts.vendor);
   return install(content, parts);

@@ -30,7 +30,7 @@ function withFirstFeatures(entries: readonly Entry[], notes: Notes): readonly En
   return entries.filter((entry) => {
     const first = isCounted(entry) ? firsts.get(productOf(entry)) : undefined;
     if (first === undefined || first === entry) return true;
-    const why = `Left out: FlexNet uses only the first counted FEATURE line of ${entry.name}. The first in FlexNet's sort order is ${notes.nameOf(first.line)}.`;
+    const why = `This line was omitted, because FlexNet uses only the first counted FEATURE line of ${entry.name}. In FlexNet's sort order, ${notes.nameOf(first.line)} comes first.`;
     notes.add(entry.line, 'FEATURE', why);
     return false;
   });
@@ -56,7 +56,7 @@ function unpack(seats: readonly Seats[], packages: readonly Package[], notes: No
     const found = named.find(({ version }) => version === undefined || compareDecimal(version, own.version) === 0);
     const sharing = attributes.get('SUITE_DUP_GROUP');
     if (sharing !== undefined && found?.isSuite !== true)
-      notes.add(sharing.line, 'SUITE_DUP_GROUP', `Left out: ${own.name} is not a suite.`);
+      notes.add(sharing.line, 'SUITE_DUP_GROUP', `This keyword was omitted, because ${own.name} is not a suite.`);
     if (found === undefined) {
       if (named.length > 0)
         notes.add(
@@ -81,12 +81,12 @@ function unpack(seats: readonly Seats[], packages: readonly Package[], notes: No
 
 function notePackage({ line, name, isSuite, attributes }: Package, isUsed: boolean, notes: Notes): void {
   if (!isUsed) {
-    const why = `This package has no effect: either the file has no FEATURE or INCREMENT line for this version of ${name}, or an earlier PACKAGE line defines the same package.`;
+    const why = `This PACKAGE line has no effect. Either the file has no FEATURE or INCREMENT line for this version of ${name}, or an earlier PACKAGE line already defines the package.`;
     notes.add(line, 'PACKAGE', why);
   } else if (isSuite) {
     const why = [
       `One seat of the suite ${name} covers all of its features. The product must check out the individual features only, not the suite itself.`,
-      'The terms list the features of the suite again with "partOf". The "partOf" entries add no seats.',
+      'Each feature of the suite also has its own entry in the license terms, marked "partOf". These entries add no seats.',
     ];
     notes.add(attributes.get('OPTIONS')?.line ?? line, 'OPTIONS', why.join(' '));
   }

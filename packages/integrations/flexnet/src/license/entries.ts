@@ -42,7 +42,7 @@ export function readAttributes(words: readonly Word[], notes: Notes): Attributes
     const isHost = attributes.has('LICENSE_KEY') && hostTypes.has(written.key ?? '');
     const word = isHost ? { ...written, key: 'HOSTID', value: `${written.key}=${written.value}` } : written;
     const key = word.key ?? bareKey(word, attributes);
-    if (key === undefined) notes.add(word.line, word.value || '""', 'This keyword is unknown and was left out.');
+    if (key === undefined) notes.add(word.line, word.value || '""', 'This keyword is unknown and was omitted.');
     else if (attributes.has(key))
       notes.add(word.line, key, 'This keyword appears twice in the line. The first value is used.');
     else attributes.set(key, word.key === undefined && flags.has(key) ? { ...word, value: '' } : word);
@@ -66,7 +66,7 @@ export function readEntry(record: FlexnetRecord, notes: Notes): Entry | undefine
   const isUpgrade = keyword === 'UPGRADE';
   const fixed = isUpgrade ? 6 : 5;
   const bad = (why: string): undefined => {
-    notes.add(line, keyword, `This line was left out: ${why}.`);
+    notes.add(line, keyword, `This line was omitted: ${why}.`);
     return undefined;
   };
   if (record.isOpen) return bad('a quote or brace in it is never closed');
@@ -100,7 +100,7 @@ export function readEntry(record: FlexnetRecord, notes: Notes): Entry | undefine
     notes.add(
       line,
       keyword,
-      'FlexNet rejects uncounted seats without a HOSTID. lic accepts these seats, and anyone can use them.',
+      'These uncounted seats have no HOSTID, so FlexNet would reject them. lic accepts them and allows anyone to use them.',
     );
   return {
     line,

@@ -103,7 +103,7 @@ function withoutNodeLocked(pool: readonly Part[], notes: Notes): readonly Part[]
     notes.add(
       part.entry.line,
       part.entry.keyword,
-      `Left out: ${part.name} is uncounted in this line, but only on the machine given by HOSTID. lic puts all seats of the feature in one pool, so this line would make the counted seats unlimited too.`,
+      `This line was omitted. It allows uncounted use of ${part.name} on one machine (HOSTID), but lic puts all seats of a feature in one pool, so the feature would become unlimited on every machine.`,
     );
   return pool.filter((part) => !isNodeLocked(part));
 }
@@ -128,7 +128,7 @@ function readCommon(parts: readonly Part[], notes: Notes): Partial<LicenseFeatur
         notes.add(
           entry.line,
           field,
-          `The value differs from the one in ${notes.nameOf(first.entry.line)}, but lic puts the seats of both lines in one pool: ${result}.`,
+          `This value differs from the value in ${notes.nameOf(first.entry.line)}. Because lic puts the seats of both lines in one pool, ${result}.`,
         );
   };
   const sharedBy = all.some((traits) => traits.sharedBy.length === 0)
@@ -161,7 +161,7 @@ function readCommon(parts: readonly Part[], notes: Notes): Partial<LicenseFeatur
   noteDifferences(
     'VENDOR_STRING',
     (traits) => traits.vendorData ?? '',
-    'vendorData is left out. To keep both values, give the features different names',
+    'vendorData is omitted. To keep both values, give the features different names',
   );
   const suite = first?.suite ?? [];
   return {

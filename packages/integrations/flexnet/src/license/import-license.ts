@@ -69,7 +69,7 @@ export function importLicense(source: LicenseSource): ImportedLicense | undefine
     notes.add(
       line,
       'SERVER',
-      'This line was left out: all seats are node-locked and uncounted, so they need no server.',
+      'This line was omitted: all seats are node-locked and uncounted, so they need no server.',
     );
   noteVendors(othersWith('VENDOR', 'DAEMON'), new Set(vendors.keys()), notes);
   for (const { attributes } of packages) noteOthers(attributes, usedOfPackages, notes);

@@ -24,7 +24,7 @@ it.each([
   ['ACME_ID=7', 'single seat'],
   ['FLEXID=9-1a2b3c4d', 'dongles'],
   ['USER="Ann Lee"', 'all users'],
-  ['"0a1b2c3d4e5f 0a1b2c3d4e60"', 'once for each'],
+  ['"0a1b2c3d4e5f 0a1b2c3d4e60"', 'a separate license for each'],
   ['a'.repeat(300), 'single seat'],
 ])('makes a single seat of a line that is locked to a host id (%#)', (id, note) => {
   const { terms, noteOn } = imported(line(`uncounted HOSTID=${id} NOTICE="Licensed to Example"`));
@@ -68,7 +68,7 @@ it.each([
 it('leaves out what a single seat has no use for, and says so', () => {
   const { terms, noteOn } = imported(server, line('0 HOSTID=aa DUP_GROUP=UH BORROW LINGER=9 VENDOR_STRING=pro'));
   expect(terms.features).toEqual([{ name: 'f', version: '1.0', count: 'uncounted', vendorData: 'pro' }]);
-  for (const keyword of ['SERVER', 'DUP_GROUP', 'BORROW', 'LINGER']) expect(noteOn(keyword)).toMatch(/left out/i);
+  for (const keyword of ['SERVER', 'DUP_GROUP', 'BORROW', 'LINGER']) expect(noteOn(keyword)).toMatch(/was omitted/);
 });
 
 it('converts an options file for the seats of the servers alone', () => {

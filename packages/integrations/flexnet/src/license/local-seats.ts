@@ -59,7 +59,7 @@ function withoutServerKeywords(seats: Seats, notes: Notes): Seats {
     notes.add(
       line,
       key,
-      'Left out: this keyword applies only to license servers, but the line is converted to a license that needs no server.',
+      'This keyword was omitted, because it applies only to license servers and the converted license needs no server.',
     );
     attributes.delete(key);
   }
@@ -69,7 +69,8 @@ function withoutServerKeywords(seats: Seats, notes: Notes): Seats {
 function noteHost(seats: Seats, noteOf: (text: string, host: HostIds) => string | undefined, notes: Notes): void {
   const [word, host] = [seats.entry.attributes.get('HOSTID'), hostOf(seats)];
   if (word === undefined) return;
-  const why = host === undefined ? 'Left out: no host id is specified.' : noteOf(word.value, host);
+  const why =
+    host === undefined ? 'This keyword was omitted, because it does not specify a host id.' : noteOf(word.value, host);
   if (why !== undefined) notes.add(word.line, 'HOSTID', why);
 }
 
@@ -77,11 +78,13 @@ const optIn = 'The product must be built to accept local licenses.';
 
 function singleSeatNote(text: string, { kind, ids }: HostIds): string {
   return [
-    `The seats were locked to ${text}. They are converted to a single seat. The license is for one machine and needs no server.`,
+    `The seats were locked to ${text}. They were converted to a single seat in a node-locked license, which needs no server.`,
     ...(kind === 'dongle' ? ['lic does not support dongles, so the seat no longer moves with one.'] : []),
     ...(kind === 'user' ? ['The license is valid for all users and displays on that machine.'] : []),
     'Fill in the hostId that "lic identity" prints on that machine; a FlexNet host id does not work.',
-    ...(ids.length > 1 ? ['If the host ids belong to different machines, sign the terms once for each machine.'] : []),
+    ...(ids.length > 1
+      ? ['If the host ids belong to different machines, sign a separate license for each machine.']
+      : []),
     optIn,
   ].join(' ');
 }
@@ -102,5 +105,5 @@ function servedNote(text: string, { kind }: HostIds): string | undefined {
 /** Products can read DEMO and ID=, which mark a license without binding it. */
 function markNote(text: string): string | undefined {
   if (text.toUpperCase() === 'ANY') return undefined;
-  return `The identifier ${text} does not lock the license to a machine, so it was left out. If the product needs this identifier, add it to vendorData.`;
+  return `The identifier ${text} was omitted, because it does not lock the license to a machine. If the product needs this identifier, add it to vendorData.`;
 }

@@ -30,7 +30,7 @@ export interface Package {
 /** Reads a PACKAGE line. An invalid line is noted and left out. */
 export function readPackage({ line, words, isOpen }: FlexnetRecord, notes: Notes): Package | undefined {
   const bad = (why: string): undefined => {
-    notes.add(line, 'PACKAGE', `This line was left out: ${why}.`);
+    notes.add(line, 'PACKAGE', `This line was omitted: ${why}.`);
     return undefined;
   };
   if (isOpen) return bad('a quote or brace in it is never closed');
@@ -54,7 +54,7 @@ export function readPackage({ line, words, isOpen }: FlexnetRecord, notes: Notes
       (version !== undefined && version !== '' && !isVersion(version))
     ) {
       if (text !== '')
-        notes.add(list?.line ?? line, 'COMPONENTS', `${text} was left out: expected feature:version:count.`);
+        notes.add(list?.line ?? line, 'COMPONENTS', `${text} was omitted: expected feature:version:count.`);
       continue;
     }
     if (isSuite && multiple !== undefined)

@@ -62,7 +62,7 @@ export function* readRecords(text: string, notes: Notes, linesBefore = 0): Gener
       notes.add(
         line,
         '#',
-        'The license line within this comment was left out. To include it, add a line break before it.',
+        'The license line within this comment was omitted. To include it, add a line break before it.',
       );
     // The lines that continue a disabled line must not become part of the line before it.
     yield* recordsOf(reader, notes);

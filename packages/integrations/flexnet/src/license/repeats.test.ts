@@ -25,7 +25,11 @@ it.each([
 ])('a line that is repeated %s counts once', (_, copy) => {
   expect(seats(line, '# again', copy)).toEqual(['4.5 3']);
   expect(repeats([line, '# again', copy].join('\n'))).toEqual([
-    { line: 3, keyword: 'INCREMENT', why: 'Left out: this line repeats line 1, and FlexNet counts it only once.' },
+    {
+      line: 3,
+      keyword: 'INCREMENT',
+      why: 'This line was omitted, because it repeats line 1. FlexNet counts duplicate lines only once.',
+    },
   ]);
 });
 
@@ -66,7 +70,7 @@ it('counts a line of several files once, and names its files', () => {
   ];
   expect(importLicense(files)?.terms).toMatchObject({ servers: [{ rank: 1 }], features: [{ count: 6 }] });
   expect(repeats(files)).toMatchObject([
-    { file: 'autumn.lic', line: 4, why: expect.stringContaining('repeats line 3 of spring.lic,') },
+    { file: 'autumn.lic', line: 4, why: expect.stringContaining('repeats line 3 of spring.lic.') },
   ]);
 });
 

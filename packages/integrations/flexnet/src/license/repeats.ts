@@ -21,7 +21,7 @@ export function withoutRepeats<Line extends Entry | Package>(lines: readonly Lin
       firsts.set(content, one);
       continue;
     }
-    const why = `Left out: this line repeats ${notes.nameOf(first.line)}, and FlexNet counts it only once.`;
+    const why = `This line was omitted, because it repeats ${notes.nameOf(first.line)}. FlexNet counts duplicate lines only once.`;
     notes.add(one.line, one.keyword, why);
   }
   return [...firsts.values()];

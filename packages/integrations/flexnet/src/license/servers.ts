@@ -28,7 +28,7 @@ export function readServers(records: readonly FlexnetRecord[], notes: Notes): Li
               ? `there are more than ${licenseLimits.serversMax} servers`
               : undefined;
     if (first === undefined || problem !== undefined) {
-      notes.add(line, 'SERVER', `This line was left out: ${problem}.`);
+      notes.add(line, 'SERVER', `This line was omitted: ${problem}.`);
       continue;
     }
     hosts.add(host);
@@ -41,7 +41,7 @@ export function readServers(records: readonly FlexnetRecord[], notes: Notes): Li
     }
     const id =
       hostId === undefined || machine === '' ? '' : ` ${textOf(hostId)} is no longer used to identify the server.`;
-    const missing = `Fill in the key of this server. "lic identity" on ${server.name} prints the key and the hostId.`;
+    const missing = `Fill in the key of this server. To get the key and the hostId, run "lic identity" on ${server.name}.`;
     notes.add(line, 'SERVER', `${missing}${id}`);
   }
   if (servers.length > 0) return servers;
@@ -77,7 +77,7 @@ function readPort(words: readonly Word[], notes: Notes): number {
       notes.add(
         line,
         word,
-        serverWords[word.toUpperCase()] ?? 'This keyword is unknown in a SERVER line and was left out.',
+        serverWords[word.toUpperCase()] ?? 'This keyword is unknown in a SERVER line and was omitted.',
       );
     }
   }

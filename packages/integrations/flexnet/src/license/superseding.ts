@@ -16,7 +16,7 @@ export function withoutSuperseded<Line extends Entry | Package>(lines: readonly 
       notes.add(
         line.line,
         line.keyword,
-        `${line.name} in this line was left out: ${notes.nameOf(by.line)} supersedes it.`,
+        `${line.name} in this line was omitted: ${notes.nameOf(by.line)} supersedes it.`,
       );
     return by === undefined;
   });
@@ -71,7 +71,11 @@ function replacedBySign<Line extends Entry | Package>(lines: readonly Line[], no
       const own = products.get(productOf({ vendor: by.vendor, name })) ?? [];
       const found = beginningWith(own, digitsOf(sign)).filter((line) => line !== by);
       if (found.length === 0)
-        notes.add(list.line, 'SUPERSEDE_SIGN', `None of the other converted lines for ${name} has that signature.`);
+        notes.add(
+          list.line,
+          'SUPERSEDE_SIGN',
+          `The signature listed for ${name} does not match any other converted line.`,
+        );
       for (const line of found) if (!replaced.has(line)) replaced.set(line, by);
     }
   }

@@ -37,7 +37,7 @@ export function readTraits(attributes: Attributes, isSuite: boolean, notes: Note
     if (word === undefined) return 0;
     const value = /^\d+$/.test(word.value) ? Number(word.value) : undefined;
     if (value === undefined)
-      notes.add(word.line, key, `Left out: ${word.value || 'nothing'} is not a number of ${unit}.`);
+      notes.add(word.line, key, `This keyword was omitted: expected a number of ${unit}, got "${word.value}".`);
     else if (value > most)
       notes.add(word.line, key, `${value} ${unit} is more than a license allows. The value was reduced to ${most}.`);
     return Math.min(value ?? 0, most);
@@ -68,7 +68,7 @@ export function noteOthers(attributes: Attributes, used: ReadonlySet<string>, no
     notes.add(
       line,
       spelling,
-      withoutCounterpart[key] ?? `This keyword is not valid in a line of this type, so ${value || 'it'} was left out.`,
+      withoutCounterpart[key] ?? `This keyword is not valid in a line of this type, so ${value || 'it'} was omitted.`,
     );
   }
 }
@@ -94,7 +94,7 @@ function readSharing(word: Word | undefined, notes: Notes): Pick<Traits, 'shared
     notes.add(
       word.line,
       key,
-      'D (display) becomes "user" and "host" in sharedBy, because clients do not report a display automatically. To count each display, add "display" to sharedBy. The product must then pass the display at checkout.',
+      'Sharing by display (D) was converted to sharing by "user" and "host", because clients do not report a display automatically. To count each display separately, add "display" to sharedBy, and have the product pass the display at checkout.',
     );
   if (value.includes('V'))
     notes.add(
@@ -114,7 +114,7 @@ function readVendorData(word: Word | undefined, notes: Notes): string | undefine
   notes.add(
     word.line,
     'VENDOR_STRING',
-    `Left out: the value is longer than ${licenseLimits.vendorDataCharsMax} characters.`,
+    `This keyword was omitted, because its value is longer than ${licenseLimits.vendorDataCharsMax} characters.`,
   );
   return undefined;
 }

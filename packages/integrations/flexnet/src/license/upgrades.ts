@@ -43,7 +43,7 @@ export function moveUpgraded(entries: readonly Entry[], notes: Notes): readonly 
         count === 'uncounted'
           ? 'it does not specify a seat count'
           : `no line before it has counted seats of ${name} from version ${fromVersion} to below ${version}`;
-      notes.add(line, 'UPGRADE', `This line was left out: ${why}.`);
+      notes.add(line, 'UPGRADE', `This line was omitted: ${why}.`);
       continue;
     }
     const moved = Math.min(count, source.count);

@@ -9,20 +9,16 @@ import type { FlexnetRecord } from './records.ts';
 export function noteVendors(records: readonly FlexnetRecord[], licensors: ReadonlySet<string>, notes: Notes): void {
   for (const { line, keyword, words } of records) {
     const [vendor, ...others] = words;
-    if (vendor === undefined) notes.add(line, keyword, 'This line was left out: it does not specify a vendor.');
+    if (vendor === undefined) notes.add(line, keyword, 'This line was omitted: it does not specify a vendor.');
     else if (!licensors.has(vendor.value.toLowerCase()))
-      notes.add(
-        line,
-        keyword,
-        `This line was left out: the file contains no features from the vendor ${vendor.value}.`,
-      );
+      notes.add(line, keyword, `This line was omitted: the file contains no features from the vendor ${vendor.value}.`);
     let isProgramRead = false;
     for (const { line: at, key, value } of others) {
       // Without keywords the order is: program, options file, port.
       const kind = key ?? (/^\d+$/.test(value) ? 'PORT' : isProgramRead ? 'OPTIONS' : keyword);
       if (kind === keyword) isProgramRead = true;
       const why = vendorWords[kind] ?? 'lic has no vendor daemon.';
-      notes.add(at, kind, `${value} was left out. ${why}`);
+      notes.add(at, kind, `${value} was omitted. ${why}`);
     }
   }
 }

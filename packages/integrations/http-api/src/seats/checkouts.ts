@@ -109,6 +109,6 @@ function ended({ reason, note }: Partial<NonNullable<WireGrant['ending']>>): Lic
   const what =
     reason === undefined
       ? 'No seats are held under this key.'
-      : `The checkout has ended (${reason}). Stop using its seats and check in.`;
+      : `The checkout is no longer valid (${reason}). Stop using the seats, and check them in.`;
   return new LicError('ENDED', `${what} Use a new key for a new checkout.`, { details: { reason, note } });
 }

@@ -37,7 +37,7 @@ export function assertSatisfies(had: readonly Item[], asked: readonly Item[]): v
   const what = had.map(({ feature, version, count }) => `${count} of "${feature}"${version ? ` ${version}` : ''}`);
   throw new LicError(
     'REFUSED',
-    `This key was already used to request ${what.join(', ')}. Use a new key for each request.`,
+    `This checkout key was already used for a different request (${what.join(', ')}). Use a new key for each request.`,
     {
       details: { reason: 'KEY_REUSED' },
     },

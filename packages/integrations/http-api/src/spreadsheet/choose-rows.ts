@@ -133,7 +133,7 @@ function marksIn(rows: readonly Row[], column: Column, table: Table): MarkedColu
   return {
     heading,
     rows: marked,
-    summary: `The column "${heading}" marks ${rowsText(marked)} as no longer valid. The column contains ${countsText(rows, column, table)}.`,
+    summary: `The column "${heading}" marks ${rowsText(marked)} as no longer valid. Values in this column: ${countsText(rows, column, table)}.`,
     only: `${heading}=${others.length === 0 || unlisted > 0 ? 'VALUE,…' : values.join(',')}`,
   };
 }

@@ -91,11 +91,11 @@ record BorrowToken(
     if (!isFor(here)) {
       throw new LicenseException(
           "BORROW_OTHER_HOST",
-          "The borrow is for host "
+          "The seat was borrowed for host "
               + host
               + ", not "
               + here
-              + ". Use it there, or return it and borrow again when a server is reachable.");
+              + ". Use the original host, or return the seat and borrow again when a server is reachable.");
     } else if (revocation.isPresent()) {
       throw new LicenseException(
           "LICENSE_REVOKED",

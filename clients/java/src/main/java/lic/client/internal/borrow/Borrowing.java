@@ -272,7 +272,7 @@ public final class Borrowing {
       token.check(vendor, host, wanted, clocks.now().wallMs());
       if (!token.id().equals(id)) {
         throw new LicenseException(
-            "BORROW_INVALID", "The server sent the token of another borrow. Try again.");
+            "BORROW_INVALID", "The server sent the wrong borrow token. Try again.");
       }
       return token;
     } catch (LicenseException cause) {

@@ -23,9 +23,9 @@ record ClockCheck(Duration ahead) {
               + minutes / 60
               + " h "
               + minutes % 60
-              + " min ahead of the license servers', so the borrow would expire early."
-              + " Correct the clock, then borrow again. If the clock is right, the servers may"
-              + " have just restarted after a long outage: try again in ten minutes.",
+              + " min ahead of the license servers, so the borrow would expire early."
+              + " Correct the clock and borrow again. If the clock is right, retry in ten minutes:"
+              + " the servers may have just restarted after a long outage.",
           Map.of("aheadMs", ahead.toMillis()));
     }
   }

@@ -76,7 +76,7 @@ public final class Coverage {
       return mismatch("Version " + wanted.version(), given.version());
     } else if (given.count() < wanted.countMin() || given.count() > wanted.count()) {
       String from = wanted.countMin() < wanted.count() ? wanted.countMin() + " to " : "";
-      return mismatch("A count of " + from + wanted.count(), given.count());
+      return new NotCovered(Reason.REQUEST, "Seats requested: " + from + wanted.count() + ", granted: " + given.count() + ".");
     }
     return null;
   }
@@ -198,14 +198,14 @@ public final class Coverage {
     if (given.untilMs() > endsAtMs) {
       return new NotCovered(
           Reason.BORROW,
-          "A borrow of " + feature() + " must end by " + Dates.endText(endsAtMs) + ".");
+          feature() + " can't be borrowed past " + Dates.endText(endsAtMs) + ".");
     } else if (given.untilMs() - given.sinceMs() > longestSeconds * 1000) {
       return new NotCovered(
-          Reason.BORROW, "A borrow of " + feature() + " is limited to " + longestSeconds + " s.");
+          Reason.BORROW, feature() + " may be borrowed for up to " + longestSeconds + " s.");
     } else if (use.amount() > countMax) {
       return new NotCovered(
           Reason.BORROW,
-          "At most " + countMax + " of " + quoted(pool.name()) + " may be borrowed.");
+          "The borrow limit for " + quoted(pool.name()) + " is " + countMax + ".");
     }
     return null;
   }
@@ -231,11 +231,7 @@ public final class Coverage {
     }
     return new NotCovered(
         Reason.COUNT,
-        "The license allows "
-            + (long) allowed
-            + " of "
-            + quoted(pool.name())
-            + ", but this client would have "
+        "The license limit for " + quoted(pool.name()) + " is " + (long) allowed + "; this client would hold "
             + count
             + ".");
   }
@@ -245,11 +241,11 @@ public final class Coverage {
     if (use.amount() > 1) {
       return new NotCovered(
           Reason.COUNT,
-          "A named user gets one seat of " + feature() + ", not " + use.amount() + ".");
+          feature() + " allows one seat per named user; got " + use.amount() + ".");
     } else if (others.stream().filter(other -> Objects.equals(other.share(), use.share())).count()
         >= usesMax) {
       return new NotCovered(
-          Reason.COUNT, "A named user is limited to " + usesMax + " uses of " + feature() + ".");
+          Reason.COUNT, feature() + " allows " + usesMax + " checkouts per named user.");
     }
     return null;
   }

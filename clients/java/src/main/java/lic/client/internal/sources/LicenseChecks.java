@@ -87,7 +87,7 @@ final class LicenseChecks {
       throw refusal(
           file,
           "LOCAL_LICENSES_DISABLED",
-          "has no servers, and this product does not accept such licenses. Ask its vendor.");
+          "is a standalone license, which this product does not accept. Contact the vendor.");
     }
     license.checkTerms();
     // A malformed date fails here, and not in a transaction.
@@ -95,7 +95,7 @@ final class LicenseChecks {
     if (file.has("hostId") && !machine.isHost(file.text("hostId"))) {
       String why =
           ActivationRecord.isActivated(name)
-              ? "This license was activated for another machine, or this machine has changed. "
+              ? "This license was activated for another machine, or this machine's host id has changed. "
                   + Advice.onKey(options)
               : "License " + file.text("id") + " is for another machine.";
       throw new LicenseException("HOST_ID_MISMATCH", why + " " + machine.describe());

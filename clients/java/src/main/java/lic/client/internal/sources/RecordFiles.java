@@ -98,7 +98,7 @@ final class RecordFiles {
       if (!Directories.mayRemove(path)) {
         throw new LicenseException(
             "STORE_FAILED",
-            "This user can't remove %s, so nothing was released. Ask an administrator to deactivate this machine."
+            "The current user can't remove %s, so nothing was released. Ask an administrator to deactivate this machine."
                 .formatted(FileNames.text(path)));
       }
     }
