@@ -126,7 +126,7 @@ describe.skipIf(missing)(`groups from OpenLDAP${missing}`, { timeout }, () => {
     await slapd.modify(`dn: cn=layout,${slapdBase}\nchangetype: delete\n`);
     await slapd.modify(change('cn=design', 'delete', `member: cn=layout,${slapdBase}`));
     const held = await lic('directory sync');
-    expect(held).toMatchObject({ code: 1, stdout: expect.stringContaining('would lose 3 of its 4 members') });
+    expect(held).toMatchObject({ code: 1, stdout: expect.stringContaining("would remove 3 of the group's 4 members") });
     await noticeIs('DIRECTORY_UNCONFIRMED');
     const confirmed = await lic(named('lic directory sync --confirm GROUP', { 'lic ': '', GROUP: 'design' }));
     expect(confirmed).toMatchObject({ code: 0, stdout: expect.stringMatching(/design +1 +0 +3 +current/) });

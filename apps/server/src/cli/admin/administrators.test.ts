@@ -122,5 +122,5 @@ describe('an administrative command', () => {
 it.each(['add ann', 'list', 'remove ann', 'require on'])('own servers refuse lic user %s', async (command) => {
   const { code, stderr } = await lic('user', ...command.split(' '), ...at([server]));
   expect(code).toBe(1);
-  expect(stderr).toContain('Personal keys apply only to hosted seats');
+  expect(stderr).toContain('Personal keys apply only to seats hosted by the vendor');
 });

@@ -49,7 +49,7 @@ export class BackupService {
     if (ledger.license() === null || states.isHalted)
       throw new LicError(
         'NOT_READY',
-        'A backup is not possible, because the servers have not agreed on the current state. See `lic status`.',
+        'Cannot create a backup, because the servers have not reached consensus on the current state. See `lic status`.',
         retryable,
       );
     if (this.#open.size >= backupLimits.openMax)

@@ -34,11 +34,11 @@ export function decideUpdate(
   const names = unreadable && unreadableText(unreadable);
   if (isShrunken(whole) && !isConfirmed)
     return decision('unconfirmed', {
-      problem: `The group would lose ${left} of its ${before} members.`,
+      problem: `This sync would remove ${left} of the group's ${before} members.`,
       ...(names && { names }),
     });
   if (names === undefined) return decision('current');
-  const lost = `Rules that exclude the group still apply to ${someOf(kept.slice(0, namesMax), kept.length)}, who can no longer be found in the group.`;
+  const lost = `Rules that exclude the group still apply to ${someOf(kept.slice(0, namesMax), kept.length)}, who can no longer be found among the group's members.`;
   return decision('incomplete', {
     problem: 'Only part of the group could be read.',
     names: kept.length > 0 ? `${names} ${lost}` : names,

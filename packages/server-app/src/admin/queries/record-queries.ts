@@ -196,7 +196,7 @@ export class RecordQueries {
 }
 
 function unsupported(what: string): never {
-  throw new LicError('NO_USAGE_RECORD', `This server's usage record reader does not provide ${what}.`);
+  throw new LicError('NO_USAGE_RECORD', `The usage reader configured for this server does not support ${what}.`);
 }
 
 const keyOf = ({ feature, version }: { readonly feature: string; readonly version: string }) => `${feature} ${version}`;

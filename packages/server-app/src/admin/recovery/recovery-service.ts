@@ -102,7 +102,7 @@ export class RecoveryService {
     if (keep === true && peer !== self) {
       throw new LicError(
         'ADMIN_FAILED',
-        'Specify the boot id of the process to keep, as shown by `lic status`. Alternatively, send the command directly to that process and omit the boot id.',
+        'Specify the boot id of the process to keep, as shown by `lic status`. Alternatively, connect directly to that process and run the command without a boot id.',
         { details: { reason: 'BOOT_ID_NEEDED' } },
       );
     }

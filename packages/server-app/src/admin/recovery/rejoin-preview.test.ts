@@ -42,7 +42,7 @@ it('reads a bounded number of records, and names the rest', async () => {
   const lines = Array.from({ length: 50_000 }, () => '');
   const usage = { read: async () => ({ first: 1, records: 9_000_000, lines }) };
   const { unknown } = await givenUpAfter({ low: 10, high: 11, isShared: true }, usage);
-  expect(unknown).toEqual([expect.stringContaining('Usage records 250011 to 9000000 were not read')]);
+  expect(unknown).toEqual([expect.stringContaining('Usage records 250011 to 9000000 were not examined')]);
 });
 
 it('names the records that can not be read', async () => {

@@ -32,7 +32,7 @@ export async function findGivenUp(parts: RejoinPreviewParts, { server: other }: 
   } else {
     if (!fork.isShared)
       unknown.push(
-        `One of the two instances has deleted the usage records up to ${fork.low}, so only later records were compared.`,
+        `One of the two instances has deleted the usage records up to ${fork.low}, so only the records after that one were compared.`,
       );
     unknown.push(...(await readUnshared(parts, fork.low + 1, unshared)));
   }
@@ -45,7 +45,7 @@ export async function findGivenUp(parts: RejoinPreviewParts, { server: other }: 
   // A server that has started without a quorum has not applied its log, but its usage files have the grants.
   const seats = hasQuorum || fork === undefined ? heldSeats(parts) : unshared.seats();
   if (seats.count === countedGrantsMax)
-    unknown.push(`Only the first ${countedGrantsMax} checked-out seats were counted.`);
+    unknown.push(`The count stopped at the limit of ${countedGrantsMax} checked-out seats, so there may be more.`);
   const sharedRecords = fork?.isShared === true ? fork.low : null;
   return { sharedRecords, seats, ...unshared.lists(), unknown };
 }
@@ -63,7 +63,7 @@ async function readUnshared(
       if (page === undefined || next > page.records) return [];
       if (page.lines.length === 0 || next - from >= readRecordsMax)
         return [
-          `Usage records ${next} to ${page.records} were not read. They will be kept in the saved copy of the data.`,
+          `Usage records ${next} to ${page.records} were not examined for this preview. They will be kept in the saved copy of the data.`,
         ];
       for (const line of page.lines) {
         const record = parseUsageLine(line);

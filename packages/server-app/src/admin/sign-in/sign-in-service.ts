@@ -149,7 +149,7 @@ export class SignInService {
 const noLeader = (): LicError =>
   new LicError(
     'NO_QUORUM',
-    "Cannot sign in, because there is no known leader. Try again, or use an administrator's secret.",
+    "Cannot sign in, because no leader is available. Try again, or use an administrator's secret.",
     {
       retryable: true,
     },

@@ -21,7 +21,7 @@ export const rollbackAccept: Verb<'rollbackAccept'> = async ({ clock, ledger, re
   if (clock.pendingLeapMs() !== null)
     throw new LicError(
       'RECOVER_NOT_POSSIBLE',
-      'License time was rolled back along with the data, and is now behind the system clocks. Check the clocks with `lic time`, run `lic time accept`, and then rerun this command.',
+      'License time was rolled back along with the data, and is now behind the system clocks. Check the clocks with `lic time`. If they are correct, run `lic time accept`, and then rerun this command.',
     );
   await recover();
   const holdMs = ledger.openingWait()?.longestMs ?? ledger.longestHoldMs();

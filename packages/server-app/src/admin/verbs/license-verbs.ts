@@ -126,7 +126,7 @@ function checkSameServers(licenses: readonly License[], added: readonly License[
   if (other !== undefined)
     throw refusal(
       'LICENSE_SET',
-      `License ${other.id} was issued to ${other.licensee} for servers that the active licenses do not list.`,
+      `License ${other.id} was issued to ${other.licensee} for servers other than those in the active licenses.`,
     );
 }
 

@@ -5,7 +5,7 @@ import type { UserVerbs } from './verbs.ts';
 export function noPersonalKeys(): LicError {
   return new LicError(
     'ADMIN_FAILED',
-    'Personal keys apply only to hosted seats. Self-hosted servers ignore personal keys and use the user name that the client reports. To block a user, exclude that user name in the policy.',
+    'Personal keys apply only to seats hosted by the vendor. Self-hosted servers ignore personal keys and use the user name that the client reports. To block a user, exclude that user name in the policy.',
     { details: { reason: 'ONLY_FOR_HOSTED_SEATS' } },
   );
 }

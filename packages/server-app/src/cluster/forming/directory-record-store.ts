@@ -101,7 +101,7 @@ export class DirectoryRecordStore {
       if (own?.incarnation !== before.incarnation) {
         throw new LicError(
           'OFFER_OUTDATED',
-          'The request to form a triad is outdated: it was made for a different data directory than the one this server now uses.',
+          "The request to form a triad is outdated: this server's data directory has been replaced since the request was made.",
           {
             retryable: true,
           },

@@ -96,7 +96,7 @@ function answerPeers(
   calls.handle('forming.offer', async (params, from) => {
     const offer = formedSchema.parse(params);
     if (from !== firstOf(endpoints)?.id && !isPartial(offer))
-      throw new LicError('OFFER_REFUSED', 'Only the server with the lowest rank may start forming the triad.');
+      throw new LicError('OFFER_REFUSED', 'Only the server with the lowest rank can initiate triad formation.');
     if (offer.licenseHash !== licenseHash) {
       throw new LicError(
         'LICENSE_DIFFERS',

@@ -261,7 +261,7 @@ export class LicenseService {
         continue;
       throw new LicError(
         'IDENTITY_IN_USE',
-        `License ${id} binds server ${bound.name} to this machine. Another process on this machine is already using that server's identity key. Stop that process first.`,
+        `License ${id} binds server ${bound.name} to this machine. Another process on this machine is already using that server's identity key. Stop the other process first.`,
         { details: { server: bound.name } },
       );
     }

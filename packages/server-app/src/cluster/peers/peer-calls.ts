@@ -98,7 +98,7 @@ export function createPeerCalls(network: PeerNetwork, { runtime }: { readonly ru
     const handler = handlers.get(method);
     if (handler === undefined) {
       return {
-        error: new LicError('METHOD_UNKNOWN', `This server is not currently handling "${method}" calls.`, {
+        error: new LicError('METHOD_UNKNOWN', `This server is not currently accepting "${method}" calls from peers.`, {
           retryable: true,
         }),
       };

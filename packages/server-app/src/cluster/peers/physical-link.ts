@@ -119,7 +119,7 @@ export class PhysicalLink implements LinkCarrier {
   announce(name: string): number {
     const id = this.#outgoing++;
     if (id >= peerLimits.channelsMax)
-      throw new LicError('CHANNELS_MAX', `A link carries at most ${peerLimits.channelsMax} channels.`);
+      throw new LicError('CHANNELS_MAX', `A peer link is limited to ${peerLimits.channelsMax} channels.`);
     this.#control(frameType.channel, { id, name });
     return id;
   }

@@ -148,7 +148,7 @@ export class RivalWatch {
       return `This license is also served by ${names}, with different data. ${this.isYielding ? yieldingText : 'Only this instance grants seats.'}`;
     if (!this.isYielding) return undefined;
     const seconds = Math.ceil(this.#quietMs() / 1_000);
-    return `Another instance was recently granting seats under this license. ${yieldingText} This instance resumes granting seats once the other instance has been gone for ${seconds} s.`;
+    return `Another instance was recently granting seats under this license. ${yieldingText} This instance will resume granting seats once the other instance has not been detected for ${seconds} s.`;
   }
 
   #recentNames(lastMessageMs: ReadonlyMap<PeerId, number>): string {

@@ -37,4 +37,4 @@ export function removalOf({ self, servers, members, peers, refusals }: RemovalFa
 }
 
 const removed =
-  'This server has been replaced. The license no longer lists its key, and the other servers reject its connections. Stop it.';
+  'This server has been replaced. The license no longer lists its key, and the other servers reject its connections. Stop this server.';

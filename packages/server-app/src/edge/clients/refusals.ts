@@ -12,7 +12,7 @@ export function errorReply(
 
 /** The text of `UNAUTHORIZED`. */
 export const wrongToken =
-  "The secret is not valid for any administrator, or has expired. If you were signed in, sign in again. You can also use the token in the admin.token file in this server's data directory.";
+  "The secret is not valid for any administrator, or has expired. If you were signed in, sign in again. Alternatively, use the admin.token file from this server's data directory.";
 
 /** The text of `ORIGIN_REFUSED`. */
 export function originRefused(origin: string): string {
@@ -20,7 +20,7 @@ export function originRefused(origin: string): string {
 }
 
 const consensusTexts: Readonly<Record<string, string>> = {
-  NOT_IN_CONTROL: 'This server is not the leader. Send the request to the leader.',
+  NOT_IN_CONTROL: 'This server is not the leader. Send the request to the current leader.',
   NO_QUORUM: 'There is no quorum. New seats cannot be granted, but existing checkouts are kept.',
   BUSY: 'Too many requests are in flight on this server. Try again shortly.',
   UNKNOWN:

@@ -61,7 +61,7 @@ export class Relays {
     if (!client.mayBeRelayed || client.protocol > (leaderLink?.protocolMax ?? 0)) return false;
     // A dropped heartbeat gets no answer, so it extends no lease.
     if (leaderLink?.pass(client, message) === false && 'id' in message)
-      client.send(errorReply('BUSY', 'Too many requests are waiting to be relayed to the leader.', { id: message.id }));
+      client.send(errorReply('BUSY', 'Too many requests are queued for forwarding to the leader.', { id: message.id }));
     return true;
   }
 

@@ -4,7 +4,7 @@ import { sharedLogAdvice } from './shared-log-advice.ts';
 const unnamedText =
   "The active license lists no server with this server's key. If this server has been replaced, stop it. If its license is newer, load that with " +
   '`lic reload FILE` on another server. If the log belongs to other servers, give this triad a different namespace.';
-const foreignText = 'The shared log may belong to another triad. Give each triad its own namespace.';
+const foreignText = 'The shared log may belong to another triad. Configure a separate namespace for each triad.';
 
 /** The rules of a log in a shared service. No server has a vote on that log, so one server alone can serve. */
 export const sharedLogRules: LogRules = {

@@ -103,7 +103,7 @@ export class AlertSender {
   notices(): readonly Notice[] {
     const { size } = this.#failures;
     if (size === 0) return [];
-    return [notice('ALERTS_FAILING', `Alerts can't be sent to ${plural(size, 'receiver')}.`)];
+    return [notice('ALERTS_FAILING', `Alerts can't be delivered to ${plural(size, 'receiver')}.`)];
   }
 
   abort(): void {

@@ -41,7 +41,7 @@ export function frequentElectionNotices(facts: ElectionFacts): readonly Notice[]
   if (!isCut && timeOf(newest) - timeOf(oldest) < lastingMs) return [];
   const count = `There were ${isCut ? 'at least ' : ''}${series.length} unplanned elections since ${oldest.since.slice(11, 16)} UTC.`;
   const consequence =
-    'Each election restarts the timeout for reclaiming seats, so clients that have crashed may keep their seats.';
+    'Each election restarts the timeout for reclaiming seats, so the seats of crashed clients may not be freed.';
   return [notice('FREQUENT_ELECTIONS', `${count} Likely cause: ${likelyCause(series, facts)}. ${consequence}`)];
 }
 

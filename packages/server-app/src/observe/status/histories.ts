@@ -71,7 +71,7 @@ export function notFollowingNotices({
   const leader = status.consensus?.status().localLog?.refusedLeader;
   if (leader === undefined) return [];
   const [own, other] = [roster.nameOf(peers.self), roster.nameOf(leader)];
-  const text = `This server rejects log entries from ${other}, because ${other} lacks entries that were committed on this server. Seats may be granted twice.`;
+  const text = `This server is rejecting log entries from ${other}, because ${other} lacks entries that were committed on this server. Seats may be granted twice.`;
   return [notice('NOT_FOLLOWING', text, { advice: choiceAdvice([keepOne(own), keepQuorum(other, own)]) })];
 }
 
@@ -117,7 +117,7 @@ function unelectedNewest(servers: readonly ServerWithFacts[]): Notice | undefine
   const { name } = newest;
   return notice(
     'NO_QUORUM',
-    `Only ${name} has the current data, but that server can't be elected leader. The other servers have older copies.`,
+    `Only ${name} has the current data, but that server can't be elected leader. The other servers have older copies of the data.`,
     {
       advice: `To resume service with the data on ${name}, run \`lic recover ${commandWord(name)}\`.`,
     },

@@ -103,7 +103,7 @@ function missedRecoveryAdvice(
   const { recoveredAtMs } = ledger.summary();
   const kept = roster.servers.find(({ id }) => id === (status.view().leader ?? peers.self));
   if (recoveredAtMs === null || kept === undefined) return undefined;
-  const advice = `The triad was recovered at ${timeText(recoveredAtMs)} as a new instance on ${kept.name}, and ${lost.name} has not joined that instance. Start the old servers one at a time, because two of them running together would form a second instance. Once ${lost.name} is running with its old data, run ${rejoinCommand(lost.name, kept.name)} on that server. A server with an empty data directory joins automatically.`;
+  const advice = `The triad was recovered at ${timeText(recoveredAtMs)} as a new instance on ${kept.name}, and ${lost.name} has not joined that instance. Start the old servers one at a time, because any two old servers that run at the same time would form a second instance. Once ${lost.name} is running with its old data, run ${rejoinCommand(lost.name, kept.name)} on that server. A server with an empty data directory joins automatically.`;
   // The usual advice for a stopped server is to start it, and nothing else.
   const isStopped = (peers.failureOf(lost.id)?.reason ?? 'refused') === 'refused';
   return isStopped ? advice : `${usual} ${advice}`;

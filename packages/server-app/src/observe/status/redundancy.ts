@@ -79,7 +79,7 @@ function lagNotices(server: KnownServer | undefined, leaderIndex: number, isUnma
     return [
       notice(
         'SERVER_JOINING',
-        "The server has started, but can't vote until the other servers have confirmed that its log is not an outdated copy.",
+        "The server has started, but can't vote until the other servers have confirmed that its log is not stale.",
       ),
     ];
   const entries = leaderIndex - server.lastApplied;

@@ -30,7 +30,7 @@ describe('a server that drops the appends of two servers from copies without a h
     const { cluster, good } = await lateThird();
     for (let starts = 0; starts < 2; starts++) {
       expect(await verdict(cluster)).toEqual(
-        degradedBy(/^NOT_FOLLOWING secondary-2: This server rejects log entries from /),
+        degradedBy(/^NOT_FOLLOWING secondary-2: This server is rejecting log entries from /),
       );
       expect(noticesOf(await cluster.status(good))).toMatchObject([{ code: 'NOT_FOLLOWING', severity: 'critical' }]);
       expect([good.state, await isReady(cluster, good)]).toEqual(['fenced', false]);
