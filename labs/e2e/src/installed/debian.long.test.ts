@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { productVersion } from '@lic/server/src/system/product-version.ts';
 import { until } from '@lic/support/waiting';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { buildMsMax } from './artifacts.ts';
+import { buildMsMax, installCommands } from './artifacts.ts';
 import { DebianSystem, whyNoDebian } from './debian-system.ts';
 
 describe.skipIf(whyNoDebian !== undefined)(`the Debian package${whyNoDebian ? ` (${whyNoDebian})` : ''}`, () => {
@@ -111,5 +111,12 @@ describe.skipIf(whyNoDebian !== undefined)(`the Debian package${whyNoDebian ? ` 
     expect(await kept()).toBe(before);
     await system.sh('dpkg --purge lic && apt-get install -y /tmp/lic.deb');
     expect(await kept()).toBe(before);
+  });
+
+  it("leaves no program, file or user behind after the manual's steps to uninstall it", async () => {
+    // The test runs as root, and has no terminal for apt's question.
+    await system.sh(installCommands('uninstall').replaceAll('sudo ', '').replace('apt purge', 'apt purge -y'));
+    expect(['/usr/bin/lic', '/etc/lic', '/var/lib/lic'].filter((path) => existsSync(system.at(path)))).toEqual([]);
+    expect(await system.sh('getent passwd lic || getent group lic || echo gone')).toBe('gone\n');
   });
 });
