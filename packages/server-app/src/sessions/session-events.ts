@@ -111,14 +111,7 @@ export class SessionEvents {
     this.#takenBack.add(id);
     // The proposal is deferred, because nothing may be proposed from within `apply`.
     Promise.resolve()
-      .then(() =>
-        propose({
-          kind: 'revoke',
-          grants: [id],
-          reason: 'The active license was signed with a different vendor key.',
-          as: 'removed',
-        }),
-      )
+      .then(() => propose({ kind: 'revoke', grants: [id], reason: 'The license has another signer.', as: 'removed' }))
       .catch((error: unknown) => {
         this.#takenBack.delete(id);
         logger.debug('could not revoke a grant', { grant: id, code: errorCode(error) });

@@ -87,7 +87,7 @@ export class SurplusWatch {
     for (const { feature, version, allowed } of overdue) {
       const grants = ledger().surplusGrants?.(feature, version).slice(-protocolLimits.grantsMax) ?? [];
       if (grants.length === 0) continue;
-      const reason = `Usage exceeded the licensed count of ${allowed} for a full day, so the newest checkouts were revoked.`;
+      const reason = `For a day, more seats were in use than the ${allowed} that the license allows. Older checkouts keep their seats.`;
       try {
         await administer({ verb: 'revoke', grants, reason });
         logger.info('surplus grants were revoked', { feature, version, grants: grants.length });

@@ -114,7 +114,7 @@ describe('seats above the license', { tags: ['slow'] }, () => {
     expect(await site.status()).toEqual({ active: ['ann', 'bob', 'cy'], notice });
     await site.skip(hourMs / 2);
     expect((await site.status()).active).toEqual(['ann']);
-    expect(JSON.stringify(await site.usage())).toContain('exceeded the licensed count of 1 for a full day');
+    expect(JSON.stringify(await site.usage())).toContain('more seats were in use than the 1 that the license allows');
   });
 
   it.each<[string, Partial<HostingPullAnswer> | 'down']>([
