@@ -95,7 +95,8 @@ record BorrowToken(
               + host
               + ", not "
               + here
-              + ". Use the original host, or return the seat and borrow again when a server is reachable.");
+              + ". Use the original host, or return the seat and borrow again when a server is"
+              + " reachable.");
     } else if (revocation.isPresent()) {
       throw new LicenseException(
           "LICENSE_REVOKED",

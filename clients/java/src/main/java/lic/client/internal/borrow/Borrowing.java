@@ -100,8 +100,7 @@ public final class Borrowing {
             && token.license().entitlements().forbidsReturn(token.seats())) {
           throw token.error(
               NOT_RETURNABLE,
-              "The license forbids returning \"%s\" early. The borrow stays valid until"
-                  + " %s.");
+              "The license forbids returning \"%s\" early. The borrow stays valid until" + " %s.");
         }
         send(new StoredBorrow.Returning(token.id(), usable));
       } else if (stored instanceof StoredBorrow.Pending pending) {

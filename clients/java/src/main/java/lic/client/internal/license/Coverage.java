@@ -76,7 +76,9 @@ public final class Coverage {
       return mismatch("Version " + wanted.version(), given.version());
     } else if (given.count() < wanted.countMin() || given.count() > wanted.count()) {
       String from = wanted.countMin() < wanted.count() ? wanted.countMin() + " to " : "";
-      return new NotCovered(Reason.REQUEST, "Seats requested: " + from + wanted.count() + ", granted: " + given.count() + ".");
+      return new NotCovered(
+          Reason.REQUEST,
+          "Seats requested: " + from + wanted.count() + ", granted: " + given.count() + ".");
     }
     return null;
   }
@@ -197,15 +199,13 @@ public final class Coverage {
     long countMax = terms.object("borrow").whole("countMax");
     if (given.untilMs() > endsAtMs) {
       return new NotCovered(
-          Reason.BORROW,
-          feature() + " can't be borrowed past " + Dates.endText(endsAtMs) + ".");
+          Reason.BORROW, feature() + " can't be borrowed past " + Dates.endText(endsAtMs) + ".");
     } else if (given.untilMs() - given.sinceMs() > longestSeconds * 1000) {
       return new NotCovered(
           Reason.BORROW, feature() + " may be borrowed for up to " + longestSeconds + " s.");
     } else if (use.amount() > countMax) {
       return new NotCovered(
-          Reason.BORROW,
-          "The borrow limit for " + quoted(pool.name()) + " is " + countMax + ".");
+          Reason.BORROW, "The borrow limit for " + quoted(pool.name()) + " is " + countMax + ".");
     }
     return null;
   }
@@ -231,7 +231,11 @@ public final class Coverage {
     }
     return new NotCovered(
         Reason.COUNT,
-        "The license limit for " + quoted(pool.name()) + " is " + (long) allowed + "; this client would hold "
+        "The license limit for "
+            + quoted(pool.name())
+            + " is "
+            + (long) allowed
+            + "; this client would hold "
             + count
             + ".");
   }
@@ -240,8 +244,7 @@ public final class Coverage {
     long usesMax = (long) terms.number("sharersMax", Integer.MAX_VALUE);
     if (use.amount() > 1) {
       return new NotCovered(
-          Reason.COUNT,
-          feature() + " allows one seat per named user; got " + use.amount() + ".");
+          Reason.COUNT, feature() + " allows one seat per named user; got " + use.amount() + ".");
     } else if (others.stream().filter(other -> Objects.equals(other.share(), use.share())).count()
         >= usesMax) {
       return new NotCovered(

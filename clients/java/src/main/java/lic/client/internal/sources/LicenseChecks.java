@@ -95,7 +95,8 @@ final class LicenseChecks {
     if (file.has("hostId") && !machine.isHost(file.text("hostId"))) {
       String why =
           ActivationRecord.isActivated(name)
-              ? "This license was activated for another machine, or this machine's host id has changed. "
+              ? "This license was activated for another machine, or this machine's host id has"
+                    + " changed. "
                   + Advice.onKey(options)
               : "License " + file.text("id") + " is for another machine.";
       throw new LicenseException("HOST_ID_MISMATCH", why + " " + machine.describe());

@@ -64,7 +64,8 @@ class AdviceTest extends ActivatedDesktop {
     Files.writeString(file.resolveSibling("activated-ACME-1.k2.lic"), foreign);
     String unsigned = recordOf(0).text("license").replace("Contoso", "Other");
     Files.writeString(file, recordOf(0).with("license", unsigned).toString());
-    assertDenied("HOST_ID_MISMATCH", "or this machine's host id has changed. " + KEY + "customer page");
+    assertDenied(
+        "HOST_ID_MISMATCH", "or this machine's host id has changed. " + KEY + "customer page");
     shipATrial("\"days\":30");
     assertEquals(Source.Kind.TRIAL, checkout().source().kind());
     desktop.activation = null;
