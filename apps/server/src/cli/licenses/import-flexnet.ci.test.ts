@@ -126,7 +126,7 @@ it('tells whoever inspects a FlexNet license how it is converted', async () => {
   expect((await lic('inspect', directory.at('flexnet.lic'))).stdout).toMatch(/a FlexNet license.*lic import flexnet/);
 });
 
-it('writes no terms without a feature, and says why each line was left out', async () => {
+it('writes no terms without a feature, and says why each line was omitted', async () => {
   await using directory = await TemporaryDirectory.make();
   await writeFile(directory.at('flexnet.lic'), 'SERVER a ANY\nFEATURE mesh acmed 1.0 never 3\n');
   const printed = await lic('import', 'flexnet', directory.at('flexnet.lic'), '-o', directory.at('terms.json'));

@@ -8,7 +8,7 @@ it('imports an options file: the policy to standard output or a file, the notes 
   const [options, out] = [directory.at('acme.opt'), directory.at('policy.yaml')];
   await writeFile(options, 'NOLOG IN\r\nEXCLUDEALL USER eve\r\n');
   const printed = await lic('import', 'flexnet-options', options);
-  expect(printed).toMatchObject({ code: 0, stderr: expect.stringMatching(/^line 1: NOLOG: left out: .*\n$/) });
+  expect(printed).toMatchObject({ code: 0, stderr: expect.stringMatching(/^line 1: NOLOG: omitted: .*\n$/) });
   expect(printed.stdout).toContain('- { user: eve } # line 2\n');
   expect(await lic('import', 'flexnet-options', options, '-o', out)).toEqual({ ...printed, stdout: '' });
   expect(await readFile(out, 'utf8')).toBe(printed.stdout);

@@ -60,7 +60,7 @@ function bareKey({ value, isQuoted }: Word, before: Attributes): string | undefi
     : undefined;
 }
 
-/** Reads a line that licenses a feature. An invalid line is noted and left out. */
+/** Reads a line that licenses a feature. An invalid line is noted and omitted. */
 export function readEntry(record: FlexnetRecord, notes: Notes): Entry | undefined {
   const { line, keyword, words } = record;
   const isUpgrade = keyword === 'UPGRADE';

@@ -27,7 +27,7 @@ export interface Package {
   readonly attributes: Attributes;
 }
 
-/** Reads a PACKAGE line. An invalid line is noted and left out. */
+/** Reads a PACKAGE line. An invalid line is noted and omitted. */
 export function readPackage({ line, words, isOpen }: FlexnetRecord, notes: Notes): Package | undefined {
   const bad = (why: string): undefined => {
     notes.add(line, 'PACKAGE', `This line was omitted: ${why}.`);

@@ -11,7 +11,7 @@ export function selectorsOf({ keyword, addNote }: Conversion, subjects: Subjects
   if (selectors.length === 0 || ((isList || keyword === 'RESERVE') && isWider === true)) {
     const effect = isList
       ? 'matches nobody, but still excludes everyone who is not on the list'
-      : `left out, so it ${keyword === 'RESERVE' ? 'reserves nothing' : 'does not restrict anyone'}`;
+      : `omitted, so it ${keyword === 'RESERVE' ? 'reserves nothing' : 'does not restrict anyone'}`;
     addNote(`${effect}: ${why ?? 'the rule names nobody'}.`);
     return [];
   }
@@ -74,7 +74,7 @@ function limitOne(
       : draft.find({ ...rule, selector: { by: selector.by, name: '*' } });
   if (everyone !== undefined && everyone.amount! <= count) {
     addNote(
-      `left out of "${feature}": line ${everyone.lines[0]} comes first and limits everyone to ${everyone.amount}.`,
+      `omitted from "${feature}": line ${everyone.lines[0]} comes first and limits everyone to ${everyone.amount}.`,
     );
     return;
   }
@@ -95,11 +95,11 @@ function reserve(
   { selectors, isOneGroup }: Subjects,
 ): void {
   if (count === 0) {
-    addNote('left out: this line reserves nothing.');
+    addNote('omitted: this line reserves nothing.');
     return;
   }
   if (selectors.some(({ name }) => name === '*')) {
-    addNote('left out: a reservation for everyone has no effect.');
+    addNote('omitted: a reservation for everyone has no effect.');
     return;
   }
   const { shares, why }: Shares =

@@ -29,7 +29,7 @@ export function convertSetting(conversion: Conversion, written: number): void {
   const { kind, seconds, strictest } = settings[keyword]!;
   const amount = withinBounds(conversion, kind, written, seconds);
   if (kind === 'linger' && amount === 0) {
-    addNote('left out: a policy cannot shorten the linger time of the license.');
+    addNote('omitted: a policy cannot shorten the linger time of the license.');
     return;
   }
   if (kind === 'longest' && amount === 0) {
@@ -47,7 +47,7 @@ export function convertSetting(conversion: Conversion, written: number): void {
       draft.add({ feature, kind, amount: strictest(before.amount!, amount) }, line);
       continue;
     }
-    for (const other of before?.lines ?? []) addNote(`left out of "${feature}": line ${line} overrides it.`, other);
+    for (const other of before?.lines ?? []) addNote(`omitted from "${feature}": line ${line} overrides it.`, other);
     draft.put({ feature, kind, amount, lines: [line] });
   }
 }

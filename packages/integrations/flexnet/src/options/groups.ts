@@ -38,14 +38,14 @@ export function readGroups(lines: readonly OptionsLine[], note: (note: ImportNot
     if (kind === undefined || isQuoteOpen) continue;
     const addNote = (why: string) => note({ line, keyword, why });
     if (!isNameable(name) || name === '*' || members.length === 0) {
-      addNote('left out: expected the name of a group and its members.');
+      addNote('omitted: expected the name of a group and its members.');
       continue;
     }
     const group = groups[kind].get(name) ?? { names: new Set(), ranges: new Set(), lines: [] };
     const unread = members.filter((member) => !addMember(group, kind, member));
     if (unread.length > 0)
       addNote(
-        `${list(unread)} left out of the group "${name}": each member must be a single name, or a CIDR range. The group's rules don't apply to them.`,
+        `${list(unread)} omitted from the group "${name}": each member must be a single name, or a CIDR range. The group's rules don't apply to them.`,
       );
     if (unread.length === members.length) continue;
     const place = { of: kind === 'users' ? 'user' : 'host', hasPatterns: true };

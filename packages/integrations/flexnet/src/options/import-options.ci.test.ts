@@ -175,9 +175,9 @@ describe('a line', () => {
     'EXCLUDE_ENTITLEMENT e1 USER ann',
     'INCLUDEALL_ENTITLEMENT USER ann',
     'EXCLUDEALL_ENTITLEMENT USER ann',
-  ])('%s is left out, and says why', (line) => {
+  ])('%s is omitted, and says why', (line) => {
     expect(imported('', line)).toMatchObject({ rules: [], notes: [`2 ${line.split(' ')[0]}`] });
-    expect(imported(line).whys).toMatch(/^left out: .{20}/);
+    expect(imported(line).whys).toMatch(/^omitted: .{20}/);
   });
 });
 

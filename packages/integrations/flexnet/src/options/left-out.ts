@@ -12,7 +12,7 @@ const reasons: Readonly<Record<string, string>> = {
 
 const activation = 'lic has no activations or trusted storage. For offline use, see "borrow" in the policy.';
 
-/** Why lines with this keyword are always left out; undefined if they are not. */
+/** Why lines with this keyword are always omitted; undefined if they are not. */
 export function reasonToLeaveOut(keyword: string): string | undefined {
   if (/^ACTIVATION_\w+$|^(?:IN|EX)CLUDE(?:ALL)?_ENTITLEMENT$/.test(keyword)) return activation;
   return Object.hasOwn(reasons, keyword) ? reasons[keyword] : undefined;

@@ -39,8 +39,8 @@ export class LineConverter {
       this.#note({ line: at, keyword: keyword.slice(0, 64), why });
     const reason = reasonToLeaveOut(keyword);
     if (isBreakLost) addNote(`a line break is missing before ${keyword}. The rest was read as a separate line.`);
-    if (isQuoteOpen) addNote('left out: a quotation mark is not closed.');
-    else if (reason !== undefined) addNote(`left out: ${reason}`);
+    if (isQuoteOpen) addNote('omitted: a quotation mark is not closed.');
+    else if (reason !== undefined) addNote(`omitted: ${reason}`);
     else if (shapeOf(keyword) !== undefined) this.#read(line, keyword, words, addNote);
     else if (keyword === 'GROUPCASEINSENSITIVE')
       addNote(
@@ -48,9 +48,9 @@ export class LineConverter {
           ? 'the policy ignores case in all user and host names, not only in groups.'
           : this.#groups.ignoreCaseAt === undefined
             ? 'not needed: a policy is case-sensitive by default.'
-            : `left out: line ${this.#groups.ignoreCaseAt} makes the policy ignore case.`,
+            : `omitted: line ${this.#groups.ignoreCaseAt} makes the policy ignore case.`,
       );
-    else if (!Object.hasOwn(groupKeywords, keyword)) addNote('left out: the keyword is unknown.');
+    else if (!Object.hasOwn(groupKeywords, keyword)) addNote('omitted: the keyword is unknown.');
   }
 
   #read(line: number, keyword: string, words: readonly string[], addNote: Conversion['addNote']): void {
@@ -62,10 +62,10 @@ export class LineConverter {
     const [type, written] = shape.endsWith('NAME') ? rest.splice(0, 2) : ['', ''];
     const name = written ?? (type !== undefined && typesOfAll.has(type.toUpperCase()) ? type : undefined);
     if (count === undefined || amount === undefined || feature === '' || type === undefined || name === undefined) {
-      addNote(`left out: expected ${keyword} ${shape}.`);
+      addNote(`omitted: expected ${keyword} ${shape}.`);
       return;
     }
-    if (rest.length > 0) addNote(`${list(rest)} left out: a line takes only one name. Use a GROUP for multiple names.`);
+    if (rest.length > 0) addNote(`${list(rest)} omitted: a line takes only one name. Use a GROUP for multiple names.`);
     // The name of a feature may contain a colon.
     const [, named = '', part = ''] = /^(\S*?)(?:(?::|\s+)(\w+=.*))?$/s.exec(feature) ?? [];
     const features = named === '*' ? ['*'] : this.#featuresOf(named, addNote);
@@ -125,7 +125,7 @@ export class LineConverter {
     if (selected.length === 0) {
       // These rules would take seats from everybody else.
       const isLeftOut = /^INCLUDE|^RESERVE/.test(keyword);
-      const result = isLeftOut ? 'left out' : `applies to the ${seatsText(others)} of "${feature}"`;
+      const result = isLeftOut ? 'omitted' : `applies to the ${seatsText(others)} of "${feature}"`;
       addNote(`${result}: no license line of "${feature}" has ${condition}, so FlexNet ignores this line.`);
       return !isLeftOut;
     }
@@ -139,7 +139,7 @@ export class LineConverter {
   /** The features of a name. If there are none, a note says why. */
   #featuresOf(name: string, addNote: Conversion['addNote']): readonly string[] {
     if (!isNameable(name)) {
-      addNote('left out: expected the name of a feature.');
+      addNote('omitted: expected the name of a feature.');
       return [];
     }
     if (this.#license === undefined) {
@@ -149,7 +149,7 @@ export class LineConverter {
       return [convertedName(name, addNote)];
     }
     const features = this.#license.featuresOf(name);
-    if (features.length === 0) addNote(`left out: the license has no feature or package "${name}" for servers.`);
+    if (features.length === 0) addNote(`omitted: the license has no feature or package "${name}" for servers.`);
     else if (plainName(name, 'f') !== name) noteRenamed(name, features.join(', '), addNote);
     return features;
   }

@@ -82,6 +82,6 @@ function reserve(lists: readonly PartialList[], { restricted, open, kept }: Divi
   const reason = `an "include" rule would also restrict the ${seatsText(open, 'open')} of "${feature}"`;
   const result = isPossible
     ? `becomes a reservation of ${seatsText(restricted)}, because ${reason}. A reservation sets aside a number of seats, regardless of version and expiry date.`
-    : `left out, because ${reason}. Anyone can now use the ${seatsText(restricted)} of this line.`;
+    : `omitted, because ${reason}. Anyone can now use the ${seatsText(restricted)} of this line.`;
   for (const { line } of lists) for (const text of [result, why ?? []].flat()) addNote(line, text);
 }

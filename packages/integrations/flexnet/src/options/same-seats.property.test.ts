@@ -111,7 +111,7 @@ function textOf(terms: Terms): string {
 
 /** Notes that claim that nobody's seats change. */
 const harmless =
-  /^no effect|licensed later\.$|never (?:matches|reached)\.$|takes precedence\.$|left out: no license line|does not restrict anyone|matches nobody|becomes an "exclude"/;
+  /^no effect|licensed later\.$|never (?:matches|reached)\.$|takes precedence\.$|omitted: no license line|does not restrict anyone|matches nobody|becomes an "exclude"/;
 
 it('generated input: the policy gives the seats to those whom FlexNet gives them, unless a note says otherwise', {
   tags: 'slow',

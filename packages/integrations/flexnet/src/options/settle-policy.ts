@@ -9,7 +9,7 @@ import { type WrittenPolicy, writePolicy } from './write-policy.ts';
 interface SettleOptions {
   /** The licensed features, if known. */
   readonly features: readonly LicenseFeature[] | undefined;
-  /** Called for lines whose rules are left out or have no effect. */
+  /** Called for lines whose rules are omitted or have no effect. */
   readonly addNote: (line: number, why: string) => void;
 }
 
@@ -42,7 +42,7 @@ export function settlePolicy(groups: Groups, draft: PolicyDraft, { features, add
       removed.add(line);
       for (const rule of written.rulesAt.get(line)!) {
         draft.remove(rule);
-        const why = `left out of "${rule.feature}": ${inOptions(message, written)}${consequenceOf(rule, draft)}`;
+        const why = `omitted from "${rule.feature}": ${inOptions(message, written)}${consequenceOf(rule, draft)}`;
         for (const from of rule.lines) addNote(from, why);
       }
     }
