@@ -63,7 +63,7 @@ it('a held seat survives a move to PostgreSQL and back, and a restored backup wa
   await useSeat('compare');
 
   await vendor.stopHosting();
-  expect(await hosting(0, 'copy', backup, database)).toContain('is treated as restored');
+  expect(await hosting(0, 'copy', backup, database)).toContain('will be treated as a restored');
   await vendor.startHosting(database);
   await expect(useSeat('view')).rejects.toMatchObject({ code: 'NOT_OPEN_YET' });
 

@@ -73,7 +73,7 @@ it('docs/guides/vendor/hosting.md: a seat, its console, a backup, and the move t
   expect(await askHttp(consoleUrl)).toMatchObject({ status: 200 });
 
   await reader.check('backup');
-  expect(await reader.run('restore')).toContain('is treated as restored');
+  expect(await reader.run('restore')).toContain('will be treated as a restored');
 
   skip(whyNoPostgres !== undefined, whyNoPostgres);
   await using postgres = await PostgresCluster.start();

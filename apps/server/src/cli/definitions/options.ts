@@ -145,7 +145,7 @@ export const withSeatOptions = optionSet((command) =>
 export const onlyOption = () =>
   new Option(
     '--only <heading=values>',
-    'use only the rows that have one of these values in this column, such as Status=active,trial (repeatable)',
+    'include only rows in which the named column has one of the listed values, for example Status=active,trial (repeatable)',
   ).argParser<string[]>(collect);
 
 /** The option that overrules the marks in a column of a CSV file. */

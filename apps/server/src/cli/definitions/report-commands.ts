@@ -40,7 +40,10 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
     .option('--target <percent>', target, targetPercent)
     .option('--reasons', 'explain each recommendation')
     .option('--user <user>', "show only this user's share of usage, waits and denials; omit recommendations and costs")
-    .option('--group <group>', 'like --user, but for a policy group, based on group membership at the time of use')
+    .option(
+      '--group <group>',
+      'like --user, but for a policy group; usage counts toward the groups that the user belonged to at the time',
+    )
     .addOption(new Option('--sort <column>', 'how to sort the features').choices(sortColumns).default('advice'))
     .option('--csv <table>', 'write one complete report table (such as features, users or groupCosts) as CSV')
     .option('-o, --out <file>', csvFile)
@@ -53,7 +56,7 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
       'read precomputed usage summaries from the servers or from a directory, without verifying signatures',
     )
     .addOption(
-      new Option('--acts', 'list administrative actions and who performed them, instead of usage').conflicts([
+      new Option('--acts', 'instead of reporting usage, list administrative actions and who performed them').conflicts([
         'user',
         'group',
         'csv',
@@ -85,7 +88,7 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--known <record:hash>',
-      'check that this record is still present. Use the last record printed by a previous run of `lic report verify` (repeatable)',
+      'check that a previously verified record is still present; specify the last record reported by `lic report verify` (repeatable)',
       collect,
     )
     .option('--require-signed', 'exit with code 1 unless all records are signed by a licensed server')
@@ -105,7 +108,7 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
   withAdminOptions(
     addCommand('console', 'open the console in a browser on this machine, using a verified connection to the servers'),
   )
-    .option('--port <port>', 'the port on 127.0.0.1 (default: a free one)', port)
+    .option('--port <port>', 'the port to listen on at 127.0.0.1 (default: any free port)', port)
     .option('--no-open', 'only print the URL')
     .action(runs(() => import('../console/console.ts'), 'openConsole'));
 }

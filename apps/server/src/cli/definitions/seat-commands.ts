@@ -31,7 +31,7 @@ const asProxy = <Declared extends CommandUnknownOpts>(command: Declared): Declar
 const withVendorOption = optionSet((command) =>
   command.option(
     '--vendor <name>',
-    "also use the settings that this vendor's products use (from the vendor's environment variable and settings files)",
+    "also read this vendor's environment variable and settings files, as the vendor's products do",
   ),
 );
 
@@ -39,15 +39,15 @@ const withLocalOptions = optionSet((command) =>
   withVendorOption(command)
     .option(
       '--local-licenses',
-      'accept licenses that need no server; with --vendor, this includes licenses installed by lic install',
+      'accept local licenses, which need no server; with --vendor, also accept licenses installed by `lic install`',
     )
     .option(
       '--trial <file>',
-      "a license file that needs no server, such as a product's bundled trial license. With this option, --vendor defaults to the vendor named in the file",
+      'a local license file (no server required), such as the trial license bundled with a product. With this option, --vendor defaults to the vendor named in the file',
     )
     .option(
       '--license-store <file>',
-      "the file that stores the state of trials and other licenses that need no server (default: the same file that the vendor's products use)",
+      "the state file for trials and other local licenses (default: the file used by the vendor's products)",
     ),
 );
 
@@ -180,7 +180,7 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--keep <seconds>',
-      'how long the agent may reuse a seat for other jobs, measured from the checkout. If set to 0, each seat is checked in as soon as its job finishes',
+      'how long after checking out a seat the agent may reuse it for other jobs. If set to 0, each seat is checked in as soon as its job finishes',
       seconds,
       0,
     )
@@ -211,7 +211,7 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
     .action(runs(loadBorrowing, 'borrow'));
   const giveBack = addCommand(
     'return <feature-or-id>',
-    'return borrowed seats. If the machine that borrowed them is lost, specify an admin token and the borrow id shown in the usage report',
+    'return borrowed seats. To return seats borrowed by a lost machine, specify an admin token and the borrow id from the usage report',
   );
   withBorrowFile(withAdminOptions(giveBack)).action(runs(loadBorrowing, 'giveBack'));
 

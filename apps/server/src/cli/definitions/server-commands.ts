@@ -29,7 +29,7 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--proxy <url>',
-      'the HTTP proxy for all connections to the vendor, including future license downloads (LIC_PROXY; default: try the proxy in HTTPS_PROXY)',
+      'the HTTP proxy for all connections to the vendor, including future license downloads (LIC_PROXY; by default, HTTPS_PROXY is tried if set)',
     )
     .option(
       '--pull',
@@ -133,7 +133,7 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     .option('--dir <dir>', 'directory for keys, licenses, data and logs', 'lic-triad')
     .option(
       '--base-port <port>',
-      "the tls port of the first server. The port increases by 10 for each additional server. A server's wss port is its tls port plus 1. You can change the base port between runs",
+      "the first server's tls port; the other servers use this port plus 10, plus 20, and so on. Each server's wss port is its tls port plus 1. You can change the base port between runs",
       port,
       7411,
     )
@@ -151,9 +151,6 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     'test-server [features...]',
     'run a license server for testing a product; specify each feature as NAME or NAME=COUNT',
   )
-    .option(
-      '--terms <file>',
-      'also serve the features defined in this license terms file, using the settings in the file',
-    )
+    .option('--terms <file>', 'a license terms file that defines additional features to serve and their settings')
     .action(runs(() => import('../servers/test-server.ts'), 'testServer'));
 }

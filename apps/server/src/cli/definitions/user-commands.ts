@@ -41,7 +41,7 @@ export function addUserCommands({ addCommand, runs, send }: CommandLine): void {
     .addArgument(
       new Argument(
         '<state>',
-        '"on" requires a personal key for every checkout, so the shared license key can no longer be used to check out seats',
+        'if "on", every checkout requires a personal key, and checkouts with the shared license key are denied',
       ).choices(['on', 'off']),
     )
     .action((state, options) => send({ verb: 'userRequire', isRequired: state === 'on' }, options));

@@ -32,12 +32,12 @@ export async function copy(from: string, to: string, { move: isMove = false, jso
 
 function* adviceOn(isMove: boolean, isRestore: boolean): Generator<string> {
   if (isMove) {
-    yield "Start the hosting processes on the target now. Clients keep their seats if the processes start before the clients' leases expire.";
-    yield 'The source can no longer serve seats. Its data, including user names, is kept until you delete the data or move the customers back to the source.';
+    yield 'Start the hosting processes on the target now. Clients will keep their seats if you do so before their leases expire.';
+    yield 'Seats can no longer be served from the source. Its data, including user names, is kept until you delete it or move the customers back.';
   } else {
     yield 'The copy contains user names, but not the hosting secret.';
-    yield 'Never serve both copies at the same time, because every seat could be granted twice.';
+    yield 'Never run hosting on both the source and the target at the same time, because every seat could be granted twice.';
   }
   if (isRestore)
-    yield 'The target is treated as restored from a backup. When hosting first starts on the target, new checkouts are delayed for the longest reclaim timeout, because clients may still be using seats.';
+    yield 'The target will be treated as a restored backup. When hosting first starts on the target, new checkouts will wait until the longest reclaim timeout has passed, because clients may still be using seats.';
 }

@@ -7,6 +7,7 @@ import {
   requestReopening,
   requestTime,
 } from '@lic/hosting/internal';
+import { plural } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { plain, print, printError } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
@@ -34,18 +35,18 @@ const recoveryConsequences = [
 ];
 const erasureConsequences = [
   "The customer's log, stored documents and usage records will be permanently deleted.",
-  "The data can be erased only if your office reports that the sale has ended. If the office has no record of the customer's seat pool, you must close the pool first.",
+  "The data can be erased only if your office reports that the sale has ended. If the office has no record of the customer's seat pool, run `lic hosting close` first.",
   'If the customer renews later, the policy, borrowed seats and consumed units will not be restored. Existing backups will still contain the erased data.',
 ];
 const closingConsequences = [
-  "All connections to the pool will be closed, and the pool's users and administrators will be denied access. Only a pool that has no matching sale in the office can be closed.",
-  'Clients lose their seats when their leases expire. Borrowed seats work until they expire.',
-  'The data is kept, and you can reopen the pool with `lic hosting reopen`.',
+  "All connections to the pool will be closed, and the pool's users and administrators will be denied access. You can close a pool only if your office has no record of its sale.",
+  'Clients will lose their seats when their leases expire. Borrowed seats will remain valid until they expire.',
+  'The pool's data will be kept, and you can reopen the pool with `lic hosting reopen`.',
 ];
 const resetConsequences = [
   'Each affected server will restart, and its clients will resume their sessions.',
   'License time will be set back on each server where it is ahead of the system clock, so features that expired by mistake become valid again.',
-  'Checkouts and borrowed seats that expired while the time was wrong will not be restored. Other borrowed seats keep their expiry dates.',
+  'Checkouts and borrowed seats that expired while license time was incorrect will not be restored. Other borrowed seats keep their expiry dates.',
 ];
 
 /** `lic hosting recover LABEL`: lets a customer continue with the readable part of its log. */
@@ -62,10 +63,10 @@ export async function recover(label: string, options: ConfirmedOptions): Promise
   print(plain(damage ?? 'The log is not damaged.'));
   print(
     lastIndex === 0
-      ? "The customer's server starts with an empty log."
+      ? "The customer's server will start with an empty log."
       : `Log entries up to and including ${lastIndex} were preserved.`,
   );
-  if (keptAt !== null) print(`The damaged file is kept as ${plain(keptAt)}.`);
+  if (keptAt !== null) print(`The damaged file was saved as ${plain(keptAt)}.`);
   print(`${label} is being served again. New checkouts resume after the longest reclaim timeout.`);
   return 0;
 }
@@ -89,7 +90,7 @@ export async function close(label: string, options: ConfirmedOptions): Promise<n
   await using mailboxes = await mailboxesAt(options.data);
   await requestClosing(mailboxes, label, runtime);
   if (options.json === true) print(JSON.stringify({ ok: true, label }));
-  else print(`Closed ${label}. Its clients lose their seats when their leases expire.`);
+  else print(`Closed ${label}. Its clients will lose their seats when their leases expire.`);
   return 0;
 }
 
@@ -99,7 +100,7 @@ export async function reopen(label: string, options: StorageOptions): Promise<nu
   await using mailboxes = await mailboxesAt(options.data);
   await requestReopening(mailboxes, label, runtime);
   if (options.json === true) print(JSON.stringify({ ok: true, label }));
-  else print(`Reopened ${label}. The pool grants seats again if its license is valid.`);
+  else print(`Reopened ${label}. The pool can now grant seats, provided that its license is valid.`);
   return 0;
 }
 
@@ -113,8 +114,8 @@ export async function time(action: 'accept' | 'reset' | undefined, options: Time
   const ok = result.failed.length === 0;
   if (options.json === true) print(JSON.stringify({ ok, ...result }));
   else {
-    if (result.processes > 1) print(`Hosting processes whose license time was corrected: ${result.processes}.`);
-    if (action === 'reset') print(`Customers whose license time was set back: ${result.corrected.length}.`);
+    if (result.processes > 1) print(`Corrected the license time of ${result.processes} hosting processes.`);
+    if (action === 'reset') print(`Reset the license time of ${plural(result.corrected.length, 'customer')}.`);
     printTime(result);
   }
   if (result.silentProcesses > 0) {
@@ -162,6 +163,6 @@ function printTime({ licenseTime, clock, pendingLeapMs, customerTime }: HostingT
   const aheadMinutes = minutesAhead(customerTime, licenseTime);
   if (aheadMinutes > 0)
     print(
-      `The customer's license time is ${aheadMinutes} min ahead of the hosting process's license time. To correct this, run \`lic hosting time reset --customer LABEL\`.`,
+      `The customer's license time is ${aheadMinutes} min ahead of the hosting process's. To set it back, run \`lic hosting time reset --customer LABEL\`.`,
     );
 }
