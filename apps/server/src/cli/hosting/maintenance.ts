@@ -41,7 +41,7 @@ const erasureConsequences = [
 const closingConsequences = [
   "All connections to the pool will be closed, and the pool's users and administrators will be denied access. You can close a pool only if your office has no record of its sale.",
   'Clients will lose their seats when their leases expire. Borrowed seats will remain valid until they expire.',
-  'The pool's data will be kept, and you can reopen the pool with `lic hosting reopen`.',
+  "The pool's data will be kept, and you can reopen the pool with `lic hosting reopen`.",
 ];
 const resetConsequences = [
   'Each affected server will restart, and its clients will resume their sessions.',
