@@ -196,7 +196,7 @@ it("explains the outcome of another user's checkout without taking a seat", { ti
     answer: { code: 'NOT_INCLUDED', rule: { source: 'policy', where: 'line 4' } },
   });
   expect((await lic('explain', 'compare', '--user', 'eve', ...here())).stdout).toMatch(
-    /^The answer depends on the client's address\.\n {2}line 4: compare: include address 10\.1\.0\.0\/16\n/,
+    /^The result depends on the client's address\.\n {2}line 4: compare: include address 10\.1\.0\.0\/16\n/,
   );
   expect((await lic('policy', 'apply', await written(), ...here())).code).toBe(0);
 });

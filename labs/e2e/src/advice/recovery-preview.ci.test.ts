@@ -7,7 +7,7 @@ const features = [
   { name: 'compare', version: '12.0', count: 3, leaseSeconds: 60 },
   { name: 'merge', version: '12.0', count: 3, leaseSeconds: 86_400 },
 ];
-const stayStopped = 'Warning: primary and secondary-1 must be stopped, and stay stopped until they rejoin.';
+const stayStopped = 'Warning: primary and secondary-1 must be stopped, and must remain stopped until they rejoin.';
 
 async function withLostSite(): Promise<Cluster> {
   const cluster = await Cluster.start({ features });
@@ -129,6 +129,6 @@ it('lic form warns of the absent server', async () => {
   await terminal.untilStatus(/^Forming: /);
   const { code, stderr } = await terminal.lic('form');
   expect(code).toBe(0);
-  expect(stderr).toContain('Warning: primary must be stopped, and stay stopped until it rejoins.');
+  expect(stderr).toContain('Warning: primary must be stopped, and must remain stopped until it rejoins.');
   expect(stderr).toContain('lic repair primary --join secondary-1');
 });

@@ -116,7 +116,7 @@ it.concurrent('site A is lost with seats that cedar does not know, and returns',
   const preview = await cedar.run('preview-recovery', 2);
   expect(preview.stderr).toContain('License on cedar:\n  lic-test, issued ');
   const { stderr: warning } = await cedar.run('recover-cedar');
-  expect(warning).toContain('ash and birch must be stopped, and stay stopped');
+  expect(warning).toContain('ash and birch must be stopped, and must remain stopped');
   expect(preview.stderr).toContain(warning);
   expect(commandsIn(warning)[0]).toBe(block('keep-stopped').trim());
   await until('cedar to grant the seats of site A anew', () => users.grants.length >= 2 * seats - 1);

@@ -58,7 +58,7 @@ describeEarlyReleases((released) => {
     const later = await sign(triad, 'later', [{ ...compare, startsAt: '2099-01-01' }]);
     const tooOld = {
       code: 1,
-      stderr: expect.stringContaining('Update all servers first. Until the servers are updated'),
+      stderr: expect.stringContaining('Update all servers first. As a workaround'),
     };
     const refused = await lic('license', 'add', later);
     expect(refused, refused.stderr).toMatchObject(tooOld);

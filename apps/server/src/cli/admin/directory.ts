@@ -61,7 +61,7 @@ function showGroups({ groups }: Report): void {
   const incomplete = troubled.filter(({ isIncomplete }) => isIncomplete === true);
   if (incomplete.length > 0)
     print(
-      `Give the directory account read access to the members who can't be found, or remove those members from the group. If you run ${confirmation(incomplete)}, the policy will no longer exclude the users who can't be found.`,
+      `Give the directory account read access to the members who can't be found, or remove those members from the group. If you instead run ${confirmation(incomplete)}, the policy will no longer exclude those users.`,
     );
 }
 

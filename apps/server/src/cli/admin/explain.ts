@@ -50,7 +50,11 @@ function explainCode(code: DenialCode, { json }: ExplainOptions): number {
     const of = source === 'server' ? 'the servers' : `the ${source}`;
     print(`${style('bold', code)}: ${explanation}`);
     print(`Decided by ${of}${field === undefined ? '' : ` (${field})`}.`);
-    print(retryable ? 'The same request may succeed later.' : 'Retrying will not help until the cause is resolved.');
+    print(
+      retryable
+        ? 'The request may succeed if you retry it later.'
+        : 'Retrying will not help until the cause is resolved.',
+    );
   }
   return 0;
 }
@@ -140,7 +144,7 @@ interface Forecast {
 function printForecast({ message, denial, details: { dependsOn = [], lines = [] } }: Forecast): void {
   if (dependsOn.length > 0) {
     const properties = [...new Set(dependsOn.map(({ property }) => property))];
-    print(`The answer depends on the client's ${properties.join(' and ')}.`);
+    print(`The result depends on the client's ${properties.join(' and ')}.`);
     for (const { line, text } of dependsOn) print(`  line ${line}: ${plain(text)}`);
     print(`  Hint: add ${properties.map((property) => `--${property}`).join(' and ')}.`);
     print('\nProvisional result:');

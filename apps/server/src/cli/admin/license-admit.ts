@@ -75,7 +75,7 @@ export async function admitServer(key: string, options: AdmitOptions): Promise<n
   }
   if (exitCodes.length > 0) return Math.max(...exitCodes);
   throw usageError(
-    `No license file with this identity key has been issued for the servers that \`lic setup\` configured in ${dirname(first)}. Check the key and --dir. Also check that the vendor has accepted the new machine, and has not since replaced it with a different one.`,
+    `No license file issued for the servers configured in ${dirname(first)} lists this identity key. Check the key and --dir. Also check that the vendor has accepted the new machine, and has not since replaced it with a different one.`,
   );
 }
 
@@ -96,7 +96,7 @@ async function admit(task: Task): Promise<number | undefined> {
       throw new LicError('ONE_SERVER_AT_A_TIME', message);
     }
     case 'alreadyIn':
-      print('This server is already listed in the active licenses.');
+      print('The specified server is already listed in the active licenses.');
       printNextSteps(admission.server, { ...task, remaining: admission.remaining, servers: triad.servers });
       return 0;
     case 'load':
@@ -171,7 +171,7 @@ async function load(admission: Of<'load'>, task: Task): Promise<number> {
   showPreview(previewSchema.parse(tried));
   if (remaining.length > 0 && licenses.every((one) => licenseEndMs(one) <= nowMs))
     print(
-      'This license file has expired, but it is needed only as an intermediate step, and still lists a server that is being replaced. The renewed license will be loaded when you admit the last new server.',
+      'This license file has expired, but it is only an intermediate file: it still lists a server that is being replaced. The renewed license will be loaded when you admit the last new server.',
     );
   if (down !== undefined) printError(plain(downWarning(down)));
   if (yes !== true && !(await isConfirmed())) {
@@ -207,13 +207,13 @@ function printNextSteps(
 const describe = ({ name, address }: LicenseServer): string => `${name} at ${endpointOf(address)}`;
 
 const ifLostAdvice =
-  "If that server's machine is permanently lost, replace that server before any other: run `lic setup` on a new machine.";
+  "If that server's machine is permanently lost, replace it first by running `lic setup` on a new machine.";
 
 const refusalTexts = {
   singleServer:
     'This command does not apply to a single server, which cannot be replaced while it is running. Stop the old server, and run `lic setup` on each new machine.',
   newTriad:
-    "The vendor's latest file is for a new triad, so no server can be admitted to the existing triad. Stop the old servers, and run `lic setup` on each new machine. To keep the data, run `lic backup` before you stop the old servers, and pass the backup to `lic setup` with --backup.",
+    "The vendor's latest license file is for a new triad, so no server can be admitted to the existing triad. Stop the old servers, and run `lic setup` on each new machine. To keep the data, run `lic backup` before you stop the old servers, and pass the backup to `lic setup` with --backup.",
   severalAtOnce:
     "Only one server can join at a time, but the vendor's latest license file adds more than one, and no intermediate file is available. Ask the vendor for the earlier file that adds only one server. Load that file with `lic license add`, and then rerun this command.",
 };

@@ -52,7 +52,7 @@ function change(wanted: Change, options: ChangeOptions): Promise<number> {
         const isOutdated =
           isLicError(error) && ['LICENSES_CHANGED', 'NOT_CONFIRMED'].includes(String(error.details['reason']));
         if (!isOutdated || previews === previewsMax) throw error;
-        printError('The active licenses changed in the meantime. Here is an updated preview.');
+        printError('The active licenses have changed since the last preview. An updated preview follows.');
       }
     }
   });
@@ -172,7 +172,7 @@ function showDetails(preview: Preview, { request, files = [] }: Change, json: bo
 
 function withAdviceForOlderServers({ code, message, details }: LicError): LicError {
   const advice =
-    'Until the servers are updated, save the active licenses with `lic license get`, and pass all the licenses you need to `lic reload`.';
+    'As a workaround, save the active licenses with `lic license get`, and then run `lic reload` with every license that should be active.';
   return new LicError(
     code,
     `${message.replace(' Update all servers first.', '')} Update all servers first. ${advice}`,

@@ -38,7 +38,7 @@ function showLostRules({ lostRules = [], lostRuleCount = lostRules.length }: Pre
   print(style('yellow', 'These policy rules will no longer have any effect:'));
   for (const { line, message } of lostRules) print(`  line ${line}: ${plain(message)}`);
   if (lostRuleCount > lostRules.length) print(`  and ${lostRuleCount - lostRules.length} more`);
-  print('After the license change, update the policy with `lic policy apply FILE`.');
+  print('After you change the licenses, update the policy with `lic policy apply FILE`.');
 }
 
 function showSeats({ pools, holders, added, replaced, removed, endChanges = [], timelines }: Preview): void {

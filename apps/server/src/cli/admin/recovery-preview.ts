@@ -16,7 +16,7 @@ export interface RecoveryPreview {
 }
 
 const wait =
-  'New checkouts will be blocked for a while, because clients may still be using seats that are missing from the log. Each feature becomes available again after its longest reclaim timeout.';
+  'New checkouts will be blocked temporarily, because clients may still be using seats that are missing from the log. Checkouts of each feature resume once its longest reclaim timeout has elapsed.';
 const borrows =
   'Borrowed seats that are missing from the log will be treated as available until the borrowers register them again with `lic borrow FEATURE --present`.';
 const damage = 'If the data directory is damaged, log entries after the damaged point will be lost.';
@@ -65,10 +65,10 @@ function triadConsequences(survey: RecoverySurvey): readonly string[] {
     wait,
     borrows,
     damage,
-    "If a running server's log is older or has diverged, that server will save a copy of its log and then be resynced.",
+    'Any running server whose log is behind or has diverged will save a copy of that log and then be resynced.',
     `Any other server that has data must stay stopped until it rejoins with \`lic repair SERVER --join ${commandWord(name)}\`.`,
     mayBeShared &&
-      "If the servers use a shared log such as etcd, entries lost from that log can't be recovered, and you must run `lic repair SERVER` for each of the other servers to make it rejoin.",
+      "If the servers use a shared log such as etcd, entries lost from that log can't be recovered. In that case, run `lic repair SERVER` for each of the other servers so that they rejoin.",
   ].filter((text) => text !== false);
 }
 
@@ -82,7 +82,7 @@ const sharedConsequences = [
   "Lost log entries cannot be restored. Clients may still be using seats that were granted in those entries. Those clients' sessions will be closed (reason: recovered).",
   wait,
   borrows,
-  'If other servers are fenced, run `lic repair SERVER` for each one to make it rejoin.',
+  'If other servers are fenced, run `lic repair SERVER` for each of them so that they rejoin.',
   'If the log was restored into another cluster, keep the old cluster stopped. Otherwise, servers that are still connected to the old cluster could grant seats that are already in use.',
 ];
 

@@ -22,7 +22,7 @@ export function stayStoppedWarning({ silent, running = [], survivor, unit }: Sil
   const isOne = silent.length === 1;
   const otherUnit = unit === undefined ? ' (for an additional vendor, the unit is lic@NAME)' : '';
   return [
-    `Warning: ${names} must be stopped, and stay stopped until ${isOne ? 'it rejoins' : 'they rejoin'}.`,
+    `Warning: ${names} must be stopped, and must remain stopped until ${isOne ? 'it rejoins' : 'they rejoin'}.`,
     running.length > 0
       ? `  Still running: ${running.join(' and ')} responded to this command, but can't be reached from ${survivor}.`
       : `  No response from ${names}. From here, a network failure looks the same as a stopped server.`,

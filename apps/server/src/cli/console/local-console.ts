@@ -59,7 +59,10 @@ function backendOf(triad: TriadLink, secret: string): ApiBackend {
   return {
     health: () =>
       Promise.reject(
-        new LicError('NOT_FOUND', 'This is `lic console`, not a license server. Send health checks to a server.'),
+        new LicError(
+          'NOT_FOUND',
+          'This address is served by `lic console`. Send health checks to a license server instead.',
+        ),
       ),
     addresses: () => [],
     rightOfPage: () => 'none',

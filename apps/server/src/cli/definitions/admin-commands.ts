@@ -58,16 +58,13 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
       '--proxy <url>',
       'use only this HTTP proxy (LIC_PROXY; default: the proxy given to `lic setup`, or HTTPS_PROXY if there is none)',
     )
-    .option(
-      '--saved',
-      "don't contact the vendor; only load a license file that was downloaded earlier and is now due to be loaded",
-    )
+    .option('--saved', "don't contact the vendor; only load a previously downloaded license file that is now due")
     .option('--json', 'print one JSON line per vendor')
     .action(runs(() => import('../servers/license-pull.ts'), 'pullLicenses'));
   licenses
     .command('admit <key>')
     .description(
-      "add a replacement server, specified by its identity key, to the triad. Run this command on an existing server; it downloads and loads the vendor's new license file",
+      "download and load the vendor's new license file, to admit the replacement server that has this identity key. Run this command on an existing server of the triad",
     )
     .option('--dir <dir>', 'the directory passed to `lic setup`')
     .option('--proxy <url>', 'the HTTP proxy to use, as in `lic license pull`')
@@ -198,7 +195,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   )
     .option(
       '--confirm <group...>',
-      "for these policy groups, accept a directory change that requires confirmation: the group was deleted, most members were removed, or some members can't be found",
+      "confirm the pending directory changes for these policy groups. Confirmation is required if a group was deleted, has lost most of its members, or has members who can't be found",
     )
     .action(runs(loadDirectory, 'syncDirectory'));
   directory.command('read', { hidden: true }).action(runs(() => import('../servers/read-groups.ts'), 'readGroups'));
@@ -232,11 +229,11 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
 
   admin(
     'repair [server]',
-    'resync a server whose log is damaged or was restored from an older copy. If the server has had a disk failure, this command makes it retry the write',
+    'resync a server whose log is damaged or was restored from an older copy. After a disk failure, make the server retry the failed write',
   )
     .option(
       '--join <server>',
-      "make the server being repaired join the same triad instance as the server given here. The repaired server's log and usage files are moved aside instead of being resynced",
+      "make the repaired server join the specified server's triad, for example after `lic recover`. The repaired server's log and usage files are moved aside instead of being resynced",
     )
     .option('--yes', 'confirm the action requested by --join; otherwise only a preview is shown')
     .action(runs(loadRecovery, 'repair'));
@@ -247,11 +244,11 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     .option('--yes', 'confirm the action; otherwise only a preview is shown')
     .option(
       '--keep [boot]',
-      'instead of recovering, choose between two server processes that have the same identity: keep the process with this boot id, or the process at the address given by --servers',
+      'if two server processes have the same identity, choose which one to keep, by its boot id or by its address in --servers. No recovery is performed',
     )
     .option(
       '--rolled-back',
-      "accept and record the data loss caused by restoring every server's data directory from an older copy",
+      "accept and record the loss of data after all servers' data directories were restored from older copies",
     )
     .action(runs(loadRecovery, 'recover'));
   admin('backup <file>', 'copy the ledger, license, policy and usage record from running servers into one file').action(

@@ -22,7 +22,7 @@ export const commandGroups = {
     serve: 'run one license server from its configuration file',
     form: 'form a triad without waiting for the third server',
     site: "run several vendors' license servers on the same machines",
-    drain: 'keep a server from being the leader during maintenance',
+    drain: 'prevent a server from being the leader during maintenance',
     undrain: 'let a drained server become the leader again',
     transfer: 'transfer leadership to another server',
     backup: 'back up the running servers to one file',

@@ -36,7 +36,7 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     .option('--usage-keep-days <n>', 'delete usage records after this many days (default: keep them)', wholeNumber)
     .option(
       '--usage-daily-mb <n>',
-      "the daily limit on each customer's usage records, in MB; 0.2 MB per seat is added to this limit. Above the limit, the customer's checkouts are throttled (default: 50)",
+      "the daily limit on each customer's usage records: this many MB, plus 0.2 MB per seat. Checkouts are throttled for a customer who exceeds the limit (default: 50)",
       wholeNumber,
     )
     .option(
@@ -57,7 +57,10 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     .argument('<label>', "the customer's label, as shown in the hosting log or by `lic customers NAME`")
     .option('--yes', 'confirm the recovery; otherwise only a preview is shown')
     .action(runs(loadMaintenance, 'recover'));
-  onStorage('time', 'show or correct the time that the hosting processes and the hosted servers use for licensing')
+  onStorage(
+    'time',
+    'show or correct license time (the time used for licensing) on the hosting processes and hosted servers',
+  )
     .addArgument(
       new Argument(
         '[action]',
@@ -66,7 +69,7 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--customer <label>',
-      "also show the time used for licensing by the server of the customer with this label (see `lic customers NAME`). With `reset`, only that server's time is reset",
+      "a customer's label (see `lic customers NAME`): also show the license time of that customer's server. With `reset`, reset only that server's time",
     )
     .option('--yes', 'confirm a reset; otherwise only a preview is shown')
     .action(runs(loadMaintenance, 'time'));
@@ -93,7 +96,7 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     .argument('<source>', 'a directory, or a URL that begins with postgres://')
     .argument(
       '<target>',
-      'the destination directory or database, which must not contain hosting data unless you are moving the data back to its previous location',
+      'the destination directory or database. It must not contain hosting data, unless you are reversing an earlier move',
     )
     .option(
       '--move',

@@ -70,7 +70,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('-o, --out <file>', 'the request file to write', 'request.json')
     .option(
       '--identity <dir>',
-      'write a request that covers only this machine, using the identity.key file in the given directory (the key is generated if missing)',
+      'write a request for this machine only, using identity.key in this directory (generated if missing)',
     )
     .option(
       '--address <address>',
@@ -111,11 +111,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--email <address>', "the customer's e-mail address, which is not stored in the journal or in git")
     .option('--bind-hosts', "bind the servers to their machines (default: the catalog's setting)")
     .option('--no-bind-hosts', "don't bind the servers to their machines")
-    .option(
-      '--supersedes <id>',
-      'the id of a license, issued outside this office, that this sale replaces (repeatable)',
-      collect,
-    )
+    .option('--supersedes <id>', 'the id of an externally issued license that this sale replaces (repeatable)', collect)
     .option(
       '--reference <text>',
       'a unique order number. If you repeat an order with the same number, the same key is printed. Using the number for a different order is an error',
@@ -176,13 +172,13 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--seats <which>',
-      'the seats to reduce, update or renew: permanent, subscription, rented or all. Specify a date instead to select the seats that expire on that date',
+      'the seats to reduce, update or renew: permanent, subscription, rented, all, or an expiry date',
       term,
     )
     .addOption(
       new Option(
         '--edition <which>',
-        'the edition of the products being added: the current edition in the catalog, or the edition originally sold to the customer',
+        'which edition of the products to add: the current one in the catalog, or the one originally sold to the customer',
       ).choices(['catalog', 'sold'] as const),
     )
     .option(
@@ -219,7 +215,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--no-bind-hosts', "don't bind the servers to their machines")
     .option(
       '--supersedes <id>',
-      'the id of a license to supersede, if that license was not issued by this office (repeatable)',
+      'the id of an externally issued license that the new license replaces (repeatable)',
       collect,
     )
     .option(
@@ -297,10 +293,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .description(
       'copy an office into an empty directory or PostgreSQL database. In the copy, new activations are blocked for each existing sale until you approve the sale with `lic office approve`',
     )
-    .option(
-      '--move',
-      'permanently close the source office; the copied sales then do not need to be approved with `lic office approve`',
-    )
+    .option('--move', 'permanently close the source office; the copied sales will not require `lic office approve`')
     .option('--json', 'print single-line JSON')
     .action(runs(() => import('../office/copy.ts'), 'copy'));
   withOfficeOption(commands.command('key <customer>'))
@@ -348,7 +341,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--yes', "allow -o to overwrite another customer's file")
     .action(runs(sales, 'file'));
   withOfficeOption(commands.command('approve [customer]'))
-    .description('unblock new activations for a sale; they are blocked after the office is restored or copied')
+    .description('allow new activations for a sale that was blocked when the office was restored or copied')
     .option('--all', 'approve all sales')
     .action(runs(sales, 'approve'));
   withOfficeOption(
@@ -376,7 +369,7 @@ function addImportCommands(commands: Command, runs: CommandLine['runs']): void {
     .description('check a CSV file of customers and keys from another system, and import it if --yes is given')
     .option(
       '--column <column=heading>',
-      'specify which CSV heading corresponds to a column, such as key=Serial (repeatable)',
+      'map an import column to a heading in the CSV file, such as key=Serial (repeatable)',
       collect,
     )
     .option(
@@ -443,7 +436,7 @@ function addServiceCommands(commands: Command, runs: CommandLine['runs']): void 
     .option('--sign-in-roles-claim <claim>', "the claim that determines the user's role (default: groups)")
     .option(
       '--sign-in-role <role=value>',
-      'assign this role to users whose roles claim contains this value (repeatable)',
+      'grant a role to users who have the given value in their roles claim (repeatable)',
       collect,
     )
     .addOption(
@@ -504,7 +497,10 @@ function addServiceCommands(commands: Command, runs: CommandLine['runs']): void 
 function addStaffCommands(commands: Command, runs: CommandLine['runs']): void {
   withOfficeOption(commands.command('catalog').description('print the catalog, or replace it'))
     .option('--replace <file>', 'validate this YAML file and save it as the catalog')
-    .option('--base <file>', 'replace the catalog only if it has not changed since it was saved to this file')
+    .option(
+      '--base <file>',
+      'a saved copy of the catalog; --replace fails if the catalog has changed since the copy was saved',
+    )
     .action(runs(() => import('../office/catalog.ts'), 'catalog'));
 
   const staff = () => import('../office/staff.ts');

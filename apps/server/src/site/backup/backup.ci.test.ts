@@ -15,7 +15,7 @@ const at = (name: string): string => site.folder.at(name);
 const ask = (...args: string[]) => lic(...args, '--servers', site.addresses.join(), '--vendor-key', site.vendorKey);
 const as = (name: string, ...args: string[]) => ask(...args, '--token-file', at(name));
 const borrow = (name: string, ...args: string[]) => ask('borrow', 'compare', '--file', at(name), ...args);
-const stayStopped = expect.stringMatching(/Warning: \S+ and \S+ must be stopped, and stay stopped/);
+const stayStopped = expect.stringMatching(/Warning: \S+ and \S+ must be stopped, and must remain stopped/);
 const restore = (...more: string[]) => lic('restore', file, '-c', site.at(2, 'config.yaml'), ...more);
 /** Leadership stays where it is, even on a busy machine. */
 const settings = 'failback: sticky\nprofile: { round: 100ms, electionTimeoutMin: 2s, electionTimeoutMax: 3s }\n';

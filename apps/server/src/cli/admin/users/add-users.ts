@@ -88,7 +88,7 @@ function adviceAfterFailure(
           `The key in ${out} may or may not be valid. To get a key that is known to be valid, rerun the command with --replace and a different file.`,
         ];
   }
-  const keep = `Keep ${out}, which contains ${keysText(issued + uncertain)}, and rerun the command with a different file for --out.`;
+  const keep = `Keep ${out}: it contains ${keysText(issued + uncertain)}. Rerun the command with a different file for --out.`;
   return uncertain === 0 ? [keep] : [keep, 'If a user has a key in both files, only the newer key is valid.'];
 }
 

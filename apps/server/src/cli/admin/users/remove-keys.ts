@@ -50,10 +50,10 @@ async function removeLeavers(ask: AskUsers, staff: readonly string[], options: R
   const { names, people, isMoreThanHalf, respelled, isRequired } = await findLeavers(ask, staff);
   for (const { name, listed } of respelled)
     warn(
-      `The key of "${name}" was kept because the staff list contains the similar name "${listed}". If these are different people, remove the key with \`lic user remove NAME\`.`,
+      `The key for "${name}" was not removed, because the staff list contains the similar name "${listed}". If these are different people, remove the key with \`lic user remove NAME\`.`,
     );
   if (options.dryRun === true) {
-    const message = `This would remove ${keysText(names.length)}. Nothing has changed.`;
+    const message = `This command would remove ${keysText(names.length)}. Nothing has changed.`;
     printAnswer({ message, result: { dryRun: true, removed: names, isRequired } }, options, () => printNames(names));
     warnOfLicenseKey({ isRequired });
     return 0;
@@ -73,7 +73,7 @@ async function removeAll(ask: AskUsers, names: readonly string[]): Promise<Remov
   } catch (error) {
     if (batches.length === 0) throw error;
     const done = joined(batches);
-    throw withProgress(error, [`The command had already removed ${keysText(done.removed.length)}.`], done);
+    throw withProgress(error, [`Before the error, the command removed ${keysText(done.removed.length)}.`], done);
   }
   return joined(batches);
 }
@@ -93,7 +93,7 @@ function printRemoval(removal: Removal, options: AdminOptions): void {
   const { removed, grants = [], borrows, namedSeats } = removal;
   const message =
     removed.length === 0
-      ? 'No keys were removed: everyone who has a key is on the list.'
+      ? 'No keys were removed: every user who has a key is on the staff list.'
       : `Removed ${keysText(removed.length)}. The associated grants are being revoked.`;
   printAnswer({ message, result: removal }, options, () => {
     printNames(removed);

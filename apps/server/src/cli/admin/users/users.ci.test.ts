@@ -117,7 +117,10 @@ it('removes the people whom a list lacks, unless the list looks wrong', async ()
   expect(await keepOnly(['ann'])).toMatchObject({ code: 2, stderr: containing('have a key (3 of 4)') });
   expect(await keepOnly(['ann'], '--dry-run')).toMatchObject({ code: 0, stdout: containing('007\n  bo\n  cy') });
   expect(await namesWithKeys()).toHaveLength(5);
-  expect(await keepOnly(['ann@example.com', '7'])).toMatchObject({ code: 0, stderr: containing('"007" was kept') });
+  expect(await keepOnly(['ann@example.com', '7'])).toMatchObject({
+    code: 0,
+    stderr: containing('"007" was not removed'),
+  });
   expect(await namesWithKeys()).toEqual(['007', 'ann', 'nightly']);
 });
 
@@ -133,7 +136,7 @@ it('keeps the issued keys of a long list after a refusal, and after a lost answe
     if (batches === 3) throw new LicError('UNKNOWN', 'The answer was lost.', { details: { outcome: 'unknown' } });
     return answer;
   });
-  const failed = { code: 1, stderr: containing('rerun the command with a different file') };
+  const failed = { code: 1, stderr: containing('Rerun the command with a different file') };
   expect(await user('add', '--from', list, '-o', at('first'))).toMatchObject(failed);
   expect(await keysIn('first')).toHaveLength(500);
   expect((await stat(at('first'))).mode & 0o777).toBe(0o600);
