@@ -78,7 +78,7 @@ describe.skipIf(needsChromium !== '')(`the customers' page${needsChromium}`, { t
       'mailto:help@example.com',
     ]);
     expect(await press('Release pc1')).toMatch(
-      /Release pc1\?.*one move.*allows 2 moves at a time.*0 are currently in progress.*immediately/s,
+      /Release pc1\?.*one move.*allows 2 moves between machines at a time.*currently in progress: 0\..*immediately/s,
     );
     expect(await accessibilityViolations(page)).toEqual([]);
     expect(await press('No, keep it')).toContain('2 of 2');

@@ -116,7 +116,7 @@ describe.skipIf(needsChromium !== '')(`the staff's page${needsChromium}`, { time
     expect(await tab.press('Accept re_1')).toContain('The order was recorded.');
     await tab.press('Dismiss re_2');
     expect(await tab.press('Dismiss the order')).toContain('The order will be ignored.');
-    expect(await tab.press('Approve old')).toContain('can activate again');
+    expect(await tab.press('Approve old')).toContain('can be activated again');
     await tab.press('Approve all');
     await tab.press('Approve all customers');
     await tab.press('Merge');

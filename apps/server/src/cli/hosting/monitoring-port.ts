@@ -31,7 +31,8 @@ async function answerTo(exchange: HttpExchange, hosting: Hosting, options: Monit
   const [path] = target.split('?');
   if (path !== '/health' && path !== '/metrics')
     return refusal(404, 'NOT_FOUND', 'This port serves only /health and /metrics.');
-  if (method !== 'GET' && method !== 'HEAD') return refusal(405, 'METHOD_NOT_ALLOWED', 'This path accepts only GET.');
+  if (method !== 'GET' && method !== 'HEAD')
+    return refusal(405, 'METHOD_NOT_ALLOWED', 'This path accepts only GET requests.');
   if (path === '/health') {
     const health = await hosting.health();
     return json(health.ok ? 200 : 503, health);

@@ -6,7 +6,7 @@ const forAdministration = z
   .optional()
   .catch(undefined)
   .describe(
-    'Set this field if you will not check out seats. The response then includes the connection details for the hosted seats even if the license is no longer active.',
+    'Set to true to connect for administration only, without checking out seats. The response then includes the connection details for the hosted seats even if the license is no longer active.',
   );
 
 /** The body of `/v1/activate`. Only a key for desktops needs the machine's host id and name. */
@@ -27,7 +27,7 @@ export const hostedRecordSchema = z.object({
   licenseId: z.string().describe('The id of the activation, which stays the same when the license key is replaced.'),
   ...activationRecordSchema.pick({ licensee: true, issuedAtMs: true, paidUntilMs: true, refreshAtMs: true }).shape,
   token: z.string().describe('The token for refreshing this activation. Valid until the license key is replaced.'),
-  addresses: z.array(z.string()).describe("The addresses of the customer's server."),
+  addresses: z.array(z.string()).describe("The addresses of the customer's hosted server."),
   access: z
     .object({ id: z.string(), secret: z.string() })
     .optional()

@@ -334,7 +334,7 @@ export class Places {
     const advice =
       until === forever
         ? 'Ask the vendor for an additional activation.'
-        : `An activation slot becomes free on ${dateOf(dayOf(until) + 1)} (UTC).`;
+        : `An activation slot will become available on ${dateOf(dayOf(until) + 1)} (UTC).`;
     throw new LicError(
       'NO_PLACES',
       `The license can't be moved again while the license files on released machines are still valid. ${advice}`,

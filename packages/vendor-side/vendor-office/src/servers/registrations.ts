@@ -36,7 +36,7 @@ export function withRegistration<One extends Registration>(all: readonly One[], 
     throw new LicError(
       'REGISTRATION_REPLACED',
       known.replacedBy === ownEndpoint(known)
-        ? `A more recent run of \`lic setup\` has registered a server with the address ${known.replacedBy}. If this machine should be the server at that address, run the command again.`
+        ? `A more recent run of \`lic setup\` has registered a server with the address ${known.replacedBy}. To register this machine with that address instead, run the command again.`
         : `${known.replacedBy} has registered with the same identity key. If that machine is a clone of this one, delete identity.key here, and run the command again.`,
     );
   if (known !== undefined) return all;

@@ -192,7 +192,7 @@ export class ServerRequestHandler {
     if (formerSales(journal, customer, [identity]).some((other) => hasTakenOver(other, lapses, today)))
       throw new LicError(
         'NEEDS_CLERK',
-        'The license for the key you entered expired, and this server was later set up with a different key. Use the newer key, or contact the vendor.',
+        'The key you entered is for an expired license, and this server has since been set up with a different key. Use the newer key, or contact the vendor.',
       );
   }
 

@@ -113,7 +113,7 @@ export class HttpPort {
     // Node leaves out the body of an answer to HEAD.
     const method = call.exchange.method === 'HEAD' ? 'GET' : call.exchange.method;
     if (!methods.includes(method))
-      throw new LicError('METHOD_NOT_ALLOWED', `This path accepts only ${methods.join(' or ')}.`);
+      throw new LicError('METHOD_NOT_ALLOWED', `This path accepts only ${methods.join(' or ')} requests.`);
     return this.#app.fetch(new Request(`http://lic${path}`, { method }), call);
   }
 

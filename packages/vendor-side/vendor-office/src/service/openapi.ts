@@ -31,7 +31,7 @@ export function staffOpenApiOf(version: string): object {
   });
   const error = refusalSchema.shape.error.extend({ details: z.looseObject({}).optional() });
   const description =
-    'The command failed. The status is 503 if the problem is in the office, and otherwise 401, 403, 409, 413, 422 or 429.';
+    'The command failed. The HTTP status is 503 for a server-side problem. Otherwise it is 401, 403, 409, 413, 422 or 429.';
   return openApiDocument({ info, servers: [{ url: '.' }] }, operations, {
     securitySchemes: {
       staff: { type: 'http', scheme: 'bearer', description: 'A token created with `lic office staff add`.' },

@@ -93,7 +93,7 @@ function overview({ key = '', sale }: PageState, catalog: Catalog | undefined) {
 
 function releaseQuestion(question: NonNullable<PageState['question']>, key: string) {
   const { id, name, heldUntil, earlyMoves, held, blockedUntil } = question;
-  const moves = `This license allows ${earlyMoves} ${pluralForm(earlyMoves, 'move', 'moves')} at a time, and ${held} ${pluralForm(held, 'is', 'are')} currently in progress.`;
+  const moves = `This license allows ${earlyMoves} ${pluralForm(earlyMoves, 'move', 'moves')} between machines at a time. Moves currently in progress: ${held}.`;
   return html`<h2>Release ${plain(name)}?</h2>
   <p>The product will stop working on that machine by ${heldUntil} UTC, unless you activate it there again.</p>
   ${earlyMoves > 0 && html`<p>Until then, the release uses up one move to another machine. ${moves}</p>`}
@@ -106,7 +106,7 @@ function releaseQuestion(question: NonNullable<PageState['question']>, key: stri
 
 function successorText(blockedUntil: string | undefined): string {
   if (blockedUntil === undefined) return 'You can activate another machine immediately.';
-  if (blockedUntil === forever) return "You can't activate another machine without the vendor's help.";
+  if (blockedUntil === forever) return 'To activate another machine, you will need to contact the vendor.';
   return `You can't activate another machine before ${dateOf(dayOf(blockedUntil) + 1)} UTC.`;
 }
 
@@ -118,7 +118,7 @@ function downloadLink({ name, text }: NonNullable<PageState['download']>) {
 function saleSection(sale: Sale, key: string, renew: string | undefined) {
   const { hasEnded, paidUntil } = sale;
   const products = sale.products.split('; ').map((one) => html`<li>${one.replace(/(\S+)=(\d+)/, '$2 × $1')}</li>`);
-  const term = paidUntil === null ? 'This license is permanent.' : `This license is paid until ${paidUntil} UTC.`;
+  const term = paidUntil === null ? 'This license is permanent.' : `This license is paid through ${paidUntil} UTC.`;
   const renewal = renew !== undefined && (hasEnded || paidUntil !== null) && link(renew, 'Renew your license');
   return html`<h2>${plain(sale.licensee)}</h2>
   ${!hasEnded && html`<ul>${products}</ul>`}

@@ -83,7 +83,7 @@ export class StaffPort extends HttpPort {
       if (!this.#failures.take(address))
         throw new LicError(
           'BUSY',
-          'This token is not valid, and the limit on requests with invalid tokens has been reached.',
+          'This token is not valid. Too many requests with invalid tokens have been received.',
         );
       this.#logger.warn('a staff token was rejected', { address });
       throw error;

@@ -142,7 +142,7 @@ export class Shop {
       if (shown !== undefined && shown !== digestOfWaiting(named))
         throw new LicError(
           'OFFICE_CHANGED',
-          'The reasons for holding this order have changed since they were shown. The order is still waiting.',
+          'The reasons for holding this order have changed since you viewed them. The order is still waiting for review.',
         );
       const isSeparate = chosen === customer;
       if (chosen !== undefined) {

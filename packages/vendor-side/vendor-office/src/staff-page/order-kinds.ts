@@ -84,10 +84,18 @@ const kinds: Readonly<Record<string, Kind>> = {
     usual: ['start'],
     rare: ['seats', 'termsOf'],
   },
-  rename: { title: 'Correct the name', help: 'The license key and the products are not changed.', usual: ['licensee'] },
-  undo: { title: 'Undo', help: 'This undoes the order shown below. The undone order remains in the history.' },
-  cancel: { title: 'Cancel', help: 'This removes all products from the license.', fixed: { cancel: true } },
-  merge: { title: 'Merge', help: 'This merges the orders from all copies of the office.', fixed: { merge: true } },
+  rename: {
+    title: 'Correct the name',
+    help: 'Changing the name does not affect the license key or the products.',
+    usual: ['licensee'],
+  },
+  undo: { title: 'Undo', help: 'The order shown below will be undone, but will remain in the history.' },
+  cancel: { title: 'Cancel', help: 'Cancelling removes all products from the license.', fixed: { cancel: true } },
+  merge: {
+    title: 'Merge',
+    help: "Merges this customer's orders from all copies of the office.",
+    fixed: { merge: true },
+  },
 };
 
 /** The name of a product's input is this, and the product's name. */

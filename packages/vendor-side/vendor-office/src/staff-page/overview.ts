@@ -31,7 +31,7 @@ export async function overview({ call }: Visit): Promise<View> {
 
   const body = [
     waiting.total > 0 && waitingNotice(waiting),
-    waiting.total === 0 && problems.length === 0 && notice('good', 'The service has no problems.'),
+    waiting.total === 0 && problems.length === 0 && notice('good', 'The service has detected no problems.'),
     problems.map(({ kind, subject, message }) =>
       notice('warning', [subject && `${subject}: `, problemTexts[kind] ?? message]),
     ),

@@ -26,8 +26,8 @@ export const supportForms: Readonly<Record<string, Handler>> = {
       const { record } = await call('customer', { customer });
       const effect =
         record.isHosted === true
-          ? 'Connections that use that key will be closed, and every machine will need the new key.'
-          : 'Machines that were already activated with that key will keep their licenses.';
+          ? 'Connections that use the old key will be closed, and every machine will need the new key.'
+          : 'Machines that were already activated with the old key will keep their licenses.';
       const text = `The current key of ${customer} will stop working. ${effect}`;
       return question('Replace the key', text, { fields: { customer }, back: urlOf('customer', { customer }) });
     }
@@ -53,7 +53,7 @@ export const supportForms: Readonly<Record<string, Handler>> = {
     if (confirmed === undefined) {
       const [found, back] = [await active(), urlOf('customer', { customer })];
       if (found === undefined) return redirect(back);
-      const text = `After the release, ${customer} can activate another machine instead of ${found.name}. Until the released machine's license file expires, the release counts toward the limit on early moves to another machine.`;
+      const text = `Releasing ${found.name} lets ${customer} activate another machine. The release counts toward the customer's limit on license moves until the license file on ${found.name} expires.`;
       return question('Release the machine', text, { fields: { customer, machine }, back });
     }
     await call('release', { customer, machine }).catch(async (error: unknown) => {

@@ -15,18 +15,21 @@ const outcomes = new Map([
     'continued',
     "The subscription was assigned to this customer, whose existing license key is valid again. You don't need to send a new key.",
   ],
-  ['separate', 'The customer was recorded. Send the key to the buyer, because the shop did not receive it.'],
-  ['waiting', 'The order is still waiting.'],
+  ['separate', 'The customer was created. The shop did not receive the license key. Send the key to the buyer.'],
+  ['waiting', 'The order is still waiting for review.'],
   ['ignored', 'The order will be ignored.'],
   ['dismissed', 'The invoice was dismissed.'],
   [
     'issued',
-    'The license file was issued, and the new machines will download it. The customer completes the remaining steps.',
+    'The license file was issued, and the new machines will download it. The remaining steps are up to the customer.',
   ],
-  ['moving', 'The move was accepted. The hosted server will close, and the new machines will complete the move.'],
+  [
+    'moving',
+    "The move was accepted. The hosted server will close, and the seats will move to the customer's own servers.",
+  ],
   ['calledOff', 'The move was cancelled. The hosted server will reopen within ten minutes.'],
   ['declined', 'The request was declined.'],
-  ['approved', 'New machines can activate again.'],
+  ['approved', 'New machines can be activated again.'],
 ]);
 
 /** Lists all that needs a clerk. */
@@ -81,10 +84,7 @@ export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit
           'The office was restored from a backup. New machines for licenses sold before the restore need approval.',
         ),
       more > 0 &&
-        notice(
-          'info',
-          `Not all waiting items are shown. Up to ${more} more will appear as you resolve the items below.`,
-        ),
+        notice('info', `This list is truncated. Up to ${more} more will appear as you resolve the items below.`),
       card(
         'Decisions',
         table(['Customer', 'Kind', 'Why', 'Action'], rows) || html`<p>Nothing is waiting for review.</p>`,
@@ -199,7 +199,7 @@ export const waitingForms: Readonly<Record<string, Handler>> = {
     if (confirmed === undefined) {
       const effect = isNew
         ? `The subscription ${customer} will get its own license key, which you must then send to the buyer.`
-        : `All orders of the subscription ${customer} will be assigned to the customer ${as}, whose key, data and servers stay the same.`;
+        : `All orders of the subscription ${customer} will be assigned to the customer ${as}. That customer's license key, data and servers will not change.`;
       const title = isNew ? 'Make a new customer' : `Continue ${as}`;
       return question(title, `${effect} This can't be undone.`, { fields: choice, back: 'waiting' });
     }
@@ -240,7 +240,7 @@ export const waitingForms: Readonly<Record<string, Handler>> = {
 
   async '/call-off-move'({ call, fields }) {
     const { customer = '', reference = '', origin, confirmed } = fields;
-    const text = `The seats of ${customer} stay hosted. To move the seats later, the customer must send a new request from each machine.`;
+    const text = `The seats for ${customer} will remain on the hosted server. To move the seats later, the customer must send a new request from each machine.`;
     if (confirmed === undefined)
       return question('Cancel the move', text, { fields: { customer, reference, origin }, back: originOf(fields) });
     await call('declineServers', { customer, reference });

@@ -54,7 +54,7 @@ export const customerCalls = {
       record: objectOfType('CustomerRecord'),
       sale: saleSchema.optional(),
       changes: possibleChangesSchema.describe(
-        'Whether staff can renew the license, and which products they can reduce.',
+        'Whether staff can renew the license, and which product quantities can be reduced.',
       ),
       email: z.string().optional(),
       seatUse: seatUseSchema

@@ -59,7 +59,10 @@ export const officeCalls = {
       parseCatalog(text, source);
       return logged(context, `replaced the catalog; its SHA-256 is ${sha256Hex(text)}`, async () => {
         if (base !== undefined && linesOf(base) !== linesOf(await catalogText(store)))
-          throw new LicError('OFFICE_CHANGED', 'The catalog has changed since it was read. Nothing was replaced.');
+          throw new LicError(
+            'OFFICE_CHANGED',
+            'The catalog has changed since you loaded it. Your changes were not saved.',
+          );
         await store.write(catalogName, text);
         return {};
       });

@@ -26,7 +26,7 @@ const confirmedOrderSchema = orderSchema.extend({
     .union([z.boolean(), digestSchema], 'expected true, or the digest of a plan')
     .optional()
     .describe(
-      'The digest from the preview of this order, to confirm the warnings in that preview. Pass true instead to accept all warnings.',
+      "Pass the digest from the order's preview to accept the warnings shown in that preview, or true to accept all warnings.",
     ),
 });
 

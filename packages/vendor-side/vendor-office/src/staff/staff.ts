@@ -104,7 +104,7 @@ export class Staff {
     if (state === 'active') return { name, role };
     throw unauthorized(
       state === 'expired'
-        ? `The token expired after ${expires}.`
+        ? `The token has expired. It was valid through ${expires}.`
         : 'All tokens were invalidated when the office was restored.',
     );
   }

@@ -41,7 +41,7 @@ function* ownFindings(statement: Statement, { files, nowMs }: Issued): Generator
   const first = files.find(({ entry }) => entry.servers.length > 0);
   const licensedFromMs = Math.min(...(first?.entry.holdings ?? []).map((holding) => Date.parse(holding.from)));
   if (after.record === 0 && Date.parse(from) > Math.max(monthSpan(month).fromMs, licensedFromMs + setupMs)) {
-    const message = `The usage record begins only at ${minuteText(from)}. Either the servers were first started at that time, or their data was erased.`;
+    const message = `The usage record has no entries before ${minuteText(from)}. Either the servers were first started at that time, or their data was erased.`;
     yield { code: 'GAP', message };
   }
   for (const { code, times } of incidents)
@@ -68,7 +68,7 @@ function* licenseFindings({ licenses, key }: Statement, { files, detours, revoke
     } else if (!wasIssued(ids, hash, files) && !detours.some((detour) => hashOf(ids, detour) === hash))
       yield {
         code: 'UNKNOWN_LICENSE',
-        message: `The servers used ${listed(ids)} with terms that differ from those the office issued.`,
+        message: `The servers used ${listed(ids)} with license terms that the office did not issue.`,
       };
   }
   const used = [...new Set(licenses.flatMap(({ ids }) => ids))].filter((id) => revoked.licenses.includes(id));

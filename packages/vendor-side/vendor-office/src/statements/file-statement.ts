@@ -96,7 +96,7 @@ function signerOf({ key, licenses }: Statement, journal: Journal): CustomerHisto
     'UNKNOWN_CUSTOMER',
     owners.length === 0
       ? `The statement was signed by a server (${key}) that is not listed in any license from this office. Nothing was filed.`
-      : `The server that signed the statement is listed in licenses of ${owners.map((one) => one.customer).join(' and ')}. The licenses listed in the statement do not identify a single customer. Nothing was filed.`,
+      : `The statement can't be assigned to a single customer. The server that signed it is listed in licenses for ${owners.map((one) => one.customer).join(' and ')}. Nothing was filed.`,
   );
 }
 

@@ -26,7 +26,7 @@ const withVendor =
   'The request was sent. Waiting for the vendor to accept it. You can interrupt this command and rerun it later.';
 
 const tooOld =
-  'is too old for seats that have had personal keys, or require them. The seats stay hosted. Upgrade lic on all new servers, and rerun this command there.';
+  'is too old for seats that have had personal keys, or require them. The seats remain on the hosted server. Upgrade lic on all new servers, and rerun this command there.';
 
 /** Answers the requests with which `lic setup` moves a hosted customer out. move-messages.ts has their order. */
 export class MoveRequestHandler {
@@ -115,9 +115,9 @@ export class MoveRequestHandler {
       if (open !== undefined && (await this.#moves.mayBeSigned(sale, open))) throw lostInRestore();
       return this.#moves.callOff(sale, { by: 'customer' });
     }, customer);
-    if (!wasMoving) return { wasMoving, message: 'No move is pending. The seats stay hosted.' };
+    if (!wasMoving) return { wasMoving, message: 'No move is pending. The seats remain on the hosted server.' };
     this.#context.logger.info('a move was cancelled by the customer', { customer });
-    return { wasMoving, message: 'The move was cancelled. The seats stay hosted.' };
+    return { wasMoving, message: 'The move was cancelled. The seats remain on the hosted server.' };
   }
 
   /** Runs under the customer's lock. Undefined once the license is signed. */
@@ -139,8 +139,8 @@ export class MoveRequestHandler {
       return undefined;
     }
     const message = hasBackup
-      ? 'Your first new server has completed the backup. Waiting for confirmation that the hosted server is closed.'
-      : 'The vendor has accepted the move. Waiting for your first new server to make a backup of the hosted server.';
+      ? 'The first of your new servers has backed up the hosted server. Waiting for confirmation that the hosted server is closed.'
+      : 'The vendor has accepted the move. Waiting for the first of your new servers to back up the hosted server.';
     const hosted = await this.#wayToHosted(sale, open, versionKnownBy([body, ...acceptedMachines(document, open)]));
     return { state: 'accepted', message, moveId: open.id, hosted };
   }
@@ -280,13 +280,13 @@ function calledOff({ by, isSignerRemoved, isOutdated }: Ending): LicError {
   if (isSignerRemoved === true)
     return new LicError(
       'NEEDS_CLERK',
-      'This move was cancelled because an administrator who requested it no longer has the admin role. The seats stay hosted. To start again, rerun this command on each machine, using the secret of an administrator who has that role.',
+      'This move was cancelled because an administrator who requested it no longer has the admin role. The seats remain on the hosted server. To start again, rerun this command on each machine, using the secret of an administrator who has that role.',
     );
   return new LicError(
     'NEEDS_CLERK',
     by === 'vendor'
-      ? 'The vendor declined or cancelled this move. The seats stay hosted. Contact the vendor before you try again.'
-      : 'Your administrator cancelled this move. The seats stay hosted. To start again, rerun this command on each machine.',
+      ? 'The vendor declined or cancelled this move. The seats remain on the hosted server. Contact the vendor before you try again.'
+      : 'Your administrator cancelled this move. The seats remain on the hosted server. To start again, rerun this command on each machine.',
   );
 }
 

@@ -239,7 +239,9 @@ describe('a move out of hosted seats', () => {
     expect(opened).not.toHaveProperty('move');
     expect(opened.accessIds).toEqual([access.id]);
     expect(opened.revision).toBeGreaterThan(closed.revision);
-    expect((await office.ask(1, { backupOf: first })).error).toMatchObject(refusal('NEEDS_CLERK', 'stay hosted'));
+    expect((await office.ask(1, { backupOf: first })).error).toMatchObject(
+      refusal('NEEDS_CLERK', 'remain on the hosted server'),
+    );
     expect(await office.listed()).toBeUndefined();
 
     office.attempt++;
