@@ -159,7 +159,7 @@ function showDetails(preview: Preview, { request, files = [] }: Change, json: bo
   // `lic license add` ignores a superseded license, so only a reload goes back to one.
   if (superseded !== undefined)
     printError(
-      'If you load a superseded license, the usage statement that you send to the vendor will report an INCIDENT. Ask the vendor for a corrected license.',
+      'If you load a superseded license, the usage statement that you send to the vendor will report an INCIDENT. Ask the vendor for a corrected license instead.',
     );
   else if (request.verb === 'reload' && removed.length > 0) {
     printError(plain(`A reload replaces all licenses, so it would unload ${removed.join(', ')}. You probably meant:`));

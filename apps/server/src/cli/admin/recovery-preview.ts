@@ -89,8 +89,8 @@ const sharedConsequences = [
 const rollbackConsequences = [
   `${wait} Grants that the servers know about are kept.`,
   'Seats borrowed since the copy was made will be treated as available until the borrowers register them again with `lic borrow FEATURE --present`.',
-  'The license, policy, administrators, named users and metered units revert to their state in the restored copy. Reapply any changes made since that copy was taken.',
-  'A "recovered" entry is added to the usage record, and the ROLLED_BACK notice is cleared.',
+  'The license, policy, administrators, named users and metered units will revert to their state in the restored copy. Reapply any changes made since that copy was taken.',
+  'A "recovered" entry will be added to the usage record, and the ROLLED_BACK notice will be cleared.',
 ];
 
 function ledgerFacts(survey: RecoverySurvey): Pick<RecoveryPreview, 'details' | 'licenses' | 'opening'> {
@@ -123,7 +123,7 @@ function openingLines({ name, preview }: RecoverySurvey): readonly string[] {
   if (unappliedEntries === 0) return lines;
   return [
     ...lines,
-    `Log entries that ${name} has not applied yet: ${unappliedEntries}. Once these entries are applied, the license and the times shown above may change.`,
+    `Log entries that ${name} has not applied yet: ${unappliedEntries}. Applying these entries may change the license and the times shown above.`,
   ];
 }
 

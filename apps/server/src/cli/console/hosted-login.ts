@@ -49,7 +49,7 @@ export function hostedLogin(url: string, options: AdminOptions): Promise<number>
     printAnswer({ message, result: { name, role, vendor, licenseId } }, options, () => {});
     if (!(await isChosenByDefault(licenseId)))
       printError(
-        `Other servers or hosted seats are also configured on this machine. To use this sign-in, pass --activation ${licenseId} to each command.`,
+        `Other servers or hosted seats are also configured on this machine. To use these credentials, pass --activation ${licenseId} to each command.`,
       );
     return 0;
   });
@@ -114,7 +114,7 @@ async function callerOf({ record, secret, vendorKeys }: Omit<HostedProfile, 'nam
 const wrongSecret = (): LicError =>
   new LicError(
     'UNAUTHORIZED',
-    'The license key is valid, but the secret does not belong to any administrator of this license. A new secret from the vendor can take ten seconds to become active.',
+    'The license key is valid, but the secret does not belong to any administrator of this license. A new secret from the vendor can take up to ten seconds to become active.',
   );
 
 async function isChosenByDefault(licenseId: string): Promise<boolean> {

@@ -20,7 +20,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
 
   admin(
     'drain <server>',
-    'prevent a server, given by name or rank, from being the leader until you run `lic undrain`',
+    'prevent a server from being the leader until you run `lic undrain`. Specify the server by name or rank',
   ).action((server, options) => send({ verb: 'drain', server }, options));
   admin('undrain <server>', 'let a drained server become the leader again').action((server, options) =>
     send({ verb: 'undrain', server }, options),
@@ -167,7 +167,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   policyCommand('apply <file>', 'check a policy and apply it on all servers')
     .option(
       '--if-revision <revision>',
-      'apply the policy only if this revision (see `lic policy show`) is still the active one',
+      'apply the policy only if this revision is still active (see `lic policy show`)',
     )
     .action(runs(loadPolicy, 'applyPolicy'));
   policyCommand('show', 'print the active policy').action(runs(loadPolicy, 'showPolicy'));

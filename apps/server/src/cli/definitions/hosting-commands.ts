@@ -64,7 +64,7 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     .addArgument(
       new Argument(
         '[action]',
-        '`accept` advances license time to the system clock; `reset` moves license time back if it is ahead of the system clock',
+        '`accept` advances license time to the system clock; `reset` sets back a license time that is ahead of the system clock',
       ).choices(['accept', 'reset']),
     )
     .option(

@@ -76,7 +76,10 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
       '--address <address>',
       'with --identity: the address that clients connect to (default: tls://HOSTNAME:7411)',
     )
-    .option('--name <name>', "with --identity: a name for this server; for a replacement, use the old server's name")
+    .option(
+      '--name <name>',
+      "with --identity: the name of this server. When replacing a server, use the old server's name",
+    )
     .action(runs(() => import('../office/request.ts'), 'request'));
 
   withOfficeOption(
@@ -159,15 +162,19 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
       date,
     )
     .option('--renew <term>', 'extend the license and its maintenance by this term', term)
-    .option('--add <name=quantity...>', 'add products; by default, they expire when the license expires', quantity)
+    .option(
+      '--add <name=quantity...>',
+      'add products, which by default expire on the same date as the license',
+      quantity,
+    )
     .option(
       '--maintenance <term>',
-      'the maintenance term for permanently licensed products; if used alone, this option extends the existing maintenance',
+      'the maintenance term for permanently licensed products; if used alone, extends the existing maintenance term',
       term,
     )
     .option(
       '--reduce <name=quantity...>',
-      'reduce each listed product by the given quantity, effective on the --start date',
+      'reduce the quantity of each listed product by the given amount, effective on the --start date',
       quantity,
     )
     .option(
@@ -291,7 +298,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
   commands
     .command('copy <source> <target>')
     .description(
-      'copy an office into an empty directory or PostgreSQL database. In the copy, new activations are blocked for each existing sale until you approve the sale with `lic office approve`',
+      'copy an office into an empty directory or PostgreSQL database. In the copy, existing sales cannot be used for new activations until you approve them with `lic office approve`',
     )
     .option('--move', 'permanently close the source office; the copied sales will not require `lic office approve`')
     .option('--json', 'print single-line JSON')
@@ -458,7 +465,7 @@ function addServiceCommands(commands: Command, runs: CommandLine['runs']): void 
     .description('print a new token for posting shop orders; it replaces the previous one')
     .option(
       '--may-reduce',
-      "apply the shop's subscription reductions, cancellations and refunds without manual approval",
+      'apply subscription reductions, cancellations and refunds from the shop without manual approval',
     )
     .action(runs(shop, 'shopToken'));
   withOfficeOption(commands.command('orders [customer]'))

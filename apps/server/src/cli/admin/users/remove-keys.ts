@@ -60,7 +60,7 @@ async function removeLeavers(ask: AskUsers, staff: readonly string[], options: R
   }
   if (isMoreThanHalf && options.yes !== true)
     throw usageError(
-      `No keys were removed, because the staff list omits more than half of the users who have a key (${names.length} of ${people}). Use --dry-run to see who is missing, or --yes to remove their keys.`,
+      `No keys were removed, because the staff list omits more than half of the users who have a key (${names.length} of ${people}). Use --dry-run to list the omitted users, or --yes to remove their keys.`,
     );
   printRemoval({ ...(await removeAll(ask, names)), isRequired }, options);
   return 0;
