@@ -205,7 +205,9 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
       allowShortLeases: z
         .boolean()
         .default(defaultSettings.allowShortLeases)
-        .describe('Honour leases under 10 s. For tests only; each start logs a warning.'),
+        .describe(
+          'Whether to allow leases shorter than 10 s. For testing only. If enabled, the server logs a warning at startup.',
+        ),
       failback: z
         .enum(['auto', 'sticky'])
         .default('auto')
@@ -282,7 +284,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
         .enum(['nothing', 'names'])
         .default('nothing')
         .describe(
-          'What is visible to users who are not [administrators](../operations/maintenance.md#administrators). With `names`, denial messages and `lic status` show who holds seats, so that users can contact each other.',
+          'The information shown to users who are not [administrators](../operations/maintenance.md#administrators). With `names`, denial messages and `lic status` show who holds seats, so that users can contact each other.',
         ),
       logLevel: z
         .enum(['debug', 'info', 'warn', 'error'])

@@ -25,7 +25,7 @@ const etcdSchema = (file: z.ZodType<string, string>) =>
         .regex(/^[\w.-]+(\/[\w.-]+)*$/, 'expected letters, digits, ".", "_" and "-", with "/" as a separator')
         .default('lic')
         .describe(
-          "Prefix of this triad's keys in etcd. Use the same prefix on all its servers, and a different prefix for each triad on a cluster.",
+          "Prefix of this triad's keys in etcd. All servers of a triad must use the same prefix. Triads that share an etcd cluster must use different prefixes.",
         ),
       tls: z
         .strictObject({
@@ -42,7 +42,7 @@ const etcdSchema = (file: z.ZodType<string, string>) =>
         .string()
         .min(1)
         .optional()
-        .describe('The user name, if the cluster requires authentication. Needs `password` or `passwordFile`.'),
+        .describe('The user name for etcd authentication. Requires `password` or `passwordFile`.'),
       password: z.string().optional().describe("The user's password."),
       passwordFile: file.optional().describe('A file containing the password of the etcd user.'),
     })

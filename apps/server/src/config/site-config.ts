@@ -10,7 +10,7 @@ export const siteConfigSchema = (file: z.ZodType<string, string>, key: z.ZodType
     first: file.optional().meta({
       default: 'this file; `/etc/lic/config.yaml` for `/etc/lic/NAME/config.yaml`',
       description:
-        'If this machine runs servers for several vendors, the configuration file of the server that was set up first. This setting is written by `lic site add`.',
+        'The configuration file of the first server that was set up on this machine. Used when the machine runs servers for several vendors. Set by `lic site add`.',
     }),
     others: z
       .array(
@@ -26,6 +26,6 @@ export const siteConfigSchema = (file: z.ZodType<string, string>, key: z.ZodType
       .max(siteTriadsMax)
       .optional()
       .describe(
-        'Triads that run on other machines. If this machine runs servers for several vendors, set this list in the configuration file named by `first`. The list is ignored in the other files.',
+        'Triads that run on other machines. If this machine runs servers for several vendors, this list is read only from the configuration file specified by `site.first`.',
       ),
   });

@@ -105,7 +105,7 @@ it.for([accepted, { ...accepted, ...replaced }])('names the admissions before an
   const { site, start } = serverWith(decision);
   const watch = await start();
   const expiry = notice('FEATURE_ENDED', 'The feature has expired.');
-  expect(watch.notices().at(-1)?.text).toMatch(/x:7411 and y:7411.* no renewal/);
+  expect(watch.notices().at(-1)?.text).toMatch(/x:7411 and y:7411.* License renewals are suspended/);
   expect(watch.withAdmissions(expiry).advice).toMatch(/x:7411 and y:7411.*`lic license admit x`/);
   site.keys = ['a', 'x', 'y'];
   expect(watch.withAdmissions(expiry)).toBe(expiry);

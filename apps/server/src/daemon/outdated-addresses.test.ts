@@ -16,7 +16,7 @@ it('names the edit for an entry that still leads to the replaced machine', () =>
   expect(noticesFor(['tls://lic1:7411', 'wss://lic1:7412'])).toMatchObject([
     {
       id: 'ADDRESS_OUTDATED/primary',
-      text: 'The server advertises lic1:7411 as the address of primary, but that machine was replaced by lic4:7511.',
+      text: 'This server still advertises lic1:7411 as the address of primary, but primary has moved to a new machine at lic4:7511.',
       advice: expect.stringContaining(
         '/etc/lic/config.yaml, set `addresses: [tls://lic4:7511, wss://lic4:7512]` for primary',
       ),

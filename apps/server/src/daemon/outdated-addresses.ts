@@ -32,7 +32,7 @@ export function outdatedAddressNotices({ configured, inForce, earlier, path }: A
     const moved = movedAddresses(addresses, replaced.address, server.address);
     // YAML would take the brackets of an IPv6 address for a list.
     const list = moved.map((address) => (address.includes('[') ? `"${address}"` : address)).join(', ');
-    const text = `The server advertises ${endpointOf(replaced.address)} as the address of ${name}, but that machine was replaced by ${endpointOf(server.address)}.`;
+    const text = `This server still advertises ${endpointOf(replaced.address)} as the address of ${name}, but ${name} has moved to a new machine at ${endpointOf(server.address)}.`;
     const advice = `In the \`servers\` section of ${path ?? "the server's configuration"}, set \`addresses: [${list}]\` for ${name}. Then restart the server that uses this configuration. Restart only one server at a time.`;
     return [notice('ADDRESS_OUTDATED', text, { about: name, advice })];
   });

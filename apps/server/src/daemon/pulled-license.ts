@@ -135,9 +135,9 @@ export class PulledLicense {
     this.dueText = dueMs !== Infinity && dueMs > runtime.now() ? startText(dueMs) : undefined;
     const text =
       this.dueText === undefined
-        ? "A license pulled from the vendor needs an administrator's approval."
-        : `A license pulled from the vendor reduces the number of seats. The server will load it automatically on ${this.dueText}.`;
-    const advice = `The license was saved as ${path}. Run \`lic license pull\` on the server that saved it to see why the license is pending and how to load it now.`;
+        ? "The new license downloaded from the vendor needs an administrator's approval."
+        : `The new license downloaded from the vendor has fewer seats. The server will load it automatically on ${this.dueText}.`;
+    const advice = `The license was saved as ${path}. To see why it is pending and how to load it now, run \`lic license pull\` on the server that downloaded it.`;
     this.notices = this.#waiting === undefined ? [] : [notice('LICENSE_NOT_LOADED', text, { about: 'pulled', advice })];
   }
 }

@@ -10,7 +10,7 @@ export async function checkNotMoving(config: string): Promise<void> {
   const directory = movingDirectory(dirname(config));
   if ((await stat(directory).catch(() => undefined)) === undefined) return;
   throw usageError(
-    `The backup of the hosted seats in ${directory} has not been restored yet. Rerun \`lic setup\`. If the move to your own servers was canceled, remove the backup directory instead.`,
+    `The backup of your hosted seats (${directory}) has not been restored yet. Rerun \`lic setup\` to restore it. If the move to your own servers was cancelled, remove the backup directory instead.`,
     'CONFIG_INVALID',
   );
 }

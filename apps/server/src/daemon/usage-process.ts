@@ -131,7 +131,7 @@ class ReaderProcess {
     this.isOver = true;
     this.#child.kill('SIGKILL');
     const { ms, heapMiB } = readerLimits;
-    const message = `The usage report process failed or exceeded its limits (${ms / 1_000} s, ${heapMiB} MiB of memory). Try again to continue from where it stopped, or use \`lic report\`.`;
+    const message = `The usage report process failed or exceeded its limits (${ms / 1_000} s, ${heapMiB} MiB of memory). Try again to resume the report, or use \`lic report\`.`;
     for (const resolve of this.#pending.values()) resolve({ code: 'USAGE_RECORD_UNREADABLE', message });
   }
 }

@@ -61,6 +61,6 @@ export function plannedAdvice({ isSecondPool }: Replacement): string {
 export function acceptanceText(joining: readonly { readonly address: string }[]): string {
   const addresses = joining.map(({ address }) => endpointOf(address)).join(' and ');
   return joining.length === 1
-    ? `The vendor has accepted a new server at ${addresses}. The triad receives no renewals until that server has been admitted.`
-    : `The vendor has accepted new servers at ${addresses}. The triad receives no renewals until all of these servers have been admitted.`;
+    ? `The vendor has accepted a new server at ${addresses}. License renewals are suspended until that server has been admitted to the triad.`
+    : `The vendor has accepted new servers at ${addresses}. License renewals are suspended until all of these servers have been admitted to the triad.`;
 }

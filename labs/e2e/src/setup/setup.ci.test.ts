@@ -137,7 +137,7 @@ it('lets a server from a file pull, and leaves a loss to the administrator', { t
   const pulled = site.at('one/data/pulled.lic');
   await server.stop('SIGTERM');
   await using _restarted = new LicProcess('serve', '-c', config);
-  await until('the notice', async () => (await ask('status')).stdout.includes(`reduces the number of seats. ${due}`));
+  await until('the notice', async () => (await ask('status')).stdout.includes(`has fewer seats. ${due}`));
   expect(await status()).toMatchObject({ pools: [{ count: 25 }] });
 
   const [, advised = ''] = /Preview it with: .*?(license add .*) --dry-run/.exec(held.stderr) ?? [];

@@ -16,7 +16,7 @@ export function officePulls(url: string, secret: HostingSecret): SendPull {
     } catch {
       throw new LicError(
         'ACTIVATION_UNAVAILABLE',
-        `The response from ${url} is not from a vendor's service. Check the URL.`,
+        `Unexpected response from ${url}. Check that this is the URL of your office service.`,
       );
     }
   };

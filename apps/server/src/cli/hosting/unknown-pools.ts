@@ -45,6 +45,6 @@ function adviceFor({ label, state, office, reason }: ListedPool): string {
   if (reason !== undefined) return `${label}: ${reason}`;
   if (office === 'known') return 'To reopen a closed pool that has a matching sale, run `lic hosting reopen LABEL`.';
   if (state === 'closed' || state === 'movedOut')
-    return "If a pool that has no matching sale is closed, or has moved to the customer's own servers, you can remove the pool's data with `lic hosting erase LABEL`.";
+    return "To delete the data of a pool that has no matching sale, run `lic hosting erase LABEL`. The pool must already be closed or have moved to the customer's own servers.";
   return 'For each pool that has no matching sale, either re-enter the sale in the office with the original order reference, or close the pool with `lic hosting close LABEL`.';
 }

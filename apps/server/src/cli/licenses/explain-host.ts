@@ -36,7 +36,7 @@ export function explainHost(facts: HostFacts): void {
   if (facts.unreadable !== undefined || known.every(([, hashes]) => hashes.length === 0)) return;
   print('');
   print(
-    'A license bound to this host id stays valid as long as more than half of the machine attributes that can be read are unchanged.',
+    'A license bound to this host id stays valid as long as more than half of the readable machine attributes still match.',
   );
   const older = singleFactIdOf(facts);
   if (older !== undefined) print(`Older servers need a single-attribute host id: ${older}`);

@@ -34,7 +34,7 @@ export async function importFlexnet(
     print("To sell license keys instead of files, add the imported features to your office's product catalog.");
   if (options.out === undefined && moreTerms.length > 0)
     printError(
-      `The imported features need more than one license. Only the terms of the first license were printed (licenses omitted: ${moreTerms.length}). Use -o FILE to write a terms file for each license.`,
+      `The imported features need more than one license. Only the terms for the first of ${moreTerms.length + 1} licenses were printed. Use -o FILE to write a terms file for each license.`,
     );
   if ([terms, ...moreTerms].some(({ features }) => features.some((one) => one.expiresAt ?? one.startsAt)))
     printError(

@@ -85,7 +85,7 @@ describe('lic sign', () => {
     expect(warnings).toEqual([
       '',
       '',
-      `Warning: The new license overwrites another license in ${directory.at('out')}: A for Test.\n`,
+      `Warning: Overwriting a different license in ${directory.at('out')}: A for Test.\n`,
     ]);
   });
 });

@@ -22,7 +22,10 @@ export function scopeOf({ user, machine }: InstallOptions): 'user' | 'machine' |
 /** `lic install FILE`: puts a license where its vendor's products find it. */
 export async function install(file: string, options: InstallOptions): Promise<number> {
   const vendorKey = await resolveVendorKey(options);
-  if (vendorKey === undefined) throw usageError('A license file needs --vendor-key or LIC_VENDOR_KEY.');
+  if (vendorKey === undefined)
+    throw usageError(
+      "The license file can't be verified without the vendor's key. Use --vendor-key KEY, or set LIC_VENDOR_KEY.",
+    );
   const scope = scopeOf(options);
   const path = await installLicense({ text: await readBytes(file, fileKinds.license), vendorKey, scope });
   print(options.json === true ? JSON.stringify({ file: path }) : `Installed ${plain(path)}`);

@@ -22,7 +22,7 @@ export async function signWarnings(
   return [
     ...(await hostIdWarnings(terms)),
     ...(expired.length === 0 ? [] : [`These features have already expired: ${listed(expired)}.`]),
-    ...(others.length === 0 ? [] : [`The new license overwrites another license in ${out}: ${listed(others)}.`]),
+    ...(others.length === 0 ? [] : [`Overwriting a different license in ${out}: ${listed(others)}.`]),
   ];
 }
 

@@ -27,6 +27,6 @@ export async function catalog({ office, replace, base }: CatalogOptions): Promis
     base: base && (await readText(base, kind)),
   }));
   await api.call('replaceCatalog', { ...texts, source: replace });
-  print(plain(`Replaced the catalog with ${replace}. Products that were already sold are not affected.`));
+  print(plain(`Replaced the catalog with ${replace}. Existing sales are not affected.`));
   return 0;
 }

@@ -39,14 +39,14 @@ function* adviceOn({ hasSecret, isRestore }: CopiedOffice, source: OfficeStore, 
   const secret = source.secretPath ?? 'FILE';
   yield hasSecret
     ? `The copy contains neither the vendor's key nor the office's secret. When you use the copy, specify the secret with --secret ${secret}.`
-    : "The copy does not contain the vendor's key. The office has no secret yet. When you use the copy, pass --secret FILE to choose where the secret will be stored.";
+    : "The copy does not contain the vendor's key. The office secret has not been created yet. When you use the copy, pass --secret FILE to choose where it will be stored.";
   yield isRestore
     ? "The copy is treated as a restored backup. As a precaution, existing customers can't activate new machines until you run `lic office approve`, and the copy does not accept existing staff tokens."
-    : `The copy is not treated as a restored backup${isMoved ? '' : ', because the office has neither license keys nor staff'}.`;
+    : `The copy is not treated as a restored backup${isMoved ? '' : ', because the office has no license keys or staff accounts'}.`;
   if (!isMoved)
     yield 'The source office is still open. Never serve the source office and the copy at the same time, because every activation slot could be used twice.';
   else
     yield 'The source office is permanently closed; its data is kept for inspection. Reconfigure your services to use the target office, and restart them.';
   if (isMoved && source instanceof OfficeDirectory)
-    yield 'If the source office is in a Git repository, commit and push journal.jsonl so that the office is also closed in other clones.';
+    yield 'If the source office is in a Git repository, commit and push journal.jsonl so that other clones also treat the office as closed.';
 }

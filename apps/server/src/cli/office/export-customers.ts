@@ -21,7 +21,7 @@ export async function exportCustomers({ out, withKeys = false, ...options }: Exp
   await writeOutput(out, writeCustomers(rows), 0o600);
   print(plain(`Wrote ${customersIn(rows)} in ${plural(rows.length, 'row')} to ${out}.`));
   if (!withKeys) {
-    print('The file contains no license keys. To include them, add --with-keys.');
+    print('License keys were not exported. To include them, add --with-keys.');
     return 0;
   }
   print('The file contains license keys, so keep it private and out of git.');

@@ -123,7 +123,7 @@ async function deliver(issued: IssuedFile, options: IssueOptions, api: StaffApi)
     );
   else if (plan.after.length === 0 && entry.sale !== undefined)
     print(
-      'Cancelled. If the customer has offline machines, run `lic customers --revoked` to list the licenses that were revoked for those machines.',
+      'Cancelled. If the customer has offline machines, run `lic customers --revoked` to list the revoked licenses.',
     );
   else if (plan.after.length === 0)
     print(

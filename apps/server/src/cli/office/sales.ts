@@ -161,6 +161,6 @@ export async function approve(
   if (all === (customer !== undefined)) throw usageError('Specify either one customer or --all.');
   await using api = await openStaffApi({ office });
   await (customer === undefined ? api.call('approveAll', {}) : api.call('approve', { customer }));
-  print(`This copy of the office now allows ${customer ?? 'all customers'} to activate new machines.`);
+  print(`Approved: ${customer ?? 'all customers'} can now activate new machines.`);
   return 0;
 }

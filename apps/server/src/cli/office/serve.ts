@@ -150,7 +150,7 @@ function addressOf(
     throw usageError(`${option} must be HOST:PORT, such as 127.0.0.1:8080, not ${plain(listen)}.`);
   if (isProtected || isLoopback(hostIn(address))) return address;
   throw usageError(
-    `Customers would send license keys to ${listen} without TLS. Add --tls-cert and --tls-key, or specify your HTTPS proxy with --trusted-proxy.`,
+    `Refusing to listen on ${listen} without TLS, because customers' license keys would be sent unencrypted. Add --tls-cert and --tls-key, or specify your HTTPS proxy with --trusted-proxy.`,
   );
 }
 

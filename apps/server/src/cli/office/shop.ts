@@ -69,7 +69,7 @@ export async function orders(customer: string | undefined, options: OrdersOption
     if (json) print(JSON.stringify({ ok: true, file, files, isMove }));
     else if (isMove === true)
       print(
-        `The move was accepted. The hosted server will stop granting seats and will be backed up. Your office service will then issue ${file}.`,
+        `The move was accepted. The hosted server will stop granting seats, and its data will be backed up. Your office service will then issue ${file}.`,
       );
     else if (isCallOff === true) print('The move was cancelled. The hosted server will reopen within ten minutes.');
     else if (file === undefined) print('The request was declined.');

@@ -38,7 +38,7 @@ export async function list({ office, json }: Options): Promise<number> {
 export async function remove(name: string, { office }: OfficeOptions): Promise<number> {
   await using api = await openStaffApi({ office });
   await api.call('removeStaff', { name });
-  print(`Removed ${name}, whose token no longer works.`);
+  print(`Removed ${name} and revoked their token.`);
   return 0;
 }
 

@@ -26,7 +26,7 @@ export async function update(product: string, options: UpdateOptions): Promise<n
   const plans = await inBatches(customers, (some) => api.call('planUpdates', { product, seats, customers: some }));
   const hasFailed = damaged.length > 0 || plans.length < customers.length;
   preview(plans);
-  if (customers.length === 0) print(`No customer has an older edition of ${product}.`);
+  if (customers.length === 0) print(`No customers need an update for ${product}.`);
   if (dryRun || plans.length === 0) return hasFailed ? 1 : 0;
 
   const chosen = plans.filter(({ warnings }) => despiteWarnings || warnings.length === 0);

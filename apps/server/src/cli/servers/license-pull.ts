@@ -51,7 +51,7 @@ export async function pullLicenses({ dir, config, saved, json, ...options }: Pul
   }
   if (exitCodes.length > 0) return Math.max(...exitCodes);
   throw usageError(
-    `None of the servers configured in ${dirname(first)} is set up to pull licenses from a vendor. Run \`lic setup URL KEY\`, or pass --dir.`,
+    `No server in ${dirname(first)} is configured to download licenses from a vendor. Run \`lic setup URL KEY\`, or pass --dir.`,
   );
 }
 

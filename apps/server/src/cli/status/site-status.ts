@@ -45,7 +45,8 @@ async function askedTriads(options: ServerListOptions): Promise<readonly SiteTri
 }
 
 function noList(errors: readonly unknown[]): LicError {
-  const advice = "Query another vendor's servers at this site instead, or run `lic status --all -c FILE` on a server.";
+  const advice =
+    'If your site has license servers for another vendor, query those instead. Otherwise, run `lic status --all -c FILE` on a server.';
   return errors.some(isUnknownCommand)
     ? new LicError('PROTOCOL_UNSUPPORTED', `These servers are too old to list the site's triads. ${advice}`)
     : new LicError(

@@ -29,7 +29,11 @@ export async function readMachine(dataDirectory: string, droppedLogLines: number
  * collectors are not used, since they list all sockets synchronously and wake an idle server a hundred times a second.
  */
 export const machineFamilies: readonly Family<Awaited<ReturnType<typeof readMachine>>>[] = [
-  single('lic_log_bytes', 'Size of the log and its snapshots; absent with a shared log.', ({ logBytes }) => logBytes),
+  single(
+    'lic_log_bytes',
+    'Size of the Raft log and its snapshots. Not reported if the log is stored externally, such as in etcd.',
+    ({ logBytes }) => logBytes,
+  ),
   single(
     'lic_disk_free_bytes',
     'Free space on the disk that holds the data directory.',

@@ -27,7 +27,7 @@ export const timingFamilies: readonly Family<Timings>[] = [
   {
     name: 'lic_takeover_duration_seconds',
     type: 'histogram',
-    help: "Time from the previous leader's last message until this server began serving, in a failover or planned handover.",
+    help: "Duration of a failover or planned handover, from the previous leader's last message until this server began serving clients.",
     labels: ['kind'],
     samples: ({ failovers, handovers }) => [
       [failovers, 'failover'],

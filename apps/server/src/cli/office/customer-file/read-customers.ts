@@ -76,7 +76,7 @@ export function readCustomers(bytes: Uint8Array, subject: string, options: ReadO
       warnings.push({
         line,
         code: 'ROW_TOTAL',
-        message: 'The row looks like a total. If it is not a customer, delete it.',
+        message: 'This appears to be a totals row. Delete it unless it describes a customer.',
       });
   }
   if (sheet.encoding === 'Windows-1252') warnings.push(...encodingWarnings(rows));

@@ -19,7 +19,7 @@ export function damagedRows(body: readonly Row[], form: FileForm): Map<Row, stri
         'The row has more cells than there are headings. Put quotation marks around a cell that contains the delimiter.',
       );
     else if (row.cells.filter((cell) => cell !== '').length === 1)
-      damaged.set(row, 'The row has only one cell. If it is a note or a total, delete it.');
+      damaged.set(row, 'The row has only one non-empty cell. If the row is a note or a total, delete it.');
     else if (row === body.at(-1) && isCutOff(row, body, form))
       damaged.set(
         row,
