@@ -10,7 +10,7 @@ export interface ReadBodyOptions {
 
 /** The error for a body of more than `bytesMax` bytes. */
 export function bodyTooLarge(bytesMax: number): LicError {
-  return new LicError('BODY_TOO_LARGE', `The body exceeds ${bytesMax} bytes.`, { details: { limit: bytesMax } });
+  return new LicError('BODY_TOO_LARGE', `The HTTP body exceeds ${bytesMax} bytes.`, { details: { limit: bytesMax } });
 }
 
 /**

@@ -164,7 +164,7 @@ function idOf(value: unknown): { readonly id?: number } {
 function badMessage(what: string, details: Record<string, unknown>, cause?: unknown): LicError {
   return new LicError(
     'BAD_MESSAGE',
-    `The message was not understood. ${what}. See docs/reference/protocol.md for the format.`,
+    `Invalid protocol message. ${what}. See docs/reference/protocol.md for the format.`,
     {
       details: { path: '', ...details },
       cause,

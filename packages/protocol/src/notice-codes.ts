@@ -30,7 +30,7 @@ export const noticeCodes = {
     isPublic: true,
     meaning:
       'After a triad is formed or recovered, clients may still hold grants that the servers have no record of. A feature cannot be checked out until those grants have expired. The notice shows when each feature becomes available.',
-    advice: 'No action is needed. Sessions known to the servers keep their seats.',
+    advice: 'No action is needed. Existing sessions keep their seats if the servers have a record of them.',
   },
   SERVER_LOST: {
     severity: 'warning',
@@ -157,7 +157,7 @@ export const noticeCodes = {
   STATE_DIFFERS: {
     severity: 'critical',
     isPublic: true,
-    meaning: "The servers' data differs, although they have applied the same log entries.",
+    meaning: 'The servers have applied the same log entries, but their data differs.',
     advice: 'Make sure that all servers are running. The diverging server then resyncs automatically.',
   },
   STATE_REFILLED: {
@@ -180,7 +180,8 @@ export const noticeCodes = {
     isPublic: true,
     meaning:
       'Servers with the same license are running as separate instances, for example because more than one server was restored or recovered.',
-    advice: 'Choose the server whose data you want to keep. On each other server, run `lic repair SERVER --join KEPT`.',
+    advice:
+      'Choose the server whose data you want to keep. For each of the other servers, run `lic repair SERVER --join KEPT`, where KEPT is the server that you chose.',
   },
   SERVER_REPLACED: {
     severity: 'critical',
@@ -229,7 +230,7 @@ export const noticeCodes = {
     meaning:
       "The leader has pending writes, but nothing has been committed for 10 s, so it can't grant new checkouts. The notice clears with the next commit or leader change.",
     advice:
-      "Check that the log's disks or storage service accept writes. If they do, restart the leader and report the problem to the consensus engine's author.",
+      'Check that the storage that holds the log is writable. If it is, restart the leader and report the problem to the maintainer of the consensus engine.',
   },
   LOG_FILES_LOST: {
     severity: 'critical',
@@ -311,7 +312,7 @@ export const noticeCodes = {
     severity: 'critical',
     isPublic: true,
     meaning:
-      'Some features have expired. The severity is `info` if they are still licensed through a newer version or a suite. If other features are still valid, the severity also drops to `info` after 30 days.',
+      'Some features have expired. The severity is `info` if they are still licensed through a newer version or a suite. It also drops to `info` 30 days after expiry if other features are still valid.',
     advice: renew,
   },
   SEATS_LAPSED: {
@@ -381,7 +382,7 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'All seats of a feature have been in use for `alerts.poolFullFor`. This notice appears only if alerts are configured.',
+      'All seats of a feature have been in use for the period set in `alerts.poolFullFor`. This notice appears only if alerts are configured.',
     advice: '`lic status` shows who holds the seats, and `lic report --feature FEATURE` shows whether more are needed.',
   },
   MANY_DENIALS: {
@@ -395,7 +396,8 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning: 'A server listens without TLS on an address that other machines can reach.',
-    advice: 'Use `tls` and `wss` addresses in `listen`, add `plain: accept`, and restart the server.',
+    advice:
+      'Change the addresses in `listen` to `tls` and `wss` addresses. Add `plain: accept` so that clients without TLS can still connect, then restart the server.',
   },
   CERTIFICATE_ENDING: {
     severity: 'warning',
@@ -468,7 +470,7 @@ export const noticeCodes = {
     meaning:
       'The vendor restored the hosted license service from a backup within the last two weeks. Recent changes to personal keys may have been lost.',
     advice:
-      'Check the user list, and check whether personal keys are still required. If you recently removed or replaced any keys, do so again. Reissue any keys that are missing.',
+      'Review the user list and the setting that requires personal keys. If you recently removed or replaced any keys, repeat those changes. Reissue any keys that are missing.',
   },
   TOO_MANY_CLIENTS: {
     severity: 'warning',

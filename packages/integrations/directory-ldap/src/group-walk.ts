@@ -99,6 +99,6 @@ function reasonOf(error: unknown): string | undefined {
   if (error instanceof InsufficientAccessError) return 'The bind account does not have permission to read this group.';
   if (error instanceof InvalidDNSyntaxError) return 'The group name is not a valid distinguished name.';
   if (error instanceof SizeLimitExceededError || error instanceof AdminLimitExceededError)
-    return "The group has more members than the directory lets this account list. Raise the account's size limit for paged searches.";
+    return "The group's member list exceeds the bind account's size limit. Raise that account's limit for paged searches.";
   return undefined;
 }

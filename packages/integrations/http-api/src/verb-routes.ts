@@ -172,7 +172,7 @@ function signInRoute(backend: ApiBackend, { verb, description, input }: Verb): R
       if (!/^[\w-]{43}$/.test(secret))
         throw new LicError(
           'UNAUTHORIZED',
-          'Send a new secret (32 random bytes, base64url-encoded) as the bearer token.',
+          'Generate a secret (32 random bytes, base64url-encoded), and send it as the bearer token.',
         );
       const fields = await readFields(backend, call, { bytesMax, decode: (text) => decodeFields(body, text) });
       const request = checked(adminRequestSchema, { ...fields, verb, key: (await adminKeyOf(secret)).publicKey });

@@ -35,7 +35,8 @@ export class DeviceTickets {
       });
       return payload.deviceCode;
     } catch (cause) {
-      const message = 'This sign-in has expired, or was started with another key or server. Start again.';
+      const message =
+        'The sign-in request has expired, or was started with a different key or on a different server. Sign in again.';
       throw new LicError('SIGN_IN_REFUSED', message, { cause });
     }
   }

@@ -49,7 +49,7 @@ export function adviceDetails(advice: Advice, { lastUsedOn, money }: AdviceDetai
     waitedMs > 0 && `The change would have avoided ${waiting} of waiting${price(centsPerHour, 'per hour')}.`,
     evidenceDays > 0 &&
       reason !== 'TOO_SHORT' &&
-      `The advice is based on ${countText(evidenceDays, 'day')} of records.`,
+      `This recommendation is based on ${countText(evidenceDays, 'day')} of usage records.`,
     lastUsedOn !== undefined && `The feature was last used on ${lastUsedOn}.`,
   ].filter((paragraph) => paragraph !== false);
 }

@@ -23,7 +23,7 @@ export const withoutCounterpart: Readonly<Record<string, string>> = {
   DIST_INFO: 'This keyword was omitted, because lic licenses have no field for distributor comments.',
   FLOAT_OK: 'lic does not support dongles. The seats become floating seats that need no dongle.',
   HOST_BASED: toPolicy('hosts'),
-  ISSUED: 'This date was used only to find superseded lines. "lic sign" sets a new issue date.',
+  ISSUED: 'This date was used only to determine which lines are superseded. "lic sign" sets a new issue date.',
   ISSUER: 'This keyword was omitted, because the issuer of a lic license is always the vendor who signs it.',
   LICENSE_KEY: 'The FlexNet signature is not needed. "lic sign" creates a new one.',
   ONE_TS_OK: 'This keyword is not needed: lic always allows checkouts from terminal servers.',

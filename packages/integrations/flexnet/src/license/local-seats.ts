@@ -81,7 +81,7 @@ function singleSeatNote(text: string, { kind, ids }: HostIds): string {
     `The seats were locked to ${text}. They were converted to a single seat in a node-locked license, which needs no server.`,
     ...(kind === 'dongle' ? ['lic does not support dongles, so the seat no longer moves with one.'] : []),
     ...(kind === 'user' ? ['The license is valid for all users and displays on that machine.'] : []),
-    'Fill in the hostId that "lic identity" prints on that machine; a FlexNet host id does not work.',
+    'Run "lic identity" on the licensed machine, and fill in the hostId that it prints. FlexNet host ids are not valid in lic.',
     ...(ids.length > 1
       ? ['If the host ids belong to different machines, sign a separate license for each machine.']
       : []),
@@ -96,7 +96,7 @@ function unboundNote(text: string): string {
 
 function servedNote(text: string, { kind }: HostIds): string | undefined {
   if (kind === 'anywhere') return markNote(text);
-  const result = `The seats were locked to ${text}. The servers grant them to anyone until you restrict access with an "include" rule in the policy.`;
+  const result = `In FlexNet, the seats were locked to ${text}. In lic, anyone can check them out until you restrict access with an "include" rule in the policy.`;
   return kind === 'network'
     ? result
     : `${result} To bind them to one machine, move them to terms with "servers": [] and its "hostId".`;

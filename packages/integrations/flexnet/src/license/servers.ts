@@ -41,7 +41,7 @@ export function readServers(records: readonly FlexnetRecord[], notes: Notes): Li
     }
     const id =
       hostId === undefined || machine === '' ? '' : ` ${textOf(hostId)} is no longer used to identify the server.`;
-    const missing = `Fill in the key of this server. To get the key and the hostId, run "lic identity" on ${server.name}.`;
+    const missing = `Fill in this server's key. To get the key and the hostId, run "lic identity" on ${server.name}.`;
     notes.add(line, 'SERVER', `${missing}${id}`);
   }
   if (servers.length > 0) return servers;
@@ -85,7 +85,8 @@ function readPort(words: readonly Word[], notes: Notes): number {
 }
 
 const serverWords: Readonly<Record<string, string>> = {
-  PRIMARY_IS_MASTER: 'This behavior is the default in lic: see "failback: auto" in the server configuration.',
+  PRIMARY_IS_MASTER:
+    'This keyword is not needed: by default, lic returns leadership to the highest-ranked server ("failback: auto" in the server configuration).',
   HEARTBEAT_INTERVAL:
     'In lic, the "profile" setting in the server configuration determines how quickly a failed server is detected.',
 };

@@ -65,7 +65,7 @@ function replacedBySign<Line extends Entry | Package>(lines: readonly Line[], no
       notes.add(
         list.line,
         'SUPERSEDE_SIGN',
-        'The value is not of the form feature:signature, so no lines are superseded.',
+        'No lines were superseded, because the value is not in the format feature:signature.',
       );
     for (const [, name = '', sign = ''] of signs) {
       const own = products.get(productOf({ vendor: by.vendor, name })) ?? [];
@@ -74,7 +74,7 @@ function replacedBySign<Line extends Entry | Package>(lines: readonly Line[], no
         notes.add(
           list.line,
           'SUPERSEDE_SIGN',
-          `The signature listed for ${name} does not match any other converted line.`,
+          `The signature listed for ${name} does not match the signature of any other converted line.`,
         );
       for (const line of found) if (!replaced.has(line)) replaced.set(line, by);
     }

@@ -100,7 +100,7 @@ function readSharing(word: Word | undefined, notes: Notes): Pick<Traits, 'shared
     notes.add(
       word.line,
       key,
-      'V (vendor-defined) becomes "key" in sharedBy. The product must pass the value as "shareKey" at checkout.',
+      'Sharing by a vendor-defined value (V) was converted to sharing by "key". The product must pass the value as "shareKey" at checkout.',
     );
   // A fixed order, so that equal groups have equal texts.
   const order = (['user', 'host', 'key'] as const).filter((by) => sharedBy.includes(by));

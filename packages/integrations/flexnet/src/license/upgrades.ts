@@ -51,7 +51,7 @@ export function moveUpgraded(entries: readonly Entry[], notes: Notes): readonly 
       notes.add(
         line,
         'UPGRADE',
-        `Only ${moved} of ${count} seats are upgraded, because ${notes.nameOf(source.entry.line)} has no more seats to upgrade.`,
+        `Only ${moved} of ${count} seats were upgraded, because ${notes.nameOf(source.entry.line)} has no more seats to upgrade.`,
       );
     source.count -= moved;
     if (source.count === 0)

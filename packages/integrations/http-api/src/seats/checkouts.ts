@@ -108,7 +108,7 @@ function heldOf(grants: readonly WireGrant[], { leaseExtensionMs = 0 }: Pick<Res
 function ended({ reason, note }: Partial<NonNullable<WireGrant['ending']>>): LicError {
   const what =
     reason === undefined
-      ? 'No seats are held under this key.'
+      ? 'No seats are checked out with this checkout key.'
       : `The checkout is no longer valid (${reason}). Stop using the seats, and check them in.`;
   return new LicError('ENDED', `${what} Use a new key for a new checkout.`, { details: { reason, note } });
 }

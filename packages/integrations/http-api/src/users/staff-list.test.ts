@@ -142,8 +142,8 @@ it.each([
 
 it.each([
   ['Name,Vorname\nBerg,Ann\nLee,Bo\nBerg,Cy', 'Rows 2, 4 have the name "Berg"'],
-  ['login,seats\nann,1\nTotal,1', 'Row 3 looks like a total'],
-  ['team,login\na,ann\nSumme:,1', 'Row 3 looks like a total'],
+  ['login,seats\nann,1\nTotal,1', 'Row 3 looks like a totals row'],
+  ['team,login\na,ann\nSumme:,1', 'Row 3 looks like a totals row'],
   ['login,Enabled\nann,True\nb', 'Row 3 may be truncated'],
 ])('warns of a row of %j', (content, warning) => {
   expect(read(content).warnings).toEqual([expect.stringContaining(warning)]);

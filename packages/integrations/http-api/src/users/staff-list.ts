@@ -80,7 +80,7 @@ export function readStaffList(bytes: Uint8Array, options: StaffListOptions): Sta
     warnings.push(`Row ${short.number} may be truncated: it has fewer cells than the other rows.`);
   for (const row of named.filter((one) => looksLikeTotal(one, nameOf(one))))
     warnings.push(
-      `Row ${row.number} looks like a total, but "${nameOf(row)}" is treated as a name. If the row is a total, delete it.`,
+      `Row ${row.number} looks like a totals row, but "${nameOf(row)}" was read as a user name. If it is not a user name, delete the row.`,
     );
   const doubts = kept.flatMap((row) => doubtOf(nameOf(row), row) ?? []);
 

@@ -138,7 +138,7 @@ export class Administrators {
         : [
             notice(
               'SECRET_SENT',
-              `Requests from ${senders.join(', ')} contained an administrator's secret instead of being signed with it.`,
+              `Requests from ${senders.join(', ')} contained an administrator's secret instead of a signature.`,
             ),
           ];
     return [...this.#attempts.notices(), ...secretsSent];

@@ -40,7 +40,7 @@ export function decideUpdate(
   if (names === undefined) return decision('current');
   const lost = `Rules that exclude the group still apply to ${someOf(kept.slice(0, namesMax), kept.length)}, who can no longer be found among the group's members.`;
   return decision('incomplete', {
-    problem: 'Only part of the group could be read.',
+    problem: "Some of the group's members could not be read.",
     names: kept.length > 0 ? `${names} ${lost}` : names,
   });
 }

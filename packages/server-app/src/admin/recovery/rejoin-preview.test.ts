@@ -20,7 +20,7 @@ function givenUpAfter(fork: ForkSearch | undefined, usage?: RejoinPreviewParts['
 
 it.each([
   [undefined, 'could not be compared'],
-  [{ low: 40, high: 41, isShared: false }, 'deleted the usage records up to 40'],
+  [{ low: 40, high: 41, isShared: false }, 'deleted the usage records up to number 40'],
 ])('says that it does not know the last shared record (%j)', async (fork, text) => {
   expect(await givenUpAfter(fork)).toMatchObject({ sharedRecords: null, unknown: [expect.stringContaining(text)] });
 });

@@ -27,12 +27,12 @@ export async function findGivenUp(parts: RejoinPreviewParts, { server: other }: 
   const fork = await comparisons.compareWith(other.id);
   if (fork === undefined) {
     unknown.push(
-      `The usage records of ${own} and ${other.name} could not be compared, so only the seats that are currently checked out are listed. For a comparison, ${own} must be able to connect to ${other.name}. Both servers must also have usage files, and run a version of \`lic\` that supports \`--join\`.`,
+      `The usage records of ${own} and ${other.name} could not be compared, so only the seats that are currently checked out are listed. To compare the records, ${own} must be able to connect to ${other.name}, and both servers must have usage files and a version of \`lic\` that supports \`--join\`.`,
     );
   } else {
     if (!fork.isShared)
       unknown.push(
-        `One of the two instances has deleted the usage records up to ${fork.low}, so only the records after that one were compared.`,
+        `One of the two instances has deleted the usage records up to number ${fork.low}, so only later records were compared.`,
       );
     unknown.push(...(await readUnshared(parts, fork.low + 1, unshared)));
   }
@@ -45,7 +45,7 @@ export async function findGivenUp(parts: RejoinPreviewParts, { server: other }: 
   // A server that has started without a quorum has not applied its log, but its usage files have the grants.
   const seats = hasQuorum || fork === undefined ? heldSeats(parts) : unshared.seats();
   if (seats.count === countedGrantsMax)
-    unknown.push(`The count stopped at the limit of ${countedGrantsMax} checked-out seats, so there may be more.`);
+    unknown.push(`Only the first ${countedGrantsMax} checked-out seats were counted. The actual number may be higher.`);
   const sharedRecords = fork?.isShared === true ? fork.low : null;
   return { sharedRecords, seats, ...unshared.lists(), unknown };
 }
@@ -136,6 +136,6 @@ export function givenUpLines(givenUp: GivenUp, { server, join }: Record<'server'
   const heading =
     lists.length > 0
       ? `Nothing is merged. The instance of ${server} loses the following:`
-      : `No checkouts, borrowed seats, consumed units or changes were found on ${server} that are missing from ${join}.`;
+      : `No checkouts, borrowed seats, consumed units or changes were found that exist on ${server} but not on ${join}.`;
   return [heading, ...lists, ...givenUp.unknown.map((sentence) => `Note: ${sentence}`)];
 }
