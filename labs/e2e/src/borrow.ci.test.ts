@@ -73,7 +73,7 @@ it('borrows as the manual shows, and through the loss of the leader', { timeout:
   for (const { rank } of triad.servers) triad.startServer(rank);
   await until('the quorum is back', async () => ((await triad.status()).quorum ? true : undefined));
   const unknown = await run(`return b999 --dir triad`);
-  expect([unknown.code, unknown.stderr]).toEqual([1, expect.stringContaining('No such borrow: b999')]);
+  expect([unknown.code, unknown.stderr]).toEqual([1, expect.stringContaining('No borrowed seat has the id b999')]);
   const gone = await run(`return ${shown?.id} --json --dir triad`);
   expect(JSON.parse(gone.stdout)).toMatchObject({ ok: true, borrow: shown?.id, user: 'ann', count: 2 });
   await using last = clientOf();

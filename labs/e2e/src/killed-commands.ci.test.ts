@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 
 // Each command has a feature of its own name, with one seat.
 
-const earlierProgram = 'An earlier program of this user';
+const earlierProgram = 'An earlier program run by this user';
 /** A job that closes its output, so that the end of its command can be awaited. */
 const job = ['sh', '-c', 'echo pid $$; exec sleep 600 >/dev/null 2>&1'];
 

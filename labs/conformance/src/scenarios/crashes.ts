@@ -15,7 +15,7 @@ import { features } from './terms.ts';
 const { processesMax, processIdMax } = protocolLimits;
 
 /** What a denial says if a seat of the same user and host has lost its connection. */
-export const earlierProgram = 'An earlier program of this user';
+export const earlierProgram = 'An earlier program run by this user';
 
 const probeEveryMs = 250;
 

@@ -56,7 +56,7 @@ describe.skipIf(needsChromium !== '')(`overview, license, groups and audit${need
     await tab.button('Check policy').click();
     expect(await textOf(tab.row('Who joins and leaves', 'design'))).toMatch(/cy\s+bob/);
     await site.admin({ verb: 'policyApply', text: policyOf('ann, bob, eve') });
-    await expect(tab.confirm('Apply the policy')).rejects.toThrow('changed in the meantime');
+    await expect(tab.confirm('Apply the policy')).rejects.toThrow('changed while you were editing it');
     await tab.button('Cancel').click();
     await tab.shows('line 3: design: [ann, bob, eve]');
     expect(await editor.inputValue()).toBe(policyOf('ann, cy'));

@@ -80,7 +80,7 @@ export class SessionService {
     if (!isOpening && !this.#isBound(link, message)) return;
     // A repeated first request does not count against the address's limit again.
     if (isOpening && !shares.mayOpen(link.limitKey) && !shares.knows(message.session)) {
-      const what = `The clients at ${link.limitKey} have reached the session limit for one address. Close some clients, or ask the administrator to raise limits.sessionsPerAddress.`;
+      const what = `The clients at ${link.limitKey} have reached the per-address session limit. Close some clients, or ask the administrator to raise \`limits.sessionsPerAddress\`.`;
       link.send(errorReply('BUSY', what, { id: message.id }));
       return;
     }

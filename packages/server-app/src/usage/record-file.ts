@@ -157,7 +157,7 @@ export async function copyPart(
 export async function writeAll(file: OpenFile, bytes: Uint8Array, at: number): Promise<void> {
   for (let done = 0; done < bytes.length; ) {
     const count = await file.write(bytes, done, bytes.length - done, at + done);
-    if (count === 0) throw new LicError('EIO', 'A write to the file returned without writing any data.');
+    if (count === 0) throw new LicError('EIO', 'Could not write to the file: 0 bytes were written.');
     done += count;
   }
 }

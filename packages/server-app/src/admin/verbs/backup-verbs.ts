@@ -3,8 +3,8 @@ import type { Verb } from './verbs.ts';
 
 export const backup: Verb<'backup'> = async ({ backups }, { next, ledgerVersionMax }) =>
   next === undefined
-    ? { message: 'This is the first part of the backup.', result: await backups.begin(ledgerVersionMax) }
-    : { message: 'This is the next part of the backup.', result: await backups.continue(next) };
+    ? { message: 'The reply contains the first part of the backup.', result: await backups.begin(ledgerVersionMax) }
+    : { message: 'The reply contains the next part of the backup.', result: await backups.continue(next) };
 
 export const usageSign: Verb<'usageSign'> = async ({ signer, ledger }) => {
   const { records, unsigned } = await signer.signAll(() => ledger.usage());

@@ -52,7 +52,7 @@ function messageOf(
   if (failure !== undefined) return groups === 0 ? failure : `${failure} The last known member lists remain active.`;
   if (groups === 0) return 'The policy has no directory groups.';
   if (at === undefined) return 'The leader has not synced the directory yet.';
-  const read = `The directory was read at ${at.slice(0, 19).replace('T', ' ')} UTC.`;
+  const read = `The directory was last synced at ${at.slice(0, 19).replace('T', ' ')} UTC.`;
   if (troubled === 0) return read;
   return `${read} ${plural(troubled, 'group is', 'groups are')} not up to date.`;
 }

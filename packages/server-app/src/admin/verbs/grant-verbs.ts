@@ -53,8 +53,8 @@ async function endGrants({ commit }: VerbContext, { grants, ...why }: Revocation
 function whenFree({ ledger, freeInMs }: VerbContext, ids: readonly string[]): string {
   const grants = ids.flatMap((id) => ledger.grant(id) ?? []);
   const waitMs = grants.reduce((longestMs, grant) => Math.max(longestMs, freeInMs(grant)), 0);
-  if (waitMs === 0) return 'The seats are free.';
-  return `The seats will be freed when the client stops or its lease expires (in about ${roundedUpText(waitMs)} at the latest).`;
+  if (waitMs === 0) return 'The seats are now available.';
+  return `The seats will be freed when the client stops or its lease expires (within about ${roundedUpText(waitMs)}).`;
 }
 
 /** A time in the largest unit of which it has at least two. */
@@ -67,7 +67,7 @@ export function roundedUpText(ms: number): string {
 const returnBorrow: Verb<'return'> = async ({ ledger, borrows }, { borrow }) => {
   const view = ledger.borrow(borrow);
   if (view === undefined) {
-    const message = `No such borrow: ${borrow}. \`lic status\` lists the current borrows.`;
+    const message = `No borrowed seat has the id ${borrow}. \`lic status\` lists the borrowed seats.`;
     throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_BORROW', borrow } });
   }
   await borrows.giveBack(borrow);

@@ -126,7 +126,7 @@ function checkSameServers(licenses: readonly License[], added: readonly License[
   if (other !== undefined)
     throw refusal(
       'LICENSE_SET',
-      `License ${other.id} was issued to ${other.licensee} for servers other than those in the active licenses.`,
+      `License ${other.id} (issued to ${other.licensee}) lists none of the servers in the active licenses.`,
     );
 }
 

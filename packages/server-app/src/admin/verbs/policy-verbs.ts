@@ -59,7 +59,7 @@ async function issuesOf(context: VerbContext, policy: ReviewedPolicy, newGroups:
 function assertRevision(inForce: string | undefined, expected: string, text: string): void {
   const revision = revisionOf(inForce);
   if (revision === expected || inForce === text) return;
-  const message = `The policy that you were editing was changed in the meantime: the active revision is ${revision}, not ${expected}. Nothing was applied. Merge your changes into the active policy.`;
+  const message = `The policy was changed while you were editing it: the active revision is ${revision}, not ${expected}. Nothing was applied. Merge your changes into the active policy.`;
   throw new LicError('ADMIN_FAILED', message, { details: { reason: 'POLICY_CHANGED', revision } });
 }
 

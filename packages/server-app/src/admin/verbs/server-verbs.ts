@@ -56,8 +56,8 @@ export const timeAccept: Verb<'timeAccept'> = async ({ clock, ledger, commit }) 
   return {
     message:
       leapMs === null
-        ? 'License time agrees with the clocks; there was nothing to accept.'
-        : 'License time now matches the clocks.',
+        ? 'License time already matches the system clocks, so it was not changed.'
+        : 'License time now matches the system clocks.',
     result: { licenseTime: new Date(ledger.summary().licenseTimeMs).toISOString(), leapMs },
   };
 };

@@ -26,9 +26,9 @@ export async function transferManually(
 
 function whyNot(to: PeerId | undefined, self: PeerId): string {
   if (to === undefined)
-    return 'No other server can become the leader now: each one is unreachable, behind, drained or stopping.';
-  if (to === self) return 'That server is already the leader.';
-  return 'That server cannot become the leader now: it is unreachable, behind, drained or stopping.';
+    return 'Cannot transfer leadership: every other server is unreachable, lagging, drained or stopping.';
+  if (to === self) return 'The target server is already the leader.';
+  return 'Cannot transfer leadership: the target server is unreachable, lagging, drained or stopping.';
 }
 
 function refusal(message: string): LicError {

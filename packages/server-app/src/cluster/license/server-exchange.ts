@@ -19,7 +19,7 @@ export function checkServerExchange(current: License, next: License, members: re
   if (!isOneServerAtMost(changes)) {
     throw refused(
       `The new license adds ${plural(changes.added.length, 'server key')} and drops ${changes.removed.length}. ` +
-        'Replace one server at a time, and load a new license for each replacement. The names, addresses and ranks of several servers can be changed in a single license.',
+        'Replace one server at a time, and load a new license for each replacement. This limit does not apply to changes of server names, addresses or ranks.',
     );
   }
   if (next.servers.length === 1 && changes.added.length === 1) {

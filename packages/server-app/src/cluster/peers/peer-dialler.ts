@@ -92,7 +92,7 @@ export class PeerDialler {
     const routes = this.#routes(addresses);
     const route = routes[this.#addressAt % Math.max(routes.length, 1)];
     if (route === undefined) {
-      const message = `This server has no transport for any address of ${name}.`;
+      const message = `Cannot connect to ${name}: none of its addresses uses a transport that this server supports.`;
       refusals.note({ peer: id, address: addresses.join(' '), code: 'NO_TRANSPORT', message });
       this.#dialAfter(times.redialMaxMs);
       return;

@@ -269,7 +269,10 @@ export class PeerLinkState implements LinkOwner {
     link.comparePorts();
     channels.show(link);
     if (before !== undefined) {
-      before.endChannels({ kind: 'replaced', message: 'The link was replaced by a newer link to the same process.' });
+      before.endChannels({
+        kind: 'replaced',
+        message: 'The peer link was replaced by a newer connection to the same peer process.',
+      });
       before.notice('replaced');
       before.close();
     }

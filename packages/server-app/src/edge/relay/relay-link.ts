@@ -197,7 +197,7 @@ export class RelayLink {
       this.#outbox.add(answered(relay), [encodeRelayJson(relayFrame.ended, relay, { message })]);
     };
     if (opened === undefined || this.#incoming.size >= limits.relays.clientsMax) {
-      end({ kind: 'local', message: 'The relay was refused.' });
+      end({ kind: 'local', message: 'The server refused to accept the relayed connection.' });
       return;
     }
     const connection = new RelayedConnection(

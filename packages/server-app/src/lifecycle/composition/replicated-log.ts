@@ -12,7 +12,8 @@ import { LostTriadDetector } from '../log-backend/lost-triad-detector.ts';
 import { isRolledBack } from '../log-backend/rolled-back.ts';
 import type { ComposedServer, LayerParts, Member, ServerParts } from './components.ts';
 
-const lostText = 'The triad is now running as a new instance, and this server has no data from that instance yet.';
+const lostText =
+  'The other servers are running a new triad instance, and this server has no data from that instance yet.';
 
 /** Makes the ledger the state machine of consensus, and passes each applied command's events on to the components. */
 export function composeStateMachine({ behaviour, context, usage, server }: LayerParts): LedgerStateMachine {

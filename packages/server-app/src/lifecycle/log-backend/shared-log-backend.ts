@@ -95,7 +95,7 @@ function decodeRecord(bytes: Uint8Array): FormedRecord {
   } catch (cause) {
     const what = `The triad's record in the shared service can't be read: ${errorMessage(cause)}`;
     const why =
-      'The record was written by another program or by a newer server version. Upgrade this server, or configure a separate namespace for this triad.';
+      'The record was written by a newer server version or by other software. Either upgrade this server or configure a separate namespace for this triad.';
     throw new LicError('TRIAD_RECORD_INVALID', `${what} ${why}`, { cause });
   }
 }

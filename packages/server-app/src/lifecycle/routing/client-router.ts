@@ -206,7 +206,7 @@ export class ClientRouter {
   /** Reads the record of the asked server, since all servers have the same record. */
   async #readUsage(from = 1): Promise<AdminOutcome> {
     const { usage } = this.#parts;
-    if (usage === undefined) throw new LicError('NO_USAGE_RECORD', 'This server keeps no usage record.');
+    if (usage === undefined) throw new LicError('NO_USAGE_RECORD', 'This server does not keep a usage record.');
     const page = await usage.read(from);
     const last = from + page.lines.length - 1;
     const message =

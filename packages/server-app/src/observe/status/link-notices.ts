@@ -29,7 +29,7 @@ const explanations: Record<LinkFailureReason, (failure: ReportedFailure, server:
   }),
   silent: ({ address }, server) => ({
     text: `Connections to ${address} are accepted, but get no response.`,
-    advice: `Check whether ${server} is paused, overloaded, or blocked on disk I/O. Otherwise, check the MTU, because the network may be dropping large packets.`,
+    advice: `Check whether ${server} is paused, overloaded, or blocked on disk I/O. If it is not, check the MTU, because the network may be dropping large packets.`,
   }),
   'wrong-server': ({ address, detail }, server) => ({
     text: `The address ${address} points to the wrong server: ${detail}`,

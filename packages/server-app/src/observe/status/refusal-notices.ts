@@ -9,7 +9,7 @@ const otherInstance = { advice: noticeCodes.OTHER_INSTANCE.advice };
 const stranger = {
   severity: 'info',
   advice:
-    "If the connecting server was replaced, stop it. Otherwise, correct the peer addresses in that server's configuration.",
+    'If the server that is trying to connect has been replaced, stop it. Otherwise, correct the peer addresses in its configuration.',
 } as const;
 
 /**

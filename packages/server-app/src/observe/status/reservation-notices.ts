@@ -14,7 +14,7 @@ export function reservationNotices(ledger: Pick<Ledger, 'overReserved'>): readon
     .map(({ feature, reserved, seats }) => `"${feature}" (${reserved} of ${seats})`);
   const more = features.length > named.length ? ` and ${features.length - named.length} more` : '';
   const effect = first.isOrdered
-    ? 'Free seats go to the reservations in the order listed in the policy.'
+    ? 'Available seats are allocated to reservations in the order in which the policy lists them.'
     : 'Until all servers are upgraded, these reservations can block each other if there are not enough free seats for all of them.';
   const text = `More seats are reserved than licensed: ${named.join(', ')}${more}. ${effect}`;
   return [notice('OVER_RESERVED', text, features.length === 1 ? { feature: first.feature } : {})];

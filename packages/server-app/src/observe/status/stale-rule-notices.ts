@@ -45,7 +45,7 @@ function noticesOf({ rules }: PolicyDocument, stale: StaleRules): readonly Notic
   if (count === 0) return [];
   const heading = `${plural(count, 'rule')} of the policy ${pluralForm(count, 'has', 'have')} no effect.`;
   const reasons = [...linesByReason].slice(0, namedMax).map(([reason, lines]) => `${linesText([...lines])}: ${reason}`);
-  const rest = linesByReason.size > namedMax ? ['Other features are affected too.'] : [];
+  const rest = linesByReason.size > namedMax ? ['Rules for other features also have no effect.'] : [];
   return [notice('POLICY_STALE', [heading, ...reasons, ...rest].join(' '))];
 }
 

@@ -50,7 +50,7 @@ function withEarlierProgram(
   const others = [...parts.ledger.sessionsInTheWay(asker, shortage)].filter((other) => other !== session);
   const leftMs = shortestSilentHoldMs(parts, others, shortage);
   if (leftMs === Number.POSITIVE_INFINITY) return denial;
-  const advice = `An earlier program of this user on this host holds a seat, but has stopped responding. The seat will be free in about ${seconds(leftMs)}, unless that program reconnects.`;
+  const advice = `An earlier program run by this user on this host holds a seat, but has stopped responding. The seat will be free in about ${seconds(leftMs)}, unless that program reconnects.`;
   return {
     ...denial,
     earliestMs: Math.min(Math.ceil(parts.clock.stampMs() + leftMs), denial.earliestMs ?? Number.POSITIVE_INFINITY),

@@ -198,7 +198,7 @@ export async function writeFully(
     const written = await file.write(bytes, done, lengthBytes - done, position + done).catch((error: unknown) => {
       throw new WriteFailure(error, begun);
     });
-    if (written === 0) throw new DiskError('EIO', 'A disk write returned without writing any data.');
+    if (written === 0) throw new DiskError('EIO', 'Could not write to disk: 0 bytes were written.');
     done += written;
   }
 }

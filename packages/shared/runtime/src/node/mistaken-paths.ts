@@ -49,4 +49,4 @@ export function redactedPath(path: string): string {
 }
 
 /** The sentence that follows a path which {@link redactedPath} has changed. */
-export const redactedPathAdvice = "Specify the path of a file, not the secret's value.";
+export const redactedPathAdvice = "Specify the path of a file that contains the secret, not the secret's value.";

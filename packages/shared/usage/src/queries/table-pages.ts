@@ -48,7 +48,7 @@ export class TablePages {
     const table =
       this.#kept.get(id) ?? (await this.#table({ ...query, to: new Date(toMs).toISOString(), nowMs: toMs }));
     if (table.id === id) return table;
-    throw new LicError('USAGE_RECORD_UNREADABLE', 'The figures changed during the export. Start the export again.');
+    throw new LicError('USAGE_RECORD_UNREADABLE', 'The usage data changed during the export. Start the export again.');
   }
 
   async #table({ table, ...query }: TableQuery): Promise<Table> {

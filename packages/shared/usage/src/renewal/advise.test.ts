@@ -65,14 +65,14 @@ const cases: readonly (readonly [string, Partial<FeatureUse>, string, string])[]
   ],
   ['used up', { ...metered(5_000), ...short, fullMs: 240 * hourMs }, 'buy 8400 USED_UP', 'for lack of units'],
   ['that will be used up', metered(600, 'year'), 'buy 8100 USED_UP', 'At this rate, a year needs 7,300 units'],
-  ['uncounted', { kind: 'uncounted', licensed: null, peak: 7 }, 'keep null UNCOUNTED', 'The peak was 7 seats'],
+  ['uncounted', { kind: 'uncounted', licensed: null, peak: 7 }, 'keep null UNCOUNTED', 'Peak usage was 7 seats'],
   ['uncounted and unused', { kind: 'uncounted', licensed: null }, 'cancel 0 UNUSED', 'Not used'],
   ['denied by the policy', denied('policy', 2), 'none null BLOCKED', '2 people were denied by the policy'],
   ['lapsed', { ...counts(2, 0), peak: 2 }, 'none 0 LAPSED', 'has not been requested'],
   ['lapsed and missed', { ...counts(4, 0), peak: 2, ...denied('other', 1) }, 'buy 2 LAPSED_WANTED', '1 person was'],
   ['in its grace period', { peak: 10, inGrace: true }, 'keep 10 ENOUGH', 'is in its grace period'],
   ['new and unused', counts(0, 10, '20'), 'none null TOO_SHORT', 'this period has 11 days'],
-  ['new and hardly used', { ...counts(0, 10, '20'), peak: 1 }, 'none null TOO_SHORT', 'The peak was 1 seat.'],
+  ['new and hardly used', { ...counts(0, 10, '20'), peak: 1 }, 'none null TOO_SHORT', 'Peak usage was 1 seat.'],
   ['new and scarce', { ...counts(0, 10, '30'), peak: 10, demand: 12, ...short }, 'none null TOO_SHORT', 'were denied'],
 ];
 const denials = [{ feature: 'kept', code: 'RESERVED', cause: 'capacity', times: 3, users: 3 } as const];

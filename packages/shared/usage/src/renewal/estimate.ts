@@ -128,7 +128,9 @@ function assumptionsOf({ kind, licensed, counts, overdraft }: Counted): string[]
     `Checkouts are assumed to start and end at their recorded times. With fewer ${seats}, real waits would be longer, because delayed work also finishes later.`,
     `A denied checkout has no recorded duration. The estimate assumes that it would have lasted as long as other checkouts. Retries from the same host count as one request.`,
     `The usage record does not include people who did not attempt a checkout because they knew that no ${seats} were free.`,
-    ...(overdraft === undefined ? [] : [`The overdraft of ${overdraft} is added to every seat count.`]),
+    ...(overdraft === undefined
+      ? []
+      : [`Each estimate allows for an overdraft of ${overdraft} in addition to the seat count.`]),
     ...(counts.length > 1
       ? [
           `The licensed count changed in this period. Each estimate assumes a constant count for the whole period. The count at the end of the period was ${countText(licensed, unitOf(kind))}.`,

@@ -5,7 +5,7 @@ import { countText, hoursText, peopleText, percentText, unitOf } from './wording
 /** The reasons for a recommended count. docs/reference/advice.md lists them. */
 export const adviceReasons = {
   UNUSED: 'The feature was neither used nor requested.',
-  SHORT: 'So many requests waited or were denied that the licensed count does not meet the service target.',
+  SHORT: 'The licensed count does not meet the service target: too many requests were queued or denied.',
   ABOVE_COUNT:
     'There were no shortages, but the licensed count has since been reduced and would no longer cover the recorded usage.',
   GROWING: 'The licensed count met the service target, but will be too low if demand keeps growing.',
@@ -14,20 +14,20 @@ export const adviceReasons = {
   RESERVED:
     'People were denied only because the free seats were reserved for others. Review the reservations in the policy before you buy more seats.',
   SPARE:
-    'A lower count would still meet the service target with room to spare. For metered units, the recommended count is calculated in the same way as for `USED_UP`.',
-  ENOUGH: 'The licensed count matches the usage.',
+    'A lower count would still comfortably meet the service target. For metered units, the recommended count is calculated in the same way as for `USED_UP`.',
+  ENOUGH: 'The licensed count is appropriate for the recorded usage.',
   NAMED_SHORT:
-    'Some users could not get a named seat. The recommended count covers those users and the active named users.',
+    'Some users could not get a named seat. The recommended count is the number of those users plus the number of active named users.',
   NAMED_IDLE: 'Some named seats are unassigned or unused. The recommended count is the number of active named users.',
   USED_UP:
     'Metered units ran out, or will run out at the current rate of use. The recommended count is the demand for one license period, plus 10%.',
   UNCOUNTED: 'The feature is in use and has no seat limit.',
-  COVERED: 'The feature has no seats of its own. See the advice for its suite or token pool.',
+  COVERED: 'The feature has no seats of its own. See the recommendation for the suite or token pool that provides it.',
   BLOCKED:
     'The feature was not used, but requests were denied for a reason other than a seat shortage, such as a policy rule.',
   LAPSED: 'The feature expired or was removed, and has not been requested since.',
   LAPSED_WANTED:
-    'The feature expired or was removed, and later requests were denied. The recommended count is the earlier peak usage. If the feature was never used, the count is the number of people who were denied.',
+    'Requests were denied after the feature expired or was removed. The recommended count is the peak usage while the feature was licensed or, if it was never used, the number of people who were denied.',
   TOO_SHORT: 'The feature was licensed on fewer than 28 of the recorded days in this period.',
 } as const;
 
@@ -75,7 +75,7 @@ function actionOf(reason: Recommendation['reason'], recommended: number | null, 
 
 function tooShort(use: FeatureUse, [reason, , text]: Finding, { days }: Evidence): Finding {
   const time = days === 0 ? 'less than a day' : countText(days, 'day');
-  const used = isUnused(use) ? 'The feature was not used.' : `The peak was ${peakText(use)}.`;
+  const used = isUnused(use) ? 'The feature was not used.' : `Peak usage was ${peakText(use)}.`;
   const seen = ['NAMED_SHORT', 'RESERVED'].includes(reason) ? text : use.peopleShort > 0 ? `${shortText(use)}.` : used;
   return [
     'TOO_SHORT',
@@ -89,7 +89,7 @@ function findingOf(use: FeatureUse, evidence: Evidence): Finding {
   if (kind === 'covered') return covered(use);
   if (licensed === 0) return lapsed(use, evidence);
   if (isUnused(use) && use.peopleShort === 0) return unused(use, evidence);
-  if (licensed === null) return ['UNCOUNTED', null, `The feature has no seat limit. The peak was ${peakText(use)}.`];
+  if (licensed === null) return ['UNCOUNTED', null, `The feature has no seat limit. Peak usage was ${peakText(use)}.`];
   if (kind === 'named') return named({ ...use, licensed });
   return kind === 'metered' ? metered({ ...use, licensed }, evidence) : floating({ ...use, licensed }, evidence);
 }
@@ -117,7 +117,7 @@ function lapsed(use: FeatureUse, { otherVersion }: Evidence): Finding {
   const { people } = use.denied.other;
   if (otherVersion !== undefined && people === 0)
     return ['LAPSED', 0, `This version is no longer licensed, but version ${otherVersion.version} is.`];
-  const before = isUnused(use) ? '' : ` Before that, the peak was ${peakText(use)}.`;
+  const before = isUnused(use) ? '' : ` Before that, peak usage was ${peakText(use)}.`;
   if (people === 0)
     return ['LAPSED', 0, `The feature is no longer licensed and has not been requested since.${before}`];
   const last = use.counts.findLast(({ licensed }) => licensed !== 0)?.licensed ?? people;
@@ -169,7 +169,7 @@ function sizingText({ kind, licensed, overdraft, counts, peopleShort }: Counted,
   const earlier = isSolved ? ' All waits and denials occurred under an earlier, lower count.' : '';
   const now =
     requests === 0
-      ? 'There were no new requests.'
+      ? 'There were no new checkout requests in this period.'
       : `${having}, ${served} would have been served immediately.${earlier}`;
   if (proposed.seats === licensed)
     return present.servedPercent < target

@@ -49,7 +49,7 @@ function sentenceOf({ code, feature }: Denied, { id, terms, level, count }: Gaug
     case 'EXCLUDED':
       return 'The policy excluded this client from the feature.';
     case 'NOT_INCLUDED':
-      return 'The policy allowed the feature only for other clients.';
+      return 'The policy restricted the feature to other clients.';
     case 'MAX_REACHED':
       return 'A policy limit was reached.';
     case 'KEY_REMOVED':
@@ -61,7 +61,7 @@ function sentenceOf({ code, feature }: Denied, { id, terms, level, count }: Gaug
     case 'KEY_REQUIRED':
       return 'A personal key was required, but the client used the shared license key.';
     case 'KEY_OTHER_USER':
-      return 'The program was started under a user name that does not match its personal key.';
+      return 'The client reported a user name that did not match the owner of the personal key.';
     default:
       return undefined;
   }

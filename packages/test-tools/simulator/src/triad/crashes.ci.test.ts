@@ -359,7 +359,7 @@ describe('while the leader waits for the answer', () => {
 });
 
 describe('a denial', () => {
-  const earlier = /An earlier program of this user on this host holds a seat.* free in about (\d+) s/;
+  const earlier = /An earlier program run by this user on this host holds a seat.* free in about (\d+) s/;
 
   it('says when the seat of an earlier program is free, and that time is right', async () => {
     const desk = await Desk.start();
@@ -369,7 +369,7 @@ describe('a denial', () => {
     const answer = await next.checkout();
     const message = answer.t === 'denied' ? answer.denial.message : '';
     expect(message).toBe(
-      '1 of 1 seats of "compare" are in use. An earlier program of this user on this host holds a seat, but has stopped responding. The seat will be free in about 52 s, unless that program reconnects.',
+      '1 of 1 seats of "compare" are in use. An earlier program run by this user on this host holds a seat, but has stopped responding. The seat will be free in about 52 s, unless that program reconnects.',
     );
     const stranger = await (await desk.program(1, { host: 'other' })).checkout();
     expect(JSON.stringify(stranger)).not.toMatch(/earlier|desk/);
@@ -422,10 +422,10 @@ it('a removal says when the seats are free, and every server lists that time', a
   await cluster.run(20_000);
   const admin = await cluster.link(leader);
   const removed = await admin.admin(leader.adminToken, { verb: 'remove', holder: { host: 'desk' }, reason: 'dead' });
-  expect(removed).toMatchObject({ message: expect.stringContaining('in about 42 s at the latest') });
+  expect(removed).toMatchObject({ message: expect.stringContaining('within about 42 s') });
   // This client may have had a heartbeat confirmed just now.
   const revoked = await admin.admin(leader.adminToken, { verb: 'revoke', grants: [id], reason: 'enough' });
-  expect(revoked).toMatchObject({ message: expect.stringContaining('in about 62 s at the latest') });
+  expect(revoked).toMatchObject({ message: expect.stringContaining('within about 62 s') });
 
   const standby = cluster.server(2);
   const page = await (await cluster.link(standby)).admin(standby.adminToken, { verb: 'grants' });

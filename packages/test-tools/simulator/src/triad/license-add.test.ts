@@ -119,7 +119,7 @@ it('a rehost is added in place of the licenses that it supersedes, one server at
   const others = { ...keys, 1: (await keyPair(71)).publicKey };
   expect(await add(await sign('foreign', {}, { keys: others }))).toMatchObject({
     message: expect.stringMatching(
-      /^License foreign was issued to .* for servers other than those in the active licenses\.$/,
+      /^License foreign \(issued to .*\) lists none of the servers in the active licenses\.$/,
     ),
     details: { reason: 'LICENSE_SET' },
   });

@@ -40,6 +40,6 @@ it('serves the first reservation after an add-on has expired, once all servers a
   await cluster.during(last.start());
   expect((await cluster.during(waiting)).holds).toBe(true);
   await expect(cluster.during(bob.checkout('compare'))).rejects.toMatchObject({ code: 'RESERVED' });
-  expect(await noticeText()).toMatch(/4 of 2.*in the order listed in the policy/);
+  expect(await noticeText()).toMatch(/4 of 2.*in the order in which the policy lists them/);
   expect(await apply()).toMatchObject({ result: { remarks: [{ line: 7 }] } });
 });

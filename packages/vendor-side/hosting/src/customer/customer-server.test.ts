@@ -320,7 +320,7 @@ describe('a holder that has gone', () => {
 
     const early = await customer.connect('ann', 8);
     const message = expect.stringMatching(
-      /in use\. An earlier program of this user .* in about 301 s, unless that program reconnects\.$/,
+      /in use\. An earlier program run by this user .* in about 301 s, unless that program reconnects\.$/,
     );
     expect(await customer.until(early.request(checkout))).toMatchObject(denied('NO_SEATS', { message }));
     expect(beforeDenial).toHaveBeenCalled();

@@ -5,7 +5,7 @@ import { type Knowledge, promised, type Seat } from './knowledge.ts';
 
 type Call = Pick<FailedCall, 'seat' | 'beganMs'>;
 
-const earlierProgramAdvice = /An earlier program of this user .* The seat will be free in about (\d+) s/;
+const earlierProgramAdvice = /An earlier program run by this user .* The seat will be free in about (\d+) s/;
 
 /** Whether the present leader has seen the connection of the seat's crashed program end. */
 export function isCrashKnown({ crashSeenMs = -Infinity }: Seat, knowledge: Knowledge): boolean {
