@@ -115,7 +115,7 @@ class HostedRecords:
             self._attempts.forget(id)
             causes = remove_files([*self.paths_of(id), *attempts])
         if causes:
-            message = f"Files of activation {id} remain ({causes}). Ask an administrator to remove them."
+            message = f"Cannot delete the files for activation {id} ({causes}). Ask an administrator to remove them."
             raise LicenseError("STORE_FAILED", message)
 
 

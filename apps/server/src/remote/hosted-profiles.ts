@@ -73,7 +73,8 @@ export async function recordOfKey(
   };
   const answer = await postToVendor({ url, path: '/v1/activate', body, proxy, repeats: {} });
   const record = parseHostedRecord(answer);
-  if (record === undefined) throw new LicError('LICENSE_KEY_WRONG_KIND', 'This license key is not for hosted seats.');
+  if (record === undefined)
+    throw new LicError('LICENSE_KEY_WRONG_KIND', 'This license key is not valid for vendor-hosted seats.');
   noteLapse(answer);
   return record;
 }

@@ -85,7 +85,7 @@ export class RemoteControl {
   async #release(feature: string): Promise<void> {
     const held = this.#occupied.filter((grant) => grant.feature === feature && grant.ended === undefined);
     if (held.length === 0)
-      throw invalid(`There are no seats of "${feature}" to release: none are held by the \`occupy\` command.`);
+      throw invalid(`Nothing to release: no seats for "${feature}" were checked out with \`occupy\`.`);
     await Promise.all(held.map((grant) => grant.checkin()));
   }
 }

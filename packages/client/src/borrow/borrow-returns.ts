@@ -131,7 +131,7 @@ export class BorrowReturns {
   async present(store: BorrowStore): Promise<void> {
     const stored = await loadBorrow(store);
     if (stored === undefined || !('token' in stored))
-      throw new LicError('BORROW_UNKNOWN', 'The borrow store has no token to present to the servers.');
+      throw new LicError('BORROW_UNKNOWN', 'The borrow store contains no borrow token.');
     const { messageBytesMax: limit } = protocolLimits;
     const message = { t: 'present', id: 1, token: stored.token } as const;
     // A server can't read the id of a longer message, so it would never answer. The token contains all licenses of the

@@ -48,7 +48,7 @@ export function sendSigned({ connection, welcome, isLicensed, isHosted }: Verifi
 function notHosted({ name, key }: WelcomeMessage['server']): ClientError {
   return new ClientError(
     'SERVER_NOT_TRUSTED',
-    `The server "${name}" requested the raw admin token, which hosted seats never do. The token was not sent.`,
+    `The server "${name}" requested the raw admin token, which hosted servers never need. The token was not sent.`,
     { server: name, key },
   );
 }
@@ -56,7 +56,7 @@ function notHosted({ name, key }: WelcomeMessage['server']): ClientError {
 function notLicensed({ name, key }: WelcomeMessage['server']): ClientError {
   return new ClientError(
     'SERVER_NOT_TRUSTED',
-    `The server "${name}" (version 0.0.0) requires the raw admin token, so it must be verified. Pass the vendor's public key.`,
+    `The server "${name}" (version 0.0.0) requires the raw admin token. Pass the vendor's public key to verify the server.`,
     { server: name, key },
   );
 }

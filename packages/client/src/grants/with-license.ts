@@ -57,7 +57,7 @@ async function confirmOrGiveBack(grant: Grant, signal: AbortSignal | undefined):
 function endedError(feature: string, { code, note }: NonNullable<Grant['ended']>): ClientError {
   if (code === 'checkedIn') return closedError();
   const advice = isAccident(code)
-    ? 'Move any work that blocks the event loop for longer than the lease to a worker.'
+    ? 'Use a worker for tasks that block the event loop for longer than the lease.'
     : (note ?? 'Ask the license administrator.');
   const message = `The grant of "${feature}" ended before the operation began (${code}). ${advice}`;
   return new ClientError('GRANT_ENDED', message, { reason: code });

@@ -6,10 +6,10 @@ import { shownHostId } from './shown-host-id.ts';
 
 /** Replacements for the ledger's explanations that speak of queues, administrators or servers. */
 const explanations: Partial<Record<DenialCode, string>> = {
-  NO_SEATS: 'Close another local program that uses the feature, or ask the vendor for more seats.',
+  NO_SEATS: 'Close another program that is using the feature on this machine, or ask the vendor for more seats.',
   NOT_NAMED: 'The feature is licensed for named users, and this user has no seat. Ask the vendor for more seats.',
   TOO_MANY_SESSIONS: 'Too many programs are using this license at the same time.',
-  TOO_MANY_CONSUMPTIONS: 'Too many metering requests were made in a few minutes. Consume more units per request.',
+  TOO_MANY_CONSUMPTIONS: 'Metering rate limit exceeded. Send fewer requests, with more units in each.',
 };
 
 interface Circumstances {

@@ -259,7 +259,8 @@ export class LocalGrants {
   }
 }
 
-const licenseClosed = (): ClientError => new ClientError('CLOSED', 'The license was closed. Call openLicense again.');
+const licenseClosed = (): ClientError =>
+  new ClientError('CLOSED', 'This license object is closed. Call openLicense again.');
 
 function endOf(view: GrantView, { ledger }: LedgerTransaction): number {
   const { feature, version } = poolOf(view);

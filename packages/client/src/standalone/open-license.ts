@@ -119,11 +119,9 @@ export function checkNotRevoked(license: License, revoked: Revoked): void {
 
 export async function checkUsableHere({ id, servers, hostId }: License, machine: Machine | undefined): Promise<void> {
   if (servers.length > 0)
-    throw new LicError(
-      'LICENSE_NEEDS_SERVERS',
-      `License ${id} is for license servers. Install it on a server, then connect.`,
-      { details: { servers: servers.map(({ address }) => address) } },
-    );
+    throw new LicError('LICENSE_NEEDS_SERVERS', `License ${id} is a server license. Install it on a license server.`, {
+      details: { servers: servers.map(({ address }) => address) },
+    });
   if (hostId === undefined) return;
   if (machine === undefined)
     throw new LicError(
@@ -134,7 +132,7 @@ export async function checkUsableHere({ id, servers, hostId }: License, machine:
   if (!isHost(hostId, facts))
     throw new LicError(
       'HOST_ID_MISMATCH',
-      `License ${id} is for another machine. Use it there, or ask the vendor to license this machine (${shownHostId(facts)}).`,
+      `License ${id} is for another machine. Use it on that machine, or ask the vendor for a license for this one (${shownHostId(facts)}).`,
       { details: { licensed: hostId } },
     );
 }

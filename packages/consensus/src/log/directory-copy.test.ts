@@ -55,7 +55,7 @@ describe('copies of a store', () => {
   it('are not begun unless they leave room for a segment', async () => {
     const { disk, store, directories } = await simulated();
     disk.capacityBytes = 2 * disk.usedBytes + segmentBytes - 1;
-    const refusal = { code: 'STORE_FULL', message: expect.stringContaining('a copy of the log on the disk of /:') };
+    const refusal = { code: 'STORE_FULL', message: expect.stringContaining('a copy of the log in /:') };
     await expect(store.checkRoom('copy')).rejects.toMatchObject(refusal);
     await expect(store.keepCopy('aside')).rejects.toMatchObject(refusal);
     expect(await directories()).toEqual(['store']);

@@ -32,7 +32,7 @@ export function noRoom(what: string, directory: string, neededBytes: number, fre
   const [neededMiB, freeMiB] = [Math.ceil(neededBytes / 2 ** 20), Math.floor(freeBytes / 2 ** 20)];
   return new LicError(
     'STORE_FULL',
-    `No space left for ${what} on the disk of ${directory}: it needs ${neededMiB} MiB, and ${freeMiB} MiB are free.`,
+    `Not enough disk space for ${what} in ${directory}: ${neededMiB} MiB needed, ${freeMiB} MiB free.`,
     { retryable: true, details: { directory, neededBytes, freeBytes } },
   );
 }
@@ -41,12 +41,12 @@ export function noRoom(what: string, directory: string, neededBytes: number, fre
 export function copyFailed(directory: string, cause: unknown): LicError {
   if (isLicError(cause, 'STORE_FULL')) return cause;
   const isFull = systemErrorKind(cause) === 'noSpace';
-  const what = isFull ? 'No space left for a copy of the log' : "A copy of the log can't be written";
-  return new LicError(
-    isFull ? 'STORE_FULL' : 'STORE_BLOCKED',
-    `${what} on the disk of ${directory} (${errorMessage(cause)}).`,
-    { retryable: true, cause, details: { directory } },
-  );
+  const what = isFull ? 'Not enough disk space for a copy of the log' : "A copy of the log can't be written";
+  return new LicError(isFull ? 'STORE_FULL' : 'STORE_BLOCKED', `${what} in ${directory} (${errorMessage(cause)}).`, {
+    retryable: true,
+    cause,
+    details: { directory },
+  });
 }
 
 function storeBlocked(directory: string, cause: unknown): LicError {

@@ -16,7 +16,7 @@ export const encodePem = (label: string, der: Uint8Array): string => {
  */
 export const decodePem = (label: 'PRIVATE KEY' | 'PUBLIC KEY', pem: string): Uint8Array<ArrayBuffer> => {
   const fail = (got: string): never => {
-    throw new LicError('KEY_INVALID', `The key is not a PEM block "BEGIN ${label}": got ${got}.`, {
+    throw new LicError('KEY_INVALID', `Expected a PEM key ("BEGIN ${label}"), got ${got}.`, {
       details: { expected: label, got },
     });
   };

@@ -170,7 +170,7 @@ function checkBorrow(pool: EntitledPool, claim: NewClaim, { count }: PoolUse): N
   if (untilMs - sinceMs > borrow.longestSeconds * 1000)
     return refuse('BORROW', `"${feature}" may be borrowed for up to ${borrow.longestSeconds} s.`);
   if (count <= borrow.countMax) return undefined;
-  return refuse('BORROW', `The borrow limit for "${pool.terms.name}" is ${borrow.countMax}; got ${count}.`);
+  return refuse('BORROW', `The borrow limit for "${pool.terms.name}" is ${borrow.countMax}; requested: ${count}.`);
 }
 
 function checkCount(

@@ -12,10 +12,9 @@ export const usageBreakCodes = {
   OUT_OF_ORDER: 'A record is out of order.',
   LICENSE_NOT_VALID: 'A recorded license was not signed by the vendor.',
   SIGNER_UNKNOWN: 'A record was signed with a key that is not listed in the active license.',
-  SIGNATURE_NOT_VALID: 'A signature is invalid: it was changed, or was not made with the recorded key.',
-  REWRITTEN:
-    'The records differ from those that a server signed. The records were modified, and their hashes were recomputed.',
-  NOT_AS_KNOWN: 'The hash of a record differs from the one reported by an earlier check.',
+  SIGNATURE_NOT_VALID: 'A signature was modified, or was not made with the key named in its record.',
+  REWRITTEN: 'Records were modified after a server signed them, and their hashes were recomputed.',
+  NOT_AS_KNOWN: 'The hash of a record differs from the hash reported by an earlier check.',
   KNOWN_MISSING:
     'A record reported by an earlier check is missing: the log was truncated, or an older file was deleted.',
 } as const;

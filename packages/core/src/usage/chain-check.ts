@@ -66,7 +66,7 @@ export class ChainCheck {
     const record = this.record + 1;
     const facts = { ...place, record, expected: `record ${record}`, found: `record ${found}` };
     if (next === record + 1)
-      return { ...facts, code: 'CHANGED', message: `The number of record ${record} was changed.` };
+      return { ...facts, code: 'CHANGED', message: `The sequence number of record ${record} was modified.` };
     if (found > record && (next === undefined || next > found)) {
       const [verb, missing] = [pluralForm(found - record, 'is', 'are'), recordsText(record, found - 1)];
       return { ...facts, code: 'MISSING', message: `${capital(missing)} ${verb} missing.` };

@@ -134,7 +134,11 @@ export class PolicyHolds {
     const demands = await this.#demands(identity, seats).catch(() => undefined);
     const { name } = demands?.find((demand) => this.#isForOthers(demand)) ?? {};
     if (name === undefined) return undefined;
-    return { granted: false, code: 'RESERVED', message: `The policy reserves the free seats of ${name} for others.` };
+    return {
+      granted: false,
+      code: 'RESERVED',
+      message: `The remaining seats for ${name} are reserved for other users by the policy.`,
+    };
   }
 
   async #allows(client: PolicyClient, seats: JobRequest['seats']): Promise<boolean> {

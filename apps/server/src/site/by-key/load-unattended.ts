@@ -39,7 +39,7 @@ export async function loadUnattended(server: OwnServer, license: string, { isSav
   }
   if (!isSaved) await replaceFile(file, license);
   const { reason, dueMs, isOverdue } = outcome;
-  const sentences = ["The vendor's file was saved, but not loaded.", reason];
+  const sentences = ['The license file from the vendor was saved, but not loaded.', reason];
   if (dueMs !== Infinity && !isOverdue) sentences.push(`The server will load it automatically on ${startText(dueMs)}.`);
   sentences.push(`Preview it with: ${server.commandLine('license', 'add', file)} --dry-run`);
   const details = dueMs === Infinity ? { file } : { file, dueAt: new Date(dueMs).toISOString() };

@@ -59,7 +59,7 @@ export class SetupRecorder {
         if (isReturn) await saveNewSale(server, license);
         if (isReturn && changesMachines(before, license)) joinedBy = this.#task.servers;
         const next = isReturn
-          ? 'The existing server will switch to the license that belongs to the license key you entered.'
+          ? 'The existing server will switch to the license issued for the key that you entered.'
           : "Run `lic license pull` to load the vendor's latest file.";
         print(plain(`${path} already exists and was not changed. ${next}`));
       }

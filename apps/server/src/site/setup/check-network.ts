@@ -142,7 +142,7 @@ export async function checkServers(
   return [
     ...(await Promise.all(resolving)),
     ...unknown.map(({ name }) =>
-      warning('servers', `The license does not list a server ${name}, so this entry is ignored.`),
+      warning('servers', `The license does not list a server named ${name}, so this entry is ignored.`),
     ),
     ...unserved.map((address) =>
       warning(

@@ -119,7 +119,7 @@ describe("lic site add, while the first vendor's servers are stopped", () => {
     expect(await modeOf(config.identity)).toBe(0o600);
     expect(await readFile(first, 'utf8')).toBe(before);
     expect((await add()).stderr).toContain('already exists');
-    expect((await add('--name', 'twice')).stderr).toContain('already serves globex');
+    expect((await add('--name', 'twice')).stderr).toContain('already has a license server for globex');
   });
 
   it('lists a vendor whose configuration is broken without quoting it, and reuses a survey for a while', {

@@ -43,7 +43,7 @@ export async function draftVendor(first: string, { license, vendorKey }: GivenLi
     throw usageError(`${path} already exists. Replace it with --force, or choose another --name.`);
   if (!existsSync(path) && local.some((member) => isTriadOf(license, member)))
     throw usageError(
-      `This machine already serves ${license.vendor}. Load the license into the existing server with \`lic license add\`.`,
+      `This machine already has a license server for ${license.vendor}. Load the license into the existing server with \`lic license add\`.`,
     );
 
   // The machine's key is copied, so that it can later be replaced for one vendor at a time.

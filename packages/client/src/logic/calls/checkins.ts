@@ -33,7 +33,7 @@ export class Checkins {
   /** Fails a checkin whose outcome is unknown. */
   unknown(call: CallId): void {
     const message =
-      'A copy of this process took over the session. If the checkin failed as a result, the seat is released after the reclaim timeout.';
+      'A copy of this process took over the session. If the checkin was lost, the seat will be released after the reclaim timeout.';
     if (this.#startedMs.has(call)) this.#fail(call, { code: 'REFUSED', message, details: { code: 'SUPERSEDED' } });
   }
 

@@ -405,6 +405,6 @@ function bodyOf(wanted: Wanted, waitMs: number): Request['body'] {
 function waitOver({ feature, count, waitMs }: Wanted): Failure {
   const message =
     `No seat of "${feature}" became free within ${waitMs / 1000} s. ` +
-    'Retry later, or increase the wait. `lic status` shows who holds seats.';
+    'Retry later, or wait longer. Run `lic status` to see who holds seats.';
   return { code: 'DENIED', denial: { code: 'WAIT_OVER', feature, message, requested: count } };
 }

@@ -131,5 +131,5 @@ export function recheckHoldings(holdings: Holdings, link: ServerLink): Holding[]
 }
 
 function repeatedId({ id }: WireGrant): NotCovered {
-  return { isCovered: false, reason: 'REQUEST', message: `The grant ${id} was issued twice.` };
+  return { isCovered: false, reason: 'REQUEST', message: `Duplicate grant id: ${id}.` };
 }

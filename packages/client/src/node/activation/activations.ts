@@ -139,7 +139,7 @@ export class Activations implements ActivationCalls {
       if (causes.length > 0)
         throw new LicError(
           'STORE_FAILED',
-          `This machine's activation slot was released, but files of license ${record.licenseId} remain (${causes.join('; ')}). Ask an administrator to remove them.`,
+          `This machine's activation slot was released, but the files for license ${record.licenseId} could not be deleted (${causes.join('; ')}). Ask an administrator to remove them.`,
         );
     });
   }

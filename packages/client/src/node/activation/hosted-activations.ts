@@ -122,7 +122,7 @@ export class HostedActivations {
     if (causes.length > 0)
       throw new LicError(
         'STORE_FAILED',
-        `Files of activation ${licenseId} remain (${causes.join('; ')}). Ask an administrator to remove them.`,
+        `Cannot delete the files for activation ${licenseId} (${causes.join('; ')}). Ask an administrator to remove them.`,
       );
   }
 

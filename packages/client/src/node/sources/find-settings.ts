@@ -51,7 +51,8 @@ export function findSettings(options: NodeClientOptions, transports: TransportCh
       : notConfigured(locations);
   if (vendorKey !== undefined)
     return { directories, settings, trial: settings.every(({ isGeneral }) => isGeneral) ? trial : undefined };
-  if (first?.paths.length !== 0) throw invalid('vendorKey', "A license file needs the vendor's public key.");
+  if (first?.paths.length !== 0)
+    throw invalid('vendorKey', "The vendor's public key is required to verify a license file.");
   // Without the key, a client would take another vendor's servers for its own.
   return { directories, settings: [first], trial: undefined };
 }

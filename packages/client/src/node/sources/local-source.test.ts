@@ -39,7 +39,7 @@ test("a trial starts with its first seat, and its end names this machine's host 
   const { expiresAt } = await trial.checkout('compare');
   expect([expiresAt, await trial.hasBegun()]).toEqual([new Date('2026-02-10'), true]);
   await expect(trial.checkout('compare')).rejects.toThrow(
-    /^1 of 1 seats of "compare" are in use. Close another local program that uses the feature, or ask the vendor for more seats.$/,
+    /^1 of 1 seats of "compare" are in use. Close another program that is using the feature on this machine, or ask the vendor for more seats.$/,
   );
   runtime.stepWall(30 * dayMs);
   await expect(trial.checkout('compare')).rejects.toThrow(shownHostId(await thisMachine.hostFacts()));

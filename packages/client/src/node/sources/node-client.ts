@@ -224,7 +224,10 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
   async #activations(): Promise<NonNullable<AllSources['activations']>> {
     const sources = await this.#openSources();
     if (sources.activations) return sources.activations;
-    throw invalid('activation', 'This product does not accept license keys, because it does not set "activation".');
+    throw invalid(
+      'activation',
+      'This product does not accept license keys, because the client option "activation" is not set.',
+    );
   }
 
   async #atServers<Result>(call: (seats: ServerSeats) => Promise<Result>): Promise<Result> {

@@ -15,6 +15,6 @@ export function sharedAddresses(servers: readonly Pick<LicenseServer, 'name' | '
   return [...new Set(endpoints)].flatMap((endpoint) => {
     const names = servers.filter((_, at) => endpoints[at] === endpoint).map(({ name }) => name);
     if (names.length === 1) return [];
-    return `The servers ${names.join(', ')} have the same address, ${endpoint}, so only one of them can be reached there.`;
+    return `The servers ${names.join(', ')} have the same address, ${endpoint}, so only one of them can be reached.`;
   });
 }

@@ -64,7 +64,7 @@ export const serverWordings = {
   }),
 
   sharedAddress: ({ names, address }: { names: readonly string[]; address: string }) =>
-    `The servers ${names.join(', ')} have the same address, ${address}, so only one of them can be reached there.`,
+    `The servers ${names.join(', ')} have the same address, ${address}, so only one of them can be reached.`,
   unknownLicense: ({ id }: { id: string }) => ({
     text: `The customer has license "${plain(id)}", but this office did not issue that license to this customer.`,
     command:

@@ -37,7 +37,7 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
       return ['The backup was ignored because a server with newer data is still running.'];
     case 'recover':
       return [
-        `Only ${endpointOf(advice.on)} still has the triad's data, and one server can't form a quorum. If another server is stopped but still has its data, start it.`,
+        `Only ${endpointOf(advice.on)} still has the triad's data, and one server can't form a quorum. If a stopped server also has the data, start that server.`,
         `Otherwise, first run the following command on ${endpointOf(advice.on)}. Checkouts resume after the longest reclaim timeout:`,
         `  ${recoverCommand(advice.on, layout)}`,
         'After the recovery, wait until the vendor has accepted the replacement request. Then run `lic license admit` on the recovered server for each new machine.',
@@ -86,7 +86,7 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
       ];
     case 'noSurvivor':
       return [
-        `No server with the triad's data responds at ${listed(advice.addresses, 'or')}. If one of those servers is stopped, start it.`,
+        `No server that has the triad's data is responding at ${listed(advice.addresses, 'or')}. If one of those servers is stopped, start it.`,
         'If one is running, check the firewalls. Then admit this machine by running the following command on that server:',
         `  ${admitCommand(advice.key, layout.dir)}`,
       ];

@@ -119,6 +119,7 @@ function addressOf(key: string, acceptance: Acceptance): string {
   const member = listsOf(acceptance)
     .flat()
     .findLast((one) => one.key === key);
-  if (member === undefined) throw new Error(`None of the customer's license files lists ${key}.`);
+  if (member === undefined)
+    throw new Error(`The server key ${key} is not listed in any of the customer's license files.`);
   return member.address;
 }

@@ -102,7 +102,7 @@ export async function renewIdentity(path: string, site: readonly LocalServer[]):
   }
   print(
     plain(
-      `The key in ${keyPath} belongs to another machine or has been replaced. This server will use a new identity key.`,
+      `The identity key in ${keyPath} belongs to another machine or has been superseded. This server will use a new key.`,
     ),
   );
 }

@@ -75,9 +75,9 @@ final class HostedRecords {
     if (!causes.isEmpty()) {
       throw new LicenseException(
           "STORE_FAILED",
-          "Files of activation "
+          "Cannot delete the files for activation "
               + id
-              + " remain ("
+              + " ("
               + causes
               + "). Ask an administrator to remove them.");
     }
