@@ -188,7 +188,7 @@ static void give_up(struct engine *engine, struct call *call) {
     fail(&call->error, "WAIT_OVER", "No seat of \"%s\" became free in time.", call->items[0].wanted.feature);
   } else if (engine->session.is_busy && engine->session.is_store_full) {
     fail(&call->error, "BUSY",
-         "The vendor's storage for hosted seats is full, so no seat can be taken or returned now. Try again later.");
+         "The vendor's storage for hosted seats is full, so seats can't be checked out or in. Try again later.");
   } else if (engine->session.is_busy) {
     fail(&call->error, "BUSY", "The license server is overloaded. Try again later.");
   } else {

@@ -96,7 +96,7 @@ describeSingleJournalOffices((released, release) => {
           statements: { length: 1 },
         });
         const { stdout } = await today(office, 'issue', 'other', ...order, '--dry-run', '--json');
-        expect(stdout).toContain('also in a license of bolt');
+        expect(stdout).toContain('also appears in a license issued to bolt');
       };
       await expectBothSides();
       await succeeds(today(office, 'issue', 'bolt', '--renew', '1y', ...key));

@@ -108,7 +108,7 @@ it('grows a single server into a new triad, which starts only once that server h
   await using third = new LicProcess(...line(3, [1, 2, 3]));
   for (const one of [first, second, third]) await one.line(withVendor);
   expect(first.lines.join()).toContain('borrows');
-  expect((await requests())[0].reasons.join()).toMatch(/still serves.*borrowed can be granted a second time/);
+  expect((await requests())[0].reasons.join()).toMatch(/remains valid.*borrowed can be granted a second time/);
   await decide('--accept');
   for (const one of [first, second, third]) await one.line(`stop the old server at ${address(1)}`);
   await single.stop('SIGINT');

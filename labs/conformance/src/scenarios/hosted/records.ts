@@ -139,7 +139,7 @@ export const recordScenarios: readonly FakeScenario[] = [
   }),
 
   scenario('the advice for a full disk names the storage, and not the network', async ({ server, activated }) => {
-    const message = "The vendor's storage for hosted seats is full, so no seat can be taken or returned now.";
+    const message = "The vendor's storage for hosted seats is full, so seats can't be checked out or in.";
     const refusal = { t: 'error', code: 'BUSY', message, retryable: true, details: { reason: 'STORE_FULL' } };
     server.answers = (request) => {
       if (request.t !== 'checkout') return true;

@@ -20,11 +20,28 @@ async function waitingReferences(sample: ServedSample): Promise<string[]> {
   return (await sample.orders()).waiting.map(({ order }) => order.reference);
 }
 
+/** A note in a released sample, as it is worded today. */
+function reworded(note: string): string {
+  return note
+    .replace(
+      /^The old key of (\S+) is in the list of revoked keys from (\S+) on\.$/,
+      'The old server key for $1 will be added to the revocation list on $2.',
+    )
+    .replace(
+      'A single server is not exchanged while it runs: the customer starts the new one with this file.',
+      "A single server can't be replaced while it is running. The customer must start the new server with this file.",
+    )
+    .replace(
+      /^The single server's file (\S+) still serves its seats (until \S+), and /,
+      "The single server's license file $1 remains valid $2 and ",
+    );
+}
+
 /** A later release may add notes to a request for servers. */
 export function withLaterNotes(orders: WaitingList): object {
   const serverRequests = orders.serverRequests?.map((one) => ({
     ...one,
-    reasons: expect.arrayContaining([...one.reasons]),
+    reasons: expect.arrayContaining(one.reasons.map(reworded)),
   }));
   return { ...orders, serverRequests };
 }

@@ -27,7 +27,7 @@ import {
 import { setup } from './values.ts';
 
 const storeFull = {
-  message: "The vendor's storage for hosted seats is full, so no seat can be taken or returned now.",
+  message: "The vendor's storage for hosted seats is full, so seats can't be checked out or in.",
   retryable: true,
   details: { reason: 'STORE_FULL' },
 };

@@ -118,7 +118,7 @@ async function assertErasable(parts: MaintenanceParts, label: string): Promise<v
   const state = await stateIfUnknown(parts, label);
   if (state === 'closed' || state === 'movedOut') return;
   if (state !== undefined) {
-    const message = `Nothing was erased, because the office does not know ${label}. Close the pool first, with \`lic hosting close\`.`;
+    const message = `Nothing was erased, because the office has no record of ${label}. Run \`lic hosting close\` for that customer first.`;
     throw new LicError('SALE_NOT_ENDED', message);
   }
 

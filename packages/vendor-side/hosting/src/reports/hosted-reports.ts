@@ -137,7 +137,7 @@ export class HostedReports {
       await this.#remove(mirror, logger);
       if (isLicError(error, 'USAGE_RECORD_UNREADABLE')) throw error;
       // The cause names the vendor's paths or database.
-      const message = "The usage record can't be read right now. Try again; the reason is in the vendor's log.";
+      const message = "The usage record can't be read right now. Try again later. The vendor's log has the details.";
       throw new LicError('USAGE_RECORD_UNREADABLE', message, { retryable: true });
     }
   }

@@ -244,7 +244,7 @@ export class SingleServerEngine<Result> implements Engine {
   #refuseFrom(index: number): void {
     this.#inFlight = [];
     this.#unsent = [];
-    const message = "The vendor's storage for hosted seats is full, so no seat can be taken or returned now.";
+    const message = "The vendor's storage for hosted seats is full, so seats can't be checked out or in.";
     const error = new LicError('BUSY', message, { retryable: true, details: { reason: 'STORE_FULL' } });
     this.#parts.events.onRefused?.(index, error);
     this.#advance();

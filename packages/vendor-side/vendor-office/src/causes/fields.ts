@@ -36,8 +36,8 @@ export function optionOf(name: string): string {
 /** The advice to decide between some values of a field. */
 export function choice(name: Field, values: readonly string[]): { command: string; page: string } {
   return {
-    command: `Specify which you mean: ${values.map((value) => `${optionOf(name)} ${value}`).join(' or ')}.`,
-    page: `Specify which you mean: enter ${values.join(' or ')} under ${field(name)}.`,
+    command: `Specify one of these options: ${values.map((value) => `${optionOf(name)} ${value}`).join(' or ')}.`,
+    page: `In the ${field(name)} field, enter ${values.join(' or ')}.`,
   };
 }
 

@@ -48,5 +48,5 @@ export const noteWordings = {
   productChanged: ({ product }: { product: string }, reader: Reader) =>
     `The catalog entry for ${product} has changed. The customer keeps the product as it was sold${reader === 'command' ? ', unless you add --update' : ''}.`,
   addOnNotRenewed: ({ product, until }: { product: string; until: string }, reader: Reader) =>
-    `The added ${product} expires on ${until}, and ${reader === 'command' ? '--renew' : 'a renewal'} does not include it.`,
+    `The ${product} add-on expires on ${until} and will not be extended by ${reader === 'command' ? '--renew' : 'a renewal'}.`,
 } satisfies Wordings;

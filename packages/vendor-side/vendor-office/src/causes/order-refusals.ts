@@ -59,9 +59,9 @@ export const orderRefusals = {
     page: `Use “Add” with a ${field('for')}.`,
   }),
   seatBesideServers: ({ customer }: Named) => ({
-    text: `${customer} has servers.`,
-    command: 'Sell the single seat under another name, or replace a server with --rehost.',
-    page: 'Sell the single seat under another name.',
+    text: `${customer} already has a license for servers.`,
+    command: 'Sell the single seat under another customer name, or replace a server with --rehost.',
+    page: 'Sell the single seat under another customer name.',
   }),
   productsWithoutRenewal: ({ customer }: Named) => ({
     command: `${customer} already has a license. Use --add for more seats, --renew with --product for the next period, or --reduce, --undo or --start-over to correct it.`,
@@ -77,10 +77,10 @@ export const orderRefusals = {
   noProducts: { text: 'The order has no products.', command: '', page: 'Enter a quantity.' },
   noProductsOrTerm: {
     command: 'A first license requires products and a term, such as --product studio=25 --for 1y.',
-    page: `A sale requires a ${field('for')}, and the quantity of at least one product.`,
+    page: `A sale requires a ${field('for')} and a quantity for at least one product.`,
   },
   allCancelled: ({ customer }: Named) => ({
-    text: `All of the products of ${customer} have been cancelled.`,
+    text: `All products for ${customer} have been cancelled.`,
     command: 'Sell a license with --product and --for.',
     page: 'Use “Sell again”.',
   }),
@@ -123,7 +123,7 @@ export const orderRefusals = {
   ),
 
   undoOfPlace: {
-    text: "That order can't be undone, because it determined where the license is used.",
+    text: "That order can't be undone, because it determined which machines can use the license.",
     command: 'Use --cancel or --rehost.',
     page: 'Use “Cancel”.',
   },
@@ -139,7 +139,7 @@ export const orderRefusals = {
   undoOfSeveral: ({ name, keyed }: { name: string; keyed: readonly { key: string; order: RecordedOrder }[] }) => ({
     text: `Several orders have the name "${plain(name)}".`,
     command: `Use:${keyed.map(({ key, order }) => `\n  --undo ${key} for ${orderText(order, 'command')}`).join('')}`,
-    page: 'Choose the order to undo in the history.',
+    page: 'In the history, select the order that you want to undo.',
   }),
   undoneAlready: ({ name }: { name: string }) => ({
     command: `The order "${plain(name)}" has already been undone.`,

@@ -19,9 +19,9 @@ function idleText(names: readonly string[]): string {
 /** The warnings about a whole order: it can be read in two ways, seems to be a repeat, or corrects a file that is out. */
 export const orderWarnings = {
   unclearEdition: ({ product }: { product: string }) => ({
-    text: `The catalog entry for ${product} has changed, and the new seats would get the same edition as the customer's oldest seats. Specify which you mean:`,
-    command: '--edition sold for the edition already sold, or --edition catalog for the current one.',
-    page: `enter sold under ${field('edition')} of “Add”, or catalog for the current edition.`,
+    text: `The catalog entry for ${product} has changed, and the new seats would get the same edition as the customer's oldest seats.`,
+    command: 'Use --edition sold for the edition already sold, or --edition catalog for the current one.',
+    page: `In the ${field('edition')} field of “Add”, enter sold for the edition already sold, or catalog for the current one.`,
   }),
   unclearTerm: ({ until, terms }: { until: string | undefined; terms: readonly string[] }) => ({
     text: `The customer's seats have different terms, and the added ones ${until === undefined ? 'are permanent' : `end on ${until}`}.`,
@@ -61,13 +61,13 @@ export const orderWarnings = {
     page: `To extend the add-on, use “Add” with a ${field('start')} and a ${field('for')}.`,
   }),
   unclearRenewedEdition: ({ product, count, isGrowing }: { product: string; count: number; isGrowing: boolean }) => ({
-    text: `The subscription has ${product} in ${count} editions. ${isGrowing ? 'Seats are added to the edition that was bought last' : 'Seats are removed from the edition that was bought first'}.`,
+    text: `The subscription includes ${count} editions of ${product}. ${isGrowing ? 'This order adds seats to the edition that was bought last' : 'This order removes seats from the edition that was bought first'}.`,
     command:
       'To move all seats to the current edition, add --update. To add seats of a specific edition, use --add with --edition.',
     page: `To add seats of a specific edition, use “Add” with an ${field('edition')}.`,
   }),
   updatesPermanentToo: ({ quantities }: { quantities: Quantities }, reader: Reader) => ({
-    text: `This updates the permanent ${quantitiesText(quantities, reader)} as well as the rented seats.`,
+    text: `This order updates both the rented seats and the permanent seats (${quantitiesText(quantities, reader)}).`,
     command: 'Specify which seats you mean: --seats rented, --seats permanent or --seats all.',
     page: '',
   }),
@@ -95,10 +95,17 @@ export const orderWarnings = {
   placesLost: ({ count, places }: { count: number; places: number }, reader: Reader) =>
     `${count} machines are active, and only ${places} can stay. The newest machines lose their activations, unless you release others first${reader === 'command' ? ' with `lic office release`' : ''}. Their license files remain valid until they expire.`,
 
-  saleCancelled:
-    'Nothing is left, so the key and all refreshes are refused. A file that a machine already has works until it ends.',
-  saleCorrected:
-    'This correction reaches each machine with its next file. A file that a machine already has works until it ends.',
+  // 0.6.0 has stored these two `command` texts with waiting orders, and `isListed` compares them.
+  saleCancelled: {
+    command:
+      'Nothing is left, so the key and all refreshes are refused. A file that a machine already has works until it ends.',
+    page: 'No products remain, so the license key can no longer activate machines or refresh their licenses. Existing license files remain valid until they expire.',
+  },
+  saleCorrected: {
+    command:
+      'This correction reaches each machine with its next file. A file that a machine already has works until it ends.',
+    page: 'Each machine receives this correction the next time it refreshes its license. Existing license files remain valid until they expire.',
+  },
   fileCancelled:
     "No seats remain, so all of the customer's licenses are revoked. A file that was already sent can't be recalled: it remains valid until it expires, except in product releases whose revocation list includes it.",
   fileCorrected:

@@ -44,7 +44,7 @@ export const seatRefusals = {
     page: `Renew the license first, or enter a ${field('for')}.`,
   }),
   noCommonEnd: {
-    text: 'The add-on needs its own term, because the license has no common end date.',
+    text: 'The add-on needs its own term, because the existing seats have no common end date.',
     command: 'Add --for TERM.',
     page: `Enter a ${field('for')}.`,
   },
@@ -54,7 +54,7 @@ export const seatRefusals = {
   ) => {
     const { product, held, quantity, from, seats } = facts;
     const selection = reader === 'command' ? ` with --seats ${seats}` : ` in the chosen ${field('seats')}`;
-    return `The customer has ${quantitiesText([[product, held]], reader)} on ${from}${seats === undefined ? '' : selection}, so ${quantity} can't be removed.`;
+    return `The quantity can't be reduced by ${quantity}. On ${from}, the customer has ${quantitiesText([[product, held]], reader)}${seats === undefined ? '' : selection}.`;
   },
   nothingToRenew: {
     text: 'There is nothing to renew: the license is permanent, or all of its seats were removed.',
@@ -70,7 +70,7 @@ export const seatRefusals = {
     page: `Leave ${field('start')} empty.`,
   }),
   maintenanceWithoutPermanent: {
-    text: 'Maintenance is for permanent products, and this order has none.',
+    text: 'Maintenance applies only to permanent products, and this order has no permanent products.',
     command: 'Use --for permanent.',
     page: `Leave ${field('maintenance')} empty, or enter permanent under ${field('for')}.`,
   },

@@ -39,7 +39,7 @@ export const serverWordings = {
     page: 'An admin must replace the servers. Requests made with the license key are listed under “Waiting”.',
   }),
   noNewServer: {
-    text: 'The request has no new server key, so it replaces no server.',
+    text: 'The request contains no new server key, so there is no server to replace.',
     command: 'Omit --replaces.',
     page: '',
   },
@@ -58,7 +58,7 @@ export const serverWordings = {
     };
   },
   revokedServerKey: ({ name }: { name: string }) => ({
-    text: `The key of ${name} is revoked.`,
+    text: `The server key for ${name} has been revoked.`,
     command: 'Replace that server with --rehost.',
     page: 'An admin must replace that server first.',
   }),
@@ -68,13 +68,13 @@ export const serverWordings = {
   unknownLicense: ({ id }: { id: string }) => ({
     text: `The customer has license "${plain(id)}", but this office did not issue that license to this customer.`,
     command:
-      'The customer could use the seats of both that license and the new one. To replace that license, specify it with --supersedes.',
-    page: 'The customer could use the seats of both that license and the new one.',
+      'The customer could use that license in addition to the new one. To replace that license, specify it with --supersedes.',
+    page: 'The customer could use that license in addition to the new one.',
   }),
   otherVendor: ({ name, vendor }: { name: string; vendor: string }) =>
     `The servers have a license from the vendor ${name}, so they will reject a file from ${vendor}.`,
   serverOfOtherCustomer: ({ name, customer }: { name: string; customer: string }) =>
-    `The key of ${name} is also in a license of ${customer}.`,
+    `The server key for ${name} also appears in a license issued to ${customer}.`,
   replacedKeyReturns: ({ name, file }: { name: string; file: string }) =>
     `${name} would revert to a server key that was replaced in ${file}. The request may be outdated.`,
   newTriad:
@@ -85,19 +85,19 @@ export const serverWordings = {
     text: `This moves all seats of ${customer} to the new machine, and the old machine's license will be revoked.`,
     command:
       'To license a second machine, use --product and --host-id under another customer name. To move the seats, first place a separate order with only --host-id.',
-    page: 'Sell a second machine under another customer name.',
+    page: 'To license a second machine, use another customer name.',
   }),
   unitsMoveWithSeat: 'the count of used units restarts at zero on the new machine.',
   unitsOfAdoptedLicense:
     'the count of units that are metered once restarts at zero. Units used under the superseded license are not deducted.',
   singleServerStays: ({ file, until }: { file: string; until: string | undefined }) =>
-    `The single server's file ${file} still serves its seats ${untilText(until)}, and can't be recalled. The customer must stop that server first.`,
+    `The single server's license file ${file} remains valid ${untilText(until)} and can't be recalled. The customer must stop that server first.`,
   oldTriadStays: ({ file, until }: { file: string; until: string | undefined }) =>
     `The old triad's license file ${file} remains valid ${untilText(until)} and can't be recalled. The customer must stop the old servers.`,
   borrowsLostInGrowth:
     "The new triad does not inherit the single server's state. Seats that are currently borrowed can be granted a second time, and the count of used units restarts at zero.",
   secondTriad: ({ names, file, until }: { names: readonly string[]; file: string; until: string | undefined }) =>
-    `The old machines of ${names.join(' and ')} can form a second triad with ${file}. That triad could grant a duplicate set of seats ${untilText(until)}, and would be rejected only by products that list the old servers as revoked.`,
+    `The machines that previously ran ${names.join(' and ')} can form a second triad using ${file}. That triad could grant a duplicate set of seats ${untilText(until)}, and would be rejected only by products that list the old servers as revoked.`,
   activatedInClone: ({ customer }: { customer: string }) =>
     `If another copy of the office is running as a service, it may activate other servers with the key of ${customer} before it receives this order, or may already have done so. The customer would then have two sets of seats.`,
 
@@ -144,8 +144,8 @@ export const serverWordings = {
   earlierFileNeeded: ({ file }: { file: string }) =>
     `A triad can replace only one server at a time, so the customer must have loaded ${file} or a later file before loading this one.`,
   oldServerRevoked: ({ name, from }: { name: string; from: string }) =>
-    `The old key of ${name} is in the list of revoked keys from ${from} on.`,
+    `The old server key for ${name} will be added to the revocation list on ${from}.`,
   singleServerReplaced:
-    'A single server is not exchanged while it runs: the customer starts the new one with this file.',
+    "A single server can't be replaced while it is running. The customer must start the new server with this file.",
   newVendorKey: "The customer's products and servers must trust the new vendor key before this file is loaded.",
 } satisfies Wordings;

@@ -29,7 +29,7 @@ export const subscriptionWordings = {
     page: 'Ask the buyer if you are not sure.',
   }),
   notACandidate: ({ customer, names }: { customer: string; names: readonly string[] }) =>
-    plain(`The order can't be recorded for ${customer}, only for ${names.join(' or ')}.`),
+    plain(`The order can't be recorded for ${customer}. Choose ${names.join(' or ')}.`),
   subscriptionsShareDesktops:
     'The customer has another subscription, for different products, that overlaps this period. If you accept this order, all desktops get the products of both subscriptions during the overlap.',
 } satisfies Wordings;

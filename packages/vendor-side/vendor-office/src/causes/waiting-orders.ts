@@ -63,7 +63,7 @@ export const waitingOrderWordings = {
     `The customer ${customer} was created by a clerk. Accepting this order lets the shop control that customer's license.`,
   periodAfterCancellation: 'The sale was cancelled, and this order may have been placed before the cancellation.',
   periodOverlapsSale: ({ quantities }: { quantities: Quantities }, reader: Reader) =>
-    `The customer already has ${quantitiesText(quantities, reader)} from other orders. The seats of this period would be added to those.`,
+    `The customer already has ${quantitiesText(quantities, reader)} from other orders. The seats for this period would be added to the existing seats.`,
   periodReduces: {
     command:
       'The period is recorded, but has less than another one for the same days. The customer has the most of each, unless you accept this reduction.',

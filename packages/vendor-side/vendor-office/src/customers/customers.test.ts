@@ -56,7 +56,7 @@ it('revokes what a customer may still use only with confirmation', { tags: 'slow
   await office.revoke({ customer: 'acme', licenses: ['acme-0002'], serverKeys }, { confirmed: true });
   expect(await office.revoked()).toEqual({ licenses: ['acme-0001', 'acme-0002', 'acme-0002.2'], serverKeys });
   expect(await office.customers()).toMatchObject([{ state: 'revoked' }]);
-  await expect(sample.issue({ renew: '1y' })).rejects.toThrow('The key of primary is revoked');
+  await expect(sample.issue({ renew: '1y' })).rejects.toThrow('The server key for primary has been revoked');
   await sample.issue({ rehost: await machine(4, 'primary') });
   expect(await office.customers()).toMatchObject([{ state: 'active' }]);
 });

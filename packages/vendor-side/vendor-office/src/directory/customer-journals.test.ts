@@ -36,5 +36,5 @@ it('warns if an undone rehost brings back a server that another customer has', a
   await sample.issue({ rehost: await machine(5, 'primary'), reference: 'move' }, { confirmed: true });
   await sample.issue({ customer: 'bolt', requests, products: { studio: 1 }, for: '1y' }, { confirmed: true });
   const { warnings } = await sample.office.plan({ customer: 'acme', undo: 'move' });
-  expect(warnings).toContain('The key of primary is also in a license of bolt.');
+  expect(warnings).toContain('The server key for primary also appears in a license issued to bolt.');
 });

@@ -78,7 +78,7 @@ describe('a renewal', () => {
     await using sample = await SampleOffice.make();
     await sample.first({ studio: 5, suite: 1 });
     const { plan } = await sample.issue({ add: { studio: 2 }, for: '3m' });
-    expect(plan?.notes).toEqual(['The added studio expires on 2026-04-10, and --renew does not include it.']);
+    expect(plan?.notes).toEqual(['The studio add-on expires on 2026-04-10 and will not be extended by --renew.']);
     expect(sample.load(await sample.issue({ renew: '1y', products: { suite: 0 } }))).toEqual({
       compare: '7 seats until 2026-04-10, then 5 until 2028-01-10',
       suite: '1 seat until 2027-01-10',
@@ -225,7 +225,7 @@ describe('a rehost', () => {
       ),
     );
     await expect(sample.issue({ rehost: fifth })).rejects.toMatchObject(
-      refusal('NOT_CONFIRMED', 'primary and secondary-1 can form a second triad with licenses/acme/acme-0001.lic'),
+      refusal('NOT_CONFIRMED', 'primary and secondary-1 can form a second triad using licenses/acme/acme-0001.lic'),
     );
     const { plan } = await sample.issue({ rehost: fifth }, { confirmed: true });
     expect(plan?.notes[0]).toContain('must have loaded licenses/acme/acme-0002.lic');
@@ -331,7 +331,7 @@ it('an order that makes no sense is refused, and nothing is recorded', async () 
     [{ renew: '2026-12-31' }, 'before its start'],
     [{ renew: '1y', start: '2027-02-01' }, 'no gap or overlap'],
     [{ renew: '1y', products: { studio: 0 } }, 'no products'],
-    [{ reduce: { studio: 6 } }, 'has studio=5 on 2026-01-11'],
+    [{ reduce: { studio: 6 } }, 'On 2026-01-11, the customer has studio=5'],
     [{ reduce: { studio: 5 } }, 'No seats remain'],
     [{ cancel: true, add: { studio: 1 } }, 'be a separate order'],
     [{ add: { studio: 1 }, seats: 'permanent' }, '--seats requires'],
@@ -342,9 +342,9 @@ it('an order that makes no sense is refused, and nothing is recorded', async () 
     [{ termsOf: 'suite' }, 'does not have'],
     [{ undo: 'PO-9' }, 'no file or reference "PO-9"'],
     [{ merge: true }, 'nothing to merge'],
-    [{ maintenance: '1y' }, 'for permanent products'],
+    [{ maintenance: '1y' }, 'applies only to permanent products'],
     [{ trial: 30, products: { studio: 1 } }, 'trial under another name'],
-    [{ hostId: machines[0].servers[0]?.hostId }, 'has servers'],
+    [{ hostId: machines[0].servers[0]?.hostId }, 'already has a license for servers'],
     [{ ...newcomer, trial: 30 }, 'has no servers'],
     [{ customer: 'nobody', renew: '1y' }, 'No license was issued'],
     [{ ...newcomer, customer: 'ACME' }, 'but there is one named acme'],

@@ -44,7 +44,7 @@ it('keeps a request until an admin accepts it, and leaves the answer of a regist
     summary: expect.stringContaining('secondary-1'),
     servers: [{ key: await keyOf(4) }],
   });
-  expect(request.reasons.join()).toContain('revoked keys');
+  expect(request.reasons.join()).toContain('revocation list');
   await office.start();
   expect((await office.post('replace', 4, [1, 4, 3], { run: 1 })).issued).toBeUndefined();
   expect((await office.post('register', 4, [1, 4, 3])).error.code).toBe('NEEDS_CLERK');
@@ -115,7 +115,7 @@ it.each([[[1, 2, 3]], [[2, 3, 4]]])('grows the single server 1 into %j once all 
   await office.post('replace', list[2]!, list);
   const [request, ...more] = await office.listed();
   expect(more).toEqual([]);
-  expect(request.reasons.join()).toMatch(/still serves.*borrowed can be granted a second time/);
+  expect(request.reasons.join()).toMatch(/remains valid.*borrowed can be granted a second time/);
   await office.decide('acceptServers', request);
   const { issued, former } = await office.post('replace', 2, list);
   const [license] = licensesIn({ text: issued.license });

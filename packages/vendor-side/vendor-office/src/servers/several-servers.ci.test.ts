@@ -219,7 +219,7 @@ it('notes that the file of a moved single server still serves, and shows its pul
   await using office = await licensed(1);
   const { plan } = await office.sample.issue({ rehost: requestOf(2) });
   expect(plan?.warnings).toEqual([]);
-  expect(plan?.notes.join()).toContain('acme-0002.lic still serves its seats until 2027-01-10');
+  expect(plan?.notes.join()).toContain('acme-0002.lic remains valid until 2027-01-10');
   const shown = async () => (await office.local('customer', { customer: 'acme' })).replacedServers;
   expect(await shown()).toBeUndefined();
 

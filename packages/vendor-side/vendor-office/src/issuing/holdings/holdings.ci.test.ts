@@ -55,7 +55,7 @@ describe('beside permanent seats', () => {
   it('an update can leave them out, also through a renewal and its undoing', async () => {
     await using sample = await mixed();
     await sample.sell({ compare: [{ ...compare, version: '13' }] });
-    await expect(sample.issue({ update: true })).rejects.toThrow(/the permanent compare=5.*--seats rented/);
+    await expect(sample.issue({ update: true })).rejects.toThrow(/the permanent seats \(compare=5\).*--seats rented/);
     for (const order of [{ update: true, seats: 'rented' }, { renew: '1y' }, { undo: 'acme-0004' }]) {
       const features = licensesIn(await sample.issue(order, confirmed)).flatMap((one) => one.features);
       expect(features.map(({ count, version }) => `${count} of ${version}`).sort()).toEqual(['10 of 13', '5 of 12.0']);

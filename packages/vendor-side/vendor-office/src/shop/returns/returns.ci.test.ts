@@ -125,7 +125,7 @@ it.each([
   const { shop } = served;
   expect(await shop.post(order)).toEqual({ state: 'waiting' });
   await expect(shop.accept('sub_2', 'in_2')).rejects.toThrow('has also paid for acme');
-  await expect(shop.accept('sub_2', 'in_2', { as: 'other' })).rejects.toThrow('only for acme or ');
+  await expect(shop.accept('sub_2', 'in_2', { as: 'other' })).rejects.toThrow('Choose acme or ');
   expect(await shop.accept('sub_2', 'in_2', { as: 'acme' })).toEqual({ state: 'recorded', continues: 'acme' });
   expect(await shop.waiting()).toEqual([]);
 });
@@ -188,7 +188,7 @@ it('completes a choice that was interrupted, and allows no other one', async () 
   await using served = await officeAfter(old, deletion, renamed);
   const failing = new Shop(served.sample.office, vi.fn().mockRejectedValue(new Error('The signer is down.')));
   await expect(failing.accept('sub_2', 'in_2', { as: 'acme' })).rejects.toThrow('The signer is down.');
-  await expect(served.shop.accept('sub_2', 'in_2', { as: 'sub_2' })).rejects.toThrow('only for acme.');
+  await expect(served.shop.accept('sub_2', 'in_2', { as: 'sub_2' })).rejects.toThrow('Choose acme.');
   expect(await served.shop.accept('sub_2', 'in_2', { as: 'acme' })).toMatchObject({ state: 'recorded' });
 });
 

@@ -23,7 +23,7 @@ public final class Unavailable {
     if (isStoreFull) {
       return new LicenseException(
           "BUSY",
-          "The vendor's storage for hosted seats is full, so no seat can be taken or returned now."
+          "The vendor's storage for hosted seats is full, so seats can't be checked out or in."
               + " Try again later.");
     }
     String server = isHosted ? "The hosted server" : "The server in control";
