@@ -150,7 +150,7 @@ export const noticeCodes = {
     severity: 'critical',
     isPublic: true,
     meaning:
-      "A server rejects the leader's log entries, because the leader lacks entries that this server has committed. The other two servers were probably restored from older copies.",
+      "A server rejects the leader's log entries, because the leader is missing entries that the server has committed. The other two servers were probably restored from older copies.",
     advice:
       'Decide which version of the data to keep, then run the matching command shown in the notice. A copy of the discarded version is saved.',
   },

@@ -6,7 +6,10 @@ import { durationSchema } from './duration.ts';
 /** The maximum number of webhooks, and of e-mail addresses. */
 const receiversMax = 20;
 
-const severity = z.enum(noticeSeverities).default('warning').describe('The lowest severity sent to this receiver.');
+const severity = z
+  .enum(noticeSeverities)
+  .default('warning')
+  .describe('The minimum severity of the alerts that are sent to this receiver.');
 const mailbox = z.string().regex(/^[^\s@<>,;"]+@[^\s@<>,;"]+$/, 'expected an address such as licenses@example.com');
 
 const formats = ['json', 'slack', 'teams', 'google-chat', 'pagerduty', 'alertmanager'] as const;
@@ -17,7 +20,7 @@ const webhookSchema = (file: z.ZodType<string, string>) =>
     .strictObject({
       url: z
         .url({ protocol: /^https?$/, error: 'expected a URL such as https://chat.example.com/hooks/abc' })
-        .describe('Each alert is posted to this URL as JSON.'),
+        .describe('The URL to which each alert is posted as JSON.'),
       format: z.enum(formats).default('json').describe('The service that receives the alerts.'),
       tokenFile: file.optional().describe('A file with a token, sent as `Authorization: Bearer`.'),
       routingKeyFile: file

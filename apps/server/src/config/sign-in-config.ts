@@ -54,7 +54,7 @@ export const signInSchema = (file: z.ZodType<string, string>) =>
       .string()
       .min(1)
       .default('preferred_username')
-      .describe('The claim that provides the user name for recorded actions. If the claim is absent, `sub` is used.'),
+      .describe('The claim that provides the user name shown in the audit log. If the claim is absent, `sub` is used.'),
     rolesClaim: z
       .string()
       .min(1)
@@ -76,7 +76,7 @@ export const signInSchema = (file: z.ZodType<string, string>) =>
       .describe(
         'The claim values that grant each role. A user who matches several roles gets the first match in this order: `admin`, `operator`, `helpdesk`, `viewer`.',
       ),
-    lifetime: durationSchema(lifetimeMsMax).prefault('10h').describe('How long a sign-in lasts. At most `7d`.'),
+    lifetime: durationSchema(lifetimeMsMax).prefault('10h').describe('How long a user stays signed in. At most `7d`.'),
     loginRedirect: z
       .string()
       .refine(isLoginRedirect, 'expected an http URL on loopback, such as http://127.0.0.1:7400/callback')

@@ -142,7 +142,7 @@ async function choicesNamed(
     if (matching.length > 0) return matching;
     // The text is left out, since it may be a license key.
     if (/[.:/]/.test(named))
-      throw usageError('The vendor service URL in --activation or LIC_ACTIVATION must begin with https://.');
+      throw usageError("The vendor's service URL in --activation or LIC_ACTIVATION must begin with https://.");
     throw usageError(
       `--activation and LIC_ACTIVATION must be the URL of the vendor's service (beginning with https://) or the id of a hosted activation. This machine has ${listed(activated) || 'none'}.`,
     );
@@ -155,7 +155,7 @@ async function choicesNamed(
   if (process.env[variable]?.trim()) return [{ url, vendor, vendorKeys, licenseId: undefined }];
   if (atService.length > 0) return atService;
   throw usageError(
-    `This machine has no hosted seats from ${url}. Run \`lic activate ${url} KEY\`, or set ${variable}.`,
+    `This machine is not activated for hosted seats from ${url}. Run \`lic activate ${url} KEY\`, or set ${variable}.`,
   );
 }
 

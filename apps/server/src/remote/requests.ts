@@ -237,7 +237,7 @@ function isUnknownVerb(refusal: unknown): boolean {
 
 /** Whether this error of {@link askAdmin} says that the asked servers, or the leader, are too old for the command. */
 export function isUnknownCommand(error: unknown): error is LicError {
-  return isLicError(error) && /does not know this (command|verb)/.test(error.message);
+  return isLicError(error) && /does not (know|support) this (command|verb)/.test(error.message);
 }
 
 /** Converts a `REFUSED` error to an error with the server's own code. */
@@ -248,8 +248,9 @@ export function unwrapped(error: unknown, { access }: Pick<Access, 'access'> = {
   const advice =
     access === undefined ? 'Update all servers first.' : 'Try again once your vendor has upgraded its hosting service.';
   const message = isUnknownVerb(error)
-    ? `The server runs an older version, which does not know this command. ${advice}`
-    : errorMessage(error);
+    ? `The server runs an older version, which does not support this command. ${advice}`
+    : // Released commands match the servers' wording, so it is changed only here.
+      errorMessage(error).replace('does not know this command', 'does not support this command');
   return new LicError(code, message, { cause: error, details });
 }
 

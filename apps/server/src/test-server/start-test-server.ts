@@ -153,7 +153,7 @@ function checkFeature(feature: string, licensed: ReadonlySet<string>): void {
   if (licensed.has(feature)) return;
   throw invalid(
     'feature',
-    `The test server has no feature "${feature}". Available features: ${[...licensed].join(', ')}.`,
+    `The test server has no feature named "${feature}". Available features: ${[...licensed].join(', ')}.`,
   );
 }
 

@@ -73,7 +73,10 @@ describe.skipIf(missing)(`groups from OpenLDAP${missing}`, { timeout }, () => {
   afterAll(() => Promise.all([site?.[Symbol.asyncDispose](), slapd?.[Symbol.asyncDispose]()]), timeout);
 
   it('takes its settings on SIGHUP, and gives a new hire a reserved seat', async () => {
-    expect(await apply(policy)).toMatchObject({ code: 1, stderr: expect.stringContaining('has no directory') });
+    expect(await apply(policy)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('No directory service is configured'),
+    });
     await configure({ ...parse(guideConfig).directory, ...slapd.config, every: '200ms' });
     for (const { pid } of site.triad.servers) process.kill(pid, 'SIGHUP');
     await until('the settings are in force', () => site.admin({ verb: 'directorySync' }));

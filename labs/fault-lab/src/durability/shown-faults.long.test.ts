@@ -107,7 +107,9 @@ describe.skipIf(missing !== '')(`a server on a failing machine${missing === '' ?
     async () => {
       await allInSync();
       const heal = limitProcess(triad.pidOf('secondary-1'), 'nofile', 3);
-      expect(await fillLog('secondary-1')).toMatch(/can't be written now .*EMFILE.* raise the limit on open files/);
+      expect(await fillLog('secondary-1')).toMatch(
+        /is temporarily unwritable .*EMFILE.* raise the limit on open files/,
+      );
       heal();
       await allInSync();
     },

@@ -52,7 +52,7 @@ export function copyFailed(directory: string, cause: unknown): LicError {
 function storeBlocked(directory: string, cause: unknown): LicError {
   return new LicError(
     'STORE_BLOCKED',
-    `The log in ${directory} can't be written now (${errorMessage(cause)}). This write was discarded. Make the disk writable, or raise the limit on open files; the next write will try again.`,
+    `The log in ${directory} is temporarily unwritable (${errorMessage(cause)}). This write was discarded. Make the disk writable, or raise the limit on open files; the next write will try again.`,
     { retryable: true, cause, details: { directory } },
   );
 }

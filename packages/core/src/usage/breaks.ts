@@ -4,8 +4,8 @@
  */
 export const usageBreakCodes = {
   EMPTY: 'There are no records.',
-  NO_RECORD: 'The line is not a record: it is corrupted, or this is not a usage file.',
-  CUT: 'The last line is incomplete.',
+  NO_RECORD: 'A line is not a valid usage record. Either the line is corrupted, or the file is not a usage file.',
+  CUT: 'The last line of the file is incomplete.',
   BEGINNING_MISSING: 'The first records of the first file are missing. They are needed to verify the hash chain.',
   CHANGED: 'A record does not match its hash.',
   MISSING: 'Records are missing.',

@@ -10,7 +10,7 @@ export interface SignInOptions {
   readonly rolesClaim: string;
   /** For each role, the values of that claim that give it. */
   readonly roles: { readonly [Role in AdminRole]?: readonly string[] | undefined };
-  /** How long a sign-in lasts. */
+  /** How long a user stays signed in. */
   readonly lifetimeMs: number;
   /** The redirect URI that `lic login` listens on. Without a port, it takes a free one. */
   readonly loginRedirect: string;

@@ -74,7 +74,10 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     runs(loadInForce, 'listLicenses'),
   );
   licenseCommand('get [id...]', 'print or save the signed files of active licenses (default: all)')
-    .option('-o, --out <path>', 'save all licenses in this new file, or in separate files if the path is a directory')
+    .option(
+      '-o, --out <path>',
+      'write the licenses to this file, which must not exist; if the path is a directory, write one file per license',
+    )
     .action(runs(loadInForce, 'getLicenses'));
   withChangeOptions(licenseCommand('remove <id...>', 'remove active licenses from all servers')).action(
     runs(loadChanges, 'removeLicenses'),
@@ -113,7 +116,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
         .choices(roles)
         .default('viewer'),
     )
-    .option('--expires <duration>', 'how long access lasts, such as 90d (default: no expiry)')
+    .option('--expires <duration>', "how long the administrator's access is valid, such as 90d (default: no expiry)")
     .option('-o, --out <file>', 'write the secret to this new file instead of printing it')
     .action(runs(loadAdministrators, 'addAdministrator'));
   adminCommand('list', 'list the administrators, and who is signed in').action(
@@ -140,7 +143,9 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     .option('--device', 'show a code to enter on another device, for a machine without a browser')
     .option('--no-open', 'print the URL instead of opening a browser')
     .action(runs(loadLogin, 'login'));
-  withClientOptions(addCommand('logout', 'end the sign-in started by `lic login`')).action(runs(loadLogin, 'logout'));
+  withClientOptions(addCommand('logout', 'sign out of the session started by `lic login`')).action(
+    runs(loadLogin, 'logout'),
+  );
 
   admin(
     'acknowledge <notice>',
@@ -219,7 +224,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
       ipAddress,
     )
     .action(runs(() => import('../admin/explain.ts'), 'explain'));
-  admin('time', 'show the time used for licensing, and the system clock of each server')
+  admin('time', "show each server's system clock, and the time used for license expiry checks")
     .addArgument(
       new Argument('[accept]', "move the time used for licensing forward to match the servers' clocks").choices([
         'accept',

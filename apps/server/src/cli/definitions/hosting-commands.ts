@@ -86,7 +86,7 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     .action(runs(loadMaintenance, 'reopen'));
   onStorage('erase', 'delete the hosted data (log, documents and usage record) of a terminated sale or a closed pool')
     .argument('<label>', "the customer's label, as shown by `lic customers NAME` or `lic hosting unknown`")
-    .option('--yes', 'confirm the erasure; otherwise only a preview is shown')
+    .option('--yes', 'confirm that the data should be erased; otherwise only a preview is shown')
     .action(runs(loadMaintenance, 'erase'));
   commands
     .command('copy')

@@ -122,7 +122,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--note <text>', "a note for the customer's history")
     .option('-k, --key <file>', 'ignored, because this command does not sign a license')
     .addOption(secretOption())
-    .option('--dry-run', 'only show what would be sold')
+    .option('--dry-run', 'preview the sale without recording it')
     .option('--yes', 'sell despite warnings')
     .option('--json', 'print single-line JSON')
     .action(runs(sales, 'sell'));
@@ -202,7 +202,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
       '--merge',
       "merge the customer's order histories after different orders were recorded in two copies of the office",
     )
-    .option('--rehost <file>', 'replace one server with the machine described in this request file')
+    .option('--rehost <file>', "replace one of the customer's servers with the machine described in this request file")
     .option(
       '--replaces <name>',
       'the server that --rehost replaces (default: the server with the same name or address)',
@@ -233,7 +233,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('-k, --key <file>', "the vendor's private key, or the public key if --signer is used")
     .option('--signer <command>', 'an external command that creates the signature (see `lic help sign`)')
     .option('-o, --out <file>', 'also write the license file here')
-    .option('--dry-run', 'only show what would be issued; no signing key is needed')
+    .option('--dry-run', 'preview the license without issuing it; no signing key is needed')
     .option(
       '--yes',
       "issue the license despite warnings, such as a loss of seats, and allow -o to overwrite another customer's file",
@@ -368,10 +368,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
 
 /** Declares the commands of `lic office` that read and write a file of customers. */
 function addImportCommands(commands: Command, runs: CommandLine['runs']): void {
-  const dateOrder = new Option(
-    '--date-order <order>',
-    'whether a date such as 02/01/2027 begins with the day or the month',
-  );
+  const dateOrder = new Option('--date-order <order>', 'whether dates such as 02/01/2027 are day-first or month-first');
   withOfficeOption(commands.command('import <file>'))
     .description('check a CSV file of customers and keys from another system, and import it if --yes is given')
     .option(
@@ -462,7 +459,7 @@ function addServiceCommands(commands: Command, runs: CommandLine['runs']): void 
 
   const shop = () => import('../office/shop.ts');
   withOfficeOption(commands.command('shop-token'))
-    .description('print a new token for posting shop orders; it replaces the previous one')
+    .description('generate and print a token that your shop uses to submit orders; the previous token stops working')
     .option(
       '--may-reduce',
       'apply subscription reductions, cancellations and refunds from the shop without manual approval',

@@ -115,7 +115,7 @@ export const withOwnSeatOptions = optionSet((command) =>
     )
     .option(
       '--display <display>',
-      "the display of the user's session (such as the X11 display :0), for licenses and policies that depend on it",
+      "the user's display, such as :0 for X11; needed if the license or the policy counts seats by display",
     ),
 );
 

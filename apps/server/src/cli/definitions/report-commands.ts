@@ -53,7 +53,7 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--no-verify',
-      'read precomputed usage summaries from the servers or from a directory, without verifying signatures',
+      'use precomputed usage summaries from the servers or from a directory; signatures are not verified',
     )
     .addOption(
       new Option('--acts', 'instead of reporting usage, list administrative actions and who performed them').conflicts([

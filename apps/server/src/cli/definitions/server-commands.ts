@@ -62,11 +62,11 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
       'the data directory (default: "data" next to the configuration file, or /var/lib/lic if that file is in /etc/lic)',
     )
     .option('--bind <address>', 'listen on this IP address only (default: all interfaces)', ipAddress)
-    .option('--no-web', "don't open a second port for the console, metrics and web pages")
+    .option('--no-web', "don't open the additional port that serves the console, metrics and browser clients")
     .option('--force', 'overwrite any existing configuration, and continue even if a check fails')
     .option('--json', 'print single-line JSON')
     .action(runs(() => import('../servers/init.ts'), 'init'));
-  addCommand('site', 'serve several vendors on the same machines')
+  addCommand('site', "run several vendors' license servers on the same machines")
     .command('add <license>')
     .description(
       "configure and start a server for an additional vendor on this machine, using free ports and the existing server's settings",
@@ -106,7 +106,7 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     .option('--json', 'print one line of JSON when ready to accept connections')
     .addOption(new Option('--exit-with-parent', 'exit when standard input closes').hideHelp())
     .action(runs(() => import('../servers/serve.ts'), 'serve'));
-  addCommand('triad', 'run all the servers of a license on this machine, as separate processes')
+  addCommand('triad', 'run all servers listed in a license as separate processes on this machine')
     .addOption(
       new Option(
         '--demo [size]',

@@ -16,7 +16,7 @@ const withMunge = optionSet((command) =>
 /** Declares the hooks and the loop for Slurm. */
 export function addSlurmCommands({ addCommand, runs }: CommandLine): void {
   const load = () => import('../seats/slurm.ts');
-  const slurm = addCommand('slurm', 'book the seats of Slurm jobs before they start');
+  const slurm = addCommand('slurm', 'book seats for Slurm jobs before the jobs start');
   withConfig(slurm.command('loop'))
     .description("hold the seats booked for running jobs, and keep Slurm's license counts up to date")
     .action(runs(load, 'loop'));

@@ -35,11 +35,11 @@ const recoveryConsequences = [
 ];
 const erasureConsequences = [
   "The customer's log, stored documents and usage records will be permanently deleted.",
-  "The data can be erased only if your office reports that the sale has ended. If the office has no record of the customer's seat pool, run `lic hosting close` first.",
+  "The data can be erased only if the office service reports that the license has expired or been cancelled. If the service has no record of the customer's seat pool, run `lic hosting close` first.",
   'If the customer renews later, the policy, borrowed seats and consumed units will not be restored. Existing backups will still contain the erased data.',
 ];
 const closingConsequences = [
-  "All connections to the pool will be closed, and the pool's users and administrators will be denied access. You can close a pool only if your office has no record of its sale.",
+  "All connections to the pool will be closed, and the pool's users and administrators will be denied access. You can close a pool only if the office service has no record of its sale.",
   'Clients will lose their seats when their leases expire. Borrowed seats will remain valid until they expire.',
   "The pool's data will be kept, and you can reopen the pool with `lic hosting reopen`.",
 ];

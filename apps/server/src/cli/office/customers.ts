@@ -42,7 +42,7 @@ function showFound({ matches, isCut }: CallResult<'search'>, { json }: Customers
   if (json === true) print(JSON.stringify({ matches, isCut }));
   else if (rows.length === 0) print('No customer matches.');
   else printTable(['CUSTOMER', 'LICENSEE', 'STATE', 'UNTIL', 'FOUND BY'], rows);
-  if (isCut) printError('Note: More customers match. Use a more specific search.');
+  if (isCut) printError('Note: Not all matching customers are shown. Use a more specific search.');
   return 0;
 }
 

@@ -37,7 +37,7 @@ export async function migrate({ office }: OfficeOptions): Promise<number> {
       `Each customer now has a journal in ${join(office, 'journals')}. This office can no longer be opened by lic 0.4.0 or earlier.`,
     );
     print('Commit the changes, including the new files: git add --all && git commit');
-  } else print('Each customer already has a journal. Nothing was changed.');
+  } else print('The office already uses one journal per customer. Nothing was changed.');
   return 0;
 }
 

@@ -5,7 +5,7 @@ import { momentText } from '../../output/readable.ts';
 /** Prints the administrative actions, oldest first. */
 export function showActions(actions: readonly (AdminAction & { readonly text: string })[]): void {
   if (actions.length === 0) {
-    print('The usage record has no administrative actions in that period.');
+    print('No administrative actions were recorded in that period.');
     return;
   }
   printTable(

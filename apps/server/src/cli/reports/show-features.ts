@@ -32,7 +32,7 @@ export function showFeatures({ features = [], costs, target }: Usage, column: So
   print('');
   print(style('bold', `Advice${aim}`));
   showAdvice(sorted, costs?.currency ?? '', withReasons);
-  if (!withReasons) print(style('dim', 'Add --reasons to see why.'));
+  if (!withReasons) print(style('dim', 'Add --reasons to see the reason for each recommendation.'));
 }
 
 function figuresOf(use: FeatureUse): string[] {

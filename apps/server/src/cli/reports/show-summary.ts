@@ -28,7 +28,7 @@ export function showSummary(usage: Usage, { sort, per, reasons }: SummaryLayout)
   const { from, to, zone, incidents = [], skipped, missing = 0 } = usage;
   showIncidents(incidents);
   if (from === null || to === null) {
-    print('There are no records in that period.');
+    print('There are no usage records for that period.');
     return;
   }
   const timeText = localTimes(zone);

@@ -62,7 +62,7 @@ function stepsAfter(draft: Awaited<ReturnType<typeof draftVendor>>, vendor: stri
   const ports = [...new Set(all.map(portIn))].join(', ');
   const consoles = all.filter((address) => address.startsWith('wss:')).map((one) => `https${one.slice(3)}/`);
   const elsewhere = isAgreed
-    ? 'Run the same command on each machine where you have not run it yet.'
+    ? 'Run the same command on each of the remaining machines.'
     : `Could not query all machines for free ports, so run the command on the others with --servers ${list}`;
   return [
     '',

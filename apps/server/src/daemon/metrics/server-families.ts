@@ -60,7 +60,7 @@ export const serverFamilies: readonly Family<ServerReadings>[] = [
   perPool('lic_units_licensed', 'Licensed units of a metered feature for the current period.', ofUnits(licensed)),
   perPool(
     'lic_units_used',
-    'Units that were used in the current period.',
+    'Metered units consumed in the current period.',
     ofUnits(({ inUse }) => inUse),
   ),
   perPool(

@@ -93,7 +93,7 @@ export class Job {
     if (this.#wanted !== undefined)
       throw new LicError(
         'INVALID_REQUEST',
-        'Only one seat request is allowed per connection. Open a new connection for another request.',
+        'Only one seat request is allowed per connection. Open a new connection for each request.',
       );
     this.#wanted = wanted;
     const onQueued = (place: QueuePlace): void => {

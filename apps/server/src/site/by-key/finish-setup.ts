@@ -75,7 +75,7 @@ export async function finishSetup(server: OwnServer, record: SetupRecord, hasMov
     ...(record.pulls === true && isOutdated
       ? ['The server is still running an earlier version of lic. Restart the server so that it can pull renewals.']
       : []),
-    `The license for ${license.licensee} is served on TCP ports ${[...ports].join(', ')}.`,
+    `Serving the license for ${license.licensee} on TCP ports ${[...ports].join(', ')}.`,
     ...(report.open ? [] : [delayNote]),
     'Give your users:',
     `  ${serversVariable(license.vendor)}=${list}`,

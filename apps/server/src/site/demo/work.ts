@@ -79,7 +79,7 @@ export function plainJob({ user, host, projects }: Person, feature: string): Job
 /** Throws if the site has no such user. */
 export function personNamed(people: readonly Person[], user: string): Person {
   const person = people.find((one) => one.user === user);
-  if (person === undefined) throw new RangeError(`The demo has no user ${user}.`);
+  if (person === undefined) throw new RangeError(`The demo has no user named ${user}.`);
   return person;
 }
 

@@ -61,7 +61,8 @@ export async function presentRecord(
   const activations = new Activations({ ...product, ...machine, runtime, logger: silentLogger });
   try {
     const key = (await activations.hosted.keys()).find(({ record }) => record?.licenseId === licenseId);
-    if (key === undefined) throw new LicError('NOT_ACTIVATED', 'This machine has no such hosted activation.');
+    if (key === undefined)
+      throw new LicError('NOT_ACTIVATED', 'No matching activation for hosted seats was found on this machine.');
     let verdict: Verdict = { isNew: false, error: undefined };
     const flight = key.refresh('wanted').then((result) => {
       verdict = result;

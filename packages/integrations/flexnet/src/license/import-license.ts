@@ -94,7 +94,7 @@ export function importLicense(source: LicenseSource): ImportedLicense | undefine
       notes.add(
         entry.line,
         entry.keyword,
-        `This line belongs to another vendor, ${vendor}, who must sign a separate license.`,
+        `This line belongs to another vendor, ${vendor}, and must be converted and signed separately by that vendor.`,
       );
     const features = new FeatureNames(notes);
     const forServers = readFeatures(served, features, notes).map((list) => termsOf(vendor, list));

@@ -98,7 +98,7 @@ function* recordsOf({ words, isOpen }: WordReader, notes: Notes): Generator<Flex
       notes.add(
         first.line,
         keyword,
-        `A line break is missing before ${keyword}. The rest was read as a separate line.`,
+        `A line break is missing before ${keyword}. The remaining text was read as a separate line.`,
       );
     const isLast = at === lines.length - 1;
     yield { line: first.line, keyword, isExact: written === capital, words: others, isOpen: isOpen && isLast };

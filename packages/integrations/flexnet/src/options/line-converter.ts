@@ -38,7 +38,8 @@ export class LineConverter {
     const addNote: Conversion['addNote'] = (why, at = line) =>
       this.#note({ line: at, keyword: keyword.slice(0, 64), why });
     const reason = reasonToLeaveOut(keyword);
-    if (isBreakLost) addNote(`a line break is missing before ${keyword}. The rest was read as a separate line.`);
+    if (isBreakLost)
+      addNote(`a line break is missing before ${keyword}. The remaining text was read as a separate line.`);
     if (isQuoteOpen) addNote('omitted: a quotation mark is not closed.');
     else if (reason !== undefined) addNote(`omitted: ${reason}`);
     else if (shapeOf(keyword) !== undefined) this.#read(line, keyword, words, addNote);

@@ -28,7 +28,7 @@ export async function findLeavers(ask: AskUsers, staff: readonly string[]): Prom
   if (people.length > 0 && absent.length === people.length)
     throw new LicError(
       'INVALID_ARGUMENT',
-      `No users were removed, because none of the people who have a key are on the list. The list contains names such as "${staff[0]}", but the keys were issued to names such as "${people[0]}". Choose another column of the list, or remove people by name.`,
+      `No users were removed, because none of the people who have a key are on the list. The list contains names such as "${staff[0]}", but the keys were issued to names such as "${people[0]}". Choose a different column from the list, or remove the users by name.`,
     );
   const keyless = new Map(staff.filter((name) => !staying.has(name)).map((name) => [roughly(name), name]));
   const names = absent.filter((name) => !keyless.has(roughly(name)));

@@ -29,7 +29,9 @@ export function decideUpdate(
   };
   if (kind === 'missing') {
     const isHeld = (isFirst || remove.length > 0) && !isConfirmed;
-    return decision(isHeld ? 'unconfirmed' : 'missing', { problem: `The directory has no group "${directory}".` });
+    return decision(isHeld ? 'unconfirmed' : 'missing', {
+      problem: `The directory service has no group named "${directory}".`,
+    });
   }
   const names = unreadable && unreadableText(unreadable);
   if (isShrunken(whole) && !isConfirmed)

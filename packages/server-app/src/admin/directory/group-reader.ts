@@ -33,7 +33,7 @@ export class GroupReader {
     if (settings !== undefined) return settings;
     throw new LicError(
       'DIRECTORY_NOT_CONFIGURED',
-      'The leader has no directory configured. Add `directory` to the configuration of each server, and run `lic serve --reread`.',
+      'No directory service is configured on the leader. Add `directory` to the configuration of each server, and run `lic serve --reread`.',
     );
   }
 

@@ -102,6 +102,6 @@ function refusal({ document, directoryLines }: Policy, readings: ReadonlyMap<str
 }
 
 function busy(): LicError {
-  const message = 'The policy was not changed, because the directory is still being read. Try again in a moment.';
+  const message = 'The policy was not changed, because a directory sync is still in progress. Try again in a moment.';
   return new LicError('DIRECTORY_BUSY', message, { retryable: true });
 }

@@ -80,10 +80,10 @@ export class Statements {
 
   async #confirmAsLeader(): Promise<z.infer<typeof confirmedSchema>> {
     const { status, ledger, clock } = this.#parts;
-    if (status.consensus === undefined) throw new LicError('NOT_READY', 'This server has not joined its triad.');
+    if (status.consensus === undefined) throw new LicError('NOT_READY', 'This server has not joined a triad yet.');
     // After a recovery, the leader serves only once the record says so. An earlier statement would show a new instance
     // without that explanation.
-    if (!status.isServing) throw new LicError('NOT_READY', 'No server is serving clients yet.');
+    if (!status.isServing) throw new LicError('NOT_READY', 'None of the servers is ready to serve clients yet.');
     const nowMs = clock.stampMs();
     await status.consensus.readBarrier();
     return { records: ledger.usage().records, nowMs };

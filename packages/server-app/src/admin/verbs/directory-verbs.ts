@@ -30,7 +30,10 @@ async function report({ directory: sync, ledger, options }: VerbContext): Promis
     const unsynced = { state: stored?.isRead ? 'stored' : 'unread', joined: 0, left: 0 } as const;
     return { name, directory, members: [...activeMembers(stored)].length, ...(outcome ? factsOf(outcome) : unsynced) };
   });
-  const failure = options.directory?.() === undefined ? 'The leader has no `directory` configured.' : last?.failure;
+  const failure =
+    options.directory?.() === undefined
+      ? "The `directory` setting is missing from the leader's configuration."
+      : last?.failure;
   const troubled = groups.filter(({ state }) => state === 'unconfirmed' || state === 'failed').length;
   const facts = { isRunning, ...(last && { at: new Date(last.atMs).toISOString() }), ...(failure && { failure }) };
   return { message: messageOf(facts, groups.length, troubled), result: { ...facts, groups } };

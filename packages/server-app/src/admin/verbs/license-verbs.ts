@@ -71,7 +71,7 @@ export const licenseRemove: Verb<'licenseRemove'> = (context, request) =>
     if (kept.length === 0)
       throw refusal(
         'LAST_LICENSE',
-        'The last license cannot be removed, because it defines the servers. First run `lic license add` to add a replacement license.',
+        'The only remaining license cannot be removed, because it lists the servers. First run `lic license add` to add a replacement license.',
       );
     const next = await context.license.verifyLogged(joinLicenses(kept.map((one) => inForce.get(one)!)));
     return { next, message: `${subject(all.filter((one) => !kept.includes(one)))} removed.` };

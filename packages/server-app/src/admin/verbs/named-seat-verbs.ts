@@ -28,7 +28,7 @@ export const names: Verb<'names'> = async ({ ledger, consensus }, { feature }) =
   const named = pools.reduce((sum, pool) => sum + pool.named!.seats, 0);
   const count = pools.reduce((sum, pool) => sum + Number(pool.count), 0);
   return {
-    message: pools.length === 0 ? 'The license has no named users.' : `${named} of ${count} seats are assigned.`,
+    message: pools.length === 0 ? 'The license has no named-user seats.' : `${named} of ${count} seats are assigned.`,
     result: { seats, cut: isCut },
   };
 };

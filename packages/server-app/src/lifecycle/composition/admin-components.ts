@@ -16,7 +16,7 @@ export function composeAdmin({ backend, recovery, context, usage, server }: Laye
   const localActions = new LocalActions({
     record: async (action) => {
       const { member } = server();
-      if (member === undefined) throw new LicError('NOT_READY', 'This server has not joined its triad.');
+      if (member === undefined) throw new LicError('NOT_READY', 'This server has not joined a triad yet.');
       await member.admin.record(action);
     },
     ...context,
@@ -39,7 +39,7 @@ export function composeAdmin({ backend, recovery, context, usage, server }: Laye
     keepProcess: async (peer, process) => {
       const { member } = server();
       if (member === undefined)
-        throw new LicError('NOT_READY', 'This server has not joined its triad. Try another server.', {
+        throw new LicError('NOT_READY', 'This server has not joined a triad yet. Try another server.', {
           retryable: true,
         });
       await member.duplicates.keep(peer, process);

@@ -29,8 +29,7 @@ export class BorrowRequests {
     const { id } = message;
     if (!proposer.isInForce(link, id, { what: 'To borrow', version: termsVersion })) return;
     if (message.t === 'return' && !this.#mayReturn(link, message.borrow)) {
-      const what =
-        'Your address has made too many attempts to return borrowed seats that are unknown to the server. Try again later.';
+      const what = 'Too many attempts to return unknown borrowed seats were made from your address. Try again later.';
       link.send(errorReply('BUSY', what, { id }));
       return;
     }

@@ -28,7 +28,7 @@ export const adviceReasons = {
   LAPSED: 'The feature expired or was removed, and has not been requested since.',
   LAPSED_WANTED:
     'Requests were denied after the feature expired or was removed. The recommended count is the peak usage while the feature was licensed or, if it was never used, the number of people who were denied.',
-  TOO_SHORT: 'The feature was licensed on fewer than 28 of the recorded days in this period.',
+  TOO_SHORT: 'The period has fewer than 28 days of usage data during which the feature was licensed.',
 } as const;
 
 /** A shorter time may be a holiday or a deadline, and lacks the rhythm of a month. */

@@ -85,7 +85,7 @@ it('loses neither a slow sync nor an edit of the policy that overtakes it', { ta
   const { cluster, directory, ask, inDesign } = await start();
   directory.answerMs = 6_000;
   const first = { verb: 'policyApply', text: policy('Design') } as const;
-  expect(await ask(first)).toMatchObject({ message: expect.stringContaining('still being read') });
+  expect(await ask(first)).toMatchObject({ message: expect.stringContaining('sync is still in progress') });
   const applied = await ask(first);
   const ifRevision = applied.t === 'adminAnswer' ? String(applied.result['revision']) : '';
 
@@ -117,7 +117,7 @@ it('raises a notice for a group that was never read, as after restoring an older
 });
 
 it.each([
-  ['has no directory', { directory: undefined }],
+  ['No directory service is configured', { directory: undefined }],
   ['require ledger version 11, but version 10 is active', { ledgerVersions: { min: 1, max: 10 } }],
 ])('refuses a directory group with the answer "%s"', async (answer, changes) => {
   const { ask } = await start((server) => Object.assign(server, changes));

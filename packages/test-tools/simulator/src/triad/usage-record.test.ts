@@ -307,7 +307,9 @@ it('refuses a statement of a new instance until the record has the recovery that
   const endStall = survivor.disk.stall();
   const link = await cluster.link(survivor);
   const ask = () => link.admin(survivor.adminToken, { verb: 'statement', month: '2026-01' });
-  expect(await ask()).toMatchObject({ message: expect.stringContaining('No server is serving clients yet') });
+  expect(await ask()).toMatchObject({
+    message: expect.stringContaining('None of the servers is ready to serve clients yet'),
+  });
   endStall();
   await cluster.run(1_000);
   // The request now gets as far as the reader, which simulated servers lack.

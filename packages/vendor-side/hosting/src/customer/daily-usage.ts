@@ -156,6 +156,6 @@ export class DailyUsage {
   }
 
   get #explanation(): string {
-    return `These hosted seats have written more than ${this.#limitBytes / 1e6} MB of usage records today, so frequent requests are throttled until midnight UTC.`;
+    return `The hosted server has written more than ${this.#limitBytes / 1e6} MB of usage records today, so frequent requests are throttled until midnight UTC.`;
   }
 }

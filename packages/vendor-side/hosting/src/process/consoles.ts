@@ -69,7 +69,7 @@ class ConsolesBackend implements ApiBackend {
   }
 
   health(): Promise<never> {
-    return Promise.reject(new LicError('NOT_FOUND', 'Hosted seats have no health check.'));
+    return Promise.reject(new LicError('NOT_FOUND', 'Health checks are not available for hosted seats.'));
   }
 
   addresses(): readonly string[] {

@@ -49,9 +49,9 @@ function countedBy(
 }
 
 export const hostingFamilies: readonly Family<HostingFigures>[] = [
-  single('lic_hosting_awake_customers', 'Customers whose server is running.', ({ awake }) => awake),
+  single('lic_hosting_awake_customers', 'Number of customers whose server is running.', ({ awake }) => awake),
   single('lic_hosting_open_connections', "Connections to customers' servers.", ({ connections }) => connections),
-  single('lic_hosting_sessions', 'Sessions on running servers.', ({ sessions }) => sessions),
+  single('lic_hosting_sessions', 'Number of sessions on running servers.', ({ sessions }) => sessions),
   single(
     'lic_hosting_wake_ups_total',
     "Number of times a customer's server was started.",
@@ -78,7 +78,7 @@ export const hostingFamilies: readonly Family<HostingFigures>[] = [
     values: ['answered', 'failed', 'limited'],
   }),
   countedBy('failures', {
-    help: 'Failures that affect a single customer. The log identifies the customer.',
+    help: 'Number of failures that affected a single customer. See the log for the customer.',
     label: 'kind',
     values: ['server', 'storage', 'license', 'outdated', 'retention'],
   }),

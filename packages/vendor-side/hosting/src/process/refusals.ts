@@ -10,11 +10,11 @@ const refusals = {
   connections: {
     code: 'TOO_MANY_CONNECTIONS',
     message:
-      'Your hosted seats are not accepting more connections right now. Contact your administrator if the problem persists.',
+      'The server for your hosted seats is not accepting more connections right now. Contact your administrator if the problem persists.',
   },
   office: {
     code: 'NOT_READY',
-    message: "Your hosted seats can't start until the vendor's service has sent their license. Try again shortly.",
+    message: 'The server for your hosted seats is waiting for its license from the vendor. Try again shortly.',
   },
   failed: {
     code: 'NOT_READY',
@@ -22,7 +22,7 @@ const refusals = {
   },
   elsewhere: {
     code: 'NOT_READY',
-    message: "Your hosted seats have just moved to another of the vendor's machines. Try again shortly.",
+    message: 'The server for your hosted seats has just been moved to another machine. Try again shortly.',
   },
   unready: {
     code: 'NOT_READY',

@@ -45,7 +45,7 @@ it.each(['down', 'silent'] as const)('starts no server while the office is %s, a
   const world = await afterReplacement();
   world.office = state;
   const refused = await world.connect(1);
-  expect(refused.frames).toEqual([expect.stringContaining("until the vendor's service has sent their license")]);
+  expect(refused.frames).toEqual([expect.stringContaining('is waiting for its license from the vendor')]);
   expect(world.starts).toBe(1);
 
   world.office = 'up';

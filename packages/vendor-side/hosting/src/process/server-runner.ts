@@ -58,7 +58,7 @@ type StartRefusal = TakeRefusal | StateRefusal;
 /** Why a server does not start, for the vendor. */
 const startRefusalTexts: Record<StartRefusal, string> = {
   elsewhere: 'Another hosting process has just taken over this customer.',
-  unready: "See the process's health check.",
+  unready: "Check the hosting process's /health endpoint for details.",
   office:
     "The customer's server is waiting for a response from the office. Possible causes: the license file is missing, the license file was issued for a different hosting secret, or the server's data was restored from a backup.",
   access:

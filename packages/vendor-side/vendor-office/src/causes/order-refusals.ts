@@ -16,7 +16,7 @@ function conflict(command: string): Words {
 export const orderRefusals = {
   trialWithMaintenance: "A trial can't include maintenance.",
   periodNotAlone: 'A subscription period requires a reference and must be a separate order.',
-  periodBeforeSale: "A subscription's first order must be the sale of a paid period.",
+  periodBeforeSale: 'The first order for a subscription must be a sale that includes a paid billing period.',
   onlyWithoutUpdate: conflict('--only requires --update.'),
   undoWithMerge: conflict('Use --merge first, and then --undo.'),
   replacesWithoutRehost: conflict('--replaces requires --rehost.'),
@@ -33,8 +33,8 @@ export const orderRefusals = {
   },
   renewalOfDatedSeats: {
     command:
-      '--renew does not accept a date in --seats. Use --maintenance, or continue an add-on with --add, --start and --for.',
-    page: `A renewal does not accept a date under ${field('seats')}. To continue an add-on, use “Add” with a ${field('start')} and a ${field('for')}.`,
+      "--renew can't be combined with a date in --seats. Use --maintenance, or extend an add-on with --add, --start and --for.",
+    page: `For a renewal, the ${field('seats')} field can't be a date. To extend an add-on instead, choose “Add” and fill in the ${field('start')} and ${field('for')} fields.`,
   },
   permanentRenewedPermanently: {
     command: '--renew permanent applies to the subscription. Omit --seats.',
@@ -55,8 +55,8 @@ export const orderRefusals = {
   }),
   trialAfterLicense: ({ customer }: Named) => ({
     text: `${customer} already has a license.`,
-    command: 'Issue the trial under another name, or use --add with --for.',
-    page: `Use “Add” with a ${field('for')}.`,
+    command: 'Issue the trial under a different customer name, or add temporary seats with --add and --for.',
+    page: `Choose “Add” and fill in the ${field('for')} field.`,
   }),
   seatBesideServers: ({ customer }: Named) => ({
     text: `${customer} already has a license for servers.`,
@@ -65,7 +65,7 @@ export const orderRefusals = {
   }),
   productsWithoutRenewal: ({ customer }: Named) => ({
     command: `${customer} already has a license. Use --add for more seats, --renew with --product for the next period, or --reduce, --undo or --start-over to correct it.`,
-    page: `These quantities apply to a renewal, which requires a term. Enter the term under ${field('renew')}. To change the current seats instead, use “Add” or “Reduce”.`,
+    page: `These quantities apply to a renewal, which requires a term. Enter the term in the ${field('renew')} field. To change the current seats instead, use “Add” or “Reduce”.`,
   }),
   noChange: ({ customer, file }: Named & { file?: string | undefined }) => ({
     command:
@@ -88,14 +88,14 @@ export const orderRefusals = {
   subscriptionEnded: 'The license has expired. It will be renewed when the shop reports the next paid period.',
   saleToCustomer: ({ customer }: Named) => ({
     text: `${customer} is already a customer.`,
-    command: `Order more with \`lic issue ${customer}\`, show the key with \`lic office key ${customer}\`, or sell under another name.`,
-    page: `Open that customer and use “Add” or “Renew”, or enter another name under ${field('customer')}.`,
+    command: `To add products, run \`lic issue ${customer}\`. To show the license key, run \`lic office key ${customer}\`. For a separate sale, use a different customer name.`,
+    page: `Open that customer and use “Add” or “Renew”, or enter a different name in the ${field('customer')} field.`,
   }),
   noDesktopKey: ({ customer }: Named) => ({
     text: `${customer} has no key for desktops.`,
     command:
-      'To create one, use `lic sell --machines` for a new or cancelled customer, or `lic office key` for a single seat.',
-    page: `To create one, record a sale with ${field('machines')} for a new or cancelled customer, or use “Give a key” for a single seat.`,
+      'To create a key, use `lic sell --machines` for a new or cancelled customer, or `lic office key` for a single seat.',
+    page: `To create a key, record a sale with ${field('machines')} for a new or cancelled customer, or use “Give a key” for a single seat.`,
   }),
   desktopsOutOfRange: ({ customer, count, countMax }: Named & { count: number; countMax: number }) =>
     `${customer} has ${plural(count, 'desktop')}, but a sale must have 1 to ${countMax}. To remove them all, cancel the sale.`,
@@ -115,7 +115,7 @@ export const orderRefusals = {
     command: 'For example: lic sell NEW-NAME --product PRODUCT=SEATS --for 1y --hosted',
     page: '',
   }),
-  hostedWithoutSale: 'Only a new sale can be for hosted seats.',
+  hostedWithoutSale: 'Hosted seats can be chosen only for a new sale.',
   hostingNotSetUp:
     'The catalog has no addresses for hosted seats. Add a line such as: hosting: { addresses: ["tls://seats.example.com:7443"] }',
   seatWithServers: conflict(

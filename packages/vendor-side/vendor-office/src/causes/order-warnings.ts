@@ -58,17 +58,17 @@ export const orderWarnings = {
     text: `${renewedText(facts, reader)}, but not the add-on ${quantitiesText(facts.addOns, reader)}.`,
     command:
       'To renew without the add-on, add --seats subscription. To extend the add-on, use --add with --start and --for.',
-    page: `To extend the add-on, use “Add” with a ${field('start')} and a ${field('for')}.`,
+    page: `To extend the add-on, choose “Add” and fill in the ${field('start')} and ${field('for')} fields.`,
   }),
   unclearRenewedEdition: ({ product, count, isGrowing }: { product: string; count: number; isGrowing: boolean }) => ({
     text: `The subscription includes ${count} editions of ${product}. ${isGrowing ? 'This order adds seats to the edition that was bought last' : 'This order removes seats from the edition that was bought first'}.`,
     command:
       'To move all seats to the current edition, add --update. To add seats of a specific edition, use --add with --edition.',
-    page: `To add seats of a specific edition, use “Add” with an ${field('edition')}.`,
+    page: `To add seats of a specific edition, choose “Add” and fill in the ${field('edition')} field.`,
   }),
   updatesPermanentToo: ({ quantities }: { quantities: Quantities }, reader: Reader) => ({
     text: `This order updates both the rented seats and the permanent seats (${quantitiesText(quantities, reader)}).`,
-    command: 'Specify which seats you mean: --seats rented, --seats permanent or --seats all.',
+    command: 'Specify which seats the order applies to: --seats rented, --seats permanent or --seats all.',
     page: '',
   }),
   grantsRevokedSeats: ({ day, quantities }: { day: string; quantities: Quantities }, reader: Reader) => ({
@@ -79,7 +79,7 @@ export const orderWarnings = {
   }),
   idleSeats: ({ names }: { names: readonly string[] }) => idleText(names),
   hostedCorrected:
-    'This order reduces what the customer is licensed for. The hosted server applies the change within ten minutes.',
+    "This order reduces the customer's entitlements. The hosted server applies the change within ten minutes.",
   hostedCancelled:
     'This cancels all hosted seats. Clients are disconnected within ten minutes, and borrowed seats work until they expire.',
   idleOnDesktops: ({ names }: { names: readonly string[] }) => ({
@@ -112,8 +112,8 @@ export const orderWarnings = {
     "A file that was already sent can't be recalled: the customer can keep using it until it expires. This correction takes effect only when the customer loads the new file.",
   maintenanceDropped: {
     text: "The customer's previous license had a maintenance term, but this order has none.",
-    command: 'Without --maintenance, the permanent seats can run all future releases.',
-    page: `Without ${field('maintenance')}, the permanent seats can run all future releases.`,
+    command: 'Without --maintenance, the permanent seats are valid for all future releases of the product.',
+    page: `Without ${field('maintenance')}, the permanent seats are valid for all future releases of the product.`,
   },
 
   secondTrial: ({ file }: { file: string }) => `${file} was already a trial. This order starts a new trial period.`,

@@ -36,12 +36,12 @@ export const seatRefusals = {
   }),
   updateOfNoSeats: ({ seats }: { seats: string }) => ({
     command: `--seats ${seats} matches none of the customer's seats.`,
-    page: `The customer has no seats with the term or end date that you entered under ${field('seats')} (${seats}).`,
+    page: `The customer has no seats that match the term or end date in the ${field('seats')} field (${seats}).`,
   }),
   addOnAfterEnd: ({ until }: { until: string }) => ({
     text: `The license expires on ${until} UTC, before the add-on starts.`,
     command: 'Add --renew TERM, or --for TERM.',
-    page: `Renew the license first, or enter a ${field('for')}.`,
+    page: `Renew the license first, or fill in the ${field('for')} field.`,
   }),
   noCommonEnd: {
     text: 'The add-on needs its own term, because the existing seats have no common end date.',
@@ -59,7 +59,7 @@ export const seatRefusals = {
   nothingToRenew: {
     text: 'There is nothing to renew: the license is permanent, or all of its seats were removed.',
     command: 'Use --maintenance or --add.',
-    page: `Enter only a term under ${field('maintenance')}, or use “Add”.`,
+    page: `To extend the maintenance, fill in only the ${field('maintenance')} field. To add seats, choose “Add”.`,
   },
   renewalWithoutProducts: 'This renewal has no products. A license that is not renewed expires automatically.',
   renewalBeforeEnd: ({ from }: { from: string }) =>
@@ -72,7 +72,7 @@ export const seatRefusals = {
   maintenanceWithoutPermanent: {
     text: 'Maintenance applies only to permanent products, and this order has no permanent products.',
     command: 'Use --for permanent.',
-    page: `Leave ${field('maintenance')} empty, or enter permanent under ${field('for')}.`,
+    page: `Leave ${field('maintenance')} empty, or enter "permanent" in the ${field('for')} field.`,
   },
   maintenanceOfNoSeats: ({ seats }: { seats: string }, reader: Reader) =>
     `${reader === 'command' ? `--seats ${seats}` : `The value ${seats} under ${field('seats')}`} matches no permanent seats. A date must be the last day of their maintenance.`,

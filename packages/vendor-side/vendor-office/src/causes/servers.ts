@@ -20,7 +20,7 @@ export const serverWordings = {
   wrongServerCount: ({ count, counts }: { count: number; counts: readonly number[] }) =>
     `The requests list ${count} servers, but a license must have ${counts.join(' or ')} (serverCounts in the catalog).`,
   severalNewServers: ({ count }: { count: number }) => ({
-    text: `The request lists ${count} new servers, but a running triad can replace only one at a time. Rehost each with its own request.`,
+    text: `The request lists ${count} new servers, but a running triad can replace only one at a time. Replace the servers one by one, with a separate request for each.`,
     command: 'If no old server remains, specify the new triad with --request instead.',
     page: '',
   }),
@@ -107,7 +107,7 @@ export const serverWordings = {
   machinesMissing: ({ names }: { names: readonly string[] }) =>
     `A new triad needs all of its machines, but these have not sent a request yet: ${names.join(', ')}.`,
   machinesExpected: ({ names }: { names: readonly string[] }) =>
-    `These machines are also expected, but have not sent a request yet: ${names.join(', ')}. Wait and decide on all of them together, or accept now and decide on the rest later.`,
+    `These machines are also expected, but have not sent a request yet: ${names.join(', ')}. You can wait for those requests, or accept this one now and handle the others later.`,
   movePauses:
     'After you accept, checkouts pause for at least six minutes, and seats in use may be lost. Agree on a time with the customer.',
   moveIsFinal:

@@ -12,7 +12,7 @@ export const subscriptionWordings = {
   periodsDecideTerm: ({ customer }: { customer: string }) => ({
     text: `The shop's paid periods determine the term of ${customer}. To give more time,`,
     command: 'use --add with --start and --for.',
-    page: `use “Add” with a ${field('start')} and a ${field('for')}.`,
+    page: `choose “Add” and fill in the ${field('start')} and ${field('for')} fields.`,
   }),
   periodsDecideMachines: ({ customer }: { customer: string }, reader) =>
     `The shop's paid periods determine the number of ${reader === 'command' ? 'machines' : 'desktops'} for ${customer}. Change the subscription in the shop.`,
@@ -26,7 +26,7 @@ export const subscriptionWordings = {
   mayBeReturn: ({ names }: { names: readonly string[] }) => ({
     text: `The buyer of this new subscription has also paid for ${names.join(', ')}. If the buyer is a returning customer, assign the subscription to the existing customer, whose key, data and servers stay the same. Otherwise create a new customer, and send the buyer the key.`,
     command: 'Accept the order with --continue for the existing customer, or with --new for a new customer.',
-    page: 'Ask the buyer if you are not sure.',
+    page: 'If you are not sure, ask the buyer.',
   }),
   notACandidate: ({ customer, names }: { customer: string; names: readonly string[] }) =>
     plain(`The order can't be recorded for ${customer}. Choose ${names.join(' or ')}.`),

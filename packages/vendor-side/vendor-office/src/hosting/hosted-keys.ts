@@ -181,7 +181,7 @@ function assertNotMoving(sale: HostedSale): void {
 function restored(): LicError {
   return new LicError(
     'ACTIVATION_UNAVAILABLE',
-    "The vendor's records were restored from a backup, and are being checked. This machine stays activated.",
+    "The vendor's records were restored from a backup, and are being checked. This machine remains activated.",
   );
 }
 

@@ -40,7 +40,7 @@ export async function saleOfPersonalKey(context: ServiceContext, text: string, v
   if (sale === undefined)
     throw new LicError(
       'LICENSE_KEY_UNKNOWN',
-      'The vendor has no record of the seats that this personal key is for. Your administrator needs to contact the vendor.',
+      'The vendor has no record of the hosted seats that this personal key belongs to. Your administrator needs to contact the vendor.',
     );
   if (sale.start.sale?.vendor !== vendor) throw unknownPersonalKey();
   return { sale, accessId: personalAccessIdOf(label, publicKey) };

@@ -17,9 +17,7 @@ const clockLeadMsMax = 3_600_000;
 export const seatUseSchema = z.object({
   at: z
     .string()
-    .describe(
-      'When the usage figures were collected. The timestamp is not updated if the hosted server reports unchanged figures.',
-    ),
+    .describe('When the usage figures were collected. The timestamp is updated only when the figures change.'),
   features: z.array(
     z.object({
       feature: z.string(),

@@ -12,7 +12,10 @@ export const activateRequestSchema = z.object({
   vendor: z.string().max(256),
   key: z.string().max(200).describe('The license key, as entered by the user.'),
   hostId: hostIdSchema,
-  cardsVary: z.boolean().optional().describe('Whether the host id is based only on network interfaces that are up.'),
+  cardsVary: z
+    .boolean()
+    .optional()
+    .describe('Whether the host id is derived only from network interfaces that are currently up.'),
   name: z.string().max(1024).describe("The machine's host name."),
   vendorKeys,
 });
@@ -34,7 +37,7 @@ export const deactivateRequestSchema = z.object({ token });
 
 /** The Zod schema of an {@link ActivationRecord}. */
 export const activationRecordSchema = z.object({
-  license: z.string().describe('The contents of a single local license file.'),
+  license: z.string().describe('The contents of one license file for local use.'),
   licenseId: z.string(),
   keyId: z.string(),
   hostId: z.string(),

@@ -29,7 +29,7 @@ export const serverRequestSchema = z.object({
   causes: z
     .array(z.looseObject({ code: z.string() }))
     .optional()
-    .describe('The reasons as structured values, each with a code.'),
+    .describe('The same reasons in machine-readable form, each with a code.'),
 });
 
 /** A request for other servers, as a clerk sees it. */

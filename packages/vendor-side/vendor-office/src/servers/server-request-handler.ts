@@ -220,7 +220,7 @@ export class ServerRequestHandler {
     if (!serverCounts.includes(body.servers.length))
       throw new LicError(
         'REQUEST_INVALID',
-        `This vendor's licenses have ${serverCounts.join(' or ')} servers, not ${body.servers.length}. Specify the servers with --servers.`,
+        `This vendor issues licenses for ${serverCounts.join(' or ')} servers, not ${body.servers.length}. Specify the servers with --servers.`,
       );
     const file = await this.#fileOf(body.key);
     const before = await file.read();

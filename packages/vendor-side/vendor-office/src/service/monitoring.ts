@@ -35,7 +35,7 @@ export class RequestMetrics {
       samples: () => [...this.#byLabels.values()].map((series) => [series[field], ...series.labels]),
     });
     const families = [
-      sums('lic_office_requests_total', 'Responses, by path and error code.', 'count'),
+      sums('lic_office_requests_total', 'Number of HTTP responses, by path and error code.', 'count'),
       sums('lic_office_request_seconds_total', 'Response time.', 'seconds'),
       single(
         'lic_office_waiting_orders',

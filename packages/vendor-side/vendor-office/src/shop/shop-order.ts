@@ -125,7 +125,7 @@ export const shopAnswerSchema = z.object({
     .literal('itemsDiffer')
     .optional()
     .describe(
-      "Present if the paid period is held for review because its items can't share a license key with the subscription's other items.",
+      'Present if the order is held for review because its products require a different license key than the rest of the subscription.',
     ),
 });
 

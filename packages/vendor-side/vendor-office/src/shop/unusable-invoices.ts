@@ -42,7 +42,7 @@ export const unusableInvoiceSchema = z.object({
   reason: z
     .string()
     .describe(
-      'The reason that the shop last reported. If `kind` is `importReduced`, the reason comes from the office instead.',
+      'The most recent reason reported by the shop. If `kind` is `importReduced`, the reason comes from the office instead.',
     ),
   kind: z
     .enum(['importRefunded', 'importReduced'])

@@ -27,7 +27,7 @@ export async function find(visit: Visit): Promise<View> {
   const rows = matches.map((one) => [named(one), badge(one.state), day(one.until), one.matched]);
   const found =
     table(['Customer', 'State', 'Until', 'Found by'], rows) || html`<p>No customer matches this search.</p>`;
-  const more = isCut && notice('info', 'More customers match than can be shown. Use a more specific search.');
+  const more = isCut && notice('info', 'Not all matching customers are shown. Use a more specific search.');
   return { title: 'Find', searched: text, body: [more, card('Customers', found)] };
 }
 

@@ -38,7 +38,7 @@ export const lookupCalls = {
     input: z.strictObject({ text: z.string().max(1024) }),
     answer: z.object({
       matches: z.array(named.extend({ state: z.string(), until: z.iso.date().nullable(), matched: z.string() })),
-      isCut: z.boolean().describe('More customers match.'),
+      isCut: z.boolean().describe('Whether more customers match than are listed.'),
     }),
     run: ({ text }, { office }) => search(office, text),
   }),

@@ -76,7 +76,7 @@ export const officeCalls = {
       mayReduce: z
         .boolean()
         .optional()
-        .describe('Whether reductions, terminations and refunds of periods are applied without staff review.'),
+        .describe('Whether subscription reductions, terminations and refunds are applied without staff review.'),
     }),
     answer: z.object({ token: z.string(), warnings: z.array(z.string()) }),
     run: ({ mayReduce = false }, context) =>

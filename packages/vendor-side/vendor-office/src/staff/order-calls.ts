@@ -39,7 +39,9 @@ const ordering = {
 
 /** The field that a sale has besides its order. A preview only validates it. */
 const withEmail = {
-  email: emailSchema.optional().describe("The customer's e-mail address for a sale. It is not stored in the journal."),
+  email: emailSchema
+    .optional()
+    .describe("The customer's e-mail address. Used only for a new sale, and not stored in the journal."),
 };
 
 export const waitingOrderSchema = reviewedOrderSchema.extend({ digest: digestSchema });

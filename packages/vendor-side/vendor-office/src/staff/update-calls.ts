@@ -22,7 +22,7 @@ const plannedSchema = z.object({
   digest: digestSchema,
   change: z.string(),
   warnings: z.array(z.string()).readonly(),
-  cautions: z.array(z.string()).readonly().optional().describe('Warnings that need no confirmation.'),
+  cautions: z.array(z.string()).readonly().optional().describe('Warnings that do not require confirmation.'),
   isSigned: z.boolean(),
 });
 

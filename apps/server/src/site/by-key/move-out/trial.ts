@@ -8,7 +8,7 @@ import { HostedServer } from './hosted-server.ts';
 import { type Progress, planAfterTrial } from './plan-move.ts';
 
 const pollMs = 1_000;
-const unasked = 'Nothing was registered in this run.';
+const unasked = 'This command did not register anything with the vendor.';
 
 /**
  * Tries the path and the secret that the backup will need, while the hosted server still serves.

@@ -87,7 +87,7 @@ export class ServerReplacement {
     const facts = await this.#machine.inspect();
     const acceptance = await this.#acceptanceOf(sale, facts);
     if (acceptance === undefined && this.#acceptance !== undefined)
-      throw new LicError('NEEDS_CLERK', 'The vendor has replaced this machine with another one.');
+      throw new LicError('NEEDS_CLERK', 'The vendor has registered another machine in place of this one.');
 
     const renewal = planNewIdentity(facts, sale.vendor, acceptance?.license);
     if (renewal.length > 0) return this.#run(renewal);

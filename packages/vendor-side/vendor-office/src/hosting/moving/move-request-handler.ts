@@ -245,7 +245,7 @@ export class MoveRequestHandler {
     if (serverCounts.includes(count)) return;
     throw new LicError(
       'REQUEST_INVALID',
-      `This vendor's licenses have ${serverCounts.join(' or ')} servers, not ${count}. Specify the servers with --servers.`,
+      `This vendor issues licenses for ${serverCounts.join(' or ')} servers, not ${count}. Specify the servers with --servers.`,
     );
   }
 

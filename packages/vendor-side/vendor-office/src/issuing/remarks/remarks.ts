@@ -65,7 +65,7 @@ export function warningsOn(draft: Draft): Cause[] {
   return warningRules.flatMap((rule) => rule(draft));
 }
 
-/** Warnings that need no confirmation. A product in JavaScript may rightly have them in each of its automatic orders. */
+/** Warnings that do not require confirmation. A product in JavaScript may rightly have them in each of its automatic orders. */
 export function cautionsOn(draft: Draft): Cause[] {
   return draft.entry.isHosted === true ? sizeCautions(draft.after) : desktopsOnlyForJavaScript(draft);
 }
