@@ -80,7 +80,7 @@ function beginningMissing({ n }: UsageLine, place: UsagePosition): UsageBreak {
     ...place,
     code: 'BEGINNING_MISSING',
     record: n,
-    message: `The usage record starts at record ${n}, in the middle of a file. The earlier records in that file are missing.`,
+    message: `The first available record is number ${n}, which is in the middle of a file. The earlier records in that file are missing.`,
     expected: 'a first record with the previous hash in "after"',
     found: `record ${n}, which does not`,
   };

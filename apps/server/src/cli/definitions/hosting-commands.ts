@@ -69,7 +69,7 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '--customer <label>',
-      "a customer's label (see `lic customers NAME`): also show the license time of that customer's server. With `reset`, reset only that server's time",
+      "also show the time on this customer's server, or with `reset`, correct only that server's time. `lic customers NAME` shows the label",
     )
     .option('--yes', 'confirm a reset; otherwise only a preview is shown')
     .action(runs(loadMaintenance, 'time'));

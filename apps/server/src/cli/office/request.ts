@@ -74,7 +74,7 @@ async function requestOfTriad(options: RequestOptions): Promise<LicenseRequest> 
     const running = source.report.servers.find((server) => server.rank === rank);
     if (running?.hostId === undefined)
       printError(
-        `Note: ${name} did not report a host id (${running?.state === 'unreachable' ? 'it is unreachable' : 'it may be running an older version'}). The request contains ${licensed.hostId === undefined ? 'no host id for it' : 'the host id from the license'}.`,
+        `Note: ${name} did not report a host id (${running?.state === 'unreachable' ? 'it is unreachable' : 'it may be running an older version'}). The request therefore contains ${licensed.hostId === undefined ? 'no host id for it' : 'the host id from the license'}.`,
       );
     return {
       name,
