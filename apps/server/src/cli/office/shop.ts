@@ -133,9 +133,9 @@ function describe(
     .map((line) => plain(line));
   if (waiting.length === 0) return ofServers.join('\n');
   const lines = waiting.flatMap(
-    ({ at, order: { customer, reference, type, ...terms }, reasons, digest, doubt, losses }) => [
+    ({ at, order: { customer, reference, type, ...terms }, reasons, causes, digest, doubt, losses }) => [
       `${customer} ${reference}: ${type} ${JSON.stringify(terms)}, since ${at.slice(0, 10)}, digest ${digest}`,
-      ...reasons.map((reason) => `  ${reason}`),
+      ...(causes?.map((cause) => causeInWords(cause, 'command')) ?? reasons).map((reason) => `  ${reason}`),
       ...lossLines(losses),
       ...doubtLines(doubt).map((line) => `    ${line}`),
       ...(doubt === undefined

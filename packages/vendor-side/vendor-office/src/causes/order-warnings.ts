@@ -95,17 +95,10 @@ export const orderWarnings = {
   placesLost: ({ count, places }: { count: number; places: number }, reader: Reader) =>
     `${count} machines are active, and only ${places} can stay. The newest machines lose their activations, unless you release others first${reader === 'command' ? ' with `lic office release`' : ''}. Their license files remain valid until they expire.`,
 
-  // 0.6.0 has stored these two `command` texts with waiting orders, and `isListed` compares them.
-  saleCancelled: {
-    command:
-      'Nothing is left, so the key and all refreshes are refused. A file that a machine already has works until it ends.',
-    page: 'No products remain, so the license key can no longer activate machines or refresh their licenses. Existing license files remain valid until they expire.',
-  },
-  saleCorrected: {
-    command:
-      'This correction reaches each machine with its next file. A file that a machine already has works until it ends.',
-    page: 'Each machine receives this correction the next time it refreshes its license. Existing license files remain valid until they expire.',
-  },
+  saleCancelled:
+    'No products remain, so the license key can no longer activate machines or refresh their licenses. Existing license files remain valid until they expire.',
+  saleCorrected:
+    'Each machine receives this correction the next time it refreshes its license. Existing license files remain valid until they expire.',
   fileCancelled:
     "No seats remain, so all of the customer's licenses are revoked. A file that was already sent can't be recalled: it remains valid until it expires, except in product releases whose revocation list includes it.",
   fileCorrected:

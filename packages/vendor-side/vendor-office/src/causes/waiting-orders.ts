@@ -19,15 +19,9 @@ function fallText({ before, after, from, until }: Fall): string {
 
 const sentFiles = 'License files that were already sent remain valid until they expire.';
 
-/**
- * Why a shop's order waits, and what accepting it would take away. Where `command` and `page` say the same in other
- * words, `command` is a text that 0.6.0 has stored, and `isListed` compares it.
- */
+/** Why a shop's order waits, and what accepting it would take away. */
 export const waitingOrderWordings = {
-  saleIsMissing: {
-    command: 'Its sale has not arrived.',
-    page: 'The shop has not yet sent the original sale that this order refers to.',
-  },
+  saleIsMissing: 'The shop has not yet sent the original sale that this order refers to.',
   keyOfClerksCustomer: ({ customer }: Named) =>
     `The customer ${customer} was created by a clerk. If you accept this order, the shop will receive that customer's license key.`,
   orderAfterRefund: 'The sale was cancelled or refunded, and this order may have been placed before that happened.',
@@ -46,10 +40,8 @@ export const waitingOrderWordings = {
       page: `Compared with the current license, the renewal has ${changes.join(', and ')}. To change the quantities as of today, use “Add” or “Reduce”. Then dismiss this order.`,
     };
   },
-  lowersDesktops: ({ before, after }: { before: number; after: number }) => ({
-    command: `This lowers the desktops from ${before} to ${after} at once. Accept it once that is due.`,
-    page: `Accepting this order immediately reduces the number of desktops from ${before} to ${after}. Wait until the reduction is due.`,
-  }),
+  lowersDesktops: ({ before, after }: { before: number; after: number }) =>
+    `This order would reduce the number of desktops from ${before} to ${after} as soon as you accept it. Accept it on the day when the reduction should take effect.`,
   /** `names` are the products that the renewal omits, and `quantities` would end them. */
   renewsOmitted: (
     facts: Named & { until: string; names: readonly string[]; added: readonly string[]; quantities: Quantities },
@@ -64,19 +56,14 @@ export const waitingOrderWordings = {
   periodAfterCancellation: 'The sale was cancelled, and this order may have been placed before the cancellation.',
   periodOverlapsSale: ({ quantities }: { quantities: Quantities }, reader: Reader) =>
     `The customer already has ${quantitiesText(quantities, reader)} from other orders. The seats for this period would be added to the existing seats.`,
-  periodReduces: {
-    command:
-      'The period is recorded, but has less than another one for the same days. The customer has the most of each, unless you accept this reduction.',
-    page: 'This period was recorded, but it has lower quantities than another period that covers the same days. The customer keeps the higher quantities unless you accept this reduction.',
-  },
+  periodReduces:
+    'This period was recorded, but it has lower quantities than another period that covers the same days. The customer keeps the higher quantities unless you accept this reduction.',
   periodLeavesLess: "Adding this period to the other paid periods would reduce the customer's licensed quantities.",
   /** `quantities` has the number of desktops for each product. */
   desktopsDiffer: ({ quantities }: { quantities: Quantities }) =>
-    `The subscription would have ${quantities.map(([name, count]) => `${name} on ${count}`).join(' and ')} desktops, but a key gives all its desktops the same products. Move the item to a subscription of its own in the shop, and dismiss this order.`,
-  takesPeriodBack: ({ from, until }: { from: string; until: string }) => ({
-    command: `This takes back the period from ${from} until ${until}. A file that was already sent works until it ends.`,
-    page: `This order cancels the paid period from ${from} until ${until}. ${sentFiles}`,
-  }),
+    `The subscription would have ${quantities.map(([name, count]) => `${name} on ${count}`).join(' and ')} desktops, but all desktops that share a license key must have the same products. In the shop, move the item to a separate subscription, and dismiss this order.`,
+  takesPeriodBack: ({ from, until }: { from: string; until: string }) =>
+    `This order cancels the paid period from ${from} until ${until}. ${sentFiles}`,
   endsPeriods: ({ until }: { until: string }) => `This order cancels the paid days after ${until}. ${sentFiles}`,
   endWithoutPeriods: ({ customer }: Named) => `${customer} has no paid period that this order could end.`,
   /** An obstacle whose error has no cause, because its message suits every reader. */

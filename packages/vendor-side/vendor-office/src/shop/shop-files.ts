@@ -2,11 +2,12 @@ import { isDeepStrictEqual } from 'node:util';
 import { sha256Hex } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import * as z from 'zod';
-import { type Cause, inWords, wordings } from '../causes/cause.ts';
+import { type Cause, wordings } from '../causes/cause.ts';
 import { folders, writeJson } from '../store/documents.ts';
 import type { OnDamaged } from '../store/faults.ts';
 import type { OfficeStore } from '../store/office-store.ts';
 import { type ShopOrder, shopOrderSchema } from './shop-order.ts';
+import { storedSentence } from './stored-sentences.ts';
 import { nameOf, namesIn, readWaiting } from './waiting-documents.ts';
 
 /** The most orders that may wait for a clerk. The shop has to repeat further ones later. */
@@ -37,7 +38,7 @@ export function asStored(value: object): unknown {
 /** Whether a cause is among the reasons that a clerk sees for a waiting order. */
 export function isListed(cause: Cause, { causes, reasons }: WaitingOrder): boolean {
   // 0.6.0 has stored only sentences. The order gets its values when it is next decided.
-  if (causes === undefined) return reasons.includes(inWords(cause, 'command'));
+  if (causes === undefined) return reasons.includes(storedSentence(cause));
   const value = asStored(cause);
   return causes.some((listed) => isDeepStrictEqual(listed, value));
 }
@@ -104,7 +105,7 @@ export class ShopFiles {
   }
 
   #save({ at, order }: Pick<WaitingOrder, 'at' | 'order'>, causes: readonly Cause[]): Promise<void> {
-    const reasons = causes.map((cause) => inWords(cause, 'command'));
+    const reasons = causes.map(storedSentence);
     return writeJson(this.#store, waitingFile(order), { at, order, reasons, causes });
   }
 
