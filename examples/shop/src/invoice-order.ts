@@ -216,7 +216,7 @@ function quantitiesOf(
   if (other !== undefined) {
     const counts = Array.from(totals, ([product, count]) => `${product} on ${count}`).join(' and ');
     throw new Error(
-      `${id} has ${counts} desktops, but a key gives all its desktops the same products. Use a subscription for each.`,
+      `${id} has ${counts} desktops, but all desktops that share a license key must have the same products. Use a separate subscription for each.`,
     );
   }
   return { products: Object.fromEntries(Array.from(totals.keys(), (product) => [product, 1])), machines };

@@ -54,7 +54,7 @@ export function replacementText({ atMs, isSecondPool, servers }: Replacement): s
 export function plannedAdvice({ isSecondPool }: Replacement): string {
   return isSecondPool
     ? 'If this is a planned move, give your users the new addresses. Then stop and disable this server.'
-    : 'If this is a planned replacement, admit the new server: follow the instructions that `lic setup` printed on the new machine. Once the new server has joined, stop and disable this server.';
+    : 'If this is a planned replacement, admit the new server: follow the setup instructions that were printed on the new machine. Once the new server has joined, stop and disable this server.';
 }
 
 /** Says which machines wait to be admitted. */

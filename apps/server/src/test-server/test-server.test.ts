@@ -86,7 +86,9 @@ describe('a test server, while the test fakes clocks and timers', () => {
     await expect(startTestServer({ features, port: 7411 })).rejects.toThrow('no option "port"');
     await expect(startTestServer({ features: [{ name: 'compare', count: 0 }] })).rejects.toThrow('features[0].count');
     const server = await startTestServer({ features });
-    await expect(server.expire('compair')).rejects.toThrow('no feature "compair". Available features: compare, merge.');
+    await expect(server.expire('compair')).rejects.toThrow(
+      'no feature named "compair". Available features: compare, merge.',
+    );
     await server.stop();
     await expect(server.restart()).rejects.toMatchObject({ code: 'CLOSED' });
   });

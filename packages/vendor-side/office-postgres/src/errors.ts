@@ -19,7 +19,7 @@ export function errorOf(name: string, { kind, message, codes }: Fault): LicError
     case 'contended':
       return new LicError(
         'OFFICE_BUSY',
-        'Another command is changing the office, or this command took too long. Nothing was changed. Try again.',
+        'The office database is locked by another command, or this command took too long. Nothing was changed. Try again.',
       );
     case 'standbyMissing':
       return unavailable(

@@ -54,7 +54,7 @@ export const commandGroups = {
     remove: 'free the seats held by a session, user or host',
     revoke: 'revoke grants by id',
     acknowledge: 'acknowledge a notice for everyone',
-    time: "show the servers' clocks, or confirm that a clock jump was intended",
+    time: "show the servers' clocks, or confirm a clock jump",
     repair: 'resync a server whose log is damaged',
     recover: 'resume service on one server after losing the other two',
     restore: 'restore a server from a backup after a total data loss',

@@ -100,7 +100,7 @@ test("a hosted server that poses as version 0.0.0 does not get an administrator'
   await using connection = await served.run(connectTo('mem://primary:1', options));
   expect(connection.welcome.challenge).toBeUndefined();
 
-  const refusal = { code: 'SERVER_NOT_TRUSTED', message: expect.stringContaining('hosted seats') };
+  const refusal = { code: 'SERVER_NOT_TRUSTED', message: expect.stringContaining('hosted servers never need') };
   await expect(served.run(connection.admin({ verb: 'undrain' }, 'secret'))).rejects.toMatchObject(refusal);
   await expect(served.run(connection.status({ token: 'secret' }))).rejects.toMatchObject(refusal);
   expect(await served.run(connection.status())).toMatchObject({ inControl: 1 });

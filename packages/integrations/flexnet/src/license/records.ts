@@ -62,7 +62,7 @@ export function* readRecords(text: string, notes: Notes, linesBefore = 0): Gener
       notes.add(
         line,
         '#',
-        'The license line within this comment was omitted. To include it, add a line break before it.',
+        'This comment appears to contain a license line, which was not converted. To convert that line, add a line break in front of it.',
       );
     // The lines that continue a disabled line must not become part of the line before it.
     yield* recordsOf(reader, notes);

@@ -98,6 +98,6 @@ it("a refusal has the command's words as its message, and its cause as plain JSO
   });
   const cause = JSON.parse(JSON.stringify(causeOf(error))) as Cause;
   expect(inWords(cause, 'page')).toBe(
-    'The license expires on 2027-01-10 UTC, before the add-on starts. Renew the license first, or enter a “Term”.',
+    'The license expires on 2027-01-10 UTC, before the add-on starts. Renew the license first, or fill in the “Term” field.',
   );
 });

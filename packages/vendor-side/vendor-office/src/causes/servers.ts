@@ -8,7 +8,7 @@ type Addressed = Pick<LicenseServer, 'name' | 'address'>;
 export const serverWordings = {
   noMachine: {
     command:
-      'A first license requires --request FILE, which the customer creates with `lic request`, or --host-id for a single seat. `lic sell` requires neither.',
+      'For a new customer, specify either --request FILE (for servers) or --host-id (for a single seat). The customer creates the request file with `lic request`. Alternatively, use `lic sell`, which requires neither option.',
     page: 'The order does not specify a machine for the license. Use “Sell”, which does not need one.',
   },
   noHostId: ({ name }: { name: string }) => ({

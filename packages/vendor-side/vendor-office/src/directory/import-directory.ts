@@ -61,7 +61,7 @@ function fileOf(item: StoredItem): string {
   if (file !== undefined) return file;
   throw new LicError(
     'JOURNAL_INVALID',
-    `The source contains "${plain(name)}", which is not a valid file name in an office.`,
+    `Cannot copy "${plain(name)}": this file name is not allowed in an office directory.`,
   );
 }
 

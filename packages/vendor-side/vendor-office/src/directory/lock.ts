@@ -41,7 +41,7 @@ export async function acquireLock(directory: string, runtime: Runtime): Promise<
     if (runtime.monotonic() >= deadlineMs)
       throw new LicError(
         'OFFICE_BUSY',
-        `Another command is changing the office. Try again, or remove ${join(directory, holder)} if no other command is running.`,
+        `The office directory is locked by another command. Try again, or remove the lock file ${join(directory, holder)} if no other command is running.`,
       );
     const backoffMs = 5 + (random.readUInt8() / 255) * Math.min(20 * attempt, 500);
     await sleep(runtime, backoffMs);

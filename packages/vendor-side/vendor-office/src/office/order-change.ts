@@ -123,7 +123,10 @@ export function comparisonKeyOf({ licenses, sale, isHosted, warnings }: IssuePla
 
 /** The error for a confirmation whose plan is out of date. */
 export function planChanged(): LicError {
-  return new LicError('OFFICE_CHANGED', 'The office has changed since the plan was confirmed. Nothing was issued.');
+  return new LicError(
+    'OFFICE_CHANGED',
+    "The office's records have changed since the order was previewed. Nothing was issued.",
+  );
 }
 
 /** The error for warnings that nobody has confirmed. */

@@ -12,7 +12,7 @@ export function unlessDiskFull(error: unknown): void {
 
 /** The error of a served store while git is in the middle of an operation, which the path `mark` shows. */
 export function officeMerging(mark: string): LicError {
-  const message = `Git is in the middle of a merge or rebase in the office (${mark}). Finish or abort it.`;
+  const message = `A Git merge or rebase is in progress in the office directory (${mark}). Finish or abort it.`;
   return new LicError('OFFICE_BUSY', message, { retryable: true, details: { isMerging: true } });
 }
 

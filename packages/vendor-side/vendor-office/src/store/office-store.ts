@@ -80,7 +80,7 @@ export type StoredItem =
 export function officeMoved(store: string, target: string): LicError {
   return new LicError(
     'OFFICE_MOVED',
-    `The office has moved from ${store} to ${plain(target)}. Specify the new location with --office or LIC_OFFICE.`,
+    `The office data was moved from ${store} to ${plain(target)}. Specify the new location with --office or LIC_OFFICE.`,
   );
 }
 
