@@ -62,7 +62,8 @@ export const noticeCodes = {
   LINK_DOWN: {
     severity: 'warning',
     isPublic: true,
-    meaning: "Two running servers are not connected. If the third server fails, these two can't elect a leader.",
+    meaning:
+      "Two running servers are not connected to each other. If the third server fails, these two can't elect a leader.",
     advice:
       'Check the network between the two servers, and allow their connections through the firewall in both directions.',
   },

@@ -92,7 +92,7 @@ export const seatRefusals = {
   }),
   productsConflict: ({ difference }: { difference: Difference }) => ({
     text: `${differenceText(difference)}, so they can't be combined.`,
-    command: 'In the catalog, give this feature the same terms in all products. Then add --update.',
+    command: 'In the catalog, give this feature the same terms in all products. Then rerun the command with --update.',
     page: "An admin must edit the catalog so that this feature has the same terms in all products, and then update the customer's products.",
   }),
   localCountChanges: ({ feature }: { feature: string }) => ({
