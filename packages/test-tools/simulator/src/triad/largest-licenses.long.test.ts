@@ -48,7 +48,7 @@ describe('licenses with the maximum number of features', () => {
     const long = license + '\n'.repeat(commandBytesMax / 2);
     expect(await reload(cluster, cluster.server(1), long)).toMatchObject({
       t: 'error',
-      message: expect.stringContaining(`at most ${commandBytesMax}`),
+      message: expect.stringContaining(`the limit is ${commandBytesMax}`),
       details: { reason: 'REJECTED' },
     });
     const longer = license + ' '.repeat(licenseLimits.textBytesMax);
