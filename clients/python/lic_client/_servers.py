@@ -47,6 +47,8 @@ class _Server:
         self.dialled_at = self.failed_at = -math.inf
         self.pause_s = 0.0
         self.has_other_protocol = False
+        # The silent dial beside which a second one has last been answered in another protocol.
+        self._outdated_dial: Link | None = None
         # Its last connection was accepted, and the handshake has timed out.
         self._has_stalled = False
         # Its last connection was given up as silent.
@@ -86,7 +88,15 @@ class _Server:
             self._close_first()
             self.link, self.second = second, None
         elif second is not None and second.failure:
+            self._note_second(second, as_failure(second.failure))
             self.close_second()
+
+    def _note_second(self, second: Link, failure: LicenseError) -> None:
+        """The first dial may be from an earlier network, so its silence says less than a login page's answer."""
+        self.has_other_protocol = second.accepted_at is not None and isinstance(failure, OtherProtocol)
+        self._outdated_dial = self.link if self.has_other_protocol else None
+        if self.has_other_protocol:
+            self.failure, self._has_stalled = failure, False
 
     def cancel_swallowed_dials(self, now: float) -> None:
         if self.link is None or not self.link.is_swallowed(now):
@@ -105,10 +115,12 @@ class _Server:
     def fail(self, link: Link, error: Exception, now: float) -> None:
         self._close_first()
         self.link, self.second = self.second, None
-        self.failure, self.failed_at = as_failure(error), now
+        self.failed_at = now
         is_first_answer = link.accepted_at is not None and not link.welcome
-        self.has_other_protocol = is_first_answer and isinstance(self.failure, OtherProtocol)
-        self._has_stalled = is_first_answer and isinstance(error, TimeoutError)
+        has_stalled = is_first_answer and isinstance(error, TimeoutError)
+        if not has_stalled or link is not self._outdated_dial:
+            self.failure, self._has_stalled = as_failure(error), has_stalled
+            self.has_other_protocol = is_first_answer and isinstance(self.failure, OtherProtocol)
         self.pause_s = min(max(2 * self.pause_s, REDIAL_S_MIN), REDIAL_S_MAX) * (1 - random_fraction() / 4)
 
 

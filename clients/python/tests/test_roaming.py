@@ -92,6 +92,20 @@ class OnVirtualTime(unittest.TestCase):
         self.player.call_checkout("b", feature="compare")
         self.player.do_expect({"t": "result", "code": "NO_SERVER"}, 30_100)
 
+    def test_a_login_page_that_answers_a_second_dial_explains_the_silence_of_the_first(self) -> None:
+        player = self.player
+        player.do_answer(1, "hello", None)
+        player.do_reset(1)
+        player.call_checkout("b", feature="compare")
+        player.do_expect({"t": "hello"}, 1000)
+        for server in (1, 2, 3):
+            player.do_listen(server, "loginPage")
+        player.do_expect({"t": "result", "says": [SIGN_IN, "login page"]}, 30_100)
+        player.do_wait(15_000, [])
+        # The first dial times out during this call.
+        player.call_checkout("c", feature="compare")
+        player.do_expect({"t": "result", "call": "c", "says": [SIGN_IN]}, 20_000)
+
     def test_a_leader_that_stays_busy_is_not_silent(self) -> None:
         busy = {"t": "error", "id": "$it.id", "code": "BUSY", "message": "", "retryable": True}
         for kind in ("checkout", "resume"):

@@ -10,6 +10,7 @@ from typing import Callable, Iterable
 from lic_client._addresses import Address, parse_addresses
 from lic_client._encoding import Message
 from lic_client._link import Link
+from lic_client._servers import OtherProtocol
 
 
 class VirtualNetwork:
@@ -25,7 +26,12 @@ class VirtualNetwork:
         connection = VirtualConnection(self, link, self.addresses.index(address) + 1)
         self.connections.append(connection)
         connection.observe({"t": "dial"})
-        outcomes = {"accept": connection.accept, "refuse": connection.reset, "ignore": lambda: None}
+        outcomes = {
+            "accept": connection.accept,
+            "refuse": connection.reset,
+            "ignore": lambda: None,
+            "loginPage": connection.show_login_page,
+        }
         self.arrivals.append(outcomes[self.modes.get(connection.server, "refuse")])
         return connection
 
@@ -56,6 +62,12 @@ class VirtualConnection:
             self._state = "open"
             self._link.accepted()
             self._link.opened(self._network.certificate_sha256)
+
+    def show_login_page(self) -> None:
+        if self._state == "dialling":
+            self._state = "ended"
+            self._link.accepted()
+            self._link.fail(OtherProtocol("NO_SERVER", "it is a login page"))
 
     def reset(self) -> None:
         if self._state != "ended":

@@ -55,6 +55,7 @@ bool link_is_in_control(const struct link *link) {
 
 void link_dial(struct link *link) {
   link->dials++;
+  link->has_answered_second = false;
   link->dialled_ms = link->clock->now.monotonic_ms;
   enter(link, LINK_DIALING, LOOKUP_MS_MAX);
 }
@@ -76,10 +77,21 @@ void link_accepted(struct link *link) { enter(link, LINK_ACCEPTED, HANDSHAKE_MS_
 
 void link_dialing_again(struct link *link) { enter(link, LINK_DIALING, CONNECT_MS_MAX); }
 
+void link_note_second_failure(struct link *link, const struct link_failure *failure) {
+  link->has_answered_second = link->failure.is_other_protocol = failure->is_other_protocol;
+  if (!failure->is_other_protocol) return;
+  // The time decides when the address is dialled again, and whether a call fails fast.
+  int64_t at_ms = link->failure.at_ms;
+  link->failure = *failure;
+  link->failure.at_ms = at_ms;
+}
+
 void link_fail_for_silence(struct link *link) {
   bool is_stalled = link_awaits_welcome(link);
+  struct link_failure before = link->failure;
   link_fail(link, "NO_SERVER", link_silence(link));
   link->failure.is_stalled = is_stalled;
+  if (link->has_answered_second) link_note_second_failure(link, &before);
 }
 
 void link_check_timeout(struct link *link) {
@@ -122,6 +134,7 @@ void link_fail(struct link *link, const char *code, const char *message) {
 
 void link_forgive(struct link *link) {
   link->failure = (struct link_failure){.at_ms = LONG_AGO_MS};
+  link->has_answered_second = false;
   link->pause_ms = 0;
 }
 

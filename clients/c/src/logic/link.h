@@ -101,6 +101,8 @@ struct link {
   struct greeting greeting;
   struct server_view view;
   struct link_failure failure;
+  /** `failure` is the answer in another protocol that a second dial has got while this one was silent. */
+  bool has_answered_second;
   /** The backoff after a failure. */
   int64_t pause_ms;
   /** The newest term's leader has this address. */
@@ -136,6 +138,9 @@ void link_fail(struct link *link, const char *code, const char *message);
 
 /** The same for a dial or a handshake that has taken too long. */
 void link_fail_for_silence(struct link *link);
+
+/** A silent dial may be from an earlier network, so a second one's answer in another protocol becomes its failure. */
+void link_note_second_failure(struct link *link, const struct link_failure *failure);
 
 /** The same for a peer that has answered with something other than this protocol. */
 void link_fail_for_protocol(struct link *link, const char *message);

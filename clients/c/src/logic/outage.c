@@ -7,7 +7,7 @@ enum { STALLED_MS_MIN = 1000 };
 
 /** Whether the address has accepted a connection, whose handshake is pending or has timed out. */
 static bool is_stalled(const struct link *link) {
-  if (link->stage == LINK_TRUSTED) return false;
+  if (link->stage == LINK_TRUSTED || link->has_answered_second) return false;
   bool is_old = link->clock->now.monotonic_ms >= link->stage_since_ms + STALLED_MS_MIN;
   return link->failure.is_stalled || (link_awaits_welcome(link) && (is_old || link->failure.code[0] == '\0'));
 }

@@ -70,7 +70,11 @@ void second_dial_review(struct second_dial *second, const struct link *links, si
   }
   size_t silent = count_silent(second, links, count);
   if (silent == 0) second_dial_reset_backoff(second, false);
-  if (silent > 0 && first != NULL && is_silent(second, first)) return;
+  if (silent > 0 && first != NULL && is_silent(second, first)) {
+    const struct link_failure *failure = &second->link->failure;
+    if (failure->at_ms >= second->dialled_ms) link_note_second_failure(first, failure);
+    return;
+  }
   second->first = NULL;
   link_close(second->link);
 }

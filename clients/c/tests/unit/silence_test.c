@@ -78,6 +78,20 @@ static void an_old_connection_hides_no_login_page(struct scene *scene) {
   CHECK(servers_use_other_protocol(&scene->engine.servers));
 }
 
+static void a_login_page_that_answers_a_second_dial_explains_the_silence_of_the_first(struct scene *scene) {
+  scene->ignores_dials = true;
+  const struct call *call = scene_call(scene, CALL_CHECKOUT, "solve", 0);
+  struct link *first = scene_dialling(scene);
+  link_accepted(first);
+  scene_stay_awake(scene, 4000);
+  link_fail_for_protocol(scene->engine.servers.second.link, "it is a login page");
+  scene_stay_awake(scene, 26000);
+  CHECK_FOR(call->error.message, call->has_result && strstr(call->error.message, "it is a login page") != NULL);
+  CHECK(servers_use_other_protocol(&scene->engine.servers));
+  link_fail_for_silence(first);
+  CHECK(servers_use_other_protocol(&scene->engine.servers));
+}
+
 /** The monotonic clock continues during a sleep, so the clocks don't diverge. */
 static void a_step_that_is_late_counts_as_a_sleep(struct scene *scene) {
   take_seat(scene, 0);
@@ -156,6 +170,7 @@ void test_silence(void) {
       a_standby_beside_a_silent_leader_lacks_no_quorum,
       a_server_beside_a_silent_leader_may_report_that_it_lacks_a_quorum,
       an_old_connection_hides_no_login_page,
+      a_login_page_that_answers_a_second_dial_explains_the_silence_of_the_first,
       a_step_that_is_late_counts_as_a_sleep,
       a_lost_client_dials_beside_a_resume_that_gets_no_answer,
       a_client_that_is_lost_soon_dials_a_server_without_control_again,

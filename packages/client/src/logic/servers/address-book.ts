@@ -35,8 +35,8 @@ export interface Endpoint {
   failure: LinkFailure | null;
   /** Whether something other than a license server has answered the last dial. */
   isStranger: boolean;
-  /** Whether it has refused the access of a second dial, while the first one was silent. */
-  hasRefusedSecond: boolean;
+  /** Whether a second dial has got a refusal of its access or a stranger's answer, while the first one was silent. */
+  hasAnsweredSecond: boolean;
   /** When a dial last failed in the network, monotonic ms; -Infinity if the server was reached since. */
   unreachableMs: number;
   /** When the address was last dialled, monotonic ms. */
@@ -101,8 +101,12 @@ export class AddressBook {
 
   /** The addresses that have accepted their last dial, whose handshake is pending or has timed out. */
   stalled(isOpen: (link: LinkId) => boolean): readonly string[] {
-    const isUnanswered = ({ link, failure, hasRefusedSecond }: Endpoint): boolean =>
-      link === null ? failure !== null && timeoutCodes.has(failure.code) : !isOpen(link) && !hasRefusedSecond;
+    const isUnanswered = ({ link, failure, hasAnsweredSecond, dialledMs, secondDialledMs }: Endpoint): boolean => {
+      if (link === null) return failure !== null && timeoutCodes.has(failure.code);
+      // Until it is slow enough for a second dial, a handshake may be about to be refused like the one before it.
+      const mayBeRefused = failure !== null && !isNetworkFailure(failure) && secondDialledMs < dialledMs;
+      return !isOpen(link) && !hasAnsweredSecond && !mayBeRefused;
+    };
     return this.#endpoints
       .filter((endpoint) => endpoint.acceptedMs !== null && !endpoint.isStranger && isUnanswered(endpoint))
       .map(({ address }) => address);
@@ -258,7 +262,7 @@ const newEndpoint = (address: string, isConfigured: boolean): Endpoint => ({
   nextDialMs: -Infinity,
   failure: null,
   isStranger: false,
-  hasRefusedSecond: false,
+  hasAnsweredSecond: false,
   unreachableMs: -Infinity,
   dialledMs: -Infinity,
   secondDialledMs: -Infinity,

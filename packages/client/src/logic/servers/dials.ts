@@ -61,7 +61,7 @@ export class Dials {
       endpoint.link = link;
       endpoint.dialledMs = nowMs;
       endpoint.acceptedMs = null;
-      endpoint.hasRefusedSecond = false;
+      endpoint.hasAnsweredSecond = false;
       endpoint.isUrgent = false;
       this.#pending.set(link, endpoint);
     }

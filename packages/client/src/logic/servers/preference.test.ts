@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { LogicWorld } from '../../testing/logic-world.ts';
+import { defaultTiming } from '../timing.ts';
 
 /** Longer than any run here: packets are dropped. */
 const neverMs = 1e9;
@@ -208,4 +209,55 @@ test('the refusal of a second dial is forgotten when the next one finds no netwo
   world.runUntil(() => client.outcomes.has(call));
   expect(client.outcomes.get(call)).toMatchObject({ failure: { code: 'NO_SERVER' } });
   expect(JSON.stringify(client.outcomes.get(call))).not.toContain('ACCESS_REFUSED');
+});
+
+/** A client of one address, whose dials end only when the test says so. */
+function dialling(kind: 'checkout' | 'status') {
+  const world = new LogicWorld({ addresses: ['mem://primary:1'] });
+  const client = world.client();
+  client.latencyMs = () => neverMs;
+  const call = client[kind]();
+  const accept = (link: number): void => {
+    world.runUntil(() => client.dialled.length >= link);
+    client.input({ kind: 'linkAccepted', link });
+  };
+  const fail = (link: number, code: string): void =>
+    client.input({
+      kind: 'linkFailed',
+      link,
+      failure: { code, message: code },
+      isStranger: code === 'HANDSHAKE_FAILED',
+    });
+  const outcome = (): string => {
+    world.runUntil(() => client.outcomes.has(call));
+    return JSON.stringify(client.outcomes.get(call));
+  };
+  return { world, accept, fail, outcome };
+}
+
+test.for([
+  { answer: 'HANDSHAKE_FAILED', first: 'stays silent', says: 'sign in' },
+  { answer: 'HANDSHAKE_FAILED', first: 'times out', says: 'sign in' },
+  { answer: 'ACCESS_REFUSED', first: 'times out', says: 'ACCESS_REFUSED' },
+])('$answer of a second dial explains a call whose first dial $first', ({ answer, first, says }) => {
+  const { world, accept, fail, outcome } = dialling('checkout');
+  accept(1);
+  accept(2);
+  fail(2, answer);
+  world.run(12_000);
+  if (first === 'times out') fail(1, 'TIMEOUT');
+  expect(outcome()).toContain(says);
+  expect(outcome()).not.toContain('MTU');
+});
+
+test.for([
+  { silentMs: 30, says: 'ACCESS_REFUSED' },
+  { silentMs: 5_000, says: 'MTU' },
+])('a call that gives up $silentMs ms into the dial after a refusal reports $says', ({ silentMs, says }) => {
+  const { world, accept, fail, outcome } = dialling('status');
+  accept(1);
+  fail(1, 'ACCESS_REFUSED');
+  world.run(defaultTiming.controlWaitMs - silentMs);
+  accept(2);
+  expect(outcome()).toContain(says);
 });

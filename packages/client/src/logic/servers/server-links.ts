@@ -294,13 +294,19 @@ export class ServerLinks {
     if (endpoint === second) {
       // A refusal may mean that the seats have moved. A proxy can cause it too, so the first dial goes on.
       const isRefusal = failure.code === 'ACCESS_REFUSED';
-      // A later failure outdates the refusal, because the network may have changed.
-      if (endpoint.hasRefusedSecond) endpoint.failure = null;
-      endpoint.hasRefusedSecond = isRefusal;
+      // A later failure outdates an answer, because the network may have changed.
+      if (endpoint.hasAnsweredSecond) endpoint.failure = null;
+      endpoint.hasAnsweredSecond = isRefusal || isStranger;
+      endpoint.isStranger = isStranger;
+      if (endpoint.hasAnsweredSecond) endpoint.failure = failure;
       if (!isRefusal) return;
-      endpoint.failure = failure;
-    } else this.#addresses.backOff(endpoint, failure, nowMs);
-    endpoint.isStranger = isStranger;
+    } else {
+      // The first dial may be from an earlier network, so its timeout says less than the answer to a second one.
+      const answer = endpoint.hasAnsweredSecond && failure.code === 'TIMEOUT' ? endpoint.failure : null;
+      this.#addresses.backOff(endpoint, failure, nowMs);
+      if (answer === null) endpoint.isStranger = isStranger;
+      else endpoint.failure = answer;
+    }
     endpoint.unreachableMs = isNetworkFailure(failure) ? nowMs : -Infinity;
     if (!isNetworkFailure(failure))
       this.#emit({ kind: 'clientEvent', event: { type: 'serverRefused', address: endpoint.address, ...failure } });

@@ -87,6 +87,15 @@ test('the first connection after an outage suggests no inspection while its answ
   expect(ways.advice()).toContain('inspects TLS');
 });
 
+test('the first connection after a refusal suggests no inspection while its answer may be in flight', async () => {
+  const { ways, dial } = await network('');
+  await dial(address, { handshake: { stage: 'answered' } });
+  await dial();
+  expect(ways.advice()).toBeUndefined();
+  await dial();
+  expect(ways.advice()).toContain('inspects TLS');
+});
+
 test('if both ways fail, the error has both causes and no password', async () => {
   const { states, ways, dial } = await network(gate);
   Object.assign(states, { proxy: 'closed', direct: 'closed' });

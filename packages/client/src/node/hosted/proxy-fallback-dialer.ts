@@ -36,7 +36,7 @@ interface Seen {
   handshake: HandshakeProgress | undefined;
   /** Whether the last dial that has ended has failed. */
   hasFailed: boolean;
-  /** Whether `handshake` is the first after a failed dial, and has not failed itself. A restarted server may be answering it. */
+  /** Whether `handshake` is the first after a failed dial or a refusal, and has not failed itself. A server may be answering it. */
   mayBeBack: boolean;
 }
 
@@ -164,7 +164,8 @@ function noteConnection(
   { connection, handshake }: { readonly connection: Connection; readonly handshake: HandshakeProgress },
   signal: AbortSignal | undefined,
 ): void {
-  Object.assign(seen, { handshake, wasAccepted: true, mayBeBack: seen.hasFailed, hasFailed: false });
+  const mayBeBack = seen.hasFailed || seen.handshake?.stage === 'answered';
+  Object.assign(seen, { handshake, wasAccepted: true, mayBeBack, hasFailed: false });
   if (!seen.mayBeBack) return;
   connection.onClose(() => {
     // A client that holds no seat ends the connection itself when its call gives up.

@@ -29,6 +29,8 @@ it.for([
   { seed: 327244891, story: 'a checkin in a move that times out while the service is asked again' },
   { seed: 327244935, story: "the crash of a program that has kept its personal key's name through a move" },
   { seed: 1067729902, story: "a leaver's program that reconnects gradually after a change of network" },
+  { seed: 9666556, story: 'a login page that answers beside a dial which an earlier network has swallowed' },
+  { seed: 9666611, story: 'a checkin in a move that times out just before its next refusal' },
 ])('no promise is broken by $story', async ({ seed }) => {
   expect((await playMonth(seed)).violations).toEqual([]);
 });

@@ -1,6 +1,7 @@
 package lic.client.internal.servers;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import lic.client.internal.time.Step;
 
@@ -63,6 +64,11 @@ final class SecondDial {
     link = given;
     drop();
     return ready;
+  }
+
+  /** The second dial beside the given link, if there is one and it has failed. */
+  Optional<Link> failedBeside(Link given) {
+    return given == first && link.failure() != null ? Optional.of(link) : Optional.empty();
   }
 
   /** Ends the second dial unless the first one is still silent. */

@@ -45,6 +45,9 @@ final class Server {
   /** An accepted dial that a newer one has replaced. It keeps its place at a busy server. */
   private Link earlier;
 
+  /** The silent dial beside which a second one was last answered in another protocol, or null. */
+  private Link outdated;
+
   Server(Address address) {
     this.address = address;
   }
@@ -88,12 +91,27 @@ final class Server {
     double doubledMs =
         hasWorked ? PAUSE_MS_MIN : Math.min(Math.max(2 * pauseMs, PAUSE_MS_MIN), PAUSE_MS_MAX);
     pauseMs = doubledMs * (1 - random.nextDouble() / 4);
-    failure = link.failure();
-    isForeign = link.isForeign();
-    hasStalled = link.hasStalled();
+    if (link != outdated || !link.hasStalled()) {
+      noteFailureOf(link);
+    }
     failedAtMs = nowMs;
     link = null;
     seen = null;
+  }
+
+  /** The first dial may be from an earlier network, so its silence says less than a login page. */
+  void secondFailed(Link second) {
+    isForeign = second.isForeign();
+    outdated = isForeign ? link : null;
+    if (isForeign) {
+      noteFailureOf(second);
+    }
+  }
+
+  private void noteFailureOf(Link failed) {
+    failure = failed.failure();
+    isForeign = failed.isForeign();
+    hasStalled = failed.hasStalled();
   }
 
   /** Makes room for a new dial in place of one that has brought no welcome. */

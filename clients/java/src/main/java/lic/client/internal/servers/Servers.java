@@ -105,6 +105,7 @@ public final class Servers {
       }
       Link link = second.replace(server.link);
       server.link = link;
+      second.failedBeside(link).ifPresent(server::secondFailed);
       resolvedMs = Math.max(resolvedMs, link.resolvedMs());
       link.poll(step);
       if (link.failure() != null) {

@@ -84,6 +84,22 @@ class RoamingTest {
     assertEquals("NO_SERVER", failedCheckout().code());
   }
 
+  @Test
+  void advisesASignInIfALoginPageAnswersBesideASilentDial() {
+    server.answerNext("hello", "{}");
+    Call first = checkout(1000);
+    server.isLoginPage = true;
+    server.run(20_000);
+    // The silent dial times out during the third call.
+    Call second = checkout(20_000);
+    Call third = checkout(30_000);
+    for (Call call : List.of(first, second, third)) {
+      Call.Failed failed = assertInstanceOf(Call.Failed.class, call.updates().poll());
+      String message = failed.error().getMessage();
+      assertTrue(message.contains("sign in") && !message.contains("MTU"), message);
+    }
+  }
+
   /** A second server announces this state while the leader is silent, and then no dial works. */
   private String codeBeside(String state) {
     var addresses = List.of(new Address("tls", "lic1", 7411), new Address("tls", "lic2", 7411));

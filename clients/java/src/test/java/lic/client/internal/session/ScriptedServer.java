@@ -53,6 +53,9 @@ public final class ScriptedServer implements Connection.Network, ProcessTable {
 
   boolean isDown;
 
+  /** New connections are answered in another protocol. */
+  boolean isLoginPage;
+
   /** Null unless the server is hosted. */
   Access access;
 
@@ -161,6 +164,9 @@ public final class ScriptedServer implements Connection.Network, ProcessTable {
   private void reach(Connection.Listener listener) {
     if (isDown) {
       listener.failed("refused");
+    } else if (isLoginPage) {
+      listener.accepted();
+      listener.foreign("it is a login page");
     } else {
       listener.accepted();
       listener.secured("certificate");
