@@ -67,6 +67,8 @@ export class Checker implements UserObserver {
   readonly #losses: Loss[] = [];
   /** Users whose key was in lost commits. They can't resume, and report that only when their lease or wait ends. */
   readonly #withLostKey = new Set<User>();
+  /** When each queuer has last reported its place. */
+  readonly #placedAtMs = new Map<User, number>();
   readonly #grants: { readonly user: User; readonly atMs: number }[] = [];
   readonly #holders = new Map<Customer, User[]>();
   /** For each customer's label, the latest attempt to reclaim a session after its whole hold. */
@@ -166,6 +168,18 @@ export class Checker implements UserObserver {
     const mayHaveEnded = standings.some((standing) => standing.startsWith('KEY_'));
     const wasDiskFull = this.#world.nowMs <= (this.#latestFullDisk?.untilMs ?? -Infinity) + resumeMsMax;
     if (!mayHaveEnded || !wasDiskFull) this.onSetback(user, 'other', 'has lost its place in the queue: BUSY');
+  }
+
+  /**
+   * `lic user require on` denies the queuers with the license key. A client that has missed the denial asks again when
+   * it resumes, and joins the end of the queue if the switch is off by then.
+   */
+  onPlaced(user: User, fall: string | undefined): void {
+    const { nowMs } = this.#world;
+    const standings = standingsOf(user.key, user.customer.switches, this.#placedAtMs.get(user) ?? nowMs);
+    const mayHaveMissedDenial = user.hasReconnected && standings.includes('KEY_REQUIRED');
+    this.#placedAtMs.set(user, nowMs);
+    if (fall !== undefined && !mayHaveMissedDenial) this.onSetback(user, 'reclaimed', fall);
   }
 
   /** Returns the store of a machine, whose changes are checked. */

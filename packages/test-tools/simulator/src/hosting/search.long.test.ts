@@ -28,6 +28,7 @@ it.for([
   { seed: 191151364, story: 'a queuer whose key was in lost commits', needsException: false },
   { seed: 71742510, story: 'a full disk that delays the new ledger version', needsException: false },
   { seed: 590009105, story: "a full disk that hides the end of a queuer's key", needsException: false },
+  { seed: 438778299, story: 'a cut-off queuer whose license key is denied and allowed again', needsException: false },
 ])('the checker accepts $story', async ({ seed, needsException }) => {
   const { violations, excused } = await playSeed(seed);
   expect(violations).toEqual([]);

@@ -19,6 +19,8 @@ export interface UserObserver {
   onGaveUp(user: User): void;
   /** A checkout that was in the queue has failed with `BUSY`. */
   onBusyQueuer(user: User): void;
+  /** The client has reported a place in the queue. `fall` says how it is worse than the last one, if it is. */
+  onPlaced(user: User, fall: string | undefined): void;
 }
 
 interface UserParts {
@@ -47,6 +49,8 @@ export class User {
   grant: Grant | undefined;
   /** The last place in the queue that the client has reported. */
   position: number | undefined;
+  /** Whether the client has made a new connection since it reported that place. */
+  hasReconnected = false;
   readonly #observer: UserObserver;
   readonly #isPatient: boolean;
   #isLeaving = false;
@@ -71,6 +75,9 @@ export class User {
       identity: { user: this.name, host: this.name },
       booking: false,
       ...(isPatient && { controlWaitMs: leaseMs }),
+    });
+    this.client.on('connected', () => {
+      this.hasReconnected = true;
     });
     this.client.on('serverRefused', ({ code }) => {
       if (code === 'ACCESS_REFUSED' && key !== 'licenseKey') observer.onKeyDenied(this, code);
@@ -115,9 +122,10 @@ export class User {
   }
 
   #moveTo(position: number): void {
-    if (this.position !== undefined && position > this.position)
-      this.#setBack('reclaimed', `has fallen from place ${this.position} to ${position}`);
+    const hasFallen = this.position !== undefined && position > this.position && this.#isPresent;
+    this.#observer.onPlaced(this, hasFallen ? `has fallen from place ${this.position} to ${position}` : undefined);
     this.position = position;
+    this.hasReconnected = false;
   }
 
   #losePlace(): void {
@@ -134,6 +142,10 @@ export class User {
   }
 
   #setBack(kind: SetbackKind, what: string): void {
-    if (!this.#isLeaving && this.runtime.isAlive) this.#observer.onSetback(this, kind, what);
+    if (this.#isPresent) this.#observer.onSetback(this, kind, what);
+  }
+
+  get #isPresent(): boolean {
+    return !this.#isLeaving && this.runtime.isAlive;
   }
 }
