@@ -1,5 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import * as node from './node.ts';
+import { publicKeyToPem } from './public-key.ts';
+import { verifySignature } from './signature.ts';
 import * as web from './web.ts';
 
 const message = Uint8Array.of(1);
@@ -8,6 +10,7 @@ const signature = await node.ed25519Scheme.sign(privateKeyPem, message);
 
 afterEach(() => {
   vi.unstubAllGlobals();
+  vi.restoreAllMocks();
 });
 
 describe('a browser without the required Web Crypto support', () => {
@@ -18,6 +21,15 @@ describe('a browser without the required Web Crypto support', () => {
     await expect(web.ed25519Scheme.verify(publicKey, message, signature)).rejects.toMatchObject({
       code: 'CRYPTO_UNSUPPORTED',
       message: expect.stringContaining('expected Web Crypto with Ed25519'),
+    });
+  });
+
+  it('reports that from verifySignature, which returns false after any other error', async () => {
+    // In Node, `#crypto` resolves to node.ts.
+    vi.spyOn(node.ed25519Scheme, 'verify').mockImplementation(web.ed25519Scheme.verify);
+    vi.stubGlobal('crypto', {});
+    await expect(verifySignature('Ed25519', publicKeyToPem(publicKey), message, signature)).rejects.toMatchObject({
+      code: 'CRYPTO_UNSUPPORTED',
     });
   });
 

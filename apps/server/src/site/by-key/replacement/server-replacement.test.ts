@@ -101,6 +101,17 @@ it.each([
   expect(await round(setup)).toEqual([]);
 });
 
+it('starts its server again if that has stopped before it could join', async () => {
+  await triadWith(1, 2);
+  const host = await machine(4);
+  const setup = command(host, [1, 2, 4]);
+  await round(setup);
+  await vendor.accept(false);
+  await round(setup);
+  if (host.server !== undefined) host.server.isRunning = false;
+  expect(await round(setup)).toEqual(['stopService', 'configure', 'start']);
+});
+
 it('names lic recover before the admissions if one old server remains', async () => {
   await triadWith(1);
   const fourth = command(await machine(4), [1, 4, 5]);
@@ -143,6 +154,22 @@ it('moves the data of an unfinished restore aside, if the command is repeated wi
   await round(first);
   if (host.server !== undefined) host.server.isRunning = false;
   expect(await round(command(host, [4, 5, 6], HalfRestored))).toContain('moveDataAside');
+});
+
+it('does not move the data of a running server that is no service, but waits until it has stopped', async () => {
+  await triadWith();
+  const host = await machine(4, { isService: false });
+  const first = command(host, [4, 5, 6]);
+  await round(first, command(await machine(5), [4, 5, 6]), command(await machine(6), [4, 5, 6]));
+  await vendor.accept(false);
+  expect(await round(first)).toContain('start');
+  expect(await round(first)).toEqual([]);
+
+  Object.assign(host, { hasBackup: true });
+  const withBackup = command(host, [4, 5, 6]);
+  expect(await round(withBackup)).toEqual(['newLedger', 'keepStopped', 'stopOwnServer', 'setUpOthers']);
+  if (host.server !== undefined) host.server.isRunning = false;
+  expect(await round(withBackup)).toEqual(expect.arrayContaining(['moveDataAside', 'restoreBackup', 'start']));
 });
 
 it('waits until a single server has stopped, and moves its data aside before it grows', async () => {
