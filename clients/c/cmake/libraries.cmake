@@ -28,8 +28,12 @@ add_shared_library(lic)
 add_library(lic::lic ALIAS lic)
 set(libraries lic)
 if(NOT WIN32)
-  # Structs carry their size, so the ABI only ever grows.
-  set_target_properties(lic PROPERTIES VERSION ${PROJECT_VERSION} SOVERSION 0)
+  # Structs carry their size, so the ABI only ever grows, and the soname stays liblic.so.0. The file's name begins with
+  # the soname, because packaging scripts copy liblic.so.0*. It also grows with each release, because ldconfig links to
+  # the highest one. So version 1.2.3 is liblic.so.0.102.3.
+  math(EXPR file_minor "100 * ${PROJECT_VERSION_MAJOR} + ${PROJECT_VERSION_MINOR}")
+  set_target_properties(lic PROPERTIES SOVERSION 0 VERSION 0.${file_minor}.${PROJECT_VERSION_PATCH}
+                                       MACHO_CURRENT_VERSION ${PROJECT_VERSION})
 elseif(MINGW AND CMAKE_C_COMPILER_ID STREQUAL "Clang")
   # MinGW's liblic.dll once more as lic.dll and lic.lib, since LLVM writes import libraries in MSVC's format.
   add_shared_library(lic_for_msvc)

@@ -1,7 +1,7 @@
 // The released libraries for Linux on x64. products.ci.test.ts runs them inside host programs.
 import { createPrivateKey, generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect, createServer, type TlsOptions } from 'node:tls';
 import { cSources } from '@lic/support/c-build';
@@ -104,6 +104,11 @@ describe.skipIf(missing !== '')(titled('the released C libraries for linux-x64',
   });
 
   it('do not crash if an allocation of OpenSSL fails', { tags: 'long' }, () => expectSurvivalOfFailedAllocations(97));
+
+  it('keep the name liblic.so.0, and the pattern liblic.so.0* includes the file behind that link', () => {
+    const names = readdirSync(join(prefix, 'lib')).filter((name) => name.startsWith('liblic.so.'));
+    expect(names.toSorted()).toEqual(['liblic.so.0', expect.stringMatching(/^liblic\.so\.0\.\d+\.\d+$/)]);
+  });
 
   it('need only glibc, and come with the license texts', async () => {
     expect(await librariesOf(join(prefix, 'lib/liblic.so'))).toEqual(['libc.so.6', 'libdl.so.2', 'libpthread.so.0']);
