@@ -177,6 +177,8 @@ export class ServerRun {
     status.consensus = member.consensus;
     for (const task of member.tasks) task.start?.();
     await member.consensus.start(stateMachine);
+    // The only voter leads immediately, and must know by then that its own clock is enough (guarantee T1 Agreed time).
+    roster.configured(member.consensus.status());
     status.changed();
   }
 

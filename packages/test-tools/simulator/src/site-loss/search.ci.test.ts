@@ -9,6 +9,8 @@ it.each<[number, SiteLossPath[]]>([
   [36, ['a reload with a wider suite during the wait', 'a recovery during the wait', 'a rejoin during the wait']],
   // License time follows the third leap only at the next election, and ends a borrow then.
   [3211276150, ['a clock leap during the wait', 'an election during the wait']],
+  // A laptop borrows just after the survivor has restarted, when license time must already include the downtime.
+  [709684062, ['a restart during the wait', 'a borrow during the wait']],
 ])('no seat is doubled with seed %i', async (seed, paths) => {
   const { violation, rarePaths, trace } = await playSiteLoss(generateScenario(seed), 60);
   expect(violation, trace.join('\n')).toBeUndefined();

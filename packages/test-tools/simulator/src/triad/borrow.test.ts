@@ -1,6 +1,6 @@
 import { openBorrow } from '@lic/client';
 import { signBorrowToken, verifyBorrowToken } from '@lic/core';
-import { hourMs } from '@lic/interfaces';
+import { hourMs, minuteMs } from '@lic/interfaces';
 import type { BorrowMessage } from '@lic/protocol';
 import { describe, expect, it } from 'vitest';
 import { borrowStore } from '../cluster/borrow-store.ts';
@@ -138,6 +138,29 @@ describe('a borrow', () => {
     const bob = cluster.client({ user: 'bob', host: 'desk' });
     await expect(cluster.during(bob.checkout('compare'))).rejects.toMatchObject({ code: 'NO_SEATS' });
     expect((await cluster.during(ann.checkout('compare'))).holds).toBe(true);
+  });
+
+  it('lasts as long as requested right after a lone survivor has restarted', { tags: 'slow' }, async () => {
+    const cluster = await Cluster.start({ features });
+    await cluster.run(1_000);
+    const survivor = cluster.server(3);
+    for (const rank of [1, 2]) cluster.server(rank).kill();
+    await cluster.run(15_000);
+    const operator = await cluster.link(survivor);
+    expect(await operator.admin(survivor.adminToken, { verb: 'recover' })).toMatchObject({ t: 'adminAnswer' });
+    await cluster.leader();
+    const isOpen = (): boolean => survivor.server.inspect().ledger.summary().isOpen;
+    await cluster.until('the recovery in the log', () => !isOpen());
+    await cluster.until('checkouts to open', isOpen, 200_000);
+    survivor.kill();
+    await cluster.run(30 * minuteMs);
+    await cluster.during(survivor.start());
+    // The only voter leads immediately, so its first command must already have the time of its own clock.
+    const link = await cluster.link(await cluster.leader());
+    const askedMs = survivor.runtime.now();
+    const answer = await link.ask(borrowOn(link));
+    if (answer.t !== 'borrowed') throw new Error(JSON.stringify(answer));
+    expect(answer.borrow.untilMs - askedMs).toBeGreaterThanOrEqual(hourMs);
   });
 
   it('that a recovery lost is counted again once its token is shown', { tags: 'slow' }, async () => {
