@@ -125,7 +125,7 @@ describe('older copies of all three data directories', () => {
         await file.close();
       }
     await cluster.startAll();
-    expect(await noticed(cluster)).toContain('The usage files contained record');
+    expect(await noticed(cluster)).toContain('The usage files contained usage record');
   });
 });
 
