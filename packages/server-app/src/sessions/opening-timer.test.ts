@@ -46,3 +46,26 @@ it('commits about once a minute under a stable leader', async () => {
   expect(openedAfterMs).toBe(3_600_000);
   expect(commits).toBeLessThan(75);
 });
+
+it('commits again only when the last commit has ended, and soon if it has failed', async () => {
+  const world = createVirtualWorld({ seed: 1 });
+  const wait = { longestMs: 60_000, waitedMs: 0, shorterMs: new Map([['quick', 1_000]]) };
+  const failures: ((error: Error) => void)[] = [];
+  const parts = {
+    runtime: world.runtime('leader'),
+    logger: silentLogger,
+    ledger: { summary: () => ({ isOpen: false }), longestHoldMs: () => wait.longestMs, openingWait: () => wait },
+    propose: () =>
+      new Promise((_resolve, reject) => {
+        // A timer that does not wait would otherwise never let time pass.
+        if (failures.push(reject) > 2) timer.stop();
+      }),
+  };
+  const timer = new OpeningTimer(parts as unknown as OpeningTimerParts, 0);
+  timer.start();
+  await world.run({ forMs: 20_000 });
+  expect(failures).toHaveLength(1);
+  failures[0]?.(new Error('Not committed.'));
+  await world.run({ forMs: 1_000 });
+  expect(failures).toHaveLength(2);
+});

@@ -124,3 +124,12 @@ it.each(['add ann', 'list', 'remove ann', 'require on'])('own servers refuse lic
   expect(code).toBe(1);
   expect(stderr).toContain('Personal keys apply only to seats hosted by the vendor');
 });
+
+it.each([
+  ['lic1', 'SAME_INSTANCE'],
+  ['1', 'SAME_INSTANCE'],
+  ['2', 'NOT_THIS_SERVER'],
+])('lic repair %s --join is sent only to the server with that name or rank', async (named, reason) => {
+  const { stdout } = await lic('repair', named, '--join', 'lic1', '--json', ...at([server]));
+  expect(JSON.parse(stdout)).toMatchObject({ ok: false, details: { reason } });
+});

@@ -45,6 +45,14 @@ describe('a borrow by the holder of a seat', () => {
     expect(inUse()).toBe(1);
   });
 
+  it('shares it in a full pool after the checkout that took it has ended', () => {
+    const { ann, grant, inUse } = holding();
+    ann.take('cad');
+    ann.checkin(grant);
+    expect(outcomeOf(ann.borrow('cad'))).toBe('borrowed');
+    expect(inUse()).toBe(1);
+  });
+
   it('counts once for a max rule and for a reservation', () => {
     const { fixture, ann, grant } = holding(
       { count: 3 },
@@ -242,6 +250,17 @@ describe('a seat that is both held and borrowed', () => {
     fixture.install([{ ...cad, version: '2.0' }]);
     expect(inUse()).toBe(1);
     expectInTheWay(ann.borrow('cad'), 'NO_SEATS', 'already borrowed');
+  });
+
+  it('has one share in the usage record, so that reports count it once', () => {
+    const { fixture, ann, grant } = holding();
+    ann.borrow('cad');
+    const copy = createLedger({ verifyLicense: () => undefined });
+    const lines = fixture.log.flatMap((bytes, at) => copy.apply(at + 1, bytes).lines);
+    expect(lines.slice(-2).map(({ line }): unknown => JSON.parse(line))).toMatchObject([
+      { kind: 'granted', share: grant },
+      { kind: 'borrowed', share: grant },
+    ]);
   });
 
   it('survives a snapshot, with its deferred lingering', async () => {

@@ -44,6 +44,14 @@ it('lets only the share pass the queue, and explains that share', () => {
   expect(clientOf(fixture, 'south').checkout('cad', { count: 2, countMin: 1 })).toMatchObject({ grant: { count: 1 } });
 });
 
+it('lets a single reserved seat pass the queue', () => {
+  const fixture = new LedgerFixture([cad]);
+  reserve(fixture, [{ feature: 'cad', name: 'north', count: 1 }]);
+  clientOf(fixture, 'west').take('cad');
+  expect(clientOf(fixture, 'south').checkout('cad', { count: 2, waitMs: 60_000 }).kind).toBe('queued');
+  expect(clientOf(fixture, 'north').checkout('cad').kind).toBe('granted');
+});
+
 it('keeps the earlier rule after an expiry, until the ledger version is raised', () => {
   const base = { name: 'cad', count: 2 };
   const addOn = { ...base, version: '2', expiresAt: '2026-06-01' };

@@ -4,6 +4,7 @@ import type { Asker, PolicyDocument } from '../../policy/document.ts';
 import { allSteps } from '../../steps/all-steps.ts';
 import type { Denial } from '../contract/denial.ts';
 import { LedgerFixture, type TestFeature } from '../testing/ledger-fixture.ts';
+import { applyRules } from '../testing/policy-fixture.ts';
 
 const runs = Number(process.env.LIC_MODEL_RUNS ?? 60);
 
@@ -151,6 +152,33 @@ it('gives a verdict without a host and an address only if it holds for all of th
     }
     checkOut(fixture, request);
   });
+});
+
+it('shows the price in the version of a token pool that a checkout takes', () => {
+  const unitsOf = (poolVersion: string, price: number): TestFeature => ({
+    name: 'units',
+    version: poolVersion,
+    count: 9,
+    tokens: [{ name: 'draw', version, tokens: price }],
+  });
+  const fixture = new LedgerFixture([unitsOf('1.0', 2), unitsOf('2.0', 3)]);
+  applyRules(fixture, [{ feature: 'units', kind: 'max', by: 'user', name: '*', count: 6 }]);
+  const { pools } = fixture.ledger.explainPolicy('draw', askerOf({ user: 'ann' }));
+  expect(pools).toMatchObject([{ feature: 'units', price: 2 }]);
+  fixture.client('ann').take('draw');
+  expect(fixture.ledger.pools().map(({ inUse }) => inUse)).toEqual([2, 0]);
+});
+
+it('names the rule through which an unknown host could reverse a grant or a denial', () => {
+  const fixture = new LedgerFixture(['draw', 'mesh'].map((name) => ({ name, count: 1 })));
+  applyRules(fixture, [
+    { feature: 'draw', kind: 'exclude', by: 'host', name: 'desk' },
+    { feature: 'mesh', kind: 'include', by: 'host', name: 'desk' },
+  ]);
+  const ann = askerOf({ user: 'ann' });
+  const { ledger } = fixture;
+  expect(ledger.locationDependencies?.('draw', ann, undefined)).toMatchObject([{ property: 'host', line: 1 }]);
+  expect(ledger.locationDependencies?.('mesh', ann, 'NOT_INCLUDED')).toMatchObject([{ property: 'host', line: 2 }]);
 });
 
 it('locates a user by a seat of the feature, or else by any seat, at the known host', () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { parseLicense } from '../../license/parse-license.ts';
 import { frozenWaitVersion } from '../contract/ledger-versions.ts';
 import { createLedger } from '../create-ledger.ts';
 import { describeOpeningTimes } from '../queries/opening-text.ts';
@@ -136,6 +137,19 @@ it('keeps a single wait before its ledger version, and freezes that when the ver
   fixture.run({ kind: 'raiseVersion', ledgerVersion: frozenWaitVersion });
   fixture.install([quick]);
   expect(fixture.client('bob').checkout('quick')).toMatchObject(closed(hourHoldMs));
+});
+
+it('says that only a shorter longest lease would shorten a single wait', () => {
+  const shortens = (ledgerVersion: number, leaseSeconds: number): boolean => {
+    const { ledger } = new LedgerFixture([quick, slow], { ledgerVersion });
+    return ledger.shortensSingleWait(parseLicense(licenseText([quick, { ...slow, leaseSeconds }])));
+  };
+  expect([3_599, 3_600, 3_601].map((seconds) => shortens(frozenWaitVersion - 1, seconds))).toEqual([
+    true,
+    false,
+    false,
+  ]);
+  expect(shortens(frozenWaitVersion, 3_599)).toBe(false);
 });
 
 describe('the opening times', () => {

@@ -22,6 +22,11 @@ it('leaves out borrows that have ended, and units that were given back', () => {
   expect(consumed).toEqual({ count: 1, first: ['cad 1.0: 5'] });
 });
 
+it('lists no feature whose units were all given back', () => {
+  const { consumed } = listsOf({ kind: 'consumed', ...seats }, { kind: 'unconsumed', ...seats });
+  expect(consumed).toEqual({ count: 0, first: [] });
+});
+
 it('counts all entries, and shows only the first', () => {
   const many = Array.from({ length: 1_000 }, (_, at) => [
     { kind: 'borrowed', grant: `b${at}`, until: 'Monday', ...seats },

@@ -129,6 +129,26 @@ describe('a directory’s record', () => {
   });
 });
 
+describe('a rejoin', () => {
+  it('ties the directory to the chosen instance until the server votes there, also after a restart', async () => {
+    const rejoining = { instance: 'one', server: 'cedar' };
+    const disk = new MemoryDisk();
+    const store = delayedLogStore(disk, AnswerDelay.withoutWorld(onTestFinished));
+    await store.open();
+    await store.saveOwner(encodeDirectoryRecord({ incarnation: 'x', rejoining }));
+    await store.close();
+    const { recordStore, reopen } = await openStore(disk);
+    await expect(recordStore.agree(beginning('x', 'two'), 'me', 'first')).rejects.toMatchObject({
+      code: 'OFFER_REFUSED',
+    });
+    await recordStore.join(beginning('other'));
+    const again = (await reopen()).recordStore;
+    expect(again.record).toMatchObject({ formed: beginning('other'), rejoining });
+    await again.rejoined();
+    expect(again.record).not.toHaveProperty('rejoining');
+  });
+});
+
 describe('a recovery', () => {
   it('creates a one-server triad with a new instance once, until the recovery completes', async () => {
     const { recordStore, reopen } = await openStore();

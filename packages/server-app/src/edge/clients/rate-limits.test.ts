@@ -19,6 +19,7 @@ const checkout = JSON.stringify({
   feature: 'compare',
   count: 1,
 });
+const refusal = JSON.stringify({ t: 'error', id: 1, code: 'RESUME', message: 'No.', retryable: true });
 
 let world: VirtualWorld;
 let test: TestHub;
@@ -113,11 +114,19 @@ it('does not delay the heartbeats of a client whose address floods', { tags: 'sl
 });
 
 it('lets a relayed client send as fast as the leader answers', async () => {
-  const answer = JSON.stringify({ t: 'error', id: 1, code: 'RESUME', message: 'No.', retryable: true });
-  test.onMessage = (link) => link.sendRelayed(answer);
+  test.onMessage = (link) => link.sendRelayed(refusal);
   flood(await sayHello(), checkin);
   await world.run({ forMs: 5 });
   expect(test.messages).toHaveLength(1_000);
+});
+
+it('limits the unanswered messages of a relayed client without a session', async () => {
+  const connection = await sayHello();
+  connection.receive(checkin);
+  test.messages.pop()?.link.sendRelayed(refusal);
+  flood(connection, checkout);
+  await world.run({ forMs: 5 });
+  expect(test.messages.length).toBeCloseTo(burst + withoutSession.burst, -1);
 });
 
 it('lets a relayed client with a session have a limited number of messages unanswered', async () => {
