@@ -192,6 +192,21 @@ describe("a denial names the user's own checkout", () => {
     expect(outcomeOf(ann.borrow('cad'))).toBe('borrowed');
   });
 
+  it('that has grown into the overdraft', () => {
+    const { fixture, ann } = holding({ count: 2, overdraft: 1 });
+    fixture.client('bob').take('cad');
+    ann.take('cad', { count: 2 });
+    expectInTheWay(ann.borrow('cad', { count: 2 }), 'NO_SEATS', 'overdraft');
+    expect(outcomeOf(ann.borrow('cad'))).toBe('borrowed');
+  });
+
+  it('in the overdraft of a smaller license whose seats are all borrowed', () => {
+    const { fixture, ann } = holding({ count: 2 });
+    fixture.client('bob').borrow('cad');
+    fixture.install([{ ...cad, overdraft: 1 }]);
+    expectInTheWay(ann.borrow('cad'), 'NO_SEATS', 'licensed count');
+  });
+
   it('above the count of a smaller license', () => {
     const { fixture, ann } = holding({ count: 2 });
     fixture.client('bob').take('cad');
@@ -242,6 +257,38 @@ describe('a seat that is both held and borrowed', () => {
     fixture.atMs += 1;
     fixture.run({ kind: 'tick' });
     expect(inUse()).toBe(0);
+  });
+
+  it('lingers without the other seats of a larger borrow', () => {
+    const { fixture, ann, grant, inUse } = holding({ count: 3, lingerSeconds: 600 });
+    ann.checkin(grant);
+    ann.borrow('cad', { borrow: id, count: 3 });
+    expect(inUse()).toBe(3);
+    fixture.run({ kind: 'return', borrow: id });
+    expect(inUse()).toBe(1);
+  });
+
+  it('lingers without the seats whose lingering has ended during the borrow', () => {
+    const { fixture, ann, grant, inUse } = holding({ count: 2, lingerSeconds: 600 });
+    ann.borrow('cad', { borrow: id, count: 2 });
+    ann.checkin(grant);
+    ann.checkin(ann.take('cad', { count: 2 }));
+    fixture.atMs += 600_000;
+    ann.checkin(ann.take('cad'));
+    fixture.run({ kind: 'return', borrow: id });
+    expect(inUse()).toBe(1);
+  });
+
+  it.each<[string, (held: ReturnType<typeof holding>) => unknown]>([
+    ['its time is over', ({ fixture }) => (fixture.atMs += 600_000)],
+    ['it is held again', ({ ann }) => ann.take('cad')],
+    ['it is no longer licensed', ({ fixture }) => fixture.install([{ name: 'mesh', count: 1 }])],
+  ])('does not linger after the return if %s', (_, change) => {
+    const held = holding({ lingerSeconds: 600 });
+    held.ann.borrow('cad', { borrow: id });
+    held.ann.checkin(held.grant);
+    change(held);
+    expect(held.fixture.run({ kind: 'return', borrow: id }).events).toMatchObject([{ kind: 'borrowEnded' }]);
   });
 
   it('moves to a new version as one seat, with its one borrow', () => {

@@ -47,6 +47,12 @@ describe('a new request that no checkin can satisfy', () => {
     expect(reply).toMatchObject({ denial: { code: 'NO_SEATS', feature: 'mesh' } });
   });
 
+  it('is denied from the moment at which an add-on expires', () => {
+    const fixture = ledgerWith([cad, { ...cad, version: '2', count: 4, expiresAt: later }], forLab());
+    fixture.atMs += 600_000;
+    expect(ask(fixture, 'eve', { count: 7, ...wait })).toMatchObject({ denial: { code: 'RESERVED' } });
+  });
+
   it('is not told to wait while seats are in use', () => {
     const fixture = ledgerWith([cad], forLab());
     newClient(fixture, 'bob').borrow('cad', { count: 6 });
