@@ -21,6 +21,7 @@ beforeAll(async () => {
 
 interface ClockServer {
   readonly clock: TriadClock;
+  readonly peers: { stop(): Promise<void> };
   readonly runtime: VirtualRuntime;
   readonly logger: ReturnType<typeof keepingLogger>;
   readonly changes: { count: number };
@@ -82,7 +83,7 @@ async function makeTriad(
     const changes = { count: 0 };
     clock.onChange(() => changes.count++);
     clock.start();
-    servers.push({ clock, runtime, logger, changes });
+    servers.push({ clock, peers, runtime, logger, changes });
   }
   return triad;
 }
@@ -143,6 +144,17 @@ describe('the clock of a triad', () => {
     expect(Math.abs((a?.clock.stampMs() ?? 0) - beforeMs - 10_000)).toBeLessThan(5);
     // Its own clock is the wrong one.
     expect(a?.clock.alarm).toBe(true);
+  });
+
+  it('does not warn about the clocks when a stopping server closes its links', async () => {
+    const triad = await makeTriad();
+    await triad.run(1_000);
+    const [a] = triad.servers;
+    a?.clock.stop();
+    void a?.peers.stop();
+    await triad.run(1_000);
+    expect(a?.clock.isAgreed).toBe(false);
+    expect(a?.logger.lines).toEqual([]);
   });
 
   it('leaps only after ten minutes of agreement', async () => {

@@ -167,7 +167,8 @@ class ExchangedClock implements TriadClock {
     this.#peers.set(link.peer, clock);
     link.onClose(() => {
       if (this.#peers.get(link.peer) === clock) this.#peers.delete(link.peer);
-      this.#refresh();
+      // A stopping server closes its own links, which says nothing about the clocks.
+      if (this.#isRunning) this.#refresh();
     });
     link.onFrame((frame) => {
       const message = decodeClock(frame);
