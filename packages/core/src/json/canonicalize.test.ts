@@ -1,6 +1,7 @@
 import { isLicError } from '@lic/interfaces';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { anyCharacter } from '../testing/any-text.ts';
 import { canonicalize } from './canonicalize.ts';
 
 /** The double with these 16 hexadecimal digits as its bits. */
@@ -162,7 +163,7 @@ const independently = (root: unknown): string => {
 };
 
 describe('canonicalize, by properties', () => {
-  const json = fc.jsonValue({ maxDepth: 6, stringUnit: 'binary' });
+  const json = fc.jsonValue({ maxDepth: 6, stringUnit: anyCharacter });
 
   it('agrees with an independent implementation', { tags: 'slow' }, () => {
     fc.assert(

@@ -2,6 +2,7 @@ import { generatedInput } from '@lic/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parsePolicy } from '../policy/parse-policy.ts';
+import { anyText } from '../testing/any-text.ts';
 import { parseLicense, parseTerms } from './parse-license.ts';
 import { sampleLicense, sampleTerms } from './sample-license.test.data.ts';
 
@@ -20,7 +21,7 @@ features:
 /** A text with a few parts cut out, repeated or replaced: most of it is still what the parser expects. */
 const edited = (text: string): fc.Arbitrary<string> => {
   const piece = fc.oneof(
-    fc.string({ unit: 'binary', maxLength: 5 }),
+    anyText({ maxLength: 5 }),
     fc.constantFrom('{', '[', ']', '"', ':', '&a ', '*a', '!!x ', '- ', '\n', '\t', '-1', '1e999', '__proto__', '<<: '),
   );
   const edit = fc.record({ at: fc.nat(text.length), removed: fc.nat(12), added: piece });
@@ -48,7 +49,7 @@ describe('generated input', () => {
     ['a policy', policy, parsePolicy, 'POLICY_INVALID'],
   ] as const)('is %s, or refused with its code', { tags: 'slow' }, (_, sample, parse, code) => {
     expect(codeOf(() => parse(sample))).toBeUndefined();
-    const texts = fc.oneof(edited(sample), fc.string({ unit: 'binary', maxLength: 200 }), fc.json());
+    const texts = fc.oneof(edited(sample), anyText({ maxLength: 200 }), fc.json());
     fc.assert(
       fc.property(texts, (text) => {
         expect([undefined, code]).toContain(codeOf(() => parse(text)));

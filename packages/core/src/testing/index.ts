@@ -6,3 +6,4 @@ export { LedgerKeys } from '../ledger/testing/ledger-keys.ts';
 export { withoutIds } from '../ledger/testing/model/model-replies.ts';
 export { viewsOfLedger, viewsOfModel } from '../ledger/testing/model/model-views.ts';
 export { ReferenceModel } from '../ledger/testing/model/reference-model.ts';
+export { anyText } from './any-text.ts';

@@ -1,3 +1,4 @@
+import { anyText } from '@lic/core/internal/testing';
 import { parsePolicy } from '@lic/core/policy-text';
 import { generatedInput } from '@lic/testkit';
 import fc from 'fast-check';
@@ -24,7 +25,7 @@ const names = [
 const word = fc.oneof(
   { weight: 6, arbitrary: fc.constantFrom(...names) },
   fc.constantFrom('f1', 'f2', 'f1:VERSION=2', '"f1 SN=1"', '*', '\\\n', '#', '"', '0', '1', '2', '5', '900', '4000000'),
-  fc.string({ unit: 'binary', maxLength: 5 }),
+  anyText({ maxLength: 5 }),
 );
 const type = fc.constantFrom('USER', 'HOST', 'DISPLAY', 'INTERNET', 'PROJECT', 'GROUP', 'HOST_GROUP', 'user', 'TEAM');
 const feature = fc.constantFrom('f1', 'f2', '*', 'f1:VERSION=2', '"f2 SN=1"');
@@ -58,7 +59,7 @@ it('generated input: makes a policy of any options file, and accounts for each o
 
 it('generated input: never throws, whatever the text', () => {
   fc.assert(
-    fc.property(fc.string({ unit: 'binary', maxLength: 200 }), (text) => {
+    fc.property(anyText({ maxLength: 200 }), (text) => {
       importOptions(`NOLOG IN\n${text}`);
       importOptions(text);
     }),

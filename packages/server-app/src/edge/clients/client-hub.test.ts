@@ -1,3 +1,4 @@
+import { anyText } from '@lic/core/internal/testing';
 import { LicError } from '@lic/interfaces';
 import { limits } from '@lic/overload';
 import { encodeClientMessage, protocolLimits } from '@lic/protocol';
@@ -228,7 +229,7 @@ describe('waiting messages of all clients', () => {
 
 describe('whatever a client sends', () => {
   const text = fc.oneof(
-    fc.string({ unit: 'binary' }),
+    anyText(),
     fc.json({ maxDepth: 4 }),
     fc.integer({ min: 1, max: 5_000 }).map((depth) => '['.repeat(depth)),
     fc

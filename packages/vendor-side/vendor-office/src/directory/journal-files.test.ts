@@ -1,10 +1,11 @@
+import { anyText } from '@lic/core/internal/testing';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { readEntries, withLines } from './journal-files.ts';
 import { layoutLine } from './layout.ts';
 
 const fields = { type: 'revocation', at: '2026-01-11T09:00:00Z', customer: 'acme', licenses: [], keys: [] };
-const anyEntry = fc.string({ unit: 'binary' }).map((reason) => ({ ...fields, reason }));
+const anyEntry = anyText().map((reason) => ({ ...fields, reason }));
 const anySeparator = fc.constantFrom('\n', '\r\n', '\n\n', `\r\n${layoutLine}\r\n`);
 
 it('reads what was appended to a journal with any line ends, and refuses a cut line', () => {

@@ -1,3 +1,4 @@
+import { anyText } from '@lic/core/internal/testing';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { licenseKeyOf, parseLicenseKey } from './license-key.ts';
@@ -35,7 +36,7 @@ it('notices each wrong character, and each swap of two', () => {
 });
 
 it('refuses other text', { tags: 'slow' }, () => {
-  const texts = fc.sample(fc.string({ unit: 'binary', maxLength: 40, size: 'max' }), { seed: 1, numRuns: 200 });
+  const texts = fc.sample(anyText({ maxLength: 40, size: 'max' }), { seed: 1, numRuns: 200 });
   expect(new Set(texts.map(outcomeOf))).toEqual(new Set(['LICENSE_KEY_INVALID']));
 });
 
