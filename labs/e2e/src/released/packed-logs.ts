@@ -1,7 +1,10 @@
-import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { brotliCompress, brotliDecompress } from 'node:zlib';
+import { brotliCompress, brotliDecompressSync } from 'node:zlib';
+
+const blockBytes = 256 * 1_024;
+const zeroBlock = Buffer.alloc(blockBytes);
 
 /** Packs the log segments in a directory and below it: files of 16 MiB, nearly all of which are zeros. */
 export const packLogs = (directory: string): Promise<void> =>
@@ -12,8 +15,18 @@ export const packLogs = (directory: string): Promise<void> =>
 /** Undoes {@link packLogs}. */
 export const unpackLogs = (directory: string): Promise<void> =>
   replaceAll(directory, '.seg.br', async (path, bytes) => {
-    await writeFile(path.slice(0, -'.br'.length), await promisify(brotliDecompress)(bytes), { mode: 0o600 });
+    const segment = brotliDecompressSync(bytes, { chunkSize: blockBytes });
+    const target = path.slice(0, -'.br'.length);
+    // The file system supplies the zeros at the end, which is far cheaper than writing them.
+    await writeFile(target, withoutZeroBlocks(segment), { mode: 0o600 });
+    await truncate(target, segment.length);
   });
+
+function withoutZeroBlocks(bytes: Buffer): Buffer {
+  let end = bytes.length;
+  while (end >= blockBytes && zeroBlock.equals(bytes.subarray(end - blockBytes, end))) end -= blockBytes;
+  return bytes.subarray(0, end);
+}
 
 async function replaceAll(
   directory: string,
