@@ -2,7 +2,10 @@ import { availableParallelism } from 'node:os';
 import { join, relative, sep } from 'node:path';
 import { configDefaults, defineConfig } from 'vitest/config';
 import { testFileGlobs } from './tooling/boundaries/table.mjs';
+import { plainExports } from './tooling/vitest/plain-exports.ts';
+import { quickResolution } from './tooling/vitest/quick-resolution.ts';
 import { SlowFirst } from './tooling/vitest/slow-first.ts';
+import { collectorFlags, shortRunFlags } from './tooling/vitest/v8-flags.mjs';
 
 // Tests read the sources of every package, so they need no build.
 const conditions = ['@lic/source', 'module', 'node', 'development|production'];
@@ -89,6 +92,7 @@ const group = (
 });
 
 export default defineConfig({
+  plugins: [quickResolution(), plainExports()],
   resolve: { conditions },
   ssr: { resolve: { conditions } },
   test: {
@@ -105,9 +109,10 @@ export default defineConfig({
     // Tests keep no state between files, so files can share a process. Importing everything for each file would double
     // the time.
     isolate: false,
-    setupFiles: ['seeds.ts', 'cpu-time.ts'].map((name) => join(import.meta.dirname, 'tooling/vitest', name)),
-    // Simulations allocate many short-lived objects, and no CPU is free for the collector's threads.
-    execArgv: ['--min-semi-space-size=64', '--max-semi-space-size=64', '--single-threaded-gc'],
+    setupFiles: ['seeds.ts', 'cpu-time.ts', 'async-storages.ts'].map((name) =>
+      join(import.meta.dirname, 'tooling/vitest', name),
+    ),
+    execArgv: isShort ? shortRunFlags : collectorFlags,
     // All projects and the next run share the transformed sources.
     experimental: { fsModuleCache: true },
     // The timeout is only for tests that hang, so it is long enough for a busy machine. A search with LIC_RUNS has no

@@ -16,7 +16,7 @@ const tickMs = 10;
 /** The CPU time of the child processes that have exited: `cutime` and `cstime` in proc(5). */
 function childrenCpuMs(): number {
   if (process.platform !== 'linux') return 0;
-  const stat = readFileSync('/proc/self/stat', 'latin1');
+  const stat = readFileSync('/proc/self/stat', 'utf8');
   const [user, system] = stat
     .slice(stat.lastIndexOf(')') + 2)
     .split(' ')

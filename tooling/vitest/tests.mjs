@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { attach } from '../process.mjs';
+import { shortRunFlags } from './v8-flags.mjs';
 
 /** @typedef {import('./outcome-reporter.ts').Outcome} Outcome */
 /** @typedef {import('./outcome-reporter.ts').Failure} Failure */
@@ -45,10 +46,14 @@ export const runVitest = async (args, { node = process.execPath, env = {} } = {}
     (reporter) => `--reporter=${reporter}`,
   );
   try {
-    const code = await attach(node, ['node_modules/vitest/vitest.mjs', 'run', ...reporters, ...args], {
-      LIC_OUTCOME: file,
-      ...env,
-    });
+    const code = await attach(
+      node,
+      [...shortRunFlags, 'node_modules/vitest/vitest.mjs', 'run', ...reporters, ...args],
+      {
+        LIC_OUTCOME: file,
+        ...env,
+      },
+    );
     const filtered = args.some((arg) => /^(-t|--test-?name-?pattern)|:\d+$/i.test(arg));
     const outcome = failInvalidSkips(JSON.parse(readFileSync(file, 'utf8')), { ci: isCi, filtered });
     // Vitest can fail although no test did.
