@@ -109,9 +109,7 @@ export default defineConfig({
     // Tests keep no state between files, so files can share a process. Importing everything for each file would double
     // the time.
     isolate: false,
-    setupFiles: ['seeds.ts', 'cpu-time.ts', 'async-storages.ts'].map((name) =>
-      join(import.meta.dirname, 'tooling/vitest', name),
-    ),
+    setupFiles: ['seeds.ts', 'cpu-time.ts'].map((name) => join(import.meta.dirname, 'tooling/vitest', name)),
     execArgv: isShort ? shortRunFlags : collectorFlags,
     // All projects and the next run share the transformed sources.
     experimental: { fsModuleCache: true },

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, sep } from 'node:path';
 import type { Plugin } from 'vitest/config';
 
 const sourceFile = /\.tsx?$/;
@@ -23,7 +23,8 @@ export function quickResolution(): Plugin {
     async resolveId(specifier, importer) {
       if (importer === undefined) return null;
       if (specifier.startsWith('.') && sourceFile.test(specifier)) {
-        const path = join(dirname(importer), specifier);
+        // Vite's ids have forward slashes, also on Windows.
+        const path = join(dirname(importer), specifier).replaceAll(sep, '/');
         return existsSync(path) ? path : null;
       }
       if (!packageName.test(specifier)) return null;
