@@ -1,6 +1,6 @@
 // Code that only the `lic` command uses. It may change in any version.
 
-export { inWords as causeInWords } from './causes/cause.ts';
+export { inWords as causeInWords, isKnownCause } from './causes/cause.ts';
 export { productLines } from './customers/customer-list.ts';
 export { secretName } from './directory/layout.ts';
 export { mistakeInDirectory } from './directory/local-path.ts';

@@ -1,7 +1,10 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { sha256Hex } from '@lic/core';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { Office, Shop } from '@lic/vendor';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { lic } from '../../testing/printed.ts';
 
 it('lic office orders says what accepting an order would take away', async () => {
@@ -13,6 +16,25 @@ it('lic office orders says what accepting an order would take away', async () =>
   await shop.post({ type: 'end', ...names, reference: 'end', at: '2020-01-02T00:00:00Z', until: '2099-03-31' });
   const { stdout } = await lic('office', 'orders', '--office', directory.path);
   expect(stdout).toContain('  Accepting removes:\n    studio: none instead of 5, from 2099-04-01 until 2099-12-31\n');
+});
+
+it('lic office orders lists an order whose reasons and losses only a newer office knows', async () => {
+  const order = { type: 'refund', customer: 'web', reference: 'in_1' };
+  const future = { reasons: ['A new reason.'], causes: [{ code: 'newReason' }], losses: [{ code: 'newLoss' }] };
+  const waiting = [{ at: '2026-01-01T00:00:00.000Z', order, digest: 'd', ...future }];
+  await using office = createServer((_, response) => {
+    response.setHeader('content-type', 'application/json').end(JSON.stringify({ waiting }));
+  }).listen(0, '127.0.0.1');
+  await once(office, 'listening');
+  vi.stubEnv('LIC_OFFICE_TOKEN', 'token');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { stdout } = await lic(
+    'office',
+    'orders',
+    '--office',
+    `http://127.0.0.1:${(office.address() as AddressInfo).port}`,
+  );
+  expect(stdout).toContain('\n  A new reason.\n  Accepting removes:\n    newLoss (update lic to see the details)\n');
 });
 
 it('lic office orders lists and dismisses an unusable invoice, and accepts none', async () => {

@@ -1,4 +1,4 @@
-import { type CallResult, causeInWords, doubtLines, importReportWords } from '@lic/vendor/internal';
+import { type CallResult, causeInWords, doubtLines, importReportWords, isKnownCause } from '@lic/vendor/internal';
 import { signerOf } from '../../keys/vendor-signer.ts';
 import { plain, print, printError } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
@@ -18,6 +18,8 @@ export async function shopToken({
   printError("Give this token to your shop. It can't be shown again, and any earlier token no longer works.");
   return 0;
 }
+
+type WaitingOrder = CallResult<'orders'>['waiting'][number];
 
 /** Options of `lic office orders`. */
 export interface OrdersOptions extends SecretOptions {
@@ -119,7 +121,7 @@ function describeInvoices(invoices: CallResult<'orders'>['invoices'] = []): stri
 }
 
 function describe(
-  waiting: CallResult<'orders'>['waiting'],
+  waiting: readonly WaitingOrder[],
   requests: CallResult<'orders'>['serverRequests'] = [],
   keyOption = '',
 ): string {
@@ -135,7 +137,7 @@ function describe(
   const lines = waiting.flatMap(
     ({ at, order: { customer, reference, type, ...terms }, reasons, causes, digest, doubt, losses }) => [
       `${customer} ${reference}: ${type} ${JSON.stringify(terms)}, since ${at.slice(0, 10)}, digest ${digest}`,
-      ...(causes?.map((cause) => causeInWords(cause, 'command')) ?? reasons).map((reason) => `  ${reason}`),
+      ...reasonLines({ reasons, causes }),
       ...lossLines(losses),
       ...doubtLines(doubt).map((line) => `    ${line}`),
       ...(doubt === undefined
@@ -159,8 +161,17 @@ function adviceOn(request: NonNullable<CallResult<'orders'>['serverRequests']>[n
   return `An admin must decide: ${command} --accept ${reference}${key}, or --dismiss ${reference}`;
 }
 
-function lossLines(losses: CallResult<'orders'>['waiting'][number]['losses']): string[] {
+/** The stored sentences are the fallback, because they keep the wording of earlier releases. */
+function reasonLines({ reasons, causes }: Pick<WaitingOrder, 'reasons' | 'causes'>): string[] {
+  const sentences = causes?.every(isKnownCause) ? causes.map((cause) => causeInWords(cause, 'command')) : reasons;
+  return sentences.map((sentence) => `  ${sentence}`);
+}
+
+function lossLines(losses: WaitingOrder['losses']): string[] {
   if (losses === undefined) return [];
   if (losses.length === 0) return ['  Accepting removes nothing.'];
-  return ['  Accepting removes:', ...losses.map((loss) => `    ${causeInWords(loss, 'command')}`)];
+  const texts = losses.map((loss) =>
+    isKnownCause(loss) ? causeInWords(loss, 'command') : `${loss.code} (update lic to see the details)`,
+  );
+  return ['  Accepting removes:', ...texts.map((text) => `    ${text}`)];
 }

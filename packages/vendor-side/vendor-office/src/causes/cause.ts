@@ -16,7 +16,8 @@ import { type CauseIn, quoted, type Reader, wordsIn } from './words.ts';
  *
  * Plans' digests and the references of server requests are hashes of the command's words for their warnings, and a
  * waiting order that 0.6.0 stored is compared by those words. After a rewording, a clerk therefore has to preview or
- * list such a request again, which the upgrade guide must mention. Don't change a text that a released sample records.
+ * list such a request again, which the upgrade guide must mention. The stored sentences that must not change are
+ * in `shop/stored-sentences.ts`.
  */
 export const wordings = {
   ...officeRefusals,
@@ -36,6 +37,9 @@ export type Cause = CauseIn<typeof wordings> & {
   /** The features that the cause is about, if its words don't name them. */
   readonly features?: readonly string[];
 };
+
+/** Whether this version can put a cause into words. A newer office may send other codes. */
+export const isKnownCause = ({ code }: { readonly code: string }): boolean => Object.hasOwn(wordings, code);
 
 /** Puts a cause into words. */
 export function inWords(cause: Cause, reader: Reader): string {
