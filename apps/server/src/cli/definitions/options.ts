@@ -115,7 +115,7 @@ export const withOwnSeatOptions = optionSet((command) =>
     )
     .option(
       '--display <display>',
-      "the user's display, such as :0 for X11; needed if the license or the policy counts seats by display",
+      "the user's display, such as :0 for X11; needed if the license or the policy refers to displays",
     ),
 );
 

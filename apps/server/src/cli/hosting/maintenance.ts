@@ -35,7 +35,7 @@ const recoveryConsequences = [
 ];
 const erasureConsequences = [
   "The customer's log, stored documents and usage records will be permanently deleted.",
-  "The data can be erased only if the office service reports that the license has expired or been cancelled. If the service has no record of the customer's seat pool, run `lic hosting close` first.",
+  "The data can be erased only if the office service reports that the license is no longer active, or that the seats have moved to the customer's own servers. If the service has no record of the customer's seat pool, run `lic hosting close` first.",
   'If the customer renews later, the policy, borrowed seats and consumed units will not be restored. Existing backups will still contain the erased data.',
 ];
 const closingConsequences = [

@@ -31,7 +31,7 @@ export function consequencesOf(
     'The policy, the list of administrators and the list of drained servers revert to their state in the backup. Repeat any changes made since then, especially removals with `lic admin remove`.',
     'The usage record has a gap between the backup and the restore. A "recovered" entry marks the gap.',
     hash === licenseHash
-      ? 'The license from the backup is now the active license. Add any newer licenses with `lic license add`.'
+      ? 'The license from the backup becomes the active license. Add any newer licenses with `lic license add`.'
       : `License ${license.id} from the license file replaces the one in the backup.`,
     nowMs - licenseTimeMs > clockRules.leapMs &&
       'License time (the clock used to check license dates) resumes from the time of the backup. It advances to the current time after 10 minutes, or immediately if you run `lic time accept`.',

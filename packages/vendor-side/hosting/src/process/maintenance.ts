@@ -130,7 +130,7 @@ async function assertErasable(parts: MaintenanceParts, label: string): Promise<v
   if (!sale.hasEnded && !hasMovedOut({ sale }))
     throw new LicError(
       'SALE_NOT_ENDED',
-      `Nothing was erased, because the license of ${label} has not expired or been cancelled.`,
+      `Nothing was erased, because ${label} still has an active license for hosted seats.`,
     );
 }
 

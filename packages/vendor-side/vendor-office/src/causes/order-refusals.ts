@@ -76,7 +76,7 @@ export const orderRefusals = {
   }),
   noProducts: { text: 'The order has no products.', command: '', page: 'Enter a quantity.' },
   noProductsOrTerm: {
-    command: 'For a new customer, specify the products and a term, such as --product studio=25 --for 1y.',
+    command: 'Specify the products and a term, such as --product studio=25 --for 1y.',
     page: `A sale requires a ${field('for')} and a quantity for at least one product.`,
   },
   allCancelled: ({ customer }: Named) => ({
