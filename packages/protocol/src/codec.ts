@@ -164,7 +164,7 @@ function idOf(value: unknown): { readonly id?: number } {
 function badMessage(what: string, details: Record<string, unknown>, cause?: unknown): LicError {
   return new LicError(
     'BAD_MESSAGE',
-    `Invalid protocol message. ${what}. See docs/reference/protocol.md for the format.`,
+    `The message is not valid. ${what}. See docs/reference/protocol.md for the format.`,
     {
       details: { path: '', ...details },
       cause,

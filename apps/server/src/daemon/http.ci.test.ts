@@ -283,7 +283,7 @@ it.each([
   ['usage?from=2026-02-30', 400, 'expected a date', undefined],
   ['usage?from=2026-02-03&to=2026-02-01', 400, 'is earlier than the start', undefined],
   ['usage.csv?table=heat', 400, '"feature"', undefined],
-  ['admin/revoke', 400, 'not JSON. See /api/v1/openapi.json', '{'],
+  ['admin/revoke', 400, 'The body is not valid. It is not JSON. See /api/v1/openapi.json', '{'],
   ['admin/transfer', 400, 'expected an object', 'null'],
   ['admin/time', 400, 'name', { verb: 'adminRemove', name: 'vera' }],
   ['admin/revoke', 400, 'parts', '['.repeat(100_000)],

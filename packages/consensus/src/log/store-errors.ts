@@ -19,6 +19,7 @@ export class FinalFailure extends DiskError {
   }
 }
 
+// The status of every release recognizes a full disk by the words "No space left".
 function storeFull(directory: string, cause: unknown): LicError {
   return new LicError(
     'STORE_FULL',
@@ -32,7 +33,7 @@ export function noRoom(what: string, directory: string, neededBytes: number, fre
   const [neededMiB, freeMiB] = [Math.ceil(neededBytes / 2 ** 20), Math.floor(freeBytes / 2 ** 20)];
   return new LicError(
     'STORE_FULL',
-    `Not enough disk space for ${what} in ${directory}: ${neededMiB} MiB needed, ${freeMiB} MiB free.`,
+    `No space left for ${what} in ${directory}: ${neededMiB} MiB needed, ${freeMiB} MiB free.`,
     { retryable: true, details: { directory, neededBytes, freeBytes } },
   );
 }
@@ -41,7 +42,7 @@ export function noRoom(what: string, directory: string, neededBytes: number, fre
 export function copyFailed(directory: string, cause: unknown): LicError {
   if (isLicError(cause, 'STORE_FULL')) return cause;
   const isFull = systemErrorKind(cause) === 'noSpace';
-  const what = isFull ? 'Not enough disk space for a copy of the log' : "A copy of the log can't be written";
+  const what = isFull ? 'No space left for a copy of the log' : "A copy of the log can't be written";
   return new LicError(isFull ? 'STORE_FULL' : 'STORE_BLOCKED', `${what} in ${directory} (${errorMessage(cause)}).`, {
     retryable: true,
     cause,

@@ -80,7 +80,7 @@ describe('a catch-up by snapshot', () => {
     const { snapshotIndex } = third.disk;
     await fallBehind(cluster, nearlyFill);
     expect(await verdict(cluster)).toEqual(
-      degradedBy(/^DISK_FULL secondary-2: Not enough disk space for a copy of the log in/),
+      degradedBy(/^DISK_FULL secondary-2: No space left for a copy of the log in/),
     );
     expect([third.disk.snapshotIndex, await copiesOf(third)]).toEqual([snapshotIndex, []]);
     third.disk.isFull = false;
@@ -135,7 +135,7 @@ describe('a command that sets a log aside', () => {
     nearlyFill(full);
     expect(await rollbacks.admin({ verb, server: good.name })).toMatchObject({
       code: 'ADMIN_FAILED',
-      message: expect.stringContaining(`${full.name}: Not enough disk space for a copy of the log in /:`),
+      message: expect.stringContaining(`${full.name}: No space left for a copy of the log in /:`),
       details: { reason: 'STORE_FULL', server: full.name, directory: '/' },
     });
     await cluster.run(2_000);
