@@ -155,7 +155,7 @@ it("answers all reports over a year of takeovers, beside another customer's hear
 it('stays awake for a report, ends it at a takeover, and reports the unstored lines in the next process', async () => {
   const { customer, takeOver, useSeat, finish, ask } = await customerOnDatabase();
   const { reports, hooks, mirrors } = await testReports(customer.runtime);
-  await takeOver({ reports });
+  const { storage } = await takeOver({ reports });
   const deposed = customer.server;
   await customer.pass(10_000);
   await useSeat('ann');
@@ -173,6 +173,7 @@ it('stays awake for a report, ends it at a takeover, and reports the unstored li
 
   await takeOver({ reports: (await testReports(customer.runtime)).reports });
   await finish(deposed.stop());
+  await finish(storage.close());
   expect(await mirrors()).toEqual([]);
   expect(await ask({ verb: 'usageSummary' })).toMatchObject({ users: [{ grants: 1 }, { grants: 1 }] });
   await finish(customer.server.stop());
