@@ -150,8 +150,8 @@ static bool return_token(const struct borrowing *borrowing, const struct borrow_
   bool is_over = borrowed_next_mark_ms(token, record->mark_ms, system_now().wall_ms) >= token->offer.until_ms;
   if (is_over || !token_is_never_returnable(token)) return send_return(borrowing, record, token->id);
   return fail(borrowing->error, "BORROW_NOT_RETURNABLE",
-              "The license forbids returning \"%s\" early. The borrow stays valid until %s.",
-              token->offer.feature, date_format_end(token->offer.until_ms).text);
+              "The license forbids returning \"%s\" early. The borrow stays valid until %s.", token->offer.feature,
+              date_format_end(token->offer.until_ms).text);
 }
 
 static bool return_record(const struct borrowing *borrowing, const struct borrow_record *record) {

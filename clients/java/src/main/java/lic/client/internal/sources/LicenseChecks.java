@@ -96,7 +96,7 @@ final class LicenseChecks {
       String why =
           ActivationRecord.isActivated(name)
               ? "This license was activated for another machine, or this machine's host id has"
-                    + " changed. "
+                  + " changed. "
                   + Advice.onKey(options)
               : "License " + file.text("id") + " is for another machine.";
       throw new LicenseException("HOST_ID_MISMATCH", why + " " + machine.describe());
