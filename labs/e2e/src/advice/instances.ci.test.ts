@@ -50,7 +50,10 @@ it('a second instance gives way to the recovered one', async () => {
   await start(1, 2);
   await third.untilStatus(/^More than one instance/);
   const preview = await first.lic('repair', '1', '--join', '3', '--json');
-  expect(preview).toMatchObject({ code: 2, stderr: expect.stringContaining('that primary has and secondary-2 lacks') });
+  expect(preview).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('exist on primary but not on secondary-2'),
+  });
   expect(JSON.parse(preview.stdout)).toMatchObject({ code: 'NOT_CONFIRMED', givenUp: { unknown: [] } });
   const withoutItsToken = await second.lic('repair', 'primary', '--join', 'secondary-2', '--yes');
   expect(withoutItsToken).toMatchObject({ code: 1, stderr: expect.stringContaining('UNAUTHORIZED') });

@@ -82,5 +82,5 @@ it('docs/guides/vendor/hosting.md: a seat, its console, a backup, and the move t
   await reader.check('move');
   await reader.start('hosting-on-postgres');
   await reader.sees('checkout', 'resumed');
-  expect(await reader.run('leave')).toContain('was deleted from this machine');
+  expect(await reader.run('leave')).toContain('were deleted from this machine');
 });

@@ -111,7 +111,7 @@ describe.skipIf(needsChromium !== '')(`the customers' page${needsChromium}`, { t
     await enter(`"${key}".`);
     const [, day] = /can't activate another machine before ([\d-]+)/.exec(await press('Release pc1')) ?? [];
     await press('Yes, release it');
-    expect((await served.activate(key, 2)).body.error.message).toContain(`free on ${day}`);
+    expect((await served.activate(key, 2)).body.error.message).toContain(`available on ${day}`);
   });
 
   it("tells a replaced key no more than another office's, and releases nothing for it", async () => {

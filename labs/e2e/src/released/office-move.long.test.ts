@@ -30,7 +30,7 @@ describeDirectoryOnlyService((released, release) => {
       ]) {
         expect(await old(office, ...command)).toMatchObject({ code: 1, stderr: expect.stringContaining('upgrade') });
         const { stderr } = await lic(...command, '--office', office);
-        expect(stderr).toContain(`has moved from ${office} to ${target}.`);
+        expect(stderr).toContain(`was moved from ${office} to ${target}.`);
       }
     }
   }, 300_000);

@@ -27,7 +27,7 @@ describeEarlyReleases((released) => {
 
     await succeeds(1, 'status');
     expect((await ask(1, 'status')).stdout).toContain('OTHER_INSTANCE');
-    expect(await ask(3, 'status')).toMatchObject({ code: 1, stdout: expect.stringContaining('before 0.2.0') });
+    expect(await ask(3, 'status')).toMatchObject({ code: 1, stdout: expect.stringContaining('older than 0.2.0') });
     for (const rank of [1, 3]) await succeeds(rank, 'explain', 'compare', '--token-file', tokenOf(rank));
   });
 });

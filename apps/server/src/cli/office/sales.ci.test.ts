@@ -45,7 +45,7 @@ it('a clerk sells, renews, releases and refunds without the signing key', async 
   );
   expect(await clerk('customers solo')).toMatch(/ b .* active\n.* a .* released, held until/);
   for (const command of ['customers solo', 'issue solo --add studio=1'])
-    expect(await clerk(`${command} -o ${directory.at('solo.lic')}`)).toContain('no file');
+    expect(await clerk(`${command} -o ${directory.at('solo.lic')}`)).toMatch(/no (license )?file/);
   expect(await clerk('office key solo --replace')).not.toContain(key);
   await clerk('issue solo --cancel --yes');
 

@@ -129,7 +129,10 @@ it('accepts an external license once all its identities exist, and writes nothin
   expect(await start()).toMatchObject({ code: 2, stderr: expect.stringContaining(publicKey) as string });
   await expect(readFile(directory.at('t', 'license.json'))).rejects.toMatchObject({ code: 'ENOENT' });
   const { publicKey: other } = await loadOrMakeIdentity(directory.at('t', 'only'));
-  expect(await start()).toMatchObject({ code: 2, stderr: expect.stringContaining(`is ${other}`) as string });
+  expect(await start()).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining(`contains the key ${other}`) as string,
+  });
   await rm(directory.at('t', 'only', 'identity.key'));
   await writeFile(directory.at('t', 'only', 'identity.key'), await readFile(directory.at('id', 'identity.key')), {
     mode: 0o600,

@@ -16,7 +16,9 @@ it('a path between the stand-bys that loses large messages degrades the triad, a
   const cluster = await triad();
   const repair = cluster.network.dropLargeFrames('secondary-2', 'secondary-1', 1_448);
   await cluster.run(60_000);
-  expect(await verdict(cluster)).toEqual(degradedBy(/^LARGE_MESSAGES_LOST secondary-1: Small .* secondary-2 arrive/));
+  expect(await verdict(cluster)).toEqual(
+    degradedBy(/^LARGE_MESSAGES_LOST secondary-1: Large messages .* secondary-2 are being dropped/),
+  );
   expect(await isReady(cluster, cluster.server(3))).toBe(true);
   repair();
   await cluster.run(10_000);

@@ -174,7 +174,7 @@ describe('a directory as the target', () => {
     async function* items(): AsyncGenerator<StoredItem> {
       yield* [{ document: 'catalog.yaml', contents: Buffer.from('vendor: other') }, item];
     }
-    await expect(target.import(items())).rejects.toMatchObject(refusal('JOURNAL_INVALID', 'is not a valid file'));
+    await expect(target.import(items())).rejects.toMatchObject(refusal('JOURNAL_INVALID', 'file name is not allowed'));
     await expect(target.journal()).rejects.toMatchObject(refusal('OFFICE_MISSING'));
     // A killed process leaves its staged files.
     put(target.locate('.lic/incoming/licenses/stale.lic'), '');

@@ -90,7 +90,7 @@ describe.skipIf(!hasGit)('while git is in the middle of an operation (needs git)
     const stop = await store.serve();
     for (const command of ['merge', 'rebase', 'cherry-pick', 'revert', 'am']) {
       await expect(git(tree, command, command === 'am' ? folder.at('patch') : 'main')).rejects.toThrow('failed');
-      await expect(store.read('catalog.yaml'), command).rejects.toThrow('Git is in the middle');
+      await expect(store.read('catalog.yaml'), command).rejects.toThrow('merge or rebase is in progress');
       await git(tree, command, '--abort');
       expect(await store.list('shop')).toEqual([]);
     }

@@ -264,7 +264,9 @@ describe('a request', () => {
     const plan = await sample.office.plan({ customer: 'acme', ...order });
     expect(plan.licenses[0]?.terms.supersedes).toBeUndefined();
     expect(plan.warnings).toEqual([expect.stringContaining('"other-0001"')]);
-    await expect(sample.first({ studio: 5 })).rejects.toMatchObject(refusal('NOT_CONFIRMED', 'a license of other'));
+    await expect(sample.first({ studio: 5 })).rejects.toMatchObject(
+      refusal('NOT_CONFIRMED', 'a license issued to other'),
+    );
     const foreign = [{ ...order.requests[0]!, licenses: licenses.map((one) => ({ ...one, vendor: 'Vendor' })) }];
     await expect(sample.issue({ ...order, requests: foreign, supersedes: ['other-0001'] })).rejects.toMatchObject(
       refusal('NOT_CONFIRMED', 'they will reject a file from vendor'),

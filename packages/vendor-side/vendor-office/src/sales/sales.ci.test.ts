@@ -133,7 +133,7 @@ describe('desktops', () => {
       { name: 'dead laptop', heldUntil: '2026-01-20' },
     ]);
     shop.sample.today = '2026-01-20';
-    await expect(shop.activate('new')).rejects.toMatchObject(refusal('NO_PLACES', 'free on 2026-01-21'));
+    await expect(shop.activate('new')).rejects.toMatchObject(refusal('NO_PLACES', 'available on 2026-01-21'));
     shop.sample.today = '2026-01-21';
     await shop.activate('new');
   });

@@ -18,10 +18,10 @@ async function served() {
 }
 
 it.each([
-  [{ type: 'renewal', until, products: { basic: 0, pro: 1 } }, 'lic issue acme --reduce basic=1 --add pro=1.'],
-  [{ type: 'renewal', until: '2026-03-31', products: { pro: 1 } }, '--add pro=1.'],
-  [{ type: 'renewal', until: '2025-12-31', products: { basic: 2 } }, '--add basic=1.'],
-  [{ type: 'renewal', until, machines: 3 }, '--machines 3.'],
+  [{ type: 'renewal', until, products: { basic: 0, pro: 1 } }, 'lic issue acme --reduce basic=1 --add pro=1`.'],
+  [{ type: 'renewal', until: '2026-03-31', products: { pro: 1 } }, '--add pro=1`.'],
+  [{ type: 'renewal', until: '2025-12-31', products: { basic: 2 } }, '--add basic=1`.'],
+  [{ type: 'renewal', until, machines: 3 }, '--machines 3`.'],
   [{ type: 'renewal', until: '2027-06-30', products: { pro: 1 } }, '--renew 2027-06-30 --product basic=0 pro=1'],
   [{ type: 'renewal', until: '2027-06-30', products: { basic: 4 } }, '--machines'],
   [{ type: 'renewal', until: '2027-06-30', machines: 1 }, 'from 2 to 1'],

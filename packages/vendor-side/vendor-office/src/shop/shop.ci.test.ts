@@ -67,7 +67,9 @@ it.each([{}, { for: 'permanent', maintenance: '1y' }])('changes nothing for a la
 it('keeps a refund for a clerk, also before its sale, and lets no later event revive the sale', async () => {
   await using office = await openShop();
   expect(await office.post(refund('s'))).toBe('waiting');
-  await expect(office.shop.accept(customer, 'refund-s')).rejects.toMatchObject(refusal('ORDER_INVALID', 'not arrived'));
+  await expect(office.shop.accept(customer, 'refund-s')).rejects.toMatchObject(
+    refusal('ORDER_INVALID', 'not yet sent the original sale'),
+  );
   expect(await office.post(sale, renewal(2029))).toBe('recorded recorded');
   expect((await office.sold()).hasEnded).toBe(false);
   expect(await office.shop.accept(customer, 'refund-s')).toEqual({ state: 'recorded' });

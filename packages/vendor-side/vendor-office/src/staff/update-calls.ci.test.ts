@@ -25,7 +25,7 @@ it('updates one product as it was shown, goes on after a failure, and can be rep
     done: ['desk'],
     failed: [
       { customer: 'acme', reason: expect.stringContaining("the vendor's key") },
-      { customer: 'changed', reason: expect.stringContaining('has changed') },
+      { customer: 'changed', reason: expect.stringContaining('have changed') },
     ],
   });
   expect((await local('update', { product, plans: plans.slice(2) })).done).toEqual([]);
