@@ -55,7 +55,7 @@ it('forms a triad of IPv6 names, and tells of a firewall, of another list, and o
   await using second = start(...member(2));
   await using third = start(...member(3));
   for (const one of [first, second, third]) await one.line(ready);
-  expect(first.lines.join()).toMatch(/Warning: .*tls:\/\/lic3:7431.* Open th\w+ port in the firewalls/);
+  expect(first.lines.join()).toMatch(/Warning: .*tls:\/\/lic3:7431.* Open th\w+ port in (the|all) firewalls/);
   const status = () => run(...licCommand, 'status', '--dir', site.at('lic1'));
   const shown = async () => (await status()).text;
   await expect
