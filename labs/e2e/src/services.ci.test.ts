@@ -113,7 +113,7 @@ describe.skipIf(!canRun)('as another user (needs Linux and root)', () => {
     ["can't write .*\\.seg", `${used} && chown 0 log/*.seg`],
     ["can't read .*/owner.rec", `${used} && chown 0 log/owner.rec`],
     ["can't write .*\\.jsonl", `${used} && chown 0 usage/*.jsonl`],
-    ['on a read-only file system', 'chown 7411 .', readOnly('volume')],
+    ['The file system is read-only', 'chown 7411 .', readOnly('volume')],
     ['has 1 MiB free', 'true', 'mount -t tmpfs -o size=1m,uid=7411 none volume/data'],
   ])('--check predicts an error of the start: %s (%s)', { tags: 'long' }, async (text, script, mounts = '') => {
     await inSite(`cd volume/data && ${script}`);
@@ -180,7 +180,7 @@ describe.skipIf(!canRun)('as another user (needs Linux and root)', () => {
       const admin = [...remote, '--token-file', site.at('volume/data/admin.token')];
       expect(await licInProcess('reload', next, '--yes', ...admin)).toMatchObject({ code: 0 });
       const status = async () => (await licInProcess('status', ...admin)).stdout;
-      await expect.poll(status, { timeout: 60_000 }).toMatch(/read-only file system.*source/s);
+      await expect.poll(status, { timeout: 60_000 }).toMatch(/read-only mount.*source/s);
       expect(await inSite('ls -A etc')).toBe('config.json\nidentity.key\nlicense.lic\n');
       await inSite('cat next.lic >etc/license.lic');
       await expect.poll(status, { timeout: 60_000, interval: 500 }).not.toContain('does not match the active license');
