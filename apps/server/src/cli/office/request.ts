@@ -72,10 +72,11 @@ async function requestOfTriad(options: RequestOptions): Promise<LicenseRequest> 
   const byRank = licenses[0].servers.toSorted((a, b) => a.rank - b.rank);
   const servers = byRank.map(({ rank, name, key, ...licensed }) => {
     const running = source.report.servers.find((server) => server.rank === rank);
-    if (running?.hostId === undefined)
-      printError(
-        `Note: ${name} did not report a host id (${running?.state === 'unreachable' ? 'it is unreachable' : 'it may be running an older version'}). The request therefore contains ${licensed.hostId === undefined ? 'no host id for it' : 'the host id from the license'}.`,
-      );
+    if (running?.hostId === undefined) {
+      const why = running?.state === 'unreachable' ? 'it is unreachable' : 'it may be running an older version';
+      const fallback = licensed.hostId === undefined ? 'no host id for it' : 'the host id from the license';
+      printError(`Note: ${name} did not report a host id (${why}). The request therefore contains ${fallback}.`);
+    }
     return {
       name,
       address: running?.addresses[0] ?? licensed.address,
