@@ -1,4 +1,5 @@
 import type { StateMachine } from '@lic/interfaces';
+import { hashBytes } from '../virtual/fnv.ts';
 import { seededRandom } from '../virtual/random.ts';
 
 /** Each value of a byte once. Storage that treats bytes as text changes some of them. */
@@ -106,9 +107,7 @@ export function bulkyCommand(serial: number): Uint8Array {
 export function textOf(bytes: Uint8Array): string {
   const isText = bytes.length <= 1_000 && bytes.every((byte) => byte >= 0x20 && byte < 0x7f);
   if (isText) return new TextDecoder().decode(bytes);
-  let hash = 0x811c9dc5 | 0;
-  for (let at = 0; at < bytes.length; at++) hash = Math.imul(hash ^ bytes[at]!, 0x01000193);
-  return `${bytes.length} bytes #${(hash >>> 0).toString(16)}`;
+  return `${bytes.length} bytes #${(hashBytes(bytes) >>> 0).toString(16)}`;
 }
 
 async function* chunksOf(bytes: Uint8Array, gate: Gate | undefined): AsyncGenerator<Uint8Array> {

@@ -54,6 +54,7 @@ export class MemoryConsensus<Result> implements Consensus<Result> {
   #givenUp: number | undefined;
   /** The latest response. Undefined while the service does not respond. */
   #answer: PollAnswer | undefined;
+  readonly #foundingMembers: readonly ConfiguredMember[];
   /** Null while the members are the triad's founding members. */
   #changedMembers: readonly ConfiguredMember[] | null = null;
   #knownIndex = 0;
@@ -80,6 +81,7 @@ export class MemoryConsensus<Result> implements Consensus<Result> {
     this.#limits = limits;
     this.#leaseMs = context.timing.electionTimeoutMaxMs;
     this.#answeredMs = context.runtime.monotonic();
+    this.#foundingMembers = context.formation.members.map((member) => ({ ...member, voter: true }));
   }
 
   async start(machine: StateMachine<Result>): Promise<void> {
@@ -198,8 +200,7 @@ export class MemoryConsensus<Result> implements Consensus<Result> {
   }
 
   get #members(): readonly ConfiguredMember[] {
-    const { formation } = this.#context;
-    return this.#changedMembers ?? formation.members.map((member) => ({ ...member, voter: true }));
+    return this.#changedMembers ?? this.#foundingMembers;
   }
 
   get #isVoter(): boolean {

@@ -1,4 +1,5 @@
 import type { CloseReason, Connection, Frame } from '@lic/interfaces';
+import { hashBytes, hashText } from '../virtual/fnv.ts';
 
 /** Records the events of one connection, and lets a test wait for them. */
 export interface Recorder {
@@ -64,11 +65,7 @@ export function show(frame: Frame): string {
 
 /** FNV-1a: tests compare megabytes, and an element-wise comparison would take seconds. */
 function checksum(frame: Frame): string {
-  let hash = 0x811c9dc5;
-  for (let at = 0; at < frame.length; at++) {
-    const value = typeof frame === 'string' ? frame.charCodeAt(at) : (frame[at] as number);
-    hash = Math.imul(hash ^ value, 0x01000193);
-  }
+  const hash = typeof frame === 'string' ? hashText(frame) : hashBytes(frame);
   return (hash >>> 0).toString(16);
 }
 

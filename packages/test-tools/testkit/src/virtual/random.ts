@@ -1,3 +1,5 @@
+import { hashText } from './fnv.ts';
+
 /** A repeatable stream of random numbers: xoshiro128**, seeded through splitmix32. Not for keys outside simulations. */
 export interface SeededRandom {
   /** An integer from 0 to 2^32 - 1. */
@@ -60,11 +62,4 @@ export function seededRandom(seed: number | string): SeededRandom {
 
 function rotateLeft(value: number, bits: number): number {
   return (value << bits) | (value >>> (32 - bits));
-}
-
-/** FNV-1a over UTF-16 code units. */
-function hashText(text: string): number {
-  let hash = 0x811c9dc5;
-  for (let at = 0; at < text.length; at++) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
-  return hash;
 }
