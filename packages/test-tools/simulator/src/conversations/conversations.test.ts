@@ -33,9 +33,18 @@ function masked(value: unknown, key = ''): unknown {
   return isVolatile ? typeof value : value;
 }
 
+const recordings = new Map<string, ReturnType<typeof recordConversation>>();
+
+/** Two tests need the same conversation, which is played only once. */
+const recorded: typeof recordConversation = (name) => {
+  const lines = recordings.get(name) ?? recordConversation(name);
+  recordings.set(name, lines);
+  return lines;
+};
+
 it.each(conversationNames)('the published conversation "%s" matches the current servers', async (name) => {
   const file = new URL(`../../../../protocol/conversations/${name}.jsonl`, import.meta.url);
-  const lines = await recordConversation(name);
+  const lines = await recorded(name);
   if (isGenerating) writeFileSync(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
   const published = readFileSync(file, 'utf8')
     .trim()
@@ -50,7 +59,7 @@ it.each(conversationNames)('the published conversation "%s" matches the current 
 
 it('the published welcomes cover the cases that a client must distinguish', async () => {
   const file = new URL('../../../../protocol/conversations/welcomes.json', import.meta.url);
-  const vectors = await welcomeVectors(await recordConversation('seat'));
+  const vectors = await welcomeVectors(await recorded('seat'));
   if (isGenerating) writeFileSync(file, `${JSON.stringify(vectors, null, 2)}\n`);
   const published = JSON.parse(readFileSync(file, 'utf8')) as unknown;
   expect(masked(published)).toEqual(masked(JSON.parse(JSON.stringify(vectors))));

@@ -254,7 +254,8 @@ describe('lic recover', () => {
   it('continues alone after two lost disks: waits out holds, ends unknown sessions, and readmits the others', {
     tags: 'guarantee',
   }, async () => {
-    const cluster = await Cluster.start();
+    const cluster = await Cluster.start({ settings: { leaseMs: 20_000 } });
+    const holdMs = 21_200;
     const leader = await cluster.leader();
     const known = await cluster.session(leader);
     const kept = await known.hold();
@@ -297,13 +298,14 @@ describe('lic recover', () => {
     expect(await fresh.checkout()).toMatchObject({ t: 'denied', denial: { code: 'NOT_OPEN_YET' } });
     await cluster.during(cluster.server(2).start());
     await cluster.until('all to count', () => allCount(cluster), 30_000);
-    await cluster.until('checkouts to open', () => ledgerOf(cluster).summary().isOpen, 2 * longestHoldMs);
-    expect(cluster.world.nowMs - recoveredMs).toBeGreaterThanOrEqual(longestHoldMs - 1_000);
+    expect(ledger.summary().isOpen).toBe(false);
+    await cluster.until('checkouts to open', () => ledger.summary().isOpen, 2 * holdMs);
+    expect(cluster.world.nowMs - recoveredMs).toBeGreaterThanOrEqual(holdMs - 1_000);
     // The triad is complete again, so it survives the loss of any one server.
     survivor.kill();
     const next = await cluster.leader();
     const session = await cluster.session(next);
-    await cluster.until('a seat', () => ledgerOf(cluster).summary().isOpen, 2 * longestHoldMs);
+    await cluster.until('a seat', () => ledgerOf(cluster).summary().isOpen, 2 * holdMs);
     expect(await session.checkout()).toMatchObject({ t: 'granted' });
     expect(await ask(cluster, next, { verb: 'recover' })).toMatchObject({ code: 'RECOVER_NOT_NEEDED' });
   });

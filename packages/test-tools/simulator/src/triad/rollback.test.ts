@@ -4,7 +4,7 @@ import { type AdminRequest, noticesOf } from '@lic/protocol';
 import { describe, expect, it } from 'vitest';
 import { usageFilesOf } from '../checks/usage-checks.ts';
 import { borrowStore } from '../cluster/borrow-store.ts';
-import { Cluster } from '../cluster/cluster.ts';
+import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
 import { type KeyPair, keyPair } from '../cluster/cluster-license.ts';
 import { usageDirectory } from '../cluster/cluster-server.ts';
 
@@ -13,8 +13,8 @@ const features = [
 ];
 
 /** A triad with copies of its disks. `rollBack` stops all servers and restores the copies. */
-async function copied() {
-  const cluster = await Cluster.start({ features });
+async function copied(options: ClusterOptions = {}) {
+  const cluster = await Cluster.start({ features, ...options });
   await cluster.run(2_000);
   const copies = cluster.servers.map((server) => ({ server, copy: server.disk.clone() }));
   const rollBack = (): void => {
@@ -57,7 +57,7 @@ describe('older copies of all three data directories', () => {
   it('are noticed by a client that holds a later seat, until an administrator accepts the loss', {
     tags: 'guarantee',
   }, async () => {
-    const { cluster, rollBack } = await copied();
+    const { cluster, rollBack } = await copied({ settings: { leaseMs: 10_000 } });
     const [client, store] = [cluster.client(), borrowStore()];
     await cluster.during(client.checkout('compare'));
     await cluster.during(client.borrow('compare', { store, for: hourMs }));

@@ -315,7 +315,7 @@ describe('license time', () => {
     const indexBefore = leader.server.inspect().consensus?.lastIndex;
     while (cluster.world.nowMs < 59_900) {
       session.beat();
-      await cluster.run(100);
+      await cluster.run(Math.min(2_500, 59_900 - cluster.world.nowMs));
     }
     expect(inUse(leader)).toBe(1);
     expect(leader.server.inspect().consensus?.lastIndex).toBe(indexBefore);

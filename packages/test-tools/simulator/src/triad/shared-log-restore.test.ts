@@ -5,6 +5,8 @@ import { Cluster } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 
 const features = [{ name: 'compare', version: '12.0', count: 1, leaseSeconds: 20 }];
+/** Checkouts open 21.2 s after a recovery. With the default lease, that takes a minute. */
+const settings = { leaseMs: 20_000 };
 
 const recoveredAtMs = ({ server }: ClusterServer) => server.inspect().ledger.summary().recoveredAtMs;
 
@@ -65,7 +67,7 @@ describe('a shared log that was restored from a backup', () => {
   it('is recovered by a restarted server before its first grant, once for each loss', {
     tags: 'guarantee',
   }, async () => {
-    const cluster = await Cluster.start({ log: 'shared', features });
+    const cluster = await Cluster.start({ log: 'shared', features, settings });
     for (let loss = 0; loss < 2; loss++) {
       await loseGrant(cluster);
       await restart(cluster, 2);
@@ -75,17 +77,15 @@ describe('a shared log that was restored from a backup', () => {
         await restart(cluster, rank);
         await cluster.run(3_000);
       }
-      await cluster.until(
-        'checkouts to open',
-        () => cluster.server(1).server.inspect().ledger.summary().isOpen,
-        80_000,
-      );
+      const { ledger } = cluster.server(1).server.inspect();
+      expect(ledger.summary().isOpen).toBe(false);
+      await cluster.until('checkouts to open', () => ledger.summary().isOpen);
       expect(cluster.servers.map(recoveredAtMs)).toEqual([atMs, atMs, atMs]);
     }
   });
 
   it('is recovered only once if its time is hours behind', async () => {
-    const cluster = await Cluster.start({ log: 'shared', features });
+    const cluster = await Cluster.start({ log: 'shared', features, settings });
     const restore = cluster.service.backUp();
     for (const { runtime } of cluster.servers) runtime.pause();
     await cluster.run(3 * hourMs);
@@ -94,7 +94,7 @@ describe('a shared log that was restored from a backup', () => {
     await loseGrant(cluster, restore);
     await restart(cluster, 1);
     expect(await checkout(cluster)).toBe('NOT_OPEN_YET');
-    await cluster.run(75_000);
+    await cluster.run(35_000);
     await restart(cluster, 1);
     expect(await checkout(cluster)).toBe('granted');
   });

@@ -49,10 +49,12 @@ it.each(['a commit', 'a restart'])('is not in sync while proposals stay unanswer
 });
 
 it('stays in sync while a slow and busy leader always has proposals pending', async () => {
-  const { cluster, fault, checkOut } = await faultyTriad();
+  const { cluster, fault, leader } = await faultyTriad();
   fault.delayMs = 6_000;
   for (let round = 0; round < 6; round++) {
-    checkOut();
+    // Real clients would keep reconnecting, and their handshakes would take most of the test's time.
+    const session = await cluster.session(leader);
+    session.link.send(session.checkoutMessage());
     await cluster.run(4_000);
     expect(await verdict(cluster)).toEqual(inSync);
   }
