@@ -5,9 +5,12 @@ import { certificatesIn } from '@lic/runtime/internal/pem';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
 import type { ServerConfig } from '../config/server-config.ts';
-import { issue, type TestCertificate } from '../testing/test-certificates.ts';
+import { issue as issueCertificate, type TestCertificate } from '../testing/test-certificates.ts';
 import { type CertificateFiles, readCertificateFiles } from './certificate-files.ts';
 import { certificateProblems } from './certificate-notices.ts';
+
+/** These certificates are only read, and never used in a handshake. */
+const issue: typeof issueCertificate = (name, terms) => issueCertificate(name, { ...terms, keyBits: 1024 });
 
 const root = issue('Root');
 const issuing = issue('Issuing', { by: root });

@@ -17,24 +17,27 @@ export interface TestCertificateTerms {
   readonly fromDays?: number;
   /** Default: in a year. */
   readonly untilDays?: number;
+  /** Default: 2048. A key of 1024 bits is far cheaper to generate, but TLS may refuse it. */
+  readonly keyBits?: 1024 | 2048;
 }
 
 const keys = new Map<string, string>();
 
 /** Certificates of the same name share a key, as renewals do. */
-function keyOf(name: string): string {
+function keyOf(name: string, modulusLength: number): string {
+  const id = `${name} ${modulusLength}`;
   const key =
-    keys.get(name) ??
-    String(generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' }));
-  keys.set(name, key);
+    keys.get(id) ??
+    String(generateKeyPairSync('rsa', { modulusLength }).privateKey.export({ type: 'pkcs1', format: 'pem' }));
+  keys.set(id, key);
   return key;
 }
 
 /** Issues a certificate: a server's if the name is an IP address, and otherwise a CA's. */
 export function issue(name: string, terms: TestCertificateTerms = {}): TestCertificate {
-  const { by, fromDays = -100, untilDays = 365 } = terms;
+  const { by, fromDays = -100, untilDays = 365, keyBits = 2048 } = terms;
   const { pki, md } = forge;
-  const key = keyOf(name);
+  const key = keyOf(name, keyBits);
   const { n, e } = pki.privateKeyFromPem(key);
   const certificate = pki.createCertificate();
   const dateIn = (days: number): Date => new Date(Date.now() + days * dayMs);

@@ -9,11 +9,18 @@ import {
   type WelcomeMessage,
   welcomeText,
 } from '@lic/protocol';
-import { createMemoryNetwork, createVirtualWorld, type MemoryNetwork, type VirtualWorld } from '@lic/testkit';
+import {
+  createMemoryNetwork,
+  createVirtualWorld,
+  type MemoryNetwork,
+  seededRandom,
+  type VirtualWorld,
+} from '@lic/testkit';
 import { base64url } from '../logic/entropy.ts';
 import { type FakeConnection, FakeTriad } from './fake-triad.ts';
 import type { TestFeature } from './licenses.ts';
 
+const seed = 7;
 const roles = ['primary', 'secondary', 'tertiary'] as const;
 
 /** A fake triad behind real frames, signatures and connections, on virtual time. */
@@ -37,17 +44,25 @@ export interface ServedTriad {
   run<Value>(promise: Promise<Value>): Promise<Value>;
 }
 
+const keyPairs = new Map<string, ReturnType<typeof ed25519Scheme.generate>>();
+
+/** One key pair for each name. It is made once, because hundreds of tests use the same. */
+function keyPairOf(name: string): ReturnType<typeof ed25519Scheme.generate> {
+  const pair = keyPairs.get(name) ?? ed25519Scheme.generate(seededRandom(seed).fork(name).bytes(32));
+  keyPairs.set(name, pair);
+  return pair;
+}
+
 /** With `beside`, the triad is a second one of the same vendor, in the same world and network. */
 export async function serveTriad(
   features: readonly TestFeature[] = [{ name: 'compare', count: 2 }],
   beside?: ServedTriad,
 ): Promise<ServedTriad> {
   const names = roles.map((role) => (beside ? `other-${role}` : role));
-  const world = beside?.world ?? createVirtualWorld({ seed: 7 });
+  const world = beside?.world ?? createVirtualWorld({ seed });
   const network = beside?.network ?? createMemoryNetwork({ world, latency: { minMs: 1, maxMs: 2 } });
-  const seed = (name: string) => world.random.fork(name).bytes(32);
-  const vendor = await ed25519Scheme.generate(seed('vendor'));
-  const identities = await Promise.all(names.map((name) => ed25519Scheme.generate(seed(name))));
+  const vendor = await keyPairOf('vendor');
+  const identities = await Promise.all(names.map(keyPairOf));
   const addresses = names.map((name) => `mem://${name}:1`);
   const servers = names.map((name, at) => ({
     name,
