@@ -114,8 +114,8 @@ async function expectSeatsHeld(clientCount: number, loadOptions?: LoadOptions): 
   // One server restarts, which restores the quorum.
   watch.forgetResumes();
   triad.startServer(2);
-  await until('the quorum is back', async () => ((await triad.status()).quorum ? true : undefined));
   await watch.allResumed();
+  await until('the quorum is back', async () => ((await triad.status()).quorum ? true : undefined));
   expect(new Set(await heldIds())).toEqual(ids);
 
   // All three are stopped gracefully and restarted.

@@ -30,7 +30,7 @@ import { hostedSampleOf } from './hosted/hosted-sample.ts';
 import { writeHosted } from './hosted/write-hosted.ts';
 import { unpackLogs } from './packed-logs.ts';
 import { between, nameOf, releases, versionOf } from './releases.ts';
-import { copyOf, readSample, sampleOf } from './sample.ts';
+import { readSample, sampleOf } from './sample.ts';
 import { shopSampleOf } from './shop/shop-sample.ts';
 import { writeShop } from './shop/write-shop.ts';
 import { storeKinds } from './stores.ts';
@@ -189,8 +189,9 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
     });
 
     it('opens as the store of a trial, with its first use and used units', { tags }, async () => {
-      await using directory = await copyOf(sample);
-      const text = await readFile(directory.at('trial.lic'), 'utf8');
+      await using directory = await TemporaryDirectory.make();
+      await cp(join(sample, 'trial.store'), directory.at('trial.store'));
+      const text = await readFile(join(sample, 'trial.lic'), 'utf8');
       const issuedMs = Date.parse((await verifyLicense(text, vendorKey)).issuedAt);
       const store = fileLicenseStore(directory.at('trial.store'));
       const openAfter = (days: number) =>
