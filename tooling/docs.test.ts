@@ -78,7 +78,9 @@ it('comments and messages name only pages and headings that exist', () => {
     const named = text.matchAll(
       /(?<![\w./-])((?:docs|packages|apps|examples|labs|tooling)\/[\w./-]+\.md)(?:, ([A-Z][^)"\n]*)\))?/g,
     );
-    return [...named].flatMap(([cited, page = '', heading]) => {
+    // A page in parentheses must also be given by its path from the root.
+    const inParentheses = text.matchAll(/(?<!\])[(;] ?([\w./-]+\.md)[,)]/g);
+    return [...named, ...inParentheses].flatMap(([cited, page = '', heading]) => {
       if (!existsSync(join(root, page))) return [`${path}: ${cited}`];
       if (heading === undefined) return [];
       return headingsOf(join(root, page)).includes(heading) ? [] : [`${path}: ${cited}`];

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { sourceFiles } from './source-files.mjs';
@@ -46,9 +46,4 @@ it('sources cite guarantees by their current number and name', () => {
   const names = [...rules.keys()];
   const isUnknown = (cited: string): boolean => !names.some((name) => cited.startsWith(name));
   expect(wrongCitations(/\bguarantee ([A-Z]\d .{0,40})/g, isUnknown)).toEqual([]);
-});
-
-it('sources cite only pages that exist', () => {
-  const isMissing = (cited: string): boolean => !existsSync(join(root, cited));
-  expect(wrongCitations(/(?<!\])[(;] ?([\w./-]+\.md)[,)]/g, isMissing)).toEqual([]);
 });
