@@ -20,6 +20,8 @@ const checkout = JSON.stringify({
   count: 1,
 });
 const refusal = JSON.stringify({ t: 'error', id: 1, code: 'RESUME', message: 'No.', retryable: true });
+const place = { id: 'q1', feature: 'compare', count: 1, checkoutSeq: 2, position: 1, untilMs: 1 };
+const queued = { t: 'queued', id: 1, seq: 2, epoch: 1, place } as const;
 
 let world: VirtualWorld;
 let test: TestHub;
@@ -96,11 +98,21 @@ it('limits the rate of a client with a session whose requests are refused', asyn
 it('exempts one heartbeat for each queued checkout, up to a limit', async () => {
   const { queueHeartbeatsMax } = limits.rates;
   const { connection, link } = await withSession();
-  const place = { id: 'q1', feature: 'compare', count: 1, checkoutSeq: 2, position: 1, untilMs: 1 };
-  for (let sent = 0; sent < 2 * queueHeartbeatsMax; sent++) link.send({ t: 'queued', id: 1, seq: 2, epoch: 1, place });
+  for (let sent = 0; sent < 2 * queueHeartbeatsMax; sent++) link.send(queued);
   for (let floods = 0; floods < 2; floods++) flood(connection, heartbeat);
   await world.run({ forMs: 2_000 });
   expect(test.messages.length - queueHeartbeatsMax).toBeCloseTo(allowed(sessionRate), -1);
+});
+
+it.each([
+  ['heartbeats after other answers', { t: 'done', id: 1, seq: 2, epoch: 1 }, heartbeat],
+  ['other messages after queued checkouts', queued, status],
+] as const)('does not exempt %s', async (_, answer, message) => {
+  const { connection, link } = await withSession();
+  for (let sent = 0; sent < 100; sent++) link.send(answer);
+  flood(connection, message);
+  await world.run({ forMs: 2_000 });
+  expect(test.messages.length).toBeCloseTo(allowed(sessionRate), -1);
 });
 
 it('does not delay the heartbeats of a client whose address floods', { tags: 'slow' }, async () => {
@@ -129,15 +141,41 @@ it('limits the unanswered messages of a relayed client without a session', async
   expect(test.messages.length).toBeCloseTo(burst + withoutSession.burst, -1);
 });
 
-it('lets a relayed client with a session have a limited number of messages unanswered', async () => {
-  const connection = await sayHello();
-  connection.receive(checkout);
-  test.messages
-    .pop()
-    ?.link.sendRelayed(JSON.stringify({ t: 'resumed', id: 1, epoch: 2, grants: [], queue: [], ended: [] }));
-  for (let floods = 0; floods < 2; floods++) flood(connection, checkout);
-  await world.run({ forMs: 5 });
-  expect(test.messages.length - limits.relays.unansweredMax).toBeCloseTo(burst + withoutSession.burst, -1);
+describe('a relayed client with a session', () => {
+  const resumed = JSON.stringify({ t: 'resumed', id: 1, epoch: 2, grants: [], queue: [], ended: [] });
+
+  async function relayed() {
+    const connection = await sayHello();
+    connection.receive(checkout);
+    const { link } = test.messages.pop()!;
+    link.sendRelayed(resumed);
+    return { connection, link };
+  }
+
+  it('may have a limited number of messages unanswered, however many the leader has sent', async () => {
+    const { connection, link } = await relayed();
+    for (let sent = 0; sent < 100; sent++) link.sendRelayed(refusal);
+    await world.run({ forMs: 1 });
+    for (let floods = 0; floods < 2; floods++) flood(connection, checkout);
+    await world.run({ forMs: 5 });
+    expect(test.messages.length - limits.relays.unansweredMax).toBeCloseTo(burst + withoutSession.burst, -1);
+  });
+
+  it('may send one more message for each answer', async () => {
+    const { connection, link } = await relayed();
+    for (let sent = 0; sent < limits.relays.unansweredMax; sent++) connection.receive(checkout);
+    await world.run({ forMs: 5 });
+    link.sendRelayed(resumed);
+    flood(connection, checkout);
+    await world.run({ forMs: 5 });
+    expect(test.messages.length - limits.relays.unansweredMax).toBeCloseTo(1 + burst + withoutSession.burst, -1);
+  });
+
+  it('is limited as usual in the requests that the standby answers', async () => {
+    flood((await relayed()).connection, status);
+    await world.run({ forMs: 5 });
+    expect(test.messages.length).toBeCloseTo(burst + withoutSession.burst, -1);
+  });
 });
 
 it('delays the hellos of an address whose connections end without a session, up to a limit', async () => {
@@ -212,6 +250,14 @@ describe('denials', () => {
     await world.run({ forMs: 2_000 });
     expect(handled('checkout')).toBe(2 * delayedMax);
     expect(test.messages.at(-1)?.message.t).toBe('checkin');
+  });
+
+  it('let a pipelining client continue as soon as no more than the maximum are delayed', async () => {
+    const { connection } = await denied(2 * delayedMax);
+    for (let step = 0; step < 20; step++) {
+      await world.run({ forMs: 7 });
+      expect(handled('checkout') - denials(connection)).toBe(delayedMax + 1);
+    }
   });
 
   it('are sent before the server closes the connection', async () => {
