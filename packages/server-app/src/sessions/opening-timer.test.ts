@@ -69,3 +69,23 @@ it('commits again only when the last commit has ended, and soon if it has failed
   await world.run({ forMs: 1_000 });
   expect(failures).toHaveLength(2);
 });
+
+it.each([
+  [null, 'after triad formation'],
+  [1, 'after a recovery'],
+])('reports the time left of a single wait whatever a reload changes (recovered at %s)', (recoveredAtMs, cause) => {
+  const summary = { isOpen: false, recoveredAtMs };
+  let holdMs = 73_000;
+  const ledger = {
+    summary: () => summary,
+    longestHoldMs: () => holdMs,
+    openingWait: () => undefined,
+    openingTimes: (waitedMs: number) => ({ earlier: [], othersInMs: holdMs - waitedMs }),
+  };
+  const parts = { runtime: createVirtualWorld({ seed: 1 }).runtime('leader'), ledger };
+  const timer = new OpeningTimer(parts as unknown as OpeningTimerParts, 3_000);
+  holdMs = 100_000;
+  expect(JSON.stringify(timer.notices())).toContain(`${cause}. They will be allowed in 70 s`);
+  summary.isOpen = true;
+  expect(timer.notices()).toEqual([]);
+});

@@ -1,13 +1,30 @@
 import { expect, it } from 'vitest';
-import { previewRecovery } from './recovery-preview.ts';
+import { previewRecovery, previewRollback, silentServersOf } from './recovery-preview.ts';
 import type { RecoverySurvey } from './recovery-survey.ts';
 
-/** The preview for an isolated server whose other servers are silent. */
-function previewWith(names: readonly string[] | undefined) {
-  const others = names?.map((name) => ({ name, state: 'unreachable' })) as RecoverySurvey['others'];
-  const preview = { whyUnknown: 'ash runs an older version' };
-  return previewRecovery({ name: 'ash', state: 'isolated', others, answered: ['ash'], licenses: undefined, preview });
+const ownLog = { isLogShared: false, unappliedEntries: 0, opening: { earlier: [], othersInMs: 73_000 } };
+const sharedLog = { ...ownLog, isLogShared: true };
+const unknownLog = { whyUnknown: 'ash runs an older version' };
+
+const servers = (names: readonly string[] | undefined, state = 'unreachable') =>
+  names?.map((name) => ({ name, state })) as RecoverySurvey['others'];
+
+/** By default, an isolated server whose other servers are silent. */
+function survey(changes: Partial<RecoverySurvey> = {}): RecoverySurvey {
+  const others = servers(['birch', 'cedar']);
+  return {
+    name: 'ash',
+    state: 'isolated',
+    others,
+    answered: ['ash'],
+    licenses: undefined,
+    preview: ownLog,
+    ...changes,
+  };
 }
+
+const previewWith = (names: readonly string[] | undefined) =>
+  previewRecovery(survey({ others: servers(names), preview: unknownLog }));
 
 it.each([
   ['are silent', ['birch', 'cedar']],
@@ -22,4 +39,50 @@ it('mentions no other servers for a single server', () => {
   const { consequences, warning } = previewWith([]);
   expect(consequences.join('\n')).not.toContain('other server');
   expect(warning).toEqual([]);
+});
+
+it('names the servers that must stay stopped, and those of them that have answered', () => {
+  expect(silentServersOf(survey({ answered: ['ash', 'cedar'] }))).toEqual({
+    survivor: 'ash',
+    silent: ['birch', 'cedar'],
+    running: ['cedar'],
+  });
+});
+
+it.each<Partial<RecoverySurvey>>([
+  { state: 'in-control' },
+  { state: 'standby' },
+  { preview: sharedLog },
+  { others: servers(['birch', 'cedar'], 'learner') },
+])('asks no server to stay stopped for %j', (changes) => {
+  expect(previewRecovery(survey(changes)).warning).toEqual([]);
+});
+
+it.each([
+  ['isolated', ownLog, []],
+  ['standby', ownLog, ['would be rejected']],
+  ['standby', unknownLog, ['If the servers use a shared log']],
+] as const)('mentions a rejection or a shared log only where they may apply (%s, %j)', (state, preview, mentioned) => {
+  const text = previewRecovery(survey({ state, preview })).consequences.join('\n');
+  expect(text.match(/would be rejected|If the servers use a shared log/g) ?? []).toEqual(mentioned);
+});
+
+it.each([
+  [ownLog, 'in 73 s: all features'],
+  [{ ...ownLog, unappliedEntries: 4 }, 'has not applied yet: 4'],
+  [{ isLogShared: false, unappliedEntries: 4 }, 'because ash has not applied its log yet'],
+  [unknownLog, 'because ash runs an older version'],
+])('says when checkouts resume, or why that is unknown (%j)', (preview, lastLine) => {
+  const { details, opening } = previewRecovery(survey({ preview }));
+  expect(details.at(-1)).toContain(lastLine);
+  expect(opening).toEqual('opening' in preview ? preview.opening : undefined);
+});
+
+it('warns before a rollback only of silent servers that have a log of their own', () => {
+  expect(previewRollback(survey())).toMatchObject({
+    opening: ownLog.opening,
+    warning: [expect.stringContaining('no response from birch and cedar'), expect.any(String)],
+  });
+  for (const leader of [undefined, survey({ preview: sharedLog }), survey({ others: servers(['birch'], 'standby') })])
+    expect(previewRollback(leader).warning).toEqual([]);
 });

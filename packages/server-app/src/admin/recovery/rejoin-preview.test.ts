@@ -1,15 +1,24 @@
-import { createLedger } from '@lic/core';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { ForkSearch } from '../../cluster/peers/fork-search.ts';
-import { findGivenUp, type RejoinPreviewParts } from './rejoin-preview.ts';
+import { findGivenUp, givenUpLines, type RejoinPreviewParts } from './rejoin-preview.ts';
+import { shownMax } from './unshared-records.ts';
 
 const cedar = { server: { id: 'c', name: 'cedar', rank: 3, addresses: [] }, instance: 'new', isYielding: false };
 
-/** The preview of a server with an empty ledger, whose comparison has this outcome. */
-function givenUpAfter(fork: ForkSearch | undefined, usage?: RejoinPreviewParts['usage'], state = 'in-control') {
+const sharedFork = { low: 10, high: 11, isShared: true };
+const held = { state: 'held', user: 'cem', host: 'desk', feature: 'cad', version: '1.0', count: 1 };
+
+interface Server {
+  readonly usage?: RejoinPreviewParts['usage'];
+  readonly state?: string;
+  readonly grants?: readonly object[];
+}
+
+/** The preview of a server whose comparison has this outcome. */
+function givenUpAfter(fork: ForkSearch | undefined, { usage, state = 'in-control', grants = [] }: Server = {}) {
   const parts = {
     self: 'a',
-    ledger: createLedger({ verifyLicense: () => {} }),
+    ledger: { grants: () => grants },
     roster: { nameOf: () => 'ash' },
     status: { view: () => ({ state }) },
     comparisons: { compareWith: async () => fork },
@@ -34,19 +43,74 @@ it('takes the held seats from the usage files if the server has no quorum', asyn
     { kind: 'ended', grant: 'g1', since: head.at, reason: 'checkedIn', ...seats },
   ].map((record, at) => JSON.stringify({ n: at + 1, ...head, ...record }));
   const usage = { read: async () => ({ first: 1, records: lines.length, lines }) };
-  const givenUp = await givenUpAfter({ low: 0, high: 1, isShared: true }, usage, 'isolated');
+  const givenUp = await givenUpAfter({ low: 0, high: 1, isShared: true }, { usage, state: 'isolated' });
   expect(givenUp.seats).toEqual({ count: 1, first: ['bob on desk: 1 of cad 1.0'] });
+});
+
+it.each([
+  ['in-control', sharedFork],
+  ['standby', sharedFork],
+  ['isolated', undefined],
+])('takes the held seats from the ledger if the server is %s (comparison: %j)', async (state, fork) => {
+  const { seats } = await givenUpAfter(fork, { state, grants: [held] });
+  expect(seats).toEqual({ count: 1, first: ['cem on desk: 1 of cad 1.0'] });
+});
+
+it.each(['lingering', 'borrowed'])('does not count a %s seat as held', async (state) => {
+  const { seats } = await givenUpAfter(sharedFork, { grants: [held, { ...held, state }] });
+  expect(seats.count).toBe(1);
+});
+
+it('counts a bounded number of held seats, and says so', async () => {
+  const { seats, unknown } = await givenUpAfter(sharedFork, { grants: new Array(50_001).fill(held) });
+  expect([seats.count, seats.first.length]).toEqual([50_000, shownMax]);
+  expect(unknown).toEqual([expect.stringContaining('Only the first 50000')]);
+});
+
+it('reads up to the last record', async () => {
+  const line = JSON.stringify({
+    n: 11,
+    at: '2027-01-01T00:00:00.000Z',
+    hash: '0'.repeat(64),
+    kind: 'administrator',
+    name: 'ann',
+  });
+  const usage = { read: async (from: number) => ({ first: 1, records: 11, lines: from === 11 ? [line] : [] }) };
+  expect(await givenUpAfter(sharedFork, { usage })).toMatchObject({ administrators: { count: 1 }, unknown: [] });
+});
+
+it('stops at a gap in the usage files, and names the rest', async () => {
+  const read = vi.fn().mockResolvedValueOnce({ first: 15, records: 20, lines: [] });
+  const { unknown } = await givenUpAfter(sharedFork, { usage: { read } });
+  expect(unknown).toEqual([expect.stringContaining('Usage records 11 to 20 were not examined')]);
 });
 
 it('reads a bounded number of records, and names the rest', async () => {
   const lines = Array.from({ length: 50_000 }, () => '');
   const usage = { read: async () => ({ first: 1, records: 9_000_000, lines }) };
-  const { unknown } = await givenUpAfter({ low: 10, high: 11, isShared: true }, usage);
+  const { unknown } = await givenUpAfter(sharedFork, { usage });
   expect(unknown).toEqual([expect.stringContaining('Usage records 250011 to 9000000 were not examined')]);
 });
 
 it('names the records that can not be read', async () => {
   const usage = { read: () => Promise.reject(new Error('The disk has failed.')) };
-  const { unknown } = await givenUpAfter({ low: 10, high: 11, isShared: true }, usage);
+  const { unknown } = await givenUpAfter(sharedFork, { usage });
   expect(unknown).toEqual(["The usage records from 11 on can't be read: The disk has failed."]);
+});
+
+it('prints only the lists that have entries, and counts the entries that it leaves out', async () => {
+  const names = { server: 'ash', join: 'cedar' };
+  const nothing = await givenUpAfter(sharedFork);
+  expect(givenUpLines(nothing, names)).toEqual([expect.stringMatching(/^No checkouts/)]);
+  const lists = { seats: { count: 3, first: ['ann'] }, borrows: { count: 1, first: ['bob'] } };
+  expect(givenUpLines({ ...nothing, ...lists }, names)).toEqual([
+    expect.stringContaining('ash loses the following'),
+    'Held seats (3):',
+    '  - ann',
+    '  - and 2 more',
+    expect.stringContaining('will be revoked'),
+    'Borrows (1):',
+    '  - bob',
+    expect.stringContaining('remain usable'),
+  ]);
 });

@@ -39,3 +39,22 @@ it('counts all entries, and shows only the first', () => {
   for (const { count, first } of Object.values(listsOf(...many.flat())))
     expect([count, first.length]).toEqual([1_000, shownMax]);
 });
+
+it('tells a removed administrator from one who was given a role', () => {
+  const { administrators } = listsOf(
+    { kind: 'administrator', name: 'ann', role: 'viewer' },
+    { kind: 'administrator', name: 'bob' },
+  );
+  expect(administrators.first).toEqual([
+    'ann was given the role viewer (record 1, noon)',
+    'bob was removed (record 2, noon)',
+  ]);
+});
+
+it.each([
+  [shownMax, 'x, x (record'],
+  [shownMax + 1, 'x, x and 1 more (record'],
+])('shows the first of %d licenses, and counts the rest', (length, text) => {
+  const { licenses } = listsOf({ kind: 'license', files: Array.from({ length }, () => 'x') });
+  expect(licenses.first).toEqual([expect.stringContaining(text)]);
+});

@@ -2,7 +2,7 @@ import { ed25519Scheme } from '@lic/core';
 import { createMemoryLogStore } from '@lic/testkit';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { hosts, makeMembers, type TestMembers } from '../peers/peer-triad.test.fixture.ts';
-import { decodeDirectoryRecord } from './directory-record.ts';
+import { decodeDirectoryRecord, encodeDirectoryRecord } from './directory-record.ts';
 import type { FormingServer } from './forming.test.fixture.ts';
 import { FormingHosts } from './forming-hosts.test.fixture.ts';
 
@@ -92,6 +92,24 @@ describe('forming', () => {
     expect(triad.servers.get(1)?.reasons.at(-1)).toMatch(/^the data directory contains a log/);
     // Nothing was written there, because the directory's data may still be needed.
     expect(triad.record(1)).toBeUndefined();
+  });
+
+  it('after a rejoin joins only the chosen instance', async () => {
+    const triad = new FormingHosts(members);
+    for (const at of everyone) await triad.start(at);
+    await triad.until(() => triad.allJoined());
+    const formed = triad.server(0).joined?.formed;
+    async function rejoin(instance = ''): Promise<FormingServer> {
+      triad.crash(2);
+      triad.disk(2).image.owner = encodeDirectoryRecord({ incarnation: 'x', rejoining: { instance, server: 'a' } });
+      const server = await triad.start(2);
+      await triad.world.run({ forMs: 2_000 });
+      return server;
+    }
+    const waiting = await rejoin('other');
+    expect(waiting.joined).toBeUndefined();
+    expect(waiting.reasons.at(-1)).toContain('no server of that instance can be reached');
+    expect((await rejoin(formed?.formation.instance)).joined?.formed).toEqual(formed);
   });
 
   it('with a single-server license needs no peers', async () => {

@@ -1,10 +1,13 @@
 import { LicError, silentLogger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { LostEntriesCheck, type LostEntriesCheckParts } from './lost-entries-check.ts';
 
 /** How often a fenced server sends its position in 5 s to a peer whose first calls fail with these codes. */
-async function announcements(failures: string[], isSuspended = false): Promise<number> {
+async function announcements(
+  failures: string[],
+  { isSuspended = false, isUp = true, state = 'fenced' } = {},
+): Promise<number> {
   const world = createVirtualWorld({ seed: 1 });
   let count = 0;
   const call = async (_peer: string, method: string) => {
@@ -17,10 +20,10 @@ async function announcements(failures: string[], isSuspended = false): Promise<n
     runtime: world.runtime('fenced'),
     logger: silentLogger,
     timing: { roundMs: 100 },
-    peers: { peers: () => ['peer'], isUp: () => true },
+    peers: { peers: () => ['peer'], isUp: () => isUp },
     calls: { call, handle: () => {} },
     ledger: { usage: () => ({ records: 3, hash: 'third' }), summary: () => ({ recoveredAtMs: null }) },
-    status: { onChange: () => {}, consensus: { status: () => ({ state: 'fenced' }) } },
+    status: { onChange: () => {}, consensus: { status: () => ({ state }) } },
     suspensions: { isSuspended },
   };
   new LostEntriesCheck(parts as unknown as LostEntriesCheckParts).start();
@@ -37,5 +40,76 @@ it('accepts that a server of 0.9.0 does not know the announcement', async () => 
 });
 
 it('announces nothing if it has suspended itself, since its state may be wrong', async () => {
-  expect(await announcements([], true)).toBe(0);
+  expect(await announcements([], { isSuspended: true })).toBe(0);
+});
+
+it.each([{ state: 'standby' }, { isUp: false }])('announces nothing for %j', async (condition) => {
+  expect(await announcements([], condition)).toBe(0);
+});
+
+/** A server with 3 records, whose disk and log hang. Its peer answers with these positions. */
+function hangingServer(state: string, positions: readonly object[] = []) {
+  const world = createVirtualWorld({ seed: 1 });
+  const handlers = new Map<string, (params: unknown) => unknown>();
+  const hang = () => new Promise(() => {});
+  const parts = {
+    runtime: world.runtime('leader'),
+    logger: silentLogger,
+    timing: { roundMs: 100 },
+    peers: { peers: () => ['peer'], isUp: () => true },
+    calls: { call: async () => positions, handle: handlers.set.bind(handlers) },
+    ledger: { usage: () => ({ records: 3, hash: 'third' }), summary: () => ({ recoveredAtMs: null }) },
+    status: {
+      onChange: () => {},
+      view: () => ({ state, term: 1 }),
+      consensus: { status: () => ({ state }), readBarrier: hang },
+    },
+    suspensions: { isSuspended: false },
+    usage: { hashOf: hang },
+  };
+  return { world, handlers, check: new LostEntriesCheck(parts as unknown as LostEntriesCheckParts) };
+}
+
+it("delays grants as soon as a peer's answer proves a loss", async () => {
+  const { world, check } = hangingServer('in-control', [{ records: 3, hash: 'other', recoveredAtMs: 0 }]);
+  check.start();
+  await world.run({ forMs: 1_000 });
+  expect(check.beforeProposing()).toBeDefined();
+});
+
+describe('a server whose disk and log hang while a fenced server announces a position', () => {
+  function announced(records: number, hash: string, state = 'in-control') {
+    const { world, handlers, check } = hangingServer(state);
+    const announce = () => handlers.get('log.fenced')?.({ records, hash, recoveredAtMs: 0 });
+    announce();
+    return { world, check, announce };
+  }
+
+  it.each([
+    ['is ahead of its log', 4, 'fourth', [true, true]],
+    ['differs from its newest record', 3, 'other', [true, true]],
+    ['is in its usage files', 2, 'second', [true, false]],
+    ['is its own', 3, 'third', [false, false]],
+  ])('delays grants for as long as necessary if the position %s', async (_, records, hash, areDelayed) => {
+    const { world, check } = announced(records, hash);
+    for (const isDelayed of areDelayed) {
+      await world.run({ forMs: 3_000 });
+      expect(check.beforeProposing() !== undefined).toBe(isDelayed);
+    }
+  });
+
+  it('delays nothing as a standby', () => {
+    expect(announced(4, 'fourth', 'standby').check.beforeProposing()).toBeUndefined();
+  });
+
+  it('releases delayed grants together if the announcement is repeated', async () => {
+    const { world, check, announce } = announced(2, 'second');
+    const released: string[] = [];
+    void check.beforeProposing()?.then(() => released.push('first'));
+    await world.run({ forMs: 3_950 });
+    announce();
+    void check.beforeProposing()?.then(() => released.push('second'));
+    await world.run({ forMs: 60 });
+    expect(released).toEqual(['first', 'second']);
+  });
 });

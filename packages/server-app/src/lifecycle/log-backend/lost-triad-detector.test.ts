@@ -1,6 +1,6 @@
 import type { ConsensusStatus } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { hasLostTriad, LostTriadDetector, type LostTriadFacts } from './lost-triad-detector.ts';
 import { isRolledBack } from './rolled-back.ts';
 
@@ -31,6 +31,20 @@ describe('a new directory has lost its triad', () => {
     ['not where it is counted on', { status: named('b1') }, false],
   ])('%s', (_what, changes, isLost) => {
     expect(hasLostTriad({ ...lost, ...changes })).toBe(isLost);
+  });
+
+  it('not while an operator has tied it to its instance', async () => {
+    const world = createVirtualWorld({ seed: 1 });
+    const onLost = vi.fn();
+    new LostTriadDetector({
+      runtime: world.runtime('b'),
+      roundMs: 100,
+      facts: () => lost,
+      isTied: () => true,
+      onLost,
+    }).start();
+    await world.run({ forMs: 10_000 });
+    expect(onLost).not.toHaveBeenCalled();
   });
 
   it('and is notified once, and not after it was stopped', async () => {
