@@ -14,6 +14,15 @@ function begin() {
 }
 
 describe('revoke', () => {
+  it('leaves a grant ending after a snapshot', async () => {
+    const { fixture, a } = begin();
+    const grant = a.take('compare');
+    fixture.run({ kind: 'revoke', grants: [grant], reason: '' });
+    await fixture.ledger.restore(fixture.ledger.snapshot());
+    expect([...fixture.ledger.endingGrants()]).toMatchObject([{ id: grant }]);
+    expect(fixture.pool('compare')).toMatchObject({ inUse: 1 });
+  });
+
   it('makes a grant ending: it counts until the client acknowledges it', () => {
     const { fixture, a } = begin();
     const grant = a.take('compare');

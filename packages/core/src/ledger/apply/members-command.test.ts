@@ -42,6 +42,16 @@ async function restored(chunks: AsyncIterable<Uint8Array>) {
   return copy;
 }
 
+it("counts a new member's lingering seat for the group's reservation", () => {
+  const fixture = fixtureWith('reserve: [{ group: design, count: 1 }]');
+  fixture.install([{ name: 'cad', count: 3, lingerSeconds: 600 }]);
+  const ann = fixture.client('ann', { user: 'ann' });
+  ann.checkin(ann.take('cad'));
+  expect(fixture.pool('cad')?.reserved).toBe(1);
+  fixture.run(members(['ann']));
+  expect(fixture.pool('cad')?.reserved).toBeUndefined();
+});
+
 it('lets members in whatever the case of their names, and records only changes', () => {
   const fixture = fixtureWith('include: [{ group: design }]', { user: 'Ann', through: 'Layout' }, 'bob');
   expect(['aNN', 'cem'].map((user) => outcomeOf(fixture, user))).toEqual(['granted', 'NOT_INCLUDED']);

@@ -126,6 +126,16 @@ describe('a booking', () => {
     expect(seats(fixture)).toBe('2 in use, 2 booked');
   });
 
+  it('gets its lingering seats back after a snapshot, and their holder may use them meanwhile', async () => {
+    const { fixture, job } = booked([{ ...cad, count: 2, lingerSeconds: 30 }]);
+    job.checkin(job.take('cad', { count: 2, booking }));
+    await fixture.ledger.restore(fixture.ledger.snapshot());
+    job.checkin(job.take('cad', { booking }));
+    fixture.atMs += 30_000;
+    fixture.run({ kind: 'tick' });
+    expect(seats(fixture)).toBe('2 in use, 2 booked');
+  });
+
   it('is no way around the policy, which counts drawn seats once', () => {
     const { fixture, booker, job, desktop } = booked();
     applyPolicy(fixture, 'exclude: [{ user: user-desktop }]\n    max: [{ user: ann, count: 2 }]');

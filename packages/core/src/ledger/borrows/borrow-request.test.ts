@@ -275,3 +275,13 @@ describe('borrowed seats', () => {
     expect(old.reply(giveBack(sessionId('ann')))).toMatchObject({ kind: 'rejected', code: 'LEDGER_VERSION' });
   });
 });
+
+it('names the longest borrow of all versions if none allows the duration', () => {
+  const fixture = new LedgerFixture([
+    compare,
+    { ...compare, version: '2', borrow: { longestSeconds: 60, countMax: 2 } },
+  ]);
+  expect(borrow(fixture, 'ann', { untilMs: startMs + 3 * hourMs })).toMatchObject({
+    denial: { code: 'BORROW_TOO_LONG', message: expect.stringContaining('for 7200 s') },
+  });
+});

@@ -6,6 +6,7 @@ import type { LedgerReply } from '../contract/replies.ts';
 import { createLedger } from '../create-ledger.ts';
 import { holdersSearchedMax } from '../pools/pools.ts';
 import { LedgerFixture, sessionId, startMs, type TestFeature } from '../testing/ledger-fixture.ts';
+import { applyRules } from '../testing/policy-fixture.ts';
 
 const unshared: TestFeature = { name: 'cad', count: 1, borrow: { longestSeconds: 7200, countMax: 9 } };
 const cad: TestFeature = { ...unshared, sharedBy: ['user', 'host'] };
@@ -13,8 +14,8 @@ const laptop = { user: 'ann', host: 'laptop' };
 const id = sessionId('trip');
 
 /** A ledger in which ann holds one seat of `cad` on her laptop. */
-function holding(terms: Partial<TestFeature> = {}, rules?: string) {
-  const fixture = new LedgerFixture([{ ...cad, ...terms }]);
+function holding(terms: Partial<TestFeature> = {}, rules?: string, feature = cad) {
+  const fixture = new LedgerFixture([{ ...feature, ...terms }]);
   if (rules !== undefined) {
     const text = `policy: 1\nfeatures:\n  cad: { ${rules} }\n`;
     expect(fixture.reply({ kind: 'policy', text, document: parsePolicy(text) })).toEqual({ kind: 'ok' });
@@ -25,6 +26,11 @@ function holding(terms: Partial<TestFeature> = {}, rules?: string) {
 }
 
 const outcomeOf = (reply: LedgerReply) => (reply.kind === 'denied' ? reply.denial.code : reply.kind);
+
+function usageRecordsOf({ log }: LedgerFixture): unknown[] {
+  const copy = createLedger({ verifyLicense: () => undefined });
+  return log.flatMap((bytes, at) => copy.apply(at + 1, bytes).lines).map(({ line }): unknown => JSON.parse(line));
+}
 
 function expectInTheWay(reply: LedgerReply, code: string, why: string): void {
   const message = expect.stringMatching(new RegExp(`Your own checkout is in the way: .*${why}`));
@@ -114,6 +120,34 @@ describe('a borrow by the holder of a seat', () => {
   });
 });
 
+describe('a borrow of a named seat', () => {
+  const named: TestFeature = { ...unshared, named: { changesMax: 1, per: 'month' } };
+
+  it.each(['max: [{ user: "*", count: 1 }]', 'borrow: { keep: 1 }'])('is not kept from its holder by %s', (rules) => {
+    const { fixture, ann } = holding({}, rules, named);
+    expect(outcomeOf(ann.borrow('cad'))).toBe('borrowed');
+    expect(fixture.pool('cad')?.inUse).toBe(1);
+  });
+
+  it('has no share in the usage record of earlier ledger versions', () => {
+    const fixture = new LedgerFixture([named], { ledgerVersion: ownSeatBorrowsVersion - 1 });
+    fixture.client('ann').borrow('cad');
+    const last = usageRecordsOf(fixture).at(-1);
+    expect(last).toHaveProperty('kind', 'borrowed');
+    expect(last).not.toHaveProperty('share');
+  });
+
+  it('defers no lingering, which earlier ledger versions do not know', () => {
+    const fixture = new LedgerFixture([named], { ledgerVersion: ownSeatBorrowsVersion - 1 });
+    const ann = fixture.client('ann');
+    const grant = ann.take('cad');
+    ann.borrow('cad', { borrow: id });
+    fixture.install([{ ...unshared, lingerSeconds: 600 }]);
+    ann.checkin(grant);
+    expect(fixture.run({ kind: 'return', borrow: id }).events).toMatchObject([{ kind: 'borrowEnded' }]);
+  });
+});
+
 describe("a denial names the user's own checkout", () => {
   it.each([[[]], [['user']], [['host']]] as const)('if the license shares seats by %j', (fields) => {
     const ann = new LedgerFixture([fields.length === 0 ? unshared : { ...cad, sharedBy: fields }]).client('ann');
@@ -137,6 +171,35 @@ describe("a denial names the user's own checkout", () => {
     const ann = new LedgerFixture([{ ...unshared, count: 5, tokens }]).client('ann');
     ann.take('mesh');
     expectInTheWay(ann.borrow('mesh'), 'NO_SEATS', 'does not share');
+  });
+
+  it("that uses up a token pool's max rule", () => {
+    const fixture = new LedgerFixture([
+      { ...unshared, count: 9, tokens: [{ name: 'mesh', version: '1.0', tokens: 3 }] },
+    ]);
+    applyRules(fixture, [{ feature: 'cad', kind: 'max', by: 'user', name: '*', count: 3 }]);
+    const ann = fixture.client('ann');
+    ann.take('mesh');
+    expectInTheWay(ann.borrow('mesh'), 'MAX_REACHED', 'does not share');
+  });
+
+  it('of a lower version, which a max rule counts too', () => {
+    const { fixture, ann } = holding({}, 'max: [{ user: "*", count: 1 }]');
+    fixture.install([cad, { ...cad, version: '2.0' }]);
+    expectInTheWay(ann.borrow('cad', { version: '2.0' }), 'MAX_REACHED', 'its version');
+  });
+
+  it('from before the license shared seats', () => {
+    const { fixture, ann } = holding({}, undefined, unshared);
+    fixture.install([cad]);
+    expectInTheWay(ann.borrow('cad'), 'NO_SEATS', 'does not share');
+  });
+
+  it('on the same host rather than one on another host', () => {
+    const { fixture, ann } = holding({ count: 2 });
+    ann.borrow('cad');
+    fixture.client('desk', { user: 'ann' }).take('cad');
+    expectInTheWay(ann.borrow('cad'), 'NO_SEATS', 'already borrowed');
   });
 
   it('among the newest grants of the pool, or in the same session', () => {
@@ -177,6 +240,7 @@ describe("a denial names the user's own checkout", () => {
 
   it('that is ending', () => {
     const { fixture, ann, grant } = holding();
+    ann.checkin(ann.take('cad'));
     fixture.run({ kind: 'revoke', grants: [grant], reason: '' });
     expectInTheWay(ann.borrow('cad'), 'NO_SEATS', 'it is ending');
   });
@@ -302,9 +366,7 @@ describe('a seat that is both held and borrowed', () => {
   it('has one share in the usage record, so that reports count it once', () => {
     const { fixture, ann, grant } = holding();
     ann.borrow('cad');
-    const copy = createLedger({ verifyLicense: () => undefined });
-    const lines = fixture.log.flatMap((bytes, at) => copy.apply(at + 1, bytes).lines);
-    expect(lines.slice(-2).map(({ line }): unknown => JSON.parse(line))).toMatchObject([
+    expect(usageRecordsOf(fixture).slice(-2)).toMatchObject([
       { kind: 'granted', share: grant },
       { kind: 'borrowed', share: grant },
     ]);

@@ -84,6 +84,71 @@ it('queues a request that checkins, the end of a borrow or a booking can satisfy
   expect(ask(fixture, 'lab', { count: 10, ...wait }).kind).toBe('queued');
 });
 
+it('queues a booking whose features fit a token pool together', () => {
+  const fixture = ledgerWith([units]);
+  ask(fixture, 'bob', { count: 3 });
+  expect(ask(fixture, 'eve', { ...book, more: [{ feature: 'mesh', count: 1 }], ...wait }).kind).toBe('queued');
+});
+
+describe('a request for which all floating seats are reserved', () => {
+  const named: TestFeature = { name: 'cad', version: '2', count: 1, named: { changesMax: 1, per: 'day' } };
+  const hopeless = { denial: { message: expect.stringContaining('Even with every seat free') } };
+
+  /** The only named seat belongs to eve, and expires in 10 minutes. */
+  function withNamedSeat(): LedgerFixture {
+    const fixture = ledgerWith([cad, { ...named, expiresAt: later }], forLab('cad', 10));
+    const eve = newClient(fixture, 'eve');
+    eve.checkin(eve.take('cad'));
+    return fixture;
+  }
+
+  it("may wait for its user's named seat in a future license", () => {
+    const fixture = withNamedSeat();
+    fixture.install([cad, { ...named, startsAt: later }]);
+    expect(ask(fixture, 'eve', wait).kind).toBe('queued');
+  });
+
+  it.each<[string, string, CheckoutOptions, number]>([
+    ['belongs to another user', 'ann', {}, 0],
+    ['has just expired', 'eve', {}, 600_000],
+    ["can't be booked", 'eve', book, 0],
+  ])('is denied if the named seat %s', (_, user, request, afterMs) => {
+    const fixture = withNamedSeat();
+    fixture.atMs += afterMs;
+    expect(ask(fixture, user, { ...request, ...wait })).toMatchObject(hopeless);
+  });
+});
+
+describe('a waiting booking of two features', () => {
+  const features = [cad, { ...cad, version: '2', count: 4, startsAt: later }, { name: 'mesh', count: 1 }];
+  const both = { ...book, more: [{ feature: 'mesh', count: 1 }], ...wait };
+
+  it.each([
+    [6, usableSeatsVersion, 'denied'],
+    [7, usableSeatsVersion, 'granted'],
+    [7, usableSeatsVersion - 1, 'denied'],
+  ])('keeps the second only if %d of the first are within reach (ledger version %d)', (count, ledgerVersion, kind) => {
+    const fixture = new LedgerFixture(features, { ledgerVersion });
+    applyRules(fixture, [forLab()]);
+    ask(fixture, 'bob');
+    expect(ask(fixture, 'eve', { count, ...both }).kind).toBe('queued');
+    fixture.atMs += 599_000;
+    expect(newClient(fixture, 'dee').checkout('mesh').kind).toBe(kind);
+  });
+
+  it('passes a request that waits for a future license', () => {
+    const fixture = ledgerWith(features, forLab());
+    const bob = newClient(fixture, 'bob');
+    const grant = bob.take('mesh');
+    expect([ask(fixture, 'eve', { count: 7, ...wait }).kind, ask(fixture, 'dee', both).kind]).toEqual([
+      'queued',
+      'queued',
+    ]);
+    bob.checkin(grant);
+    expect(serveQueues(fixture)).toMatchObject([{ user: 'dee' }]);
+  });
+});
+
 describe('a waiting request', () => {
   const max: TestRule = { feature: 'cad', kind: 'max', by: 'user', name: '*', count: 5 };
   it.each<[string, string, (fixture: LedgerFixture) => unknown]>([
@@ -99,6 +164,15 @@ describe('a waiting request', () => {
     change(fixture);
     expect(eve.checkout('cad', {}, 1)).toMatchObject({ denial: { code, rule: { where: 'line 1' } } });
     expect(ask(fixture, 'dee').kind).toBe('granted');
+  });
+
+  it("is denied when a token pool's limit makes it hopeless", () => {
+    const fixture = ledgerWith([units]);
+    ask(fixture, 'bob', { count: 3 });
+    const eve = newClient(fixture, 'eve');
+    eve.checkout('cad', { count: 2, ...wait });
+    applyRules(fixture, [{ ...max, feature: 'units' }]);
+    expect(eve.checkout('cad', {}, 1)).toMatchObject({ denial: { code: 'MAX_REACHED' } });
   });
 
   it.each([
@@ -132,6 +206,18 @@ describe('a waiting request', () => {
     expect(serveQueues(fixture)).toMatchObject([{ user: 'cem', version: '2' }]);
   });
 
+  it.each([
+    [usableSeatsVersion, true],
+    [usableSeatsVersion - 1, false],
+  ])('under ledger version %d, is assigned to a pool of one of two versions: %s', (ledgerVersion, namesPool) => {
+    const fixture = new LedgerFixture([cad, { ...cad, version: '2', count: 1 }], { ledgerVersion });
+    const bob = newClient(fixture, 'bob');
+    const grant = bob.take('cad');
+    ask(fixture, 'eve', { count: 10, ...wait });
+    bob.checkin(grant);
+    expect(fixture.ledger.assignable(() => true).map(({ pool }) => pool !== undefined)).toEqual([namesPool]);
+  });
+
   it('keeps nobody from reserved seats', () => {
     const fixture = ledgerWith([cad]);
     ask(fixture, 'dee', { count: 6 });
@@ -150,6 +236,8 @@ describe('a waiting request', () => {
     applyRules(fixture, [forLab()]);
     expect(ask(fixture, 'eve', { count: 7, ...wait }).kind).toBe('queued');
     expect(ask(fixture, 'bob')).toMatchObject({ denial: { code: 'NO_SEATS' } });
+    // A reload examines the queue by the earlier rules, so the raise must examine it again.
+    fixture.install([cad]);
     fixture.run({ kind: 'raiseVersion', ledgerVersion: usableSeatsVersion });
     expect(fixture.ledger.queueHeads()).toEqual([]);
     expect(ask(fixture, 'bob').kind).toBe('granted');

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { PolicyRule } from '../../policy/document.ts';
-import { orderedReservationsVersion } from '../contract/ledger-versions.ts';
+import { orderedReservationsVersion, usableSeatsVersion } from '../contract/ledger-versions.ts';
 import { LedgerFixture, type TestClient } from '../testing/ledger-fixture.ts';
 import { applyRules } from '../testing/policy-fixture.ts';
 
@@ -50,6 +50,22 @@ it('lets a single reserved seat pass the queue', () => {
   clientOf(fixture, 'west').take('cad');
   expect(clientOf(fixture, 'south').checkout('cad', { count: 2, waitMs: 60_000 }).kind).toBe('queued');
   expect(clientOf(fixture, 'north').checkout('cad').kind).toBe('granted');
+});
+
+it.each([
+  [usableSeatsVersion, { grant: { version: '2', count: 2 } }],
+  [usableSeatsVersion - 1, { kind: 'denied' }],
+])('lets a part of a count pass the queue in the version that keeps it (ledger version %d)', (ledgerVersion, reply) => {
+  const fixture = new LedgerFixture([cad, { ...cad, version: '2' }], { ledgerVersion });
+  reserve(fixture, twoEach.slice(0, 1));
+  clientOf(fixture, 'west').take('cad');
+  clientOf(fixture, 'west').take('cad', { version: '2' });
+  for (const [version, count] of [
+    ['1', 3],
+    ['2', 1],
+  ] as const)
+    clientOf(fixture, 'south').checkout('cad', { version, count, waitMs: 60_000 });
+  expect(clientOf(fixture, 'north').checkout('cad', { count: 3, countMin: 1 })).toMatchObject(reply);
 });
 
 it('keeps the earlier rule after an expiry, until the ledger version is raised', () => {

@@ -125,6 +125,15 @@ describe('a lingering seat', () => {
     expect(fixture.ledger.nextDeadlineMs()).toBe(sinceMs + 100_000);
   });
 
+  it('is free immediately if it is checked in at the end of its minimum time', () => {
+    const fixture = new LedgerFixture([{ name: 'compare', count: 1, minimumSeconds: 100 }]);
+    const a = fixture.client('a');
+    const grant = a.take('compare');
+    fixture.atMs += 100_000;
+    a.checkin(grant);
+    expect(fixture.pool('compare')).toMatchObject({ inUse: 0 });
+  });
+
   it('is used by its holder again, also by another process of it, and by one that waits', () => {
     const fixture = new LedgerFixture([{ ...linger, count: 1 }]);
     const a = fixture.client('a');

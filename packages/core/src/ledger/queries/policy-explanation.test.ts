@@ -3,8 +3,9 @@ import { expect, it } from 'vitest';
 import type { Asker, PolicyDocument } from '../../policy/document.ts';
 import { allSteps } from '../../steps/all-steps.ts';
 import type { Denial } from '../contract/denial.ts';
+import type { DenialCode } from '../contract/denial-codes.ts';
 import { LedgerFixture, type TestFeature } from '../testing/ledger-fixture.ts';
-import { applyRules } from '../testing/policy-fixture.ts';
+import { applyRules, type TestRule } from '../testing/policy-fixture.ts';
 
 const runs = Number(process.env.LIC_MODEL_RUNS ?? 60);
 
@@ -164,9 +165,62 @@ it('shows the price in the version of a token pool that a checkout takes', () =>
   const fixture = new LedgerFixture([unitsOf('1.0', 2), unitsOf('2.0', 3)]);
   applyRules(fixture, [{ feature: 'units', kind: 'max', by: 'user', name: '*', count: 6 }]);
   const { pools } = fixture.ledger.explainPolicy('draw', askerOf({ user: 'ann' }));
-  expect(pools).toMatchObject([{ feature: 'units', price: 2 }]);
+  expect(pools).toMatchObject([{ feature: 'units', kind: 'tokens', price: 2 }]);
   fixture.client('ann').take('draw');
   expect(fixture.ledger.pools().map(({ inUse }) => inUse)).toEqual([2, 0]);
+});
+
+it.each([
+  ['draw', 'exclude', 'ann', 'EXCLUDED'],
+  ['draw', 'include', 'bob', 'NOT_INCLUDED'],
+  ['pages', 'exclude', 'ann', 'EXCLUDED'],
+  ['unlicensed', 'exclude', 'ann', 'EXCLUDED'],
+] as const)('names the rule that denies %s: %s %s', (feature, kind, name, code) => {
+  const fixture = new LedgerFixture([
+    { name: 'draw', count: 1 },
+    { name: 'pages', count: 9, metered: 'day' },
+  ]);
+  applyRules(fixture, [
+    { feature: '*', kind: 'priority', by: 'user', name: 'ann', count: 5 },
+    { feature: '*', kind, by: 'user', name },
+  ]);
+  const explanation = fixture.ledger.explainPolicy(feature, askerOf({ user: 'ann' }));
+  const rule = { line: 2 };
+  expect(explanation).toMatchObject({ allowed: false, code, rule, barredBy: rule, priorityRule: { line: 1 } });
+  expect(explanation).not.toHaveProperty('pools');
+});
+
+it('names the limit that is reached, and not an earlier one', () => {
+  const fixture = new LedgerFixture([{ name: 'draw', count: 9 }]);
+  applyRules(fixture, [
+    { feature: 'draw', kind: 'max', by: 'user', name: '*', count: 5 },
+    { feature: 'draw', kind: 'max', by: 'host', name: '*', count: 1 },
+  ]);
+  fixture.client('bob', { host: 'desk' }).take('draw');
+  expect(fixture.ledger.explainPolicy('draw', askerOf({ user: 'ann', host: 'desk' })).rule?.line).toBe(2);
+});
+
+const forDesk = { feature: 'draw', by: 'host', name: 'desk' } as const;
+const oneEach = { feature: 'draw', kind: 'max', by: 'user', name: '*', count: 1 } as const;
+
+it.each<[DenialCode | undefined, TestRule, Partial<TestFeature>, readonly string[]]>([
+  ['RESERVED', { ...forDesk, kind: 'reserve', count: 2 }, {}, ['host']],
+  ['NO_SEATS', { ...forDesk, kind: 'reserve', count: 2 }, {}, ['host']],
+  ['NO_SEATS', { ...forDesk, kind: 'reserve', count: 1 }, {}, []],
+  ['MAX_REACHED', { ...forDesk, kind: 'reserve', count: 2 }, {}, []],
+  ['VERSION_NOT_LICENSED', { ...forDesk, kind: 'include' }, {}, []],
+  [undefined, { ...forDesk, kind: 'exclude', feature: '*' }, {}, ['host']],
+  [undefined, { ...forDesk, kind: 'exclude', feature: 'mesh' }, {}, []],
+  [undefined, { ...forDesk, kind: 'reserve', count: 2 }, {}, []],
+  ['MAX_REACHED', oneEach, { sharedBy: ['host'] }, ['host']],
+  ['MAX_REACHED', oneEach, { sharedBy: ['display'] }, []],
+  ['NO_SEATS', oneEach, { sharedBy: ['host'] }, []],
+])('after %s under the rule %j and the terms %j, asks for %j', (code, rule, terms, properties) => {
+  const fixture = new LedgerFixture([{ name: 'draw', count: 3, ...terms }]);
+  fixture.client('ann', { user: 'ann', host: 'desk' }).take('draw', { display: ':0' });
+  applyRules(fixture, [rule]);
+  const dependencies = fixture.ledger.locationDependencies?.('draw', askerOf({ user: 'ann' }), code);
+  expect(dependencies?.map(({ property }) => property)).toEqual(properties);
 });
 
 it('names the rule through which an unknown host could reverse a grant or a denial', () => {
@@ -194,6 +248,9 @@ it('locates a user by a seat of the feature, or else by any seat, at the known h
   expect(locate('view', { user: 'ann' })).toEqual(desk);
   expect(locate('draw', { user: 'ann', host: 'desk' })).toEqual(desk);
   expect(locate('draw', { user: 'ann', host: 'geo-2' })).toBeUndefined();
+  expect(locate('draw', { user: 'ann', address: desk.address })).toEqual(desk);
   expect(locate('draw', { user: 'bob' })).toEqual(geo);
   expect(locate('draw', { user: 'cem' })).toBeUndefined();
+  checkOut(fixture, { feature: 'draw', user: 'ann', ...desk, waitMs: 60_000 });
+  expect(locate('draw', { user: 'ann' })).toEqual(desk);
 });

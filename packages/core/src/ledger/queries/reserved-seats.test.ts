@@ -1,11 +1,16 @@
 import { expect, it } from 'vitest';
 import type { PolicyRule } from '../../policy/document.ts';
+import { usableSeatsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { LedgerFixture, type TestFeature } from '../testing/ledger-fixture.ts';
 
 /** A ledger whose policy reserves seats of every feature for these users. */
-function reserving(features: readonly TestFeature[], seats: Readonly<Record<string, number>>): LedgerFixture {
-  const fixture = new LedgerFixture(features);
+function reserving(
+  features: readonly TestFeature[],
+  seats: Readonly<Record<string, number>>,
+  open = {},
+): LedgerFixture {
+  const fixture = new LedgerFixture(features, open);
   const rules = Object.entries(seats).map(
     ([name, count], at): PolicyRule => ({ line: at + 1, feature: '*', kind: 'reserve', by: 'user', name, count }),
   );
@@ -37,6 +42,14 @@ it('counts a reservation once for all versions, in the highest ones', () => {
   ]);
 });
 
+it.each([
+  [usableSeatsVersion, [0, 3]],
+  [usableSeatsVersion - 1, [1, 2]],
+])('under ledger version %d, shows seats of two versions with an overdraft as %j', (ledgerVersion, reserved) => {
+  const features = ['1', '2'].map((version) => ({ name: 'cad', version, count: 2, overdraft: 1 }));
+  expect(reservedIn(reserving(features, { zoe: 3 }, { ledgerVersion }))).toEqual(reserved);
+});
+
 it.each([0, 2, 4, 9])('leaves others exactly the seats that are not shown as reserved, with %i reserved', (zoe) => {
   const features = ['1', '2'].map((version) => ({ name: 'cad', version, count: 2, overdraft: 1 }));
   const fixture = reserving(features, { zoe });
@@ -48,15 +61,18 @@ it.each([0, 2, 4, 9])('leaves others exactly the seats that are not shown as res
   expect(reservedIn(fixture).reduce((sum, seats) => sum + seats)).toBe(shown);
 });
 
-it('reserves nothing where nobody competes for seats', () => {
-  const features: TestFeature[] = [
-    { name: 'view', count: 'uncounted' },
-    { name: 'render', count: 9, metered: 'month' },
-    { name: 'sketch', count: 9, named: { changesMax: 1, per: 'month' } },
-    { name: 'old', count: 9, expiresAt: '2020-01-01' },
-  ];
-  expect(reservedIn(reserving(features, { zoe: 2 }))).toEqual([0, 0, 0, 0]);
-});
+it.each([usableSeatsVersion - 1, usableSeatsVersion])(
+  'reserves nothing where nobody competes (version %d)',
+  (ledgerVersion) => {
+    const features: TestFeature[] = [
+      { name: 'view', count: 'uncounted' },
+      { name: 'render', count: 9, metered: 'month' },
+      { name: 'sketch', count: 9, named: { changesMax: 1, per: 'month' } },
+      { name: 'old', count: 9, expiresAt: '2020-01-01' },
+    ];
+    expect(reservedIn(reserving(features, { zoe: 2 }, { ledgerVersion }))).toEqual([0, 0, 0, 0]);
+  },
+);
 
 it('counts all reservations, and lists a limited number', () => {
   const count = ledgerLimits.reservationsListedMax + 1;

@@ -112,6 +112,22 @@ describe('the wait after a recovery', () => {
     expect(fixture.client('cy').checkout('draw')).toMatchObject(granted);
   });
 
+  it('queues an open feature behind the checkouts that wait for its closed suite', () => {
+    const fixture = new LedgerFixture([quick, slow]);
+    const ada = fixture.client('ada');
+    ada.take('quick', { count: 2 });
+    ada.take('slow');
+    fixture.client('bob').checkout('slow', { count: 2, waitMs: 86_400_000 });
+    fixture.run({ kind: 'recover' });
+    fixture.run({ kind: 'waited', totalMs: defaultHoldMs });
+    fixture.install([quick, { ...slow, suite: suiteOf('quick') }]);
+    expect(fixture.client('cy').checkout('quick', { waitMs: 86_400_000 })).toMatchObject({ kind: 'queued' });
+  });
+
+  it('ignores a repeated `waited`', () => {
+    expect(recovered([quick], 1_000).run({ kind: 'waited', totalMs: 1_000 }).events).toEqual([]);
+  });
+
   it('is part of the hash and of a snapshot', async () => {
     const fixture = recovered([quick, slow], defaultHoldMs);
     expect(fixture.ledger.hash()).not.toBe(recovered([quick, slow], defaultHoldMs - 1).ledger.hash());
@@ -139,6 +155,21 @@ it('keeps a single wait before its ledger version, and freezes that when the ver
   expect(fixture.client('bob').checkout('quick')).toMatchObject(closed(hourHoldMs));
 });
 
+it('hashes a single wait as 0.9.0 does, so that the servers agree during an upgrade', () => {
+  const fixture = new LedgerFixture([{ name: 'cad', count: 1 }], { ledgerVersion: frozenWaitVersion - 1 });
+  fixture.run({ kind: 'recover' });
+  expect(fixture.ledger.hash()).toBe('d381e8b9546aa7162f4c41aa32c27b21');
+});
+
+it('neither begins with an installation nor is frozen before its ledger version', () => {
+  const fixture = new LedgerFixture([quick], { ledgerVersion: frozenWaitVersion - 2 });
+  fixture.run({ kind: 'install', license: licenseText([slow]), licenseHash: anyHash, precedesRecovery: true });
+  expect(fixture.client('ada').checkout('slow')).toMatchObject(granted);
+  fixture.run({ kind: 'recover' });
+  fixture.run({ kind: 'raiseVersion', ledgerVersion: frozenWaitVersion - 1 });
+  expect(fixture.ledger.openingWait()).toBeUndefined();
+});
+
 it('says that only a shorter longest lease would shorten a single wait', () => {
   const shortens = (ledgerVersion: number, leaseSeconds: number): boolean => {
     const { ledger } = new LedgerFixture([quick, slow], { ledgerVersion });
@@ -160,6 +191,33 @@ describe('the opening times', () => {
     expect(fixture.ledger.openingTimes(0)).toEqual(previewed);
     expect(describeOpeningTimes(previewed)).toEqual(['in 62 s: merge, quick', 'in 61 min: all other features']);
     expect(describeOpeningTimes(fixture.ledger.openingTimes(defaultHoldMs))[0]).toBe('now: merge, quick');
+  });
+
+  it('are the longest for a feature that the license lacks', () => {
+    expect(recovered([quick, slow], 1_000).ledger.closedForMs('unknown', 1_000)).toBe(hourHoldMs - 1_000);
+  });
+
+  it('are those of a feature itself if a reload moves it to a suite that opens earlier', () => {
+    const fixture = recovered([quick, slow]);
+    fixture.install([{ ...quick, suite: suiteOf('slow') }]);
+    expect(fixture.ledger.closedForMs('slow', 0)).toBe(hourHoldMs);
+  });
+
+  it('are those of the first suite that opens if an open feature was denied', () => {
+    const medium = { name: 'medium', count: 1, leaseSeconds: 600 };
+    const fixture = recovered([quick, medium, slow], defaultHoldMs);
+    fixture.install([quick, ...[medium, slow].map((suite) => ({ ...suite, suite: suiteOf('quick') }))]);
+    const { ledger } = fixture;
+    expect(ledger.closedForMs('quick', defaultHoldMs)).toBe(ledger.closedForMs('medium', defaultHoldMs));
+  });
+
+  it('are exact up to the limits of their text', () => {
+    const features = [...'abcdefghij'];
+    const earlier = Array.from({ length: 8 }, () => ({ inMs: 120_000, features }));
+    expect(describeOpeningTimes({ earlier, othersInMs: 7_200_000 }).slice(-2)).toEqual([
+      `in 120 s: ${features.join(', ')}`,
+      'in 120 min: all other features',
+    ]);
   });
 
   it('stay short for a large license', () => {
