@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { usableSeatsVersion } from '../contract/ledger-versions.ts';
+import { limited } from '../testing/denial-cases.ts';
 import { type CheckoutOptions, LedgerFixture, startMs, type TestFeature } from '../testing/ledger-fixture.ts';
 import { applyRules, newClient, serveQueues, type TestRule } from '../testing/policy-fixture.ts';
 
@@ -47,6 +48,16 @@ describe('a new request that no checkin can satisfy', () => {
     expect(reply).toMatchObject({ denial: { code: 'NO_SEATS', feature: 'mesh' } });
   });
 
+  it('is told so even if the queue is full', () => {
+    const fixture = ledgerWith([cad], forLab());
+    ask(fixture, 'bob', { count: 6 });
+    ask(fixture, 'cem', wait);
+    const replies = [1, 7].map((count) =>
+      limited('queuePerFeatureMax', 1, () => ask(fixture, 'eve', { count, ...wait })),
+    );
+    expect(replies).toMatchObject([{ denial: { code: 'QUEUE_FULL' } }, { denial: { code: 'RESERVED' } }]);
+  });
+
   it('is denied from the moment at which an add-on expires', () => {
     const fixture = ledgerWith([cad, { ...cad, version: '2', count: 4, expiresAt: later }], forLab());
     fixture.atMs += 600_000;
@@ -88,6 +99,15 @@ it('queues a booking whose features fit a token pool together', () => {
   const fixture = ledgerWith([units]);
   ask(fixture, 'bob', { count: 3 });
   expect(ask(fixture, 'eve', { ...book, more: [{ feature: 'mesh', count: 1 }], ...wait }).kind).toBe('queued');
+});
+
+it('queues a booking whose first feature exactly fills its own pool, which leaves the tokens to the second', () => {
+  const fixture = ledgerWith([{ ...cad, count: 2 }, units]);
+  ask(fixture, 'bob');
+  newClient(fixture, 'bob').take('mesh');
+  expect(ask(fixture, 'eve', { count: 2, ...book, more: [{ feature: 'mesh', count: 3 }], ...wait }).kind).toBe(
+    'queued',
+  );
 });
 
 describe('a request for which all floating seats are reserved', () => {
@@ -134,6 +154,14 @@ describe('a waiting booking of two features', () => {
     expect(ask(fixture, 'eve', { count, ...both }).kind).toBe('queued');
     fixture.atMs += 599_000;
     expect(newClient(fixture, 'dee').checkout('mesh').kind).toBe(kind);
+  });
+
+  it('keeps the second if exactly the minimum of the first is within reach', () => {
+    const fixture = ledgerWith(features, forLab());
+    ask(fixture, 'bob');
+    expect(ask(fixture, 'eve', { count: 9, countMin: 6, ...both }).kind).toBe('queued');
+    fixture.atMs += 599_000;
+    expect(newClient(fixture, 'dee').checkout('mesh').kind).toBe('denied');
   });
 
   it('passes a request that waits for a future license', () => {

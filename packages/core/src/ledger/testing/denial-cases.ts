@@ -67,7 +67,7 @@ class Site extends LedgerFixture {
 }
 
 /** Runs `request` under a lower limit, since the real ones take up to a million records. */
-function limited(limit: keyof typeof ledgerLimits, value: number, request: () => LedgerReply): LedgerReply {
+export function limited(limit: keyof typeof ledgerLimits, value: number, request: () => LedgerReply): LedgerReply {
   const real = ledgerLimits[limit];
   Object.assign(ledgerLimits, { [limit]: value });
   try {
