@@ -84,7 +84,11 @@ def next_pause_ms(last: Attempt) -> int:
     """The pause does not double during a move, so that programs soon find the new servers."""
     if not last.has_hour or last.whole.get("code") == "NEEDS_CLERK":
         return first_pause_ms()
-    return _shortened(min(max(2 * last.pause_ms, PAUSE_MS_MIN), PAUSE_MS_MAX))
+    # The last pause has its own jitter, which must not add up with this one.
+    full_ms = PAUSE_MS_MIN
+    while full_ms < min(2 * last.pause_ms, PAUSE_MS_MAX):
+        full_ms *= 2
+    return _shortened(min(full_ms, PAUSE_MS_MAX))
 
 
 def _shortened(pause_ms: int) -> int:

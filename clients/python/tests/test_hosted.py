@@ -286,7 +286,7 @@ class Refreshes(HostedCase):
         self.assertEqual(self.refreshes_in_a_poll(), 0)
 
     def test_the_pause_doubles_up_to_five_minutes_and_starts_again_after_an_hour(self) -> None:
-        for pause_ms, age_ms, expected_ms in ((0, 0, 1e4), (9000, 9000, 18_000), (2e5, 2e5, 3e5), (2e5, 3.7e6, 1e4)):
+        for pause_ms, age_ms, expected_ms in ((0, 0, 1e4), (8000, 8000, 20_000), (2e5, 2e5, 3e5), (2e5, 3.7e6, 1e4)):
             pauses = {next_pause_ms(Attempt({"atMs": 0, "pauseMs": pause_ms}, {}, age_ms)) for _ in range(50)}
             self.assertTrue(0.8 * expected_ms <= min(pauses) < max(pauses) <= expected_ms, pauses)
 

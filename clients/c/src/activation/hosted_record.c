@@ -76,7 +76,11 @@ bool hosted_record_is_paused(const struct last_attempt *last, bool has_refused_c
 int64_t hosted_record_next_pause_ms(const struct last_attempt *last, int64_t wall_ms) {
   if (hosted_record_is_moving(last)) return with_jitter(PAUSE_MS_MIN);
   if (last_attempt_is_paused(last, wall_ms)) return last->pause_ms;
-  return with_jitter(lesser(greater(2 * hosted_record_kept_pause_ms(last, wall_ms), PAUSE_MS_MIN), PAUSE_MS_MAX));
+  // The last pause has its own jitter, which must not add up with this one.
+  int64_t least_ms = lesser(2 * hosted_record_kept_pause_ms(last, wall_ms), PAUSE_MS_MAX);
+  int64_t full_ms = PAUSE_MS_MIN;
+  while (full_ms < least_ms) full_ms *= 2;
+  return with_jitter(lesser(full_ms, PAUSE_MS_MAX));
 }
 
 bool hosted_record_is_moving(const struct last_attempt *last) { return text_equal(last->code, "NEEDS_CLERK"); }

@@ -106,7 +106,7 @@ static void threads_share_a_refresh_whose_pause_doubles(void) {
   expect_outage(client);
   int64_t second_ms = let_pass(client, 0);
   CHECK(atomic_get(&service.requests) == 3 && first_ms >= 8000 && first_ms <= 10000);
-  CHECK(second_ms > first_ms && second_ms <= 2 * first_ms);
+  CHECK(second_ms >= 16000 && second_ms <= 20000);
   deactivate_and_close(client);
 }
 

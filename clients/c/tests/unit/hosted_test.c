@@ -56,7 +56,8 @@ static void expect_pause(int64_t last_ms, int64_t age_ms, int64_t longest_ms) {
 
 static void doubles_the_pause(void) {
   expect_pause(0, 0, 10000);
-  expect_pause(9000, 9000, 18000);
+  expect_pause(9000, 9000, 20000);
+  expect_pause(12800, 12800, 40000);
   expect_pause(290000, 3599999, 300000);
   expect_pause(290000, 3600000, 10000);
 }

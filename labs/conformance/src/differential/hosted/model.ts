@@ -70,6 +70,8 @@ const none: Bounds = [0, 0];
 export const moving = 'NEEDS_CLERK';
 export const firstPause: Bounds = [8_000, 10_000];
 const pauseMsMax = 5 * minuteMs;
+/** The pauses below the longest one, before they are shortened. */
+const fullPausesMs = [10_000, 20_000, 40_000, 80_000, 160_000];
 const restMs = 10_000;
 
 const failed = (result: string): Try => ({
@@ -108,12 +110,12 @@ export const pauseEndsOf = (attempt: AttemptFile | undefined): number[] => [rest
 export const keptPauseOf = ({ attempt, nowMs }: World): number | undefined =>
   attempt !== undefined && nowMs < attempt.atMs + hourMs ? attempt.pauseMs : undefined;
 
-/** The file has the last pause without the part by which it was shortened, and a client may double either. */
+/** The file has the last pause after it was shortened. The next one is twice as long as the last was before that. */
 function nextPause(world: World, answer: string | undefined): Bounds {
   const keptMs = keptPauseOf(world);
   if (answer === moving || keptMs === undefined) return firstPause;
-  const doubled = 2 * keptMs;
-  return [Math.floor(0.8 * Math.min(doubled, pauseMsMax)), Math.ceil(Math.min(doubled / 0.8, pauseMsMax))];
+  const fullMs = fullPausesMs.find((pauseMs) => pauseMs >= 2 * keptMs) ?? pauseMsMax;
+  return [0.8 * fullMs, fullMs];
 }
 
 interface Call {

@@ -123,6 +123,8 @@ test("a user's processes share one pause between the refreshes of an outdated re
   const { pauseMsMin, pauseMsMax } = hostedTiming;
   const cases = [
     { lastMs: pauseMsMin, agoMs: pauseMsMin, fullMs: 2 * pauseMsMin },
+    // The jitter of earlier pauses is not carried over.
+    { lastMs: 1.28 * pauseMsMin, agoMs: 2 * pauseMsMin, fullMs: 4 * pauseMsMin },
     { lastMs: pauseMsMax, agoMs: pauseMsMax, fullMs: pauseMsMax },
     { lastMs: pauseMsMax, agoMs: 2 * refreshTiming.hourMs, fullMs: pauseMsMin },
   ];

@@ -32,7 +32,10 @@ export const restMs = { due: refreshTiming.hourMs, wanted: hostedTiming.pauseMsM
 
 /** The pause after a request for an outdated record. `lastMs` is the pause of the last hour, or 0. */
 export function nextPauseMs(lastMs: number, runtime: Runtime): number {
-  const fullMs = backoffAfter(lastMs, { min: hostedTiming.pauseMsMin, max: hostedTiming.pauseMsMax });
+  const range = { min: hostedTiming.pauseMsMin, max: hostedTiming.pauseMsMax };
+  // The last pause has its own jitter, which must not add up with this one.
+  let fullMs: number = range.min;
+  while (fullMs < Math.min(2 * lastMs, range.max)) fullMs = backoffAfter(fullMs, range);
   // The users of one outage should not all ask again in the same second.
   const [byte = 0] = runtime.random(1);
   return fullMs - Math.floor((fullMs / 5) * (byte / 256));
