@@ -73,7 +73,7 @@ it.each(partsOfPage)('a later run of %s changes one table, and names its origin 
     .split('<!--')
     .filter((block) => !page.includes(block));
   expect(changed).toEqual([
-    expect.stringContaining(' or 9.9 and etcd '),
+    expect.stringContaining(' or 9.9.'),
     expect.stringContaining(`\n\`${part}\` ran at commit later, on 8 CPUs (Other) and Node v99.`),
   ]);
 });

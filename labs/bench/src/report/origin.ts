@@ -19,11 +19,13 @@ function originOf({ origins }: Run, name: string): Origin {
 
 /** The facts that seldom differ between parts, for the top of the page. */
 export function systemText({ plan, origins }: Run): string {
-  const all = (fact: (origin: Origin) => string | number): string => [...new Set(origins.map(fact))].join(' or ');
+  const alternatives = new Intl.ListFormat('en', { type: 'disjunction' });
+  const all = (fact: (origin: Origin) => string | number): string =>
+    alternatives.format(new Set(origins.map((origin) => String(fact(origin)))));
   const memoryGiB = all(({ machine }) => machine.memoryGiB);
   const kernel = all(({ machine }) => machine.kernel);
   const etcd = all(({ machine }) => machine.etcd);
   const group = all(({ tlsGroup }) => tlsGroup);
-  const text = `Each part ran on one machine with ${memoryGiB} GiB, Linux ${kernel} and etcd ${etcd}.\nTLS negotiated the key exchange group ${group}.`;
+  const text = `Each part ran on one machine with ${memoryGiB} GiB, etcd ${etcd} and Linux ${kernel}.\nTLS negotiated the key exchange group ${group}.`;
   return plan === 'tiny' ? `**This is a trial run with \`--tiny\`: its figures mean nothing.** ${text}` : text;
 }
