@@ -1,3 +1,4 @@
+import type { Cause, TroubleCode } from './cause.ts';
 import type { LogStore, StoreContents } from './log-store.ts';
 import type { Logger } from './logger.ts';
 import type { PeerId, PeerNetwork } from './peer-network.ts';
@@ -30,6 +31,8 @@ export interface ConsensusStatus {
    * known.
    */
   readonly trouble: string | null;
+  /** The cause of `trouble`, by which the status chooses its advice. An engine may leave it out. */
+  readonly troubleCause?: Cause<TroubleCode> | undefined;
   /**
    * A sentence that says why this server is `isolated`, such as the error of a shared service. Everybody can read it in
    * the status, so it must have no password. Absent in other states.

@@ -5,6 +5,7 @@
  * @packageDocumentation
  */
 
+export { type Cause, type TroubleCode, troubleCauseOf } from './cause.ts';
 export { type HeapItem, IndexedHeap } from './collections/indexed-heap.ts';
 export { SmallMap } from './collections/small-map.ts';
 export {

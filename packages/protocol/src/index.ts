@@ -4,6 +4,8 @@
  *
  * @packageDocumentation
  */
+
+export type { TroubleCode } from '@lic/interfaces';
 export { adminContext, adminText, type ProofScope, withProof } from './admin-proof.ts';
 export {
   adminRequestSchema,
@@ -109,9 +111,11 @@ export {
 } from './server-messages.ts';
 export { serversVariable } from './servers-variable.ts';
 export type { SignInRequest } from './sign-in-verbs.ts';
+export { type ReportedTrouble, troubleCodeOf, troubleText } from './trouble.ts';
 export {
   type ControlChange,
   type ControlHint,
+  causeSchema,
   consumptionSchema,
   controlChangeSchema,
   controlHintSchema,

@@ -1,6 +1,7 @@
 import { commandWord } from './command-word.ts';
 import { type NoticeCode, type NoticeCodeEntry, noticeCodes } from './notice-codes.ts';
 import { lostQuorumAdvice, repairAdvice } from './recovery-advice.ts';
+import { isDiskFull } from './trouble.ts';
 import { type Notice, noticeSeverities, type StatusReport } from './values.ts';
 
 /** The fields of a notice besides its code and text. */
@@ -112,9 +113,8 @@ function quorumNotice(servers: readonly Server[]): Notice {
 function stateNotices(server: Server, hasQuorum: boolean, servers: readonly Server[]): readonly Notice[] {
   const { state, trouble, member = 'voter' } = server;
   if (state === 'unreachable') return [notice('SERVER_LOST', 'The server does not answer.')];
-  // Servers of all releases report trouble as a sentence, which has the system's error.
   if (trouble !== undefined) {
-    const code = /no space left/i.test(trouble) ? 'DISK_FULL' : 'SERVER_TROUBLE';
+    const code = isDiskFull(server) ? 'DISK_FULL' : 'SERVER_TROUBLE';
     return [{ ...notice(code, trouble), ...repairAdvice(server, servers) }];
   }
   if (!hasQuorum) return [];

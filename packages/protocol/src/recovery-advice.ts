@@ -1,12 +1,10 @@
 // Which of `lic repair` and `lic recover` can help depends on the states of all servers.
+
 import { commandWord } from './command-word.ts';
+import { troubleCodeOf, troubleText } from './trouble.ts';
 import type { Notice, StatusReport } from './values.ts';
 
 type Server = StatusReport['servers'][number];
-
-/** Servers of all releases report trouble as a sentence. That of a damaged or older log has this ending. */
-const resyncEnding = /(?:; it|\. It) is resynced from the other servers by lic repair\.$/;
-const failedDisk = /Unacknowledged writes may be lost/;
 
 const isInSync = ({ state }: Server): boolean => state === 'in-control' || state === 'standby';
 const isWithoutQuorum = ({ state }: Server): boolean => state === 'isolated' || state === 'candidate';
@@ -30,16 +28,18 @@ export function lostQuorumAdvice(servers: readonly Server[]): Partial<Pick<Notic
 
 /** The text and advice for a server's trouble, if a command can end it. */
 export function repairAdvice(server: Server, servers: readonly Server[]): Partial<Pick<Notice, 'text' | 'advice'>> {
-  const { name, trouble = '' } = server;
-  if (failedDisk.test(trouble))
+  const { name } = server;
+  const code = troubleCodeOf(server);
+  if (code === 'DISK_FAILED')
     return { advice: `Once the disk works again, run ${command('repair', name)} to reopen the log without a restart.` };
-  if (!resyncEnding.test(trouble)) return {};
+  if (code !== 'LOG_DAMAGED' && code !== 'LOG_OUTDATED') return {};
   const others = servers.filter((other) => other !== server);
-  return { text: trouble.replace(resyncEnding, '.'), ...resyncAdvice(server, others) };
+  return { text: troubleText(server) ?? '', ...resyncAdvice(server, others) };
 }
 
 /** The advice for a server that needs a resync. `lic repair` is refused unless both other servers are in sync. */
-function resyncAdvice({ name, trouble = '' }: Server, others: readonly Server[]): Partial<Pick<Notice, 'advice'>> {
+function resyncAdvice(server: Server, others: readonly Server[]): Partial<Pick<Notice, 'advice'>> {
+  const { name } = server;
   if (others.length === 0)
     return { advice: `Run ${command('recover', name)}, which keeps the intact part of the log.` };
   const repair = `${command('repair', name)}, which resyncs it from the other servers.`;
@@ -49,7 +49,7 @@ function resyncAdvice({ name, trouble = '' }: Server, others: readonly Server[])
   const intact = others.find(isWithoutQuorum)?.name;
   if (intact === undefined) return {};
   // The recovery resyncs an older copy, but not a damaged log.
-  const next = trouble.includes('is damaged') ? `, and then ${rejoinCommand(name, intact)} on ${name}` : '';
+  const next = troubleCodeOf(server) === 'LOG_DAMAGED' ? `, and then ${rejoinCommand(name, intact)} on ${name}` : '';
   return {
     advice: `Only ${intact} has the complete log, so no quorum can form. Run ${command('recover', intact)}${next}.`,
   };

@@ -9,6 +9,12 @@ export const nameSchema = z.string().min(1).max(protocolLimits.nameCharsMax);
 const count = z.int().min(1).max(protocolLimits.countMax);
 const ms = z.number().min(0);
 
+/** What a sentence says, as a code with values. A newer server may send other codes and values. */
+export const causeSchema = z.object({
+  code: z.string(),
+  values: z.record(z.string(), z.union([z.string(), z.number()])).optional(),
+});
+
 export const serverStateSchema = z.enum([
   'forming',
   'standby',
@@ -226,6 +232,8 @@ export const statusReportSchema = z.object({
       /** The web origins whose clients are connected, sorted by most connections. Only administrators see them. */
       origins: z.array(z.object({ origin: z.string(), connections: z.int() })).optional(),
       trouble: z.string().optional(),
+      /** The cause of `trouble`. Older servers send none, so read it with `troubleCodeOf`. */
+      troubleCause: causeSchema.optional(),
       /** For an unreachable server: when the reporting server last heard from it, in ISO format. */
       lastContact: z.string().optional(),
     }),

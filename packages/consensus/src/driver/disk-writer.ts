@@ -1,4 +1,13 @@
-import { errorMessage, isLicError, type LocalLogStatus, type LogStore, type Runtime } from '@lic/interfaces';
+import {
+  type Cause,
+  errorMessage,
+  isLicError,
+  type LocalLogStatus,
+  type LogStore,
+  type Runtime,
+  type TroubleCode,
+  troubleCauseOf,
+} from '@lic/interfaces';
 import type { WriteRequest } from '../core/inputs.ts';
 import { invariant } from '../core/invariant.ts';
 
@@ -9,7 +18,7 @@ export interface DiskWriterEvents {
   /** The write is on disk. */
   onStored(id: number): void;
   /** Reports a failed write. With `full`, the same write is retried. `failed` is final until the store is reopened. */
-  onTrouble(state: 'full' | 'failed', text: string): void;
+  onTrouble(state: 'full' | 'failed', text: string, cause: Cause<TroubleCode>): void;
 }
 
 /** Carries out the core's writes, one at a time, and repeats one that a full disk refused. */
@@ -64,11 +73,13 @@ export class DiskWriter {
   }
 
   #fail(request: WriteRequest, error: unknown): void {
+    const cause = troubleCauseOf(error);
     if (!isLicError(error) || !error.retryable) {
-      this.#events.onTrouble('failed', errorMessage(error));
+      const values = cause.code === 'DISK_FULL' ? { values: { reason: 'noSpace' } } : {};
+      this.#events.onTrouble('failed', errorMessage(error), { code: 'DISK_FAILED', ...values });
       return;
     }
-    this.#events.onTrouble('full', errorMessage(error));
+    this.#events.onTrouble('full', errorMessage(error), cause);
     this.#runtime.setTimer(fullDiskRetryMs, () => {
       if (!this.#stopped) this.write(request, false);
     });

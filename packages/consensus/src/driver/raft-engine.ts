@@ -28,7 +28,7 @@ import { reportOf } from './report.ts';
 import { SafetyCopies } from './safety-copies.ts';
 import { SnapshotTransfers } from './snapshot-transfers.ts';
 import { startCore } from './start-core.ts';
-import { rolledBack, Troubles } from './troubles.ts';
+import { damaged, rolledBack, Troubles } from './troubles.ts';
 
 /** Runs a Raft core, like etcd's `Node`: connects it to the links, the disk and the state machine. */
 export class RaftEngine<Result> implements Engine {
@@ -93,8 +93,9 @@ export class RaftEngine<Result> implements Engine {
         // iteration.
         if (this.#core.state.role !== 'leader') this.#loop.flushNow();
       },
-      onTrouble: (state, text) => {
-        if (this.#troubles.set('disk', text)) logger.error('the disk no longer accepts writes', { state, why: text });
+      onTrouble: (state, text, cause) => {
+        if (this.#troubles.set('disk', text, cause))
+          logger.error('the disk no longer accepts writes', { state, why: text });
         this.#step({ kind: 'disk', state });
       },
     });
@@ -130,12 +131,8 @@ export class RaftEngine<Result> implements Engine {
     this.#membership = new MembershipSync(core.state, context, this.#links, (input) => this.#step(input));
     this.#notifier = new CommitNotifier(runtime, (to, message) => this.#links.send(to, message));
     if (contents.damage !== undefined) {
-      const { file, offset, what } = contents.damage;
-      this.#troubles.set(
-        'stored',
-        // Released servers and commands match the last sentence, and replace it with their own advice.
-        `${file} is damaged at byte ${offset}: ${what} It is resynced from the other servers by lic repair.`,
-      );
+      const { text, cause } = damaged(contents.damage);
+      this.#troubles.set('stored', text, cause);
       this.#step({ kind: 'mute', reason: 'damaged' });
     }
     this.#links.start(network);
@@ -145,7 +142,11 @@ export class RaftEngine<Result> implements Engine {
   }
 
   get trouble(): string | null {
-    return this.#troubles.worst;
+    return this.#troubles.worst?.text ?? null;
+  }
+
+  get troubleCause(): Engine['troubleCause'] {
+    return this.#troubles.worst?.cause;
   }
 
   get state(): ConsensusState {
@@ -323,8 +324,8 @@ export class RaftEngine<Result> implements Engine {
     if (this.#loop.isStopped) return;
     const { state } = this.#core;
     if (message.type === 'witnessAnswer' && state.mutes.has('rolledBack') && !this.#troubles.has('stored')) {
-      const why = rolledBack(from);
-      this.#troubles.set('stored', why);
+      const { text: why, cause } = rolledBack(from);
+      this.#troubles.set('stored', why, cause);
       this.#context.logger.error('this server lost entries that it had acknowledged', { why });
     }
     if (message.type === 'round' && from === state.leader) this.#leaderCommitIndex = message.commit;

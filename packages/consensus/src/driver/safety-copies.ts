@@ -1,4 +1,4 @@
-import { errorMessage, type Logger, type LogStore, type PeerId, type Runtime } from '@lic/interfaces';
+import { errorMessage, type Logger, type LogStore, type PeerId, type Runtime, troubleCauseOf } from '@lic/interfaces';
 import { asideName } from '@lic/runtime/internal/files';
 import { lastIndex } from '../core/log.ts';
 import type { RaftState } from '../core/state.ts';
@@ -44,7 +44,7 @@ export class SafetyCopies {
       (error: unknown) => {
         this.#failedAt = position;
         const why = `${errorMessage(error)} The server will catch up automatically once it can save that copy.`;
-        if (troubles.set('copy', why)) onChange();
+        if (troubles.set('copy', why, troubleCauseOf(error))) onChange();
         throw error;
       },
     );

@@ -1,4 +1,4 @@
-import type { PeerId } from '@lic/interfaces';
+import type { Cause, PeerId, StoreDamage, TroubleCode } from '@lic/interfaces';
 
 /** Problems that keep a server from taking part, the worst first. The worst one is reported. */
 const kinds = ['fenced', 'suspended', 'history', 'stored', 'disk', 'copy', 'restoring'] as const;
@@ -15,45 +15,64 @@ const kinds = ['fenced', 'suspended', 'history', 'stored', 'disk', 'copy', 'rest
  */
 export type TroubleKind = (typeof kinds)[number];
 
-/** The reasons why a server does not take part, each as a sentence for an operator. */
+/** A problem, as a sentence for an operator and as data. */
+export interface Trouble {
+  readonly text: string;
+  readonly cause?: Cause<TroubleCode>;
+}
+
+/** The reasons why a server does not take part. */
 export class Troubles {
-  readonly #texts = new Map<TroubleKind, string>();
+  readonly #byKind = new Map<TroubleKind, Trouble>();
 
   /** The worst problem, or null. */
-  get worst(): string | null {
+  get worst(): Trouble | null {
     for (const kind of kinds) {
-      const text = this.#texts.get(kind);
-      if (text !== undefined) return text;
+      const trouble = this.#byKind.get(kind);
+      if (trouble !== undefined) return trouble;
     }
     return null;
   }
 
   /** Whether the server's state is `fenced`. */
   get isFenced(): boolean {
-    return this.#texts.has('fenced') || this.#texts.has('suspended') || this.#texts.has('history');
+    return this.#byKind.has('fenced') || this.#byKind.has('suspended') || this.#byKind.has('history');
   }
 
   has(kind: TroubleKind): boolean {
-    return this.#texts.has(kind);
+    return this.#byKind.has(kind);
   }
 
   /** Records a problem, and returns whether it is new. */
-  set(kind: TroubleKind, text: string): boolean {
-    const isFirst = !this.#texts.has(kind);
-    this.#texts.set(kind, text);
+  set(kind: TroubleKind, text: string, cause?: Cause<TroubleCode>): boolean {
+    const isFirst = !this.#byKind.has(kind);
+    this.#byKind.set(kind, { text, ...(cause && { cause }) });
     return isFirst;
   }
 
   /** Clears a problem, and returns whether it was set. */
   clear(kind: TroubleKind): boolean {
-    return this.#texts.delete(kind);
+    return this.#byKind.delete(kind);
   }
 }
 
+// Released servers and commands recognize the two troubles below by this ending, and replace it with their own advice.
+const resyncEnding = 'is resynced from the other servers by lic repair.';
+
+/** The trouble of a server whose log is damaged. */
+export function damaged({ file, offset, what }: StoreDamage): Required<Trouble> {
+  return {
+    text: `${file} is damaged at byte ${offset}: ${what} It ${resyncEnding}`,
+    cause: { code: 'LOG_DAMAGED', values: { file, offset } },
+  };
+}
+
 /** The trouble of a server whose data is older than what it has acknowledged to `peer`. */
-export function rolledBack(peer: PeerId): string {
-  return (
-    `This data directory is older than what the server has acknowledged (known to ${peer}): an older copy was ` +
-    'restored. It does not vote; it is resynced from the other servers by lic repair.'
-  );
+export function rolledBack(peer: PeerId): Required<Trouble> {
+  return {
+    text:
+      `This data directory is older than what the server has acknowledged (known to ${peer}): an older copy was ` +
+      `restored. It does not vote; it ${resyncEnding}`,
+    cause: { code: 'LOG_OUTDATED', values: { peer } },
+  };
 }

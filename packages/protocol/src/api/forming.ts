@@ -1,4 +1,5 @@
 // The console imports this file, so it must not import a schema.
+import { troubleCodeOf } from '../trouble.ts';
 import type { Notice, StatusReport } from '../values.ts';
 
 /** What people are shown while a new triad waits for its servers. */
@@ -9,8 +10,7 @@ export interface Forming {
   readonly notices: readonly Notice[];
 }
 
-// Servers of all releases report these causes only as sentences. Any sentence that does not match remains an alarm.
-const plainWait = /^[^(]* can't be reached\. All servers must be up to form\.| is about to |^all servers are there\.$/;
+// Servers of all releases report this cause only as a sentence. Any sentence that does not match remains an alarm.
 const notStarted = /^The server does not answer\.($| Nothing listens| Connections to \S+ (time out|fail))/;
 
 /**
@@ -24,7 +24,7 @@ export function describeForming({
 }: Pick<StatusReport, 'quorum' | 'servers' | 'noticeDetails'>): Forming | undefined {
   const running = servers.filter(({ state }) => state !== 'unreachable');
   const areWaiting = running.every(
-    ({ state, trouble }) => state === 'forming' && (!trouble || plainWait.test(trouble)),
+    (server) => server.state === 'forming' && (!server.trouble || troubleCodeOf(server) === 'FORMING'),
   );
   if (quorum || running.length === 0 || !areWaiting || noticeDetails === undefined) return undefined;
   const missing = servers.filter((server) => !running.includes(server)).map(({ name }) => name);

@@ -1,4 +1,5 @@
 import {
+  type Cause,
   type Connection,
   errorCode,
   errorMessage,
@@ -6,6 +7,8 @@ import {
   LicError,
   type Timer,
   type Transport,
+  type TroubleCode,
+  troubleCauseOf,
 } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
 import { type RestartRequest, restartAsIs, type SupervisorHandle } from '../cluster/replica/restart-request.ts';
@@ -126,9 +129,9 @@ export class ServerRun {
   }
 
   /** Reports why the next run has not begun yet. */
-  noteTrouble(why: string): void {
+  noteTrouble(why: string, cause: Cause<TroubleCode>): void {
     const { status } = this.#server;
-    if (status.ending !== undefined) status.ending = { ...status.ending, why };
+    if (status.ending !== undefined) status.ending = { ...status.ending, why, cause };
   }
 
   /** Ends the connections of clients that came after the end. */
@@ -164,12 +167,14 @@ export class ServerRun {
       endpoints: roster.servers,
       licenseHash: license.initial.hash,
       signal: this.#stopping.signal,
-      onWaiting: (reason) => {
+      onWaiting: (reason, cause) => {
         status.waitingFor = reason;
+        status.waitingCause = cause;
       },
       ...context,
     });
     status.waitingFor = null;
+    status.waitingCause = undefined;
     license.logged(joined.formed.licenseHash);
     this.#stopping.signal.throwIfAborted();
     const member = composeMember(this.#server, joined, this.#parts);
@@ -188,6 +193,7 @@ export class ServerRun {
     if (this.#stopping.signal.aborted) return;
     const message = errorMessage(error);
     status.waitingFor = message;
+    status.waitingCause = troubleCauseOf(error);
     status.failure = { code: errorCode(error), message };
     logger.error('this server could not join its triad', { err: error });
     if (errorCode(error) !== 'STORE_FAILED' && !isTransient(error)) return;

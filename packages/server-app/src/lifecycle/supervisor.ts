@@ -6,6 +6,7 @@ import {
   type Logger,
   type Timer,
   type Transport,
+  troubleCauseOf,
 } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
 import { backoffAfter } from '@lic/runtime/internal/async';
@@ -190,7 +191,10 @@ export class ServerSupervisor implements Server {
       } catch (error) {
         logger.error('could not restart this server; retrying', { err: error, pauseMs });
         this.#server = last;
-        last.noteTrouble(`${request.why} The restart failed and will be retried: ${errorMessage(error)}`);
+        last.noteTrouble(
+          `${request.why} The restart failed and will be retried: ${errorMessage(error)}`,
+          troubleCauseOf(error),
+        );
       }
       await this.#pause(pauseMs);
     }

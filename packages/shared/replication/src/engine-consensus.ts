@@ -116,9 +116,10 @@ export class EngineConsensus<Result> implements Consensus<Result> {
       const none = { commitIndex: 0, appliedIndex: 0, lastIndex: 0, peers: [], trouble: null };
       return { state: 'candidate', term, leader: null, members, isChangingMembers: false, ...none };
     }
-    const { state, term, leader, members, isChangingMembers, trouble } = engine;
+    const { state, term, leader, members, isChangingMembers, trouble, troubleCause } = engine;
     const isolatedBecause = state === 'isolated' ? engine.isolatedBecause : undefined;
-    return { state, term, leader, members, isChangingMembers, trouble, isolatedBecause, ...engine.progress() };
+    const why = { trouble, ...(troubleCause && { troubleCause }), isolatedBecause };
+    return { state, term, leader, members, isChangingMembers, ...why, ...engine.progress() };
   }
 
   unappliedCommands(): readonly Uint8Array[] | null {

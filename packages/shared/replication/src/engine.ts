@@ -24,6 +24,7 @@ export interface Engine {
   readonly members: readonly ConfiguredMember[];
   readonly isChangingMembers: boolean;
   readonly trouble: string | null;
+  readonly troubleCause?: ConsensusStatus['troubleCause'];
   /** Why the server is `isolated`, if what it can't reach is something other than its peers. */
   readonly isolatedBecause?: string | undefined;
   progress(): Pick<ConsensusStatus, 'commitIndex' | 'appliedIndex' | 'lastIndex' | 'peers' | 'localLog' | 'histories'>;

@@ -1,5 +1,5 @@
 import type { AdminResult } from '@lic/client';
-import { type AdminRequest, type StatusReport, soleSurvivor } from '@lic/protocol';
+import { type AdminRequest, type StatusReport, soleSurvivor, troubleCodeOf } from '@lic/protocol';
 import { verbResults } from '@lic/protocol/api';
 import { plain, print, printError, style } from '../../output/print.ts';
 import { askStatus, bestReport, describeFailure, type StatusAnswer } from '../../remote/requests.ts';
@@ -110,8 +110,8 @@ async function troubledServer(options: AdminOptions): Promise<string | undefined
 
 /** The server with two processes. Without a name, the request would be about whichever server receives it. */
 async function duplicatedServer(keep: true | string, options: AdminOptions): Promise<string | undefined> {
-  const [first, ...more] = serverStates(await askServers(options)).filter(({ trouble }) =>
-    trouble?.includes('IDENTITY_IN_USE'),
+  const [first, ...more] = serverStates(await askServers(options)).filter(
+    (server) => troubleCodeOf(server) === 'IDENTITY_IN_USE',
   );
   // A boot id of another server would make the peers refuse the process that receives the request.
   if (more.length > 0 || (first === undefined && keep !== true))

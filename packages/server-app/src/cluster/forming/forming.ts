@@ -1,11 +1,14 @@
 import {
   absentIncarnation,
+  type Cause,
   errorMessage,
   isLicError,
   LicError,
   type Logger,
   type PeerId,
   type Runtime,
+  type TroubleCode,
+  troubleCauseOf,
 } from '@lic/interfaces';
 import type { PeerCalls } from '../peers/peer-calls.ts';
 import type { PeerEndpoint } from '../peers/peer-endpoint.ts';
@@ -36,7 +39,7 @@ export interface FormTriadOptions {
   readonly override: FormationOverride;
   readonly signal: AbortSignal;
   /** Called whenever what it waits for changes, with a sentence for status and log. */
-  onWaiting(reason: string): void;
+  onWaiting(reason: string, cause: Cause<TroubleCode>): void;
 }
 
 /**
@@ -49,6 +52,17 @@ export interface JoinedTriad {
   /** An operator's `lic recover` is not in the log yet. */
   readonly isRecovering: boolean;
 }
+
+/** What the forming waits for. */
+interface Wait {
+  readonly reason: string;
+  readonly cause: Cause<TroubleCode>;
+}
+
+/** A wait that ends once the other servers are up. */
+const plainWait = (reason: string): Wait => ({ reason, cause: { code: 'FORMING' } });
+/** A wait that may need an administrator. */
+const blocked = (reason: string): Wait => ({ reason, cause: { code: 'OTHER' } });
 
 /** How often the peers are asked while no change is reported, ms. */
 const pollMs = 200;
@@ -72,13 +86,13 @@ export async function formTriad(options: FormTriadOptions): Promise<JoinedTriad>
       return { formed, incarnation, isRecovering: recovering === true };
     }
     signal.throwIfAborted();
-    const reason = await takeStep(options, recordStore);
+    const { reason, cause } = await takeStep(options, recordStore);
     // A call of a peer may have formed it meanwhile.
     if (recordStore.kind === 'formed') continue;
     if (reason !== lastReason) {
       lastReason = reason;
       logger.info(`forming: ${reason}`);
-      options.onWaiting(reason);
+      options.onWaiting(reason, cause);
     }
     await wake.wait(pollMs);
   }
@@ -118,22 +132,25 @@ function answerPeers(
 }
 
 /** Takes the next step. Returns what it waits for, which means nothing once the directory is formed. */
-async function takeStep(options: FormTriadOptions, recordStore: DirectoryRecordStore): Promise<string> {
+async function takeStep(options: FormTriadOptions, recordStore: DirectoryRecordStore): Promise<Wait> {
   try {
     return await tryStep(options, recordStore);
   } catch (error) {
     // A retryable error, such as a full disk, is a reason to wait. Other errors end the forming.
-    if (isLicError(error) && error.retryable) return errorMessage(error);
+    if (isLicError(error) && error.retryable) return { reason: errorMessage(error), cause: troubleCauseOf(error) };
     throw error;
   }
 }
 
-async function tryStep(options: FormTriadOptions, recordStore: DirectoryRecordStore): Promise<string> {
+async function tryStep(options: FormTriadOptions, recordStore: DirectoryRecordStore): Promise<Wait> {
   const { self, endpoints, calls } = options;
   if (recordStore.kind === 'data') {
-    return 'the data directory contains a log, but no record of which triad it belongs to. To keep a copy and resync it from another server, run `lic repair SERVER --join OTHER`.';
+    return blocked(
+      'the data directory contains a log, but no record of which triad it belongs to. To keep a copy and resync it from another server, run `lic repair SERVER --join OTHER`.',
+    );
   }
-  if (!endpoints.some(({ id }) => id === self)) return `the license lists no server with this server's key, ${self}.`;
+  if (!endpoints.some(({ id }) => id === self))
+    return blocked(`the license lists no server with this server's key, ${self}.`);
 
   const others = endpoints.filter(({ id }) => id !== self);
   const views = await Promise.all(others.map((endpoint) => ask(calls, endpoint)));
@@ -141,18 +158,20 @@ async function tryStep(options: FormTriadOptions, recordStore: DirectoryRecordSt
   const { rejoining } = recordStore.record;
   if (rejoining !== undefined) {
     const chosen = formed.filter(({ state }) => state?.formed?.formation.instance === rejoining.instance);
-    if (chosen.length > 0) return joinFormed(recordStore, chosen);
-    return `it has set its data aside to join the instance of ${rejoining.server}, and no server of that instance can be reached.`;
+    if (chosen.length > 0) return blocked(await joinFormed(recordStore, chosen));
+    return blocked(
+      `it has set its data aside to join the instance of ${rejoining.server}, and no server of that instance can be reached.`,
+    );
   }
-  if (formed.length > 0) return joinFormed(recordStore, formed);
+  if (formed.length > 0) return blocked(await joinFormed(recordStore, formed));
   const obstacle = obstacleOf(options, views);
-  if (obstacle !== undefined) return obstacle;
+  if (obstacle !== undefined) return blocked(obstacle);
   if (isPartial(recordStore.record.offer) || views.some(({ state }) => state === undefined)) {
     return formWithTwo(options, recordStore, views);
   }
   const first = firstOf(endpoints);
-  if (first?.id !== self) return `${first?.name} is about to start forming the triad.`;
-  return offerTo(options, recordStore, views);
+  if (first?.id !== self) return plainWait(`${first?.name} is about to start forming the triad.`);
+  return blocked(await offerTo(options, recordStore, views));
 }
 
 /**
@@ -195,7 +214,7 @@ async function formWithTwo(
   options: FormTriadOptions,
   recordStore: DirectoryRecordStore,
   views: readonly PeerView[],
-): Promise<string> {
+): Promise<Wait> {
   const { self, endpoints, override, calls } = options;
   const missing = views.filter(({ state }) => state === undefined).map(({ endpoint }) => endpoint);
   const { offer, offeredBy } = recordStore.record;
@@ -205,35 +224,39 @@ async function formWithTwo(
     const named = pending.formation.members.filter(({ incarnation }) => incarnation !== absentIncarnation);
     const other = views.find(({ endpoint }) => endpoint.id !== self && named.some(({ id }) => id === endpoint.id));
     if (other?.state === undefined)
-      return `${other?.endpoint.name} can't be reached. It was about to form a triad with this server.`;
-    return offerTo(options, recordStore, [other]);
+      return blocked(`${other?.endpoint.name} can't be reached. It was about to form a triad with this server.`);
+    return blocked(await offerTo(options, recordStore, [other]));
   }
   const offerer = endpoints.find(({ id }) => id === offeredBy && id !== self);
   const isOffererMissing = missing.some(({ id }) => id === offeredBy);
   if (pending !== undefined && offerer !== undefined && !(override.isActive && isOffererMissing))
-    return `${offerer.name} is about to form a triad with this server.`;
-  if (missing.length === 0) return 'all servers are there.';
-  if (missing.length > 1 || !override.isActive) return missingText(options, missing);
+    return plainWait(`${offerer.name} is about to form a triad with this server.`);
+  if (missing.length === 0) return plainWait('all servers are there.');
+  if (missing.length > 1 || !override.isActive) return waitForMissing(options, missing);
 
   const present = endpoints.filter(({ id }) => missing.every((endpoint) => endpoint.id !== id));
   const first = byRank(present)[0];
   // A server with a pending offer accepts no other offer.
   if (first?.id === self || pending !== undefined)
-    return offerTo(
-      options,
-      recordStore,
-      views.filter(({ state }) => state !== undefined),
+    return blocked(
+      await offerTo(
+        options,
+        recordStore,
+        views.filter(({ state }) => state !== undefined),
+      ),
     );
   if (first !== undefined) await calls.call(first.id, 'forming.word', null, answerMsMax).catch(() => {});
-  return `${first?.name} is about to start forming the triad.`;
+  return plainWait(`${first?.name} is about to start forming the triad.`);
 }
 
-function missingText({ network }: FormTriadOptions, missing: readonly PeerEndpoint[]): string {
+function waitForMissing({ network }: FormTriadOptions, missing: readonly PeerEndpoint[]): Wait {
   const refusals = network.refusals();
   const named = missing.map(({ id, name }) => {
     const why = refusals.filter(({ peer }) => peer === id).map(({ code, message }) => `${code}: ${message}`);
     return why.length === 0 ? name : `${name} (${why.join('; ')})`;
   });
   const exit = missing.length === 1 ? ' To form without it, run lic form.' : '';
-  return `${named.join(' and ')} can't be reached. All servers must be up to form.${exit}`;
+  const reason = `${named.join(' and ')} can't be reached. All servers must be up to form.${exit}`;
+  const isRefused = missing.some(({ id }) => refusals.some(({ peer }) => peer === id));
+  return isRefused ? blocked(reason) : plainWait(reason);
 }

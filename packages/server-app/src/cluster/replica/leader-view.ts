@@ -1,4 +1,4 @@
-import type { PeerId } from '@lic/interfaces';
+import type { Cause, PeerId, TroubleCode } from '@lic/interfaces';
 import type { ControlHint, ServerState } from '@lic/protocol';
 import type { PeerEndpoint } from '../peers/peer-endpoint.ts';
 
@@ -9,6 +9,8 @@ export interface LeaderView {
   readonly leader: PeerId | null;
   /** Why this server takes no part in consensus; null if it does. */
   readonly trouble: string | null;
+  /** The cause of `trouble`, if it is known. */
+  readonly troubleCause?: Cause<TroubleCode> | undefined;
   /** Whether the server is stopping, so that its connections are about to be closed. */
   readonly isStopping?: boolean;
 }

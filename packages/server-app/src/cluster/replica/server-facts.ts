@@ -1,5 +1,5 @@
 import type { ConsensusTiming } from '@lic/interfaces';
-import { noticeSchema, serverStateSchema } from '@lic/protocol';
+import { causeSchema, noticeSchema, serverStateSchema } from '@lic/protocol';
 import * as z from 'zod';
 
 /** How long a background task waits for a peer's answer, ms. It asks again later. */
@@ -33,6 +33,7 @@ export const serverFactsSchema = z.object({
   hashNotes: z.array(z.object({ index: z.int(), hash: z.string() })).readonly(),
   clockAlarm: z.boolean(),
   trouble: z.string().nullable(),
+  troubleCause: causeSchema.optional(),
   /** The server's notices as sentences, which is all that version 0.0.0 sends and reads. */
   notices: z.array(z.string()).readonly(),
   noticeDetails: z.array(noticeSchema).readonly().optional(),

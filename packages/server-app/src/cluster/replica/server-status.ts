@@ -1,5 +1,5 @@
 import type { Ledger } from '@lic/core';
-import type { Consensus, ConsensusStatus } from '@lic/interfaces';
+import type { Cause, Consensus, ConsensusStatus, TroubleCode } from '@lic/interfaces';
 import type { ControlHint } from '@lic/protocol';
 import type { TriadClock } from '../clock/triad-clock.ts';
 import type { TriadPeers } from '../peers/triad-peers.ts';
@@ -28,12 +28,14 @@ export class ServerStatus {
   isServing = false;
   /** The condition that this server waits for before it can join its triad. */
   waitingFor: string | null = null;
+  /** The cause of `waitingFor`, if it is known. */
+  waitingCause: Cause<TroubleCode> | undefined;
   /** Why this server takes no part in any triad until it is repaired. */
   failure: { readonly code: string; readonly message: string } | null = null;
   /** Whether peers have found another process with this server's identity, and no operator has chosen one yet. */
   hasDuplicate = false;
   /** Why the server has stopped serving, and whether it restarts; undefined until it stops. */
-  ending: { readonly why: string; readonly isRestarting: boolean } | undefined;
+  ending: { readonly why: string; readonly cause?: Cause<TroubleCode>; readonly isRestarting: boolean } | undefined;
   readonly #parts: ServerStatusParts;
   readonly #listeners: (() => void)[] = [];
   /**
@@ -71,17 +73,30 @@ export class ServerStatus {
     const { peers, logRules } = this.#parts;
     const status = this.consensus?.status();
     if (this.ending !== undefined) {
-      const { why, isRestarting } = this.ending;
+      const { why, cause, isRestarting } = this.ending;
       const state = isRestarting ? 'learner' : 'isolated';
-      return { state, term: status?.term ?? 0, leader: null, trouble: why, isStopping: true };
+      return { state, term: status?.term ?? 0, leader: null, trouble: why, troubleCause: cause, isStopping: true };
     }
-    if (peers.identityInUse) return { state: 'fenced', term: 0, leader: null, trouble: identityInUseText };
+    const outside = { term: 0, leader: null };
+    if (peers.identityInUse)
+      return { ...outside, state: 'fenced', trouble: identityInUseText, troubleCause: { code: 'IDENTITY_IN_USE' } };
     if (status === undefined)
-      return { state: logRules.stateBeforeJoining, term: 0, leader: null, trouble: this.waitingFor };
+      return {
+        ...outside,
+        state: logRules.stateBeforeJoining,
+        trouble: this.waitingFor,
+        troubleCause: this.waitingCause,
+      };
     const removed = this.#removal(status);
     if (removed !== null) return { state: 'fenced', term: status.term, leader: null, trouble: removed };
     const trouble = logRules.troubleOf(status, peers.self);
-    return { state: status.state, term: status.term, leader: status.leader, trouble };
+    return {
+      state: status.state,
+      term: status.term,
+      leader: status.leader,
+      trouble,
+      troubleCause: status.troubleCause,
+    };
   }
 
   /** The leader's description for clients. `leader`, if given, is the server that is known to be the next leader. */

@@ -1,4 +1,4 @@
-import type { Consensus, ConsensusContext, Member } from '@lic/interfaces';
+import type { Cause, Consensus, ConsensusContext, Member, TroubleCode } from '@lic/interfaces';
 import type { RecoveryContext, RecoveryVerbs } from '../../admin/recovery/recovery-verbs.ts';
 import type { FormedRecord } from '../../cluster/forming/directory-record.ts';
 import type { LicenseService, VerifiedLicense } from '../../cluster/license/license-service.ts';
@@ -59,7 +59,7 @@ export interface JoinParts extends Pick<ServerContext, 'runtime' | 'logger' | 's
   readonly licenseHash: string;
   readonly signal: AbortSignal;
   /** Called whenever what it waits for changes, with a sentence for status and log. */
-  readonly onWaiting: (reason: string) => void;
+  readonly onWaiting: (reason: string, cause?: Cause<TroubleCode>) => void;
 }
 
 /** The triad that a server has joined. */

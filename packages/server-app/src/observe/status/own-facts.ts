@@ -1,5 +1,5 @@
 import { ledgerVersions } from '@lic/core';
-import type { PeerId } from '@lic/interfaces';
+import type { Cause, PeerId, TroubleCode } from '@lic/interfaces';
 import { type Notice, notice, noticeLine } from '@lic/protocol';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { LedgerStateMachine } from '../../cluster/replica/ledger-state-machine.ts';
@@ -31,7 +31,7 @@ export async function ownFacts(
     ...one,
     advice: options.adviceFor?.(one) ?? one.advice,
   }));
-  const { state, trouble } = status.view();
+  const { state, trouble, troubleCause } = status.view();
   const consensus = status.consensus?.status();
   // A silent link counts as down once its replacement has failed.
   const unlinked = peers.peers().filter((peer) => !peers.isUp(peer) || peers.failureOf(peer) !== undefined);
@@ -44,6 +44,7 @@ export async function ownFacts(
     hashNotes: stateMachine.hashNotes(),
     clockAlarm: clock.alarm,
     trouble,
+    ...(trouble !== null && { troubleCause: troubleCause ?? causeOfQuotedError(trouble) }),
     notices: all.map(noticeLine),
     noticeDetails: all,
     licenseHash: ledger.summary().licenseHash,
@@ -60,6 +61,11 @@ export async function ownFacts(
     ...(options.acceptsPlain === true ? { plain: { clients: counts.plain, servers: plainPeers } } : {}),
     ...(origins.length > 0 ? { origins } : {}),
   };
+}
+
+/** An engine that reports no cause may quote the operating system's error. */
+function causeOfQuotedError(trouble: string): Cause<TroubleCode> {
+  return { code: /no space left on device/i.test(trouble) ? 'DISK_FULL' : 'OTHER' };
 }
 
 async function ownNotices(parts: OwnFactsParts): Promise<readonly Notice[]> {

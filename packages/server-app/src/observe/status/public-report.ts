@@ -32,6 +32,7 @@ const publicReportFields: PublicFields<StatusReport> = {
     stateHash: true,
     plain: { servers: true },
     trouble: true,
+    troubleCause: { code: true },
     lastContact: true,
   },
   pools: {

@@ -385,6 +385,7 @@ export class StatusService {
       ...(facts.hostId === undefined ? {} : { hostId: facts.hostId }),
       ...(facts.origins === undefined ? {} : { origins: facts.origins }),
       ...(facts.trouble === null ? {} : { trouble: facts.trouble }),
+      ...(facts.troubleCause === undefined ? {} : { troubleCause: facts.troubleCause }),
     };
   }
 }
