@@ -19,6 +19,7 @@ export const releases: readonly Release[] = [
   { version: '0.7.0', commit: 'ff9044db88943060d704e9a8f31831c3f7a1a7bc', ledgerVersion: 12 },
   { version: '0.8.0', commit: '6a4e7c1c21366b5745d855674faaf82f3853713e', ledgerVersion: 13 },
   { version: '0.9.0', commit: 'c90dc8646d4ddadf959820d460594e7d56679d58', ledgerVersion: 14 },
+  { version: '1.0.0', commit: 'a98d24ddabb185db0919ef133ec0250ba7f0c049', ledgerVersion: 15 },
 ];
 
 /**

@@ -303,5 +303,15 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
         { user: 'ann', count: 2 },
       ]);
     });
+
+    if (release.ledgerVersion < 15) return;
+
+    it('has a wait for each feature after a recovery', async () => {
+      const { ledger } = await readBackup(join(sample, 'recovered.backup'));
+      expect(ledger.openingTimes?.(0)).toEqual({
+        earlier: [{ inMs: 124_400, features: expect.arrayContaining(['compare', 'review']) }],
+        othersInMs: 3_674_000,
+      });
+    });
   },
 );

@@ -32,6 +32,7 @@ const features = [
   { name: 'solver', version: '1.0', count: 4 },
   { name: 'starter', version: '1.0', count: 2, package: [{ name: 'plot', version: '1.0', seats: 2 }] },
   { name: 'review', version: '1.0', count: 3 },
+  { name: 'batch', version: '1.0', count: 1, leaseSeconds: 3_600 },
 ];
 
 /** Every configuration key that needs no further file. */
@@ -194,6 +195,11 @@ export async function writeSample({ name, lic, library }: Version, directory: st
   await cp(triad.triadPath, join(directory, 'triad'), { recursive: true, filter });
   await packLogs(directory);
   await replaceTemporaryPaths(directory);
+
+  // `batch` has the longest lease, so the other features open before it.
+  triad.startServer('primary');
+  await until('the recovery', () => ask('recover', '--yes').catch(() => undefined));
+  await until('a backup', () => ask('backup', join(directory, 'recovered.backup')).catch(() => undefined));
 }
 
 /** The configurations and the status name temporary files, whose place on the writer's machine is of no use to a test. */
