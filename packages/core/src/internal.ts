@@ -43,6 +43,7 @@ export type { SurplusView } from './ledger/contract/views.ts';
 export type { Holding, HoldingViews, Shortage } from './ledger/queries/holdings.ts';
 export { describeOpeningTimes } from './ledger/queries/opening-text.ts';
 export type { OpeningTimes, OpeningViews } from './ledger/queries/opening-times.ts';
+export { holdOf } from './ledger/terms/lease-bounds.ts';
 export { builtInFacts } from './license/servers/host-id.ts';
 export { timelineLossesInSteps } from './license/timeline/timeline-losses.ts';
 export { startText } from './license/validity.ts';

@@ -148,8 +148,11 @@ export class SessionService {
     );
   }
 
-  /** Binds a session to the connection that asks for it. A resume never takes a seat (I6). */
-  async resume(link: ClientLink, message: ResumeMessage): Promise<void> {
+  /**
+   * Binds a session to the connection that asks for it. A resume never takes a seat (I6). `defersRefusal` is called if
+   * the ledger refuses, and returns true if it has answered the client instead.
+   */
+  async resume(link: ClientLink, message: ResumeMessage, defersRefusal: () => boolean): Promise<void> {
     const { queue, inFlight, table, proposer, shares, storm } = this.#components;
     const { id, session } = message;
     // A reclaim that is in flight comes first in the log: the answer lists what the reclaim has left.
@@ -163,6 +166,7 @@ export class SessionService {
     if (result?.reply.kind !== 'refused') table.forgetProcess(session);
     for (const feature of features) queue.entered(feature);
     if (result === undefined || this.#withholds(link, id, result.reply)) return;
+    if (result.reply.kind === 'refused' && defersRefusal()) return;
     if (result.reply.kind === 'resumed') {
       if (!shares.knows(session)) storm.reconnected();
       this.#bind(session, link, result.reply.epoch);

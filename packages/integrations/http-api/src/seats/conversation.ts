@@ -140,7 +140,7 @@ function isOneOf<Type extends ServerMessage['t']>(
 export function errorOf({ code, message, retryable, reason, details }: ErrorMessage): LicError {
   if (code === 'UNKNOWN') return unknownOutcome(controlMoved);
   if (code === 'RESUME') return unknownOutcome('Another request with the same key arrived in the meantime');
-  const text =
-    code === 'NOT_IN_CONTROL' ? 'A leader election is in progress. Retry the request on any server.' : message;
+  const isElection = code === 'NOT_IN_CONTROL' && details?.reason !== 'OTHER_INSTANCE';
+  const text = isElection ? 'A leader election is in progress. Retry the request on any server.' : message;
   return new LicError(code, text, { retryable, details: { ...details, ...(reason !== undefined && { reason }) } });
 }

@@ -6,7 +6,7 @@ import type { Offer, RivalPriority } from '../peers/rival-priority.ts';
 import type { MemberContext } from '../replica/context.ts';
 
 export interface RivalWatchParts
-  extends Pick<MemberContext, 'runtime' | 'logger' | 'timing' | 'ledger' | 'status' | 'roster' | 'propose'> {
+  extends Pick<MemberContext, 'runtime' | 'logger' | 'timing' | 'ledger' | 'status' | 'roster' | 'peers' | 'propose'> {
   /**
    * Raises the ledger version as far as the members of this instance know it. The rival's servers would be waited for
    * in vain.
@@ -52,6 +52,10 @@ export class RivalWatch {
    */
   readonly #metMs = new Map<PeerId, number>();
   readonly #unknownMs = new Map<PeerId, number>();
+  /** When each peer was last known to belong to a rival with a leader, monotonic ms. */
+  readonly #servingMs = new Map<PeerId, number>();
+  /** When this server first became the leader, monotonic ms. */
+  #firstLedMs: number | undefined;
   /** When a rival that grants last answered, monotonic ms. */
   #grantingMs = -Infinity;
   /** When each incident was recorded, monotonic ms. */
@@ -95,6 +99,7 @@ export class RivalWatch {
   lead(): Promise<void> | undefined {
     const { runtime, timing } = this.#parts;
     this.#isLeader = true;
+    this.#firstLedMs ??= runtime.monotonic();
     if (this.isYielding) this.#resumeAfter(this.#quietMs());
     if (this.isYielding || !this.#isRecent(this.#grantingMs)) return undefined;
     return new Promise((resolve) => {
@@ -113,6 +118,7 @@ export class RivalWatch {
   /** A server of another instance has answered this server, which need not be the leader. */
   answered(peer: PeerId, theirs: Offer): void {
     const nowMs = this.#parts.runtime.monotonic();
+    if (theirs !== 'none') this.#servingMs.set(peer, nowMs);
     if (theirs === 'unknown') this.#unknownMs.set(peer, nowMs);
     else if (theirs !== 'none' && !theirs.isYielding) this.#grantingMs = nowMs;
   }
@@ -121,13 +127,30 @@ export class RivalWatch {
   met(meeting: Meeting): void {
     if (!this.#isLeader) return;
     const { peer, theirs, isLost } = meeting;
-    this.#metMs.set(peer, this.#parts.runtime.monotonic());
+    const nowMs = this.#parts.runtime.monotonic();
+    this.#metMs.set(peer, nowMs);
+    this.#servingMs.set(peer, nowMs);
     if (isLost) {
       this.#hasLost = true;
       this.#resumeAfter(this.#quietMs());
     }
     void this.#log(meeting);
     if (isLost || !theirs.isYielding) this.#onMet?.();
+  }
+
+  /** A server whose instance may hold sessions and borrows that this ledger lacks; undefined if there is none. */
+  possibleRival(): PeerId | undefined {
+    const { runtime, peers } = this.#parts;
+    // A server with a link belongs to this instance, whatever it was before a rejoin.
+    const unlinked = peers.peers().filter((peer) => !peers.isUp(peer));
+    const sinceMs = runtime.monotonic() - this.#leastQuietMs();
+    const serving = unlinked.find((peer) => (this.#servingMs.get(peer) ?? -Infinity) > sinceMs);
+    if (serving !== undefined) return serving;
+    if (this.isYielding) return unlinked[0];
+    // A site that has just booted may have a leader before it meets the server that was recovered meanwhile. After its
+    // own recovery, a server knows why its peers are absent, and has to resume the sessions of its lost entries.
+    const isNew = this.recoveredMs === undefined && this.#isRecent(this.#firstLedMs ?? -Infinity);
+    return isNew ? unlinked.find((peer) => peers.lastContactMs(peer) === undefined) : undefined;
   }
 
   notices(): readonly Notice[] {
@@ -200,10 +223,15 @@ export class RivalWatch {
     logger.error(`OTHER_INSTANCE: ${text}`);
   }
 
-  /** How long a rival must be gone, ms. After one longest hold its clients hold no seats. */
-  #quietMs(): number {
+  /** How long after a rival is gone its clients may still hold seats, ms. */
+  #leastQuietMs(): number {
     const { ledger, timing } = this.#parts;
-    const leastMs = Math.max(ledger.longestHoldMs(), rivalLimits.goneRounds * timing.roundMs);
+    return Math.max(ledger.longestHoldMs(), rivalLimits.goneRounds * timing.roundMs);
+  }
+
+  /** How long a rival must be gone before this instance grants again, ms. */
+  #quietMs(): number {
+    const leastMs = this.#leastQuietMs();
     return Math.max(leastMs, backoff(this.#resumptions, { min: leastMs, max: rivalLimits.quietMsMax }));
   }
 

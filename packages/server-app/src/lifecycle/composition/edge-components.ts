@@ -37,7 +37,11 @@ export function composeEdge(
     relays,
     usage,
     sessions,
-    detour: new ClientDetour({ announce: (link) => announcer.announceTo(link), ...context }),
+    detour: new ClientDetour({
+      announce: (link) => announcer.announceTo(link),
+      rivals: () => server().member?.rivals,
+      ...context,
+    }),
     admin: () => server().member?.admin,
     recovery: recoveries,
     nextQuerySlice: context.adminHooks.nextQuerySlice,

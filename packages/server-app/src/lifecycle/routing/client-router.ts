@@ -43,7 +43,7 @@ export interface ClientRouterParts extends Pick<ServerContext, 'runtime' | 'logg
   /** The usage recorder; undefined if no usage record is kept. */
   readonly usage: Pick<UsageRecorder, 'read'> | undefined;
   readonly relays: Pick<Relays, 'pass'>;
-  readonly detour: Pick<ClientDetour, 'refuses'>;
+  readonly detour: Pick<ClientDetour, 'refuses' | 'defersSession'>;
   readonly nextQuerySlice?: AdminHooks['nextQuerySlice'];
 }
 
@@ -60,10 +60,9 @@ type Handlers<Message extends { readonly t: string }, Server> = {
   ) => Promise<void>;
 };
 
-/** The handler of each message of a session at the leader. */
-const sessionHandlers: Handlers<SessionRequest, SessionService> = {
+/** The handler of each message of a session at the leader, except `resume`. */
+const sessionHandlers: Handlers<Exclude<SessionRequest, { t: 'resume' }>, SessionService> = {
   heartbeat: (sessions, link, message) => sessions.heartbeat(link, message),
-  resume: (sessions, link, message) => sessions.resume(link, message),
   checkout: (sessions, link, message) => sessions.request(link, message),
   borrow: (sessions, link, message) => sessions.request(link, message),
   consume: (sessions, link, message) => sessions.request(link, message),
@@ -107,7 +106,9 @@ export class ClientRouter {
     if (mayGrant.has(message.t) && !this.#parts.signerGuard.admits(link)) return undefined;
     const sessions = this.#parts.sessions();
     if (sessions !== undefined) {
-      if (this.#parts.detour.refuses(link, message)) return undefined;
+      const { detour } = this.#parts;
+      if (detour.refuses(link, message)) return undefined;
+      if (message.t === 'resume') return sessions.resume(link, message, () => detour.defersSession(link, message));
       const handle = sessionHandlers[message.t] as Handlers<{ t: string }, SessionService>[string];
       return handle(sessions, link, message);
     }
