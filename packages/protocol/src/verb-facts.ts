@@ -1,6 +1,8 @@
 // Parts of the results of administrative verbs. They are functions, so that the CLI does not spend startup time on
 // building them.
+
 import * as z from 'zod';
+import { causeSchema } from './values.ts';
 
 export const texts = () => z.array(z.string());
 export const instant = () => z.string().describe('in ISO 8601, UTC');
@@ -156,7 +158,9 @@ export const policyPreview = () =>
       .array(z.object({ ...holder(), feature: z.string(), code: z.string(), rule: rule(), has: z.number().optional() }))
       .describe('current holders and waiting users who would be denied'),
     deniedCount: z.int(),
-    remarks: z.array(z.object({ line: z.int(), message: z.string() })).describe('rules that have no effect'),
+    remarks: z
+      .array(z.object({ line: z.int(), message: z.string(), cause: causeSchema.optional() }))
+      .describe('rules that have no effect'),
     warnings: z
       .array(z.object({ line: z.int(), message: z.string() }))
       .optional()

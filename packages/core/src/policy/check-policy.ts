@@ -1,5 +1,6 @@
 import type { LicenseFeature } from '../license/license.ts';
 import { isBorrowerKind, type PolicyDocument, type PolicyRule, ruleText } from './document.ts';
+import { type PolicyIssueCause, policyCauseText } from './issue-causes.ts';
 import type { PolicyIssue } from './issues.ts';
 import { LicenseBounds } from './license-bounds.ts';
 import { presentFeatures } from './present-features.ts';
@@ -37,12 +38,11 @@ export function checkPolicy(
     active === undefined || errors.size === 0 ? [] : new RuleCheck(active, features).errors().values();
   const tolerated = new Set([...activeErrors].map(({ key }) => key));
   const issues = check.rules.flatMap((rule): readonly PolicyIssue[] => {
-    const issue = (text: string): PolicyIssue => ({ line: rule.line, message: `${ruleText(rule)}: ${text}` });
     const error = errors.get(rule);
-    if (error !== undefined && !tolerated.has(error.key)) return [issue(error.text)];
-    const reason = error?.text ?? stale.reasonOf(rule);
-    return (reason === undefined ? check.remarksOn(rule) : [reason]).map((text) => ({
-      ...issue(text),
+    if (error !== undefined && !tolerated.has(error.key)) return [issueOf(rule, error.problem)];
+    const reason = error?.problem ?? stale.reasonOf(rule);
+    return (reason === undefined ? check.remarksOn(rule) : [reason]).map((problem) => ({
+      ...issueOf(rule, problem),
       isRemark: true,
     }));
   });
@@ -50,8 +50,17 @@ export function checkPolicy(
   return [...issues, ...overReserved, ...checkPrices(written.prices, features)].sort((a, b) => a.line - b.line);
 }
 
+/** What is wrong with a rule: a cause, or a sentence that mentions no other line. */
+type Problem = PolicyIssueCause | string;
+
+function issueOf(rule: PolicyRule, problem: Problem): PolicyIssue {
+  const { line } = rule;
+  if (typeof problem === 'string') return { line, message: `${ruleText(rule)}: ${problem}` };
+  return { line, message: `${ruleText(rule)}: ${policyCauseText(problem)}`, cause: problem };
+}
+
 interface RuleError {
-  readonly text: string;
+  readonly problem: Problem;
   /** Identifies the rule as it is written and its error, wherever the lines are. */
   readonly key: string;
 }
@@ -85,27 +94,27 @@ class RuleCheck {
     const errors = new Map<PolicyRule, RuleError>();
     const seen = new Map<string, PolicyRule>();
     for (const rule of this.rules) {
-      const text =
+      const problem =
         unknownGroup(rule, this.#document) ??
         duplicateRule(rule, seen) ??
         this.bounds.unknownFeature(rule.feature) ??
         this.#conflictOf(rule);
-      if (text === undefined) continue;
-      const key = `${ruleText(this.#writtenRules.get(rule)!)}: ${text.replaceAll(/\bline \d+/g, 'line')}`;
-      errors.set(rule, { text, key });
+      if (problem === undefined) continue;
+      const text = typeof problem === 'string' ? problem : policyCauseText(problem, { lineOf: () => 0 });
+      errors.set(rule, { problem, key: `${ruleText(this.#writtenRules.get(rule)!)}: ${text}` });
     }
     return errors;
   }
 
   /** Why a valid rule has no effect, or only a partial one. */
-  remarksOn(rule: PolicyRule): readonly string[] {
+  remarksOn(rule: PolicyRule): readonly Problem[] {
     const problems = this.bounds.problemsOf(rule);
     if (problems.length > 0 || !isSubjectRule(rule)) return problems;
     const remark = this.#ofCheckouts.remarkOn(rule);
     return remark === undefined ? [] : [remark];
   }
 
-  #conflictOf(rule: PolicyRule): string | undefined {
+  #conflictOf(rule: PolicyRule): PolicyIssueCause | undefined {
     if (!isSubjectRule(rule)) return undefined;
     return (isBorrowerKind(rule.kind) ? this.#ofBorrows : this.#ofCheckouts)?.problemOf(rule);
   }
@@ -118,9 +127,9 @@ function unknownGroup({ by, name }: PolicyRule, { groups, hostGroups }: PolicyDo
 }
 
 /** Finds an earlier rule of the same kind for the same subject. One of the two would have no effect. */
-function duplicateRule(rule: PolicyRule, seen: Map<string, PolicyRule>): string | undefined {
+function duplicateRule(rule: PolicyRule, seen: Map<string, PolicyRule>): PolicyIssueCause | undefined {
   const key = `${rule.kind} ${isSubjectRule(rule) ? subjectKey(rule.feature, rule) : JSON.stringify(rule.feature)}`;
   const first = seen.get(key);
   if (first === undefined) seen.set(key, rule);
-  return first && `line ${first.line} already has a rule of this kind for the same subject. Remove one of them.`;
+  return first && { code: 'DUPLICATE_RULE', values: { otherLine: first.line } };
 }

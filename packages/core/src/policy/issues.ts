@@ -1,3 +1,5 @@
+import type { PolicyIssueCause } from './issue-causes.ts';
+
 /** An error in a policy, or a remark on it. */
 export interface PolicyIssue {
   /** The issue's line in the file, from 1. */
@@ -5,6 +7,8 @@ export interface PolicyIssue {
   readonly message: string;
   /** The rule is valid but has no effect, or only a partial one, under this license. */
   readonly isRemark?: true;
+  /** What the message says, as data. Conflicts between rules have one, and most other issues don't. */
+  readonly cause?: PolicyIssueCause;
 }
 
 /** Limits of a list of issues. A wrong file can have an error at each character, and a message may quote a long key. */

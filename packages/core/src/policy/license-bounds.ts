@@ -9,6 +9,7 @@ import {
   ruleText,
   settingKinds,
 } from './document.ts';
+import { policyCauseText } from './issue-causes.ts';
 import type { PolicyIssue } from './issues.ts';
 import { MaxDefaults } from './max-defaults.ts';
 import { reservedShare } from './reservations.ts';
@@ -239,8 +240,8 @@ export class LicenseBounds {
         const share = reservedShare({ free, ahead, unused: rule.count! });
         if (share === rule.count) return [];
         found++;
-        const message = `${ruleText(rule)}: only ${share} seats of "${name}" are still unreserved.`;
-        return [{ line: rule.line, message, isRemark: true }];
+        const cause = { code: 'RESERVATION_NOT_MET', values: { feature: name, unreserved: share } } as const;
+        return [{ line: rule.line, message: `${ruleText(rule)}: ${policyCauseText(cause)}`, isRemark: true, cause }];
       });
     });
   }

@@ -16,6 +16,7 @@ import {
   settingKinds,
   subjectRuleKinds,
 } from './document.ts';
+import { policyCauseText } from './issue-causes.ts';
 import { listedIssues, type PolicyIssue } from './issues.ts';
 import { nameWarnings, type WrittenName } from './name-warnings.ts';
 import { patternCount } from './patterns.ts';
@@ -117,7 +118,9 @@ class PolicyReader {
   read(): PolicyDocument {
     const empty = { groups: {}, hostGroups: {}, rules: [] };
     if (this.#text.length > policyLimits.charsMax) {
-      this.#fail(1, `the file has ${this.#text.length} characters, but at most ${policyLimits.charsMax} are allowed.`);
+      const values = { chars: this.#text.length, charsMax: policyLimits.charsMax };
+      const cause = { code: 'POLICY_TOO_LONG', values } as const;
+      this.issues.push({ line: 1, message: policyCauseText(cause), cause });
       return empty;
     }
     const contents = this.#contents();

@@ -1,4 +1,5 @@
 import type { PolicyDocument, SelectorKind } from './document.ts';
+import type { PolicyIssueCause } from './issue-causes.ts';
 import { MaxDefaults } from './max-defaults.ts';
 import { dimensionOf, isGroup, Membership, RulesBySubject, type Subject, type SubjectRule } from './rule-subjects.ts';
 
@@ -59,25 +60,25 @@ export class RuleConflicts {
   }
 
   /** Why a rule can never match, or contradicts another; undefined if it does neither. */
-  problemOf(rule: SubjectRule): string | undefined {
+  problemOf(rule: SubjectRule): PolicyIssueCause | undefined {
     return this.#excluded(rule) ?? this.#notIncluded(rule) ?? this.#limited(rule);
   }
 
   /** Reports a group's `max` that its members' own limits keep out of reach. It is no error, since the group may grow. */
-  remarkOn(rule: SubjectRule): string | undefined {
+  remarkOn(rule: SubjectRule): PolicyIssueCause | undefined {
     const total = rule.kind === 'max' ? this.#shortfallTotal(rule) : undefined;
     if (total === undefined) return undefined;
-    return `the limits of its members allow ${total} in total, so this limit can never be reached.`;
+    return { code: 'LIMIT_OUT_OF_REACH', values: { total } };
   }
 
   /** Reports a rule whose subject is excluded. It never matches, because `exclude` takes precedence. */
-  #excluded(rule: SubjectRule): string | undefined {
+  #excluded(rule: SubjectRule): PolicyIssueCause | undefined {
     if (rule.kind === this.#kinds.exclude) return undefined;
     for (const feature of new Set([rule.feature, '*'])) {
       const by = this.#excluder(feature, rule);
       if (by === undefined) continue;
-      const subject = by.by === rule.by && by.name === rule.name ? 'the same subject' : 'everyone in this rule';
-      return `line ${by.line} excludes ${subject}, so this rule never matches: "${this.#kinds.exclude}" takes precedence.`;
+      const subject = by.by === rule.by && by.name === rule.name ? 'same' : 'covered';
+      return { code: 'SUBJECT_EXCLUDED', values: { otherLine: by.line, kind: this.#kinds.exclude, subject } };
     }
     return undefined;
   }
@@ -106,7 +107,7 @@ export class RuleConflicts {
    * Reports a rule whose subject an `include` list denies, but only if the list and the rule match the same property.
    * Otherwise subjects of the rule may be on the list by another property.
    */
-  #notIncluded(rule: SubjectRule): string | undefined {
+  #notIncluded(rule: SubjectRule): PolicyIssueCause | undefined {
     if (rule.kind === this.#kinds.include) return this.#replaced(rule);
     if (rule.kind === this.#kinds.exclude) return undefined;
     const isOfAll = rule.feature === '*' && this.#names.some((name) => this.#lists.has(name));
@@ -116,7 +117,7 @@ export class RuleConflicts {
     if (!this.#isListBy(feature, list, dimensionOf[rule.by])) return undefined;
     return this.#isNamed(feature, rule)
       ? undefined
-      : `the "include" list starting at line ${list[0]!.line} does not contain this subject, so this rule never matches.`;
+      : { code: 'SUBJECT_NOT_INCLUDED', values: { otherLine: list[0]!.line } };
   }
 
   /** Whether all rules of an `include` list match this property, each with known names. */
@@ -132,9 +133,9 @@ export class RuleConflicts {
   }
 
   /** Reports an `include` rule for every feature if each feature has its own list, which replaces it. */
-  #replaced({ feature }: SubjectRule): string | undefined {
+  #replaced({ feature }: SubjectRule): PolicyIssueCause | undefined {
     return feature === '*' && this.#names.length > 0 && this.#names.every((name) => this.#lists.has(name))
-      ? `each feature has its own "${this.#kinds.include}" list, which replaces this one, so this rule never matches.`
+      ? { code: 'LIST_REPLACED', values: { kind: this.#kinds.include } }
       : undefined;
   }
 
@@ -146,7 +147,7 @@ export class RuleConflicts {
     return false;
   }
 
-  #limited(rule: SubjectRule): string | undefined {
+  #limited(rule: SubjectRule): PolicyIssueCause | undefined {
     if (rule.kind === 'max') return this.#redundant(rule);
     return rule.kind === 'reserve' ? this.#overLimit(rule) : undefined;
   }
@@ -155,7 +156,7 @@ export class RuleConflicts {
    * Reports a `max` rule as redundant if another one applies to its whole subject, and is higher neither than the rule
    * nor than the `*` limit that the rule replaces.
    */
-  #redundant(rule: SubjectRule): string | undefined {
+  #redundant(rule: SubjectRule): PolicyIssueCause | undefined {
     const lowest = Math.min(rule.count!, this.#maxDefaults.replacedBy(rule));
     const stricterIn = (feature: string) =>
       this.#max
@@ -163,11 +164,10 @@ export class RuleConflicts {
         .find((other) => other !== rule && other.count! <= lowest && this.#isForEach(other, rule));
     const features = rule.feature === '*' ? [] : ['*'];
     const other = [rule.feature, ...features].map(stricterIn).find((one) => one !== undefined);
-    if (other !== undefined)
-      return `line ${other.line} already limits them to ${other.count}, so this limit is never reached.`;
+    if (other !== undefined) return { code: 'LIMIT_REDUNDANT', values: { otherLine: other.line, limit: other.count! } };
     const [first] = rule.feature === '*' ? this.#names : [];
     return first !== undefined && this.#names.every((name) => stricterIn(name) !== undefined)
-      ? `line ${stricterIn(first)!.line} and the limits of the other features are at least as strict, so this limit is never reached.`
+      ? { code: 'LIMIT_REDUNDANT', values: { otherLine: stricterIn(first)!.line } }
       : undefined;
   }
 
@@ -184,16 +184,16 @@ export class RuleConflicts {
   }
 
   /** Reports reserved seats that exceed the `max` limits of their subjects, and so could never be used. */
-  #overLimit(rule: SubjectRule): string | undefined {
+  #overLimit(rule: SubjectRule): PolicyIssueCause | undefined {
     const features = new Set([rule.feature, '*']);
     const [least] = [...features]
       .flatMap((feature) => this.#max.covering(feature, rule))
       .sort((a, b) => a.count! - b.count!);
     if (least !== undefined && least.count! < rule.count!)
-      return `line ${least.line} limits them to ${least.count}, so the rest of the reservation is never used.`;
+      return { code: 'RESERVATION_OVER_LIMIT', values: { otherLine: least.line, usable: least.count! } };
     const total = this.#shortfallTotal(rule);
     if (total === undefined) return undefined;
-    return `the limits of its members allow ${total} in total, so the rest of the reservation is never used.`;
+    return { code: 'RESERVATION_OVER_LIMIT', values: { usable: total } };
   }
 
   /** The sum of the `max` limits of a group's members, if it is below the count of the group's rule. */

@@ -1,5 +1,5 @@
 import { type LicenseFeature, type PolicyDocument, ruleText } from '@lic/core';
-import { checkPolicy, type PolicyIssue, parsePolicy } from '@lic/core/policy-text';
+import { checkPolicy, type PolicyIssue, parsePolicy, policyCauseText } from '@lic/core/policy-text';
 import { isLicError, LicError } from '@lic/interfaces';
 import type { Groups } from './groups.ts';
 import type { DraftRule, PolicyDraft } from './policy-draft.ts';
@@ -33,16 +33,18 @@ export function settlePolicy(groups: Groups, draft: PolicyDraft, { features, add
     const written = writePolicy(groups, draft.rules);
     const issues = check(written, features ?? permissiveLicense(draft));
     // A group's limit that its members can't reach takes effect once the group grows.
-    const isLeftOut = ({ isRemark, message }: PolicyIssue): boolean =>
-      isRemark !== true || (features === undefined && !message.startsWith('the limits of its members'));
+    const isLeftOut = ({ isRemark, cause }: PolicyIssue): boolean =>
+      isRemark !== true || (features === undefined && cause?.code !== 'LIMIT_OUT_OF_REACH');
     const removed = new Set<number>();
-    for (const { line, message } of issues.filter((issue) => isLeftOut(issue) && usableSeats(issue) === 0)) {
+    for (const issue of issues.filter((one) => isLeftOut(one) && usableSeats(one) === 0)) {
+      const { line } = issue;
+      const otherLine = otherLineOf(issue);
       // The contradicting rule was removed in the meantime.
-      if ([...message.matchAll(/\bline (\d+)/g)].some(([, other]) => removed.has(Number(other)))) continue;
+      if (otherLine !== undefined && removed.has(otherLine)) continue;
       removed.add(line);
       for (const rule of written.rulesAt.get(line)!) {
         draft.remove(rule);
-        const why = `omitted from "${rule.feature}": ${inOptions(message, written)}${consequenceOf(rule, draft)}`;
+        const why = `omitted from "${rule.feature}": ${inOptions(issue, written)}${consequenceOf(rule, draft)}`;
         for (const from of rule.lines) addNote(from, why);
       }
     }
@@ -52,23 +54,28 @@ export function settlePolicy(groups: Groups, draft: PolicyDraft, { features, add
       for (const rule of written.rulesAt.get(issue.line)!) {
         const smaller = { ...rule, amount: usableSeats(issue) };
         draft.put(smaller);
-        lowered.set(smaller, { from: lowered.get(rule)?.from ?? rule.amount!, why: inOptions(issue.message, written) });
+        lowered.set(smaller, { from: lowered.get(rule)?.from ?? rule.amount!, why: inOptions(issue, written) });
       }
     if (tooLarge.length > 0) continue;
     for (const rule of draft.rules) {
       const lowering = lowered.get(rule);
       if (lowering !== undefined) for (const from of rule.lines) addNote(from, loweringText(rule, lowering));
     }
-    for (const { line, message } of issues)
-      for (const rule of written.rulesAt.get(line)!)
-        for (const from of rule.lines) addNote(from, remarkText(rule, inOptions(message, written)));
+    for (const issue of issues)
+      for (const rule of written.rulesAt.get(issue.line)!)
+        for (const from of rule.lines) addNote(from, remarkText(rule, issue, written));
     return written.text;
   }
 }
 
 /** The seats of a reservation that its subject's limits allow, if the issue is that it has more. Otherwise 0. */
-function usableSeats({ message }: PolicyIssue): number {
-  return Number(/ (\d+)(?: in total)?, so the rest of the reservation is never used/.exec(message)?.[1] ?? 0);
+function usableSeats({ cause }: PolicyIssue): number {
+  return cause?.code === 'RESERVATION_OVER_LIMIT' ? cause.values.usable : 0;
+}
+
+/** The line of the rule that the issue's rule conflicts with. */
+function otherLineOf({ cause }: PolicyIssue): number | undefined {
+  return cause !== undefined && 'otherLine' in cause.values ? cause.values.otherLine : undefined;
 }
 
 function loweringText({ feature, amount }: DraftRule, { from, why }: Lowering): string {
@@ -83,8 +90,9 @@ function consequenceOf({ feature, kind, selector }: DraftRule, draft: PolicyDraf
 }
 
 /** A reservation that exceeds the seats is not without effect: it gets those that the earlier ones leave. */
-function remarkText({ feature }: DraftRule, message: string): string {
-  return message.endsWith('are still unreserved.')
+function remarkText({ feature }: DraftRule, issue: PolicyIssue, written: WrittenPolicy): string {
+  const message = inOptions(issue, written);
+  return issue.cause?.code === 'RESERVATION_NOT_MET'
     ? `${message} Earlier reservations are served first.`
     : `no effect in "${feature}": ${message}`;
 }
@@ -105,7 +113,7 @@ function parseConverted(text: string): PolicyDocument {
   } catch (error) {
     if (!isLicError(error, 'POLICY_INVALID')) throw error;
     const [first] = error.details['issues'] as readonly [PolicyIssue];
-    const why = first.message.replace(/^the file /, 'the policy ');
+    const why = first.cause === undefined ? first.message : policyCauseText(first.cause, { fileName: 'the policy' });
     throw new LicError('POLICY_INVALID', `The policy converted from this options file is invalid: ${why}`, {
       cause: error,
       details: error.details,
@@ -122,10 +130,8 @@ function permissiveLicense(draft: PolicyDraft): readonly LicenseFeature[] {
   return [...names].map((name) => ({ name, version: '1', count, overdraft: count, borrow }));
 }
 
-/** Replaces the policy's line numbers by those of the options file. */
-function inOptions(message: string, { rulesAt }: WrittenPolicy): string {
-  return message.replace(/\bline (\d+)/g, (text, line: string) => {
-    const from = rulesAt.get(Number(line))?.[0]?.lines[0];
-    return from === undefined ? text : `line ${from}`;
-  });
+/** The issue in words, with the line numbers of the options file. */
+function inOptions({ message, cause }: PolicyIssue, { rulesAt }: WrittenPolicy): string {
+  if (cause === undefined) return message;
+  return policyCauseText(cause, { lineOf: (line) => rulesAt.get(line)?.[0]?.lines[0] ?? line });
 }

@@ -36,7 +36,7 @@ export function review({ text, features, ...options }: ReviewRequest): Review {
     const { document, warnings, directoryLines = new Map<string, number>() } = reviewPolicy(text);
     const issues = [...sizeIssues(text, document), ...checkPolicy(document, features, options)];
     const errors = listedIssues(issues.filter(({ isRemark }) => isRemark !== true));
-    const remarks = listedIssues(issues.flatMap(({ line, message, isRemark }) => (isRemark ? { line, message } : [])));
+    const remarks = listedIssues(issues.flatMap(({ isRemark, ...issue }) => (isRemark ? issue : [])));
     return { document, errors, remarks, warnings, directoryLines };
   } catch (error) {
     if (!isPolicyInvalid(error)) throw error;
