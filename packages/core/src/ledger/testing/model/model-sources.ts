@@ -136,13 +136,19 @@ export class ModelSources extends ModelPolicy {
 
   /** A feature's queue. It includes entries for features that share a pool with it, directly or transitively. */
   queueFor(feature: string): readonly Waiting[] {
+    const names = this.featuresOfQueue(feature);
+    return this.queue().filter((entry) => names.includes(entry.feature));
+  }
+
+  /** The features that share a queue with this one, and itself. */
+  protected featuresOfQueue(feature: string): readonly string[] {
     const groups = poolsOf(this.features).map((pool) => [pool.name, ...coveredBy(pool).map(({ name }) => name)]);
     const names = new Set([feature]);
     for (let size = 0; size < names.size; ) {
       size = names.size;
       for (const group of groups) if (group.some((name) => names.has(name))) for (const name of group) names.add(name);
     }
-    return this.queue().filter((entry) => names.has(entry.feature));
+    return [...names];
   }
 }
 

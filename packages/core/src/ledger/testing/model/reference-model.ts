@@ -10,7 +10,7 @@ import { ModelAdministrators } from './model-administrators.ts';
 import { ModelMoves } from './model-moves.ts';
 import { denial } from './model-reasons.ts';
 import type { Held, Waiting } from './model-records.ts';
-import { type ModelGrant, type ModelReply, rejected } from './model-replies.ts';
+import { type ModelDenial, type ModelGrant, type ModelReply, rejected } from './model-replies.ts';
 import { ahead, inForce, type ModelFeature, poolsOf } from './model-terms.ts';
 
 interface ModelLicense {
@@ -248,16 +248,33 @@ export class ReferenceModel extends ModelMoves {
       for (const grant of this.held.filter((one) => isOver && one.pool === pool.key)) this.end(grant, 'expired', true);
       if (isOver) this.lingering = this.lingering.filter((one) => one.pool !== pool.key);
     }
-    for (const entry of [...this.waiting]) {
-      const barred = this.barred(entry);
-      if (this.isServable(entry) && barred === null) continue;
-      const why = this.unfit(entry) ?? barred ?? this.narrowed(entry) ?? this.unnamed(this.usable(entry), entry)!;
-      this.leave(entry, { type: 'denied', denial: this.placed(why) });
-    }
-    for (const entry of [...this.waiting]) {
-      const why = this.denyHopeless(this.partsOf(entry));
-      if (why !== undefined) this.leave(entry, { type: 'denied', denial: why });
-    }
+    this.#denyStranded();
+  }
+
+  /**
+   * Denies the queued checkouts that can no longer be served, queue by queue and each queue from its head. The order
+   * matters, because a denial reports the length of the queue at that moment.
+   */
+  #denyStranded(): void {
+    const queueName = ({ feature }: Waiting) => this.featuresOfQueue(feature).toSorted()[0]!;
+    for (const name of new Set(this.waiting.map(queueName).sort()))
+      for (const entry of this.queueFor(name)) {
+        if (!this.waiting.includes(entry) || !this.#isStranded(entry)) continue;
+        const parts = this.partsOf(entry);
+        const unservable = parts.map((part) => this.#unservable(part)).find((why) => why !== undefined);
+        this.leave(entry, { type: 'denied', denial: unservable ?? this.denyHopeless(parts)! });
+      }
+  }
+
+  #isStranded(entry: Waiting): boolean {
+    return this.#unservable(entry) !== undefined || this.denyHopeless(this.partsOf(entry)) !== undefined;
+  }
+
+  /** The denial of a queued checkout that the license or the policy no longer allows. */
+  #unservable(entry: Waiting): ModelDenial | undefined {
+    const barred = this.barred(entry);
+    if (this.isServable(entry) && barred === null) return undefined;
+    return this.placed(this.unfit(entry) ?? barred ?? this.narrowed(entry) ?? this.unnamed(this.usable(entry), entry)!);
   }
 }
 
