@@ -32,6 +32,8 @@ export const planSchema = z.strictObject({
   failbackAfterMs: ms,
   /** See `ServerOptions`. With so few clients, leases are extended only if each takes long to reconnect. */
   returnMsOfClient: ms.optional(),
+  /** Whether the operator reloads licenses, some of which have another signer. Leases must then outlast a reconnect. */
+  hasReloads: z.boolean().optional(),
   /** Started `--new`: checkouts open at once. */
   isNew: z.boolean(),
   sync: rangeMsSchema,

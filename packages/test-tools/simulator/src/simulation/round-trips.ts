@@ -51,7 +51,7 @@ export function withRegions(plan: Plan, random: SeededRandom): Plan {
  * The shortest lease that can't expire before its first renewal, without any fault. A lease counts from the checkout's
  * sending (guarantee L1 Lease). Real leases last 10 s or more.
  */
-export function usableLeaseSecondsMin({ latency, sync, timing }: Plan): number {
+export function usableLeaseSecondsMin({ latency, sync, timing, hasReloads }: Plan): number {
   const roundTripMs = 2 * latency.maxMs;
   const commitMs = roundTripMs + sync.maxMs;
   // A checkout waits for a second commit if the window of appends is full.
@@ -59,7 +59,10 @@ export function usableLeaseSecondsMin({ latency, sync, timing }: Plan): number {
   const heartbeatMs = timing.roundMs + 2 * roundTripMs;
   // A planned transfer is no fault. If it cuts that heartbeat off, the client resumes at the new leader.
   const resumeMs = roundTripMs + commitMs;
-  return Math.ceil((checkoutMs + heartbeatMs + resumeMs) / 1_000);
+  // Neither is a license with a new signer, for which the leader closes the connection (guarantee C2 Verified
+  // licenses). The client then dials a standby, and the leader after it. Each welcome takes two round trips.
+  const reconnectMs = hasReloads ? 4 * roundTripMs : 0;
+  return Math.ceil((checkoutMs + heartbeatMs + reconnectMs + resumeMs) / 1_000);
 }
 
 /** Lengthens the leases that are shorter than {@link usableLeaseSecondsMin}. */

@@ -83,6 +83,7 @@ export function generateSchedule(seed: number, seconds: number): Schedule {
     ...(forReturn.chance(longReturnShare)
       ? { returnMsOfClient: Math.ceil(forReturn.between(600, 2_000) / profile.clients) }
       : {}),
+    hasReloads: profile.actions.includes('reload'),
   };
   const { faults, faultEvery, faultLasts, actions, actionEvery } = profile;
   const forFaults = random.fork('faults');
