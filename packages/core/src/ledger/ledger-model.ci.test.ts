@@ -192,6 +192,28 @@ describe('the ledger against its reference model', () => {
     expect(checkout('local', { ...request, address: '/run/lic.sock' }).kind).toBe(outcome);
   });
 
+  it.each([
+    ['hopeless', 'excluded'],
+    ['excluded', 'hopeless'],
+  ])('reports the same queue length when a policy denies two checkouts: %s, then %s', (...users) => {
+    const both = new LedgerAndModel();
+    const checkout = (user: string, attempt: number) => {
+      const opening = { user, host: 'h', secretHash: anyHash };
+      const first = { at: both.atMs, session: sessionId(user), seq: 1, awaited: 1, attempt, epoch: 0, opening };
+      const { result, modelReply } = both.apply({ kind: 'checkout', ...first, feature: 'b', count: 4, waitMs: 5000 });
+      expect(withoutIds(result.reply, both.keys.keyOf)).toEqual(modelReply);
+      return modelReply;
+    };
+    expect(['holder', ...users].map((user) => checkout(user, 1).kind)).toEqual(['granted', 'queued', 'queued']);
+    const rules = [
+      { line: 1, feature: 'b', kind: 'reserve', by: 'user', name: 'holder', count: 2 },
+      { line: 2, feature: 'b', kind: 'exclude', by: 'user', name: 'excluded' },
+    ] as const;
+    both.apply({ kind: 'policy', at: both.atMs, text: 'policy', document: { groups: {}, hostGroups: {}, rules } });
+    expect(checkout('hopeless', 2)).toMatchObject({ denial: { code: 'RESERVED' } });
+    expect(checkout('excluded', 2)).toMatchObject({ denial: { code: 'EXCLUDED' } });
+  });
+
   it('refuses an action by the admin.token of a server that a reload has just replaced', () => {
     const both = new LedgerAndModel();
     const [kept, , replaced] = serverKeys;
