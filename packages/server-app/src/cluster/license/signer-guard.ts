@@ -22,7 +22,8 @@ interface SignedSet extends ShownLicense {
  * Grants nothing to a connection whose client may not trust the license in force (guarantee C2
  * Verified licenses). Clients before 0.2.0 verify only the license of the welcome. They would also accept a later
  * license if it has no new signer and still names the server that greeted them. Otherwise the connection is closed, and
- * the client verifies the next welcome.
+ * the client verifies the next welcome. Newer clients need this too: one that misses the answer would accept the grant
+ * from a resume under a later license.
  */
 export class SignerGuard {
   readonly #parts: SignerGuardParts;

@@ -63,6 +63,22 @@ it('keeps seats when many requests meet batches of one entry and a slow disk', {
   expect(code, text).toBe(0);
 });
 
+it('keeps seats when the leader closes connections after a change of the vendor key', {
+  tags: 'long',
+  timeout: 120_000,
+}, async () => {
+  const { text, code } = await simulate('--seed', 3532547491, '--seconds', 30);
+  expect(code, text).toBe(0);
+});
+
+it('agrees with the reference model when one policy denies several queued checkouts', {
+  tags: 'long',
+  timeout: 120_000,
+}, async () => {
+  const { text, code } = await simulate('--seed', 2224879046, '--seconds', 30);
+  expect(code, text).toBe(0);
+});
+
 if (isLong)
   it('waits for a borrow that may not be returned while license time stands still', { timeout: 300_000 }, async () => {
     const { text, code } = await simulate('--seed', 2030667526, '--seconds', seconds);

@@ -63,6 +63,12 @@ describe('a schedule', () => {
     expect([shortest((ms) => ms === 100), shortest((ms) => ms === 200)]).toEqual([1, 2]);
   });
 
+  it('has leases that outlast a reconnect only if licenses are reloaded', () => {
+    const { plan } = generateSchedule(3_532_547_491, 1);
+    expect(usableLeaseSecondsMin(plan)).toBe(2);
+    expect(usableLeaseSecondsMin({ ...plan, hasReloads: false })).toBe(1);
+  });
+
   it('begins with no lease below the one for which its log was sized', () => {
     for (let seed = 0; seed < 300; seed++) {
       const { plan } = generateSchedule(seed, 1);

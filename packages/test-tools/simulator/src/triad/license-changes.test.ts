@@ -167,6 +167,24 @@ describe('a customer who loads a license by a key of their own', async () => {
     expect(results.slice(5).map(({ status }) => status)).toEqual(['rejected', 'rejected']);
   });
 
+  it('gets no seat for a product that is cut off until the real license is back', { tags: 'slow' }, async () => {
+    const { cluster, selfSigned, real, grants } = await start();
+    await cluster.during(cluster.client().checkout('compare'));
+    const client = cluster.client({ host: 'desk' });
+    await expect(cluster.during(client.checkout('compare'))).rejects.toMatchObject({ code: 'NO_SEATS' });
+    await reload(cluster, selfSigned);
+    // The request arrives, but the product hears nothing that would make it verify the self-signed license.
+    cluster.network.setLatency({ minMs: 3_000, maxMs: 3_000 }, { from: 'primary', to: 'desk' });
+    const asked = Promise.allSettled([client.checkout('compare')]);
+    await cluster.run(10);
+    cluster.network.partition(['desk'], ['primary', 'secondary-1', 'secondary-2']);
+    await reload(cluster, real);
+    cluster.network.setLatency({ minMs: 1, maxMs: 2 }, { from: 'primary', to: 'desk' });
+    cluster.network.heal();
+    expect(await cluster.during(asked)).toMatchObject([{ reason: { code: 'NO_SEATS' } }]);
+    expect(grants()).toHaveLength(1);
+  });
+
   // A scripted session verifies nothing after its welcome, like clients before 0.2.0.
   it.each([
     ['directly', 1],
