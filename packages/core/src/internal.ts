@@ -38,7 +38,7 @@ export {
 } from './hosting/personal-key.ts';
 export { storedExplanation } from './ledger/contract/denial-wording.ts';
 export { frozenWaitVersion } from './ledger/contract/ledger-versions.ts';
-export { wordedText } from './ledger/contract/shown-phrases.ts';
+export { blamesQueue, wordedText } from './ledger/contract/legacy-wording.ts';
 export type { SurplusView } from './ledger/contract/views.ts';
 export type { Holding, HoldingViews, Shortage } from './ledger/queries/holdings.ts';
 export { describeOpeningTimes } from './ledger/queries/opening-text.ts';

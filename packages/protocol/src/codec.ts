@@ -7,6 +7,15 @@ import { protocolLimits } from './limits.ts';
 import { type MessageCheck, messageCheck } from './message-check.ts';
 import { type ServerMessage, serverMessageSchema } from './server-messages.ts';
 
+/** How an error refers to the text that it refuses, and to the description of its format. */
+interface Terms {
+  readonly subject: string;
+  readonly reference: string;
+}
+
+const frameTerms: Terms = { subject: 'The message', reference: 'docs/reference/protocol.md' };
+const bodyTerms: Terms = { subject: 'The body', reference: '/api/v1/openapi.json' };
+
 const checkClientMessage = /* @__PURE__ */ messageCheck(clientMessageSchema);
 const checkServerMessage = messageCheck(serverMessageSchema);
 
@@ -16,7 +25,7 @@ const checkServerMessage = messageCheck(serverMessageSchema);
  * read.
  */
 export function decodeClientMessage(text: string, bytesMax: number = protocolLimits.messageBytesMax): ClientMessage {
-  return decode(text, checkClientMessage, bytesMax, assertSimple);
+  return decode(text, checkClientMessage, { bytesMax, terms: frameTerms, assertReadable: assertSimple });
 }
 
 /**
@@ -37,21 +46,25 @@ export function decodeAdminRequest(verb: AdminRequest['verb'], text: string, byt
       typeof value === 'object' && value !== null && !Array.isArray(value) ? { ...value, verb } : value,
       inWords,
     );
-  return decode(text, check, bytesMax, assertSimple);
+  return decode(text, check, { bytesMax, terms: bodyTerms, assertReadable: assertSimple });
 }
 
 /**
  * Decodes the body of an HTTP request that has this schema. Limits and errors are those of {@link decodeClientMessage}.
  */
 export function decodeFields<Fields>(schema: z.ZodType<Fields>, text: string): Fields {
-  return decode(text, (value) => schema.safeParse(value, inWords), protocolLimits.messageBytesMax, assertSimple);
+  return decode(text, (value) => schema.safeParse(value, inWords), {
+    bytesMax: protocolLimits.messageBytesMax,
+    terms: bodyTerms,
+    assertReadable: assertSimple,
+  });
 }
 
 /**
  * Refuses messages that are expensive to parse: half a megabyte of nested arrays takes a hundred times as long as a
  * policy of that length. Short messages are not checked, since they can't exceed the limits.
  */
-function assertSimple(text: string): void {
+function assertSimple(text: string, terms: Terms): void {
   const { messagePartsMax, messageDepthMax } = protocolLimits;
   if (text.length <= messagePartsMax / 2) return;
   let parts = 0;
@@ -68,9 +81,9 @@ function assertSimple(text: string): void {
     } else if (char === closeList || char === closeObject) depth--;
   }
   if (parts > messagePartsMax)
-    throw badMessage(`It has more than ${messagePartsMax} parts`, { limit: messagePartsMax });
+    throw badMessage(terms, `It has more than ${messagePartsMax} parts`, { limit: messagePartsMax });
   if (deepest > messageDepthMax)
-    throw badMessage(`It is nested deeper than ${messageDepthMax}`, { limit: messageDepthMax });
+    throw badMessage(terms, `It is nested deeper than ${messageDepthMax}`, { limit: messageDepthMax });
 }
 
 const [quote, comma, openList, closeList, openObject, closeObject, backslash] = [...'",[]{}\\'].map((char) =>
@@ -108,7 +121,7 @@ export function senderOfLong(text: string): LongSender | undefined {
 
 /** Decodes a text frame of a server. Unknown keys are ignored. Throws like {@link decodeClientMessage}. */
 export function decodeServerMessage(text: string): ServerMessage {
-  return decode(text, checkServerMessage, protocolLimits.answerBytesMax);
+  return decode(text, checkServerMessage, { bytesMax: protocolLimits.answerBytesMax, terms: frameTerms });
 }
 
 /** Encodes a client message as a text frame. The message is not validated at run time. */
@@ -124,26 +137,31 @@ export function encodeServerMessage(message: ServerMessage): string {
   return JSON.stringify(message);
 }
 
+interface DecodeOptions {
+  readonly bytesMax: number;
+  readonly terms: Terms;
+  readonly assertReadable?: (text: string, terms: Terms) => void;
+}
+
 function decode<Message>(
   text: string,
   check: MessageCheck<Message>,
-  bytesMax: number,
-  assertReadable: (text: string) => void = () => {},
+  { bytesMax, terms, assertReadable }: DecodeOptions,
 ): Message {
-  if (isLongerThan(text, bytesMax)) throw badMessage(`It is longer than ${bytesMax} bytes`, { limit: bytesMax });
-  assertReadable(text);
+  if (isLongerThan(text, bytesMax)) throw badMessage(terms, `It is longer than ${bytesMax} bytes`, { limit: bytesMax });
+  assertReadable?.(text, terms);
   let value: unknown;
   try {
     value = JSON.parse(text);
   } catch (error) {
-    throw badMessage('It is not JSON', {}, error);
+    throw badMessage(terms, 'It is not JSON', {}, error);
   }
   const result = check(value);
   if (result.success) return result.data;
   const issue = result.error.issues[0];
   const path = (issue?.path ?? []).map(String).join('.');
   const why = issue?.message ?? 'not as expected';
-  throw badMessage(`${path === '' ? 'The message' : `Field "${path}"`}: ${why.slice(0, reasonCharsMax)}`, {
+  throw badMessage(terms, `${path === '' ? terms.subject : `Field "${path}"`}: ${why.slice(0, reasonCharsMax)}`, {
     path,
     ...idOf(value),
   });
@@ -161,13 +179,14 @@ function idOf(value: unknown): { readonly id?: number } {
   return typeof id === 'number' && Number.isSafeInteger(id) && id >= 1 ? { id } : {};
 }
 
-function badMessage(what: string, details: Record<string, unknown>, cause?: unknown): LicError {
-  return new LicError(
-    'BAD_MESSAGE',
-    `The message is not valid. ${what}. See docs/reference/protocol.md for the format.`,
-    {
-      details: { path: '', ...details },
-      cause,
-    },
-  );
+function badMessage(
+  { subject, reference }: Terms,
+  what: string,
+  details: Record<string, unknown>,
+  cause?: unknown,
+): LicError {
+  return new LicError('BAD_MESSAGE', `${subject} is not valid. ${what}. See ${reference} for the format.`, {
+    details: { path: '', ...details },
+    cause,
+  });
 }

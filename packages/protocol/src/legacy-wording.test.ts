@@ -1,5 +1,6 @@
 // The sentences are copied from the commits of the releases. Never reword them.
 import { describe, expect, test } from 'vitest';
+import { isDefaultReason, saysNoConnection } from './legacy-wording.ts';
 import { isDiskFull, troubleCodeOf, troubleText } from './trouble.ts';
 
 const damage = '/data/log/1.seg is damaged at byte 40: A record has a wrong checksum.';
@@ -81,4 +82,21 @@ describe('the trouble of an older server', () => {
       'The disk that holds the log in /data failed (ENOSPC: no space left on device, fdatasync). Unacknowledged writes may be lost. Repair the disk, then restart the server.';
     expect([troubleCodeOf({ trouble }), isDiskFull({ trouble })]).toEqual(['DISK_FAILED', true]);
   });
+});
+
+test.each([
+  ['0.1.0 to 1.0.0', '', true],
+  ['0.5.0 to 0.9.0', ' Nothing listens at tcp://ash:1.', true],
+  ['1.0.0', ' Connections to tcp://ash:1 fail: connection refused.', true],
+  ['0.5.0 to 1.0.0', ' Connections to tcp://ash:1 time out.', true],
+  ['0.5.0 to 1.0.0', ' Connections to tcp://ash:1 fail (EHOSTUNREACH).', true],
+  ['0.5.0 to 0.9.0', ' Connections to tcp://ash:1 are accepted, but get no answer.', false],
+  ['1.0.0', ' Connections to tcp://ash:1 are accepted, but get no response.', false],
+])('a lost server as %s reports it:%s', (_releases, why, isUnconnected) => {
+  expect(saysNoConnection(`The server does not answer.${why}`)).toBe(isUnconnected);
+});
+
+test('the default reasons of 0.0.0 to 1.0.0 are recognized', () => {
+  const reasons = ['revoked by an administrator', 'removed by an administrator', 'left the company'];
+  expect(reasons.map(isDefaultReason)).toEqual([true, true, false]);
 });

@@ -1,5 +1,5 @@
-// Older servers report some facts only as sentences. This is the one file of the package that matches our own wording.
-// The console imports it, so it must not import a schema.
+// Older servers and the usage record have some facts only as sentences. This is the one file of the package that matches
+// our own wording. The console imports it, so it must not import a schema.
 import type { Cause, TroubleCode } from '@lic/interfaces';
 
 /** Servers still send this ending, because released commands depend on it. */
@@ -21,4 +21,14 @@ export function legacyTroubleCause(trouble: string): Cause<TroubleCode> {
 /** A trouble without the advice that the sentence of a damaged or outdated log ends with. */
 export function withoutResyncAdvice(trouble: string): string {
   return trouble.replace(resyncEnding, '.');
+}
+
+/** Whether the text of a `SERVER_LOST` notice without a cause says that no connection could be made. */
+export function saysNoConnection(text: string): boolean {
+  return /^The server does not answer\.($| Nothing listens| Connections to \S+ (time out|fail))/.test(text);
+}
+
+/** Whether the usage record's reason for a revocation or removal is the default that the commands send. */
+export function isDefaultReason(reason: string): boolean {
+  return /^(revoked|removed) by an administrator$/.test(reason);
 }

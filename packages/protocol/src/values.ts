@@ -153,6 +153,8 @@ export const noticeSchema = z.object({
   /** The feature that the notice is about, if there is exactly one. */
   feature: z.string().optional(),
   text: z.string(),
+  /** What `text` says, for the codes whose notices have different causes. */
+  cause: causeSchema.optional(),
   /** The remedy. Commands and keys are in backticks. */
   advice: z.string(),
   /** The acknowledgement, if the notice has one: its ISO time and, for administrators, its author and note. */

@@ -97,7 +97,14 @@ export const reloadPreview = () =>
 export const timelineChange = () =>
   z.object({
     timelines: z
-      .array(z.object({ ...pool(), before: z.string(), after: z.string() }))
+      .array(
+        z.object({
+          ...pool(),
+          before: z.string(),
+          after: z.string(),
+          hasDates: z.boolean().optional().describe('whether either text has a date'),
+        }),
+      )
       .describe('the pools whose seats change on any day, as text; at most 1000'),
     losses: z
       .array(z.object({ ...pool(), at: instant(), before: seats(), after: z.number(), text: z.string() }))

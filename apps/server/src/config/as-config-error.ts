@@ -1,6 +1,6 @@
 import { errorMessage } from '@lic/interfaces';
 import { shownPathOf } from '../files/read-file.ts';
-import { usageError } from '../system/usage-error.ts';
+import { unusableConfig } from '../system/usage-error.ts';
 
 /**
  * Awaits the reading of a path named in the configuration. If that fails, throws `CONFIG_INVALID` with the key, its
@@ -14,6 +14,6 @@ export async function asConfigError<Value>(
 ): Promise<Value> {
   return reading.catch((error: unknown) => {
     const what = `${key}: got ${JSON.stringify(shownPathOf(error, value))}; expected ${expected}`;
-    throw usageError(`The configuration can't be used:\n  ${what}: ${errorMessage(error)}`, 'CONFIG_INVALID', error);
+    throw unusableConfig(`${what}: ${errorMessage(error)}`, error);
   });
 }

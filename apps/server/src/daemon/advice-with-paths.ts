@@ -2,6 +2,7 @@ import { dirname } from 'node:path';
 import type { Notice } from '@lic/protocol';
 import { debianFirstConfig } from '../config/debian-service.ts';
 import { quoted } from '../system/shell-words.ts';
+import { asksForLicense } from './license-request.ts';
 import type { PullMode } from './pull-loop.ts';
 
 const pull = 'lic license pull';
@@ -38,13 +39,13 @@ export interface ServerPaths {
  * @param dueText When the server will load a pulled file that it has held back.
  */
 export function adviceWithPaths(
-  { code, advice: given }: Notice,
+  notice: Notice,
   paths: ServerPaths,
   pulls: PullMode = 'none',
   dueText?: string,
 ): string {
-  const needsLicense = /^(FEATURE_|LICENSE_SUPERSEDED$)/.test(code) && given.includes('lic license add');
-  const advice = (needsLicense ? renewalAdvice(code, pulls, dueText) : undefined) ?? given;
+  const { code } = notice;
+  const advice = (asksForLicense(notice) ? renewalAdvice(code, pulls, dueText) : undefined) ?? notice.advice;
   const { config, firstConfig, license, certificate } = paths;
   if (firstConfig !== undefined && byKeyCommand.test(advice))
     return advice.replace(byKeyCommand, (command) =>

@@ -1,6 +1,7 @@
 import { errorCode, errorMessage, type Logger, type Runtime } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import type { Incident, IncidentSource } from '@lic/server-app';
+import { asksForLicense } from './license-request.ts';
 import {
   acceptanceText,
   plannedAdvice,
@@ -64,7 +65,7 @@ export class DecisionWatch implements IncidentSource {
 
   /** Puts the pending admissions into the advice of a notice about an expiry, since no order helps before them. */
   withAdmissions(given: Notice): Notice {
-    if (!given.code.startsWith('FEATURE_') || !given.advice.includes('lic license add')) return given;
+    if (!given.code.startsWith('FEATURE_') || !asksForLicense(given)) return given;
     const joining = this.#joining();
     const [next] = joining;
     if (next === undefined) return given;

@@ -11,7 +11,7 @@ import type { ServerConfig } from '../config/server-config.ts';
 import { fileKinds } from '../files/file-kinds.ts';
 import { readText } from '../files/read-file.ts';
 import { type EngineFactory, plugIns } from '../system/plug-ins.ts';
-import { usageError } from '../system/usage-error.ts';
+import { unusableConfig } from '../system/usage-error.ts';
 
 type LogOptions = Pick<DiskServerOptions, 'consensus' | 'store'> | Pick<SharedServerOptions, 'consensus'>;
 
@@ -61,11 +61,7 @@ function plugInEngine(create: EngineFactory): Engine {
 
 /** The message quotes no setting, since any of them may be a secret. */
 function unusable(kind: string, reason: string, cause?: unknown): LicError {
-  return usageError(
-    `The configuration can't be used:\n  consensus (kind: ${kind}): ${reason}`,
-    'CONFIG_INVALID',
-    cause,
-  );
+  return unusableConfig(`consensus (kind: ${kind}): ${reason}`, cause);
 }
 
 async function etcdOptions(config: EtcdConfig): Promise<EtcdOptions> {

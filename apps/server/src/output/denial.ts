@@ -1,6 +1,7 @@
 import { plural } from '@lic/interfaces';
 import type { WireDenial } from '@lic/protocol';
 import { denialRuleLine } from './denial-rule.ts';
+import { countsUnits, splitQueueAdvice } from './legacy-wording.ts';
 import { plain } from './print.ts';
 import { spanText } from './readable.ts';
 
@@ -13,7 +14,7 @@ type DenialFacts = Pick<WireDenial, 'rule' | 'holders' | 'earliestMs' | 'queued'
 /** The facts of a denial without its message: the deciding rule, the seats, and their holders. One line each. */
 export function denialLines(denial: DenialFacts, nowMs: number): readonly string[] {
   const { code, rule, feature, message = '', holders = [], earliestMs, queued } = denial;
-  const isMetered = code === 'USED_UP' || code === 'TOO_MANY_CONSUMPTIONS' || / units? of "/.test(message);
+  const isMetered = code === 'USED_UP' || code === 'TOO_MANY_CONSUMPTIONS' || countsUnits(message);
   const noun = isMetered ? 'unit' : 'seat';
   const ruleLine = rule && denialRuleLine(rule, { feature, noun });
   return [
@@ -31,16 +32,9 @@ export function denialLines(denial: DenialFacts, nowMs: number): readonly string
   ];
 }
 
-/** The end of a `NO_SEATS` message that recommends the queue, whether or not its holders are masked. */
-const queueAdvice = / Not enough seats are available\. Wait in the queue, (or ask .*)$/;
-
 /** Splits off the advice to wait in the queue, as a hint for a command that has `--wait`. */
 export function withWaitHint(message: string): { readonly message: string; readonly hint?: string } {
-  const alternative = queueAdvice.exec(message)?.[1];
-  // A further sentence says when a seat is released, and belongs in the first line.
-  if (alternative === undefined || alternative.includes('. ')) return { message };
-  return {
-    message: message.replace(queueAdvice, ''),
-    hint: `Hint: wait in the queue with --wait SECONDS, ${alternative}`,
-  };
+  const split = splitQueueAdvice(message);
+  if (split === undefined) return { message };
+  return { message: split.facts, hint: `Hint: wait in the queue with --wait SECONDS, ${split.alternative}` };
 }

@@ -2,6 +2,7 @@ import { type AdminResult, connectTo, type ServerConnection } from '@lic/client'
 import { administrationAgent } from '@lic/core/internal';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
 import { type AdminRequest, roleFor, type StatusReport } from '@lic/protocol';
+import { refusedFieldIn, rewordedRefusal, saysUnknownCommand } from '../output/legacy-wording.ts';
 import { throwWithLapse } from './lapse-note.ts';
 import type { Access, KnownServer } from './server-list.ts';
 
@@ -231,13 +232,15 @@ export function isTokenRefused(error: unknown): boolean {
   return refusalCode(error) === 'UNAUTHORIZED' || refusalCode(error) === 'BUSY';
 }
 
-function isUnknownVerb(refusal: unknown): boolean {
-  return refusalCode(refusal) === 'BAD_MESSAGE' && errorMessage(refusal).includes('Field "request.verb"');
+function isUnknownVerb(error: unknown): boolean {
+  if (!isLicError(error) || (refusalCode(error) ?? error.code) !== 'BAD_MESSAGE') return false;
+  return (error.details['path'] ?? refusedFieldIn(error.message)) === 'request.verb';
 }
 
 /** Whether this error of {@link askAdmin} says that the asked servers, or the leader, are too old for the command. */
 export function isUnknownCommand(error: unknown): error is LicError {
-  return isLicError(error) && /does not (know|support) this (command|verb)/.test(error.message);
+  if (!isLicError(error)) return false;
+  return isUnknownVerb(error) || error.details['reason'] === 'UNKNOWN_COMMAND' || saysUnknownCommand(error.message);
 }
 
 /** Converts a `REFUSED` error to an error with the server's own code. */
@@ -249,8 +252,7 @@ export function unwrapped(error: unknown, { access }: Pick<Access, 'access'> = {
     access === undefined ? 'Update all servers first.' : 'Try again once your vendor has upgraded its hosting service.';
   const message = isUnknownVerb(error)
     ? `The server runs an older version, which does not support this command. ${advice}`
-    : // Released commands match the servers' wording, so it is changed only here.
-      errorMessage(error).replace('does not know this command', 'does not support this command');
+    : rewordedRefusal(error.message);
   return new LicError(code, message, { cause: error, details });
 }
 

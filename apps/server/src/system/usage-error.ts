@@ -22,3 +22,11 @@ export const usageErrorCodes: ReadonlySet<string> = new Set([
 export function usageError(message: string, code = 'USAGE', cause?: unknown): LicError {
   return new LicError(code, message, { cause });
 }
+
+/** The error for a setting that can't be used. `details.problem` has the message without its heading. */
+export function unusableConfig(problem: string, cause?: unknown): LicError {
+  return new LicError('CONFIG_INVALID', `The configuration can't be used:\n  ${problem}`, {
+    cause,
+    details: { problem },
+  });
+}

@@ -1,4 +1,5 @@
 import { type Denial, type DenialCode, denialCodes, type License } from '@lic/core';
+import { blamesQueue } from '@lic/core/internal';
 import { dayText } from '../stores/recorded-time.ts';
 import type { Machine } from './license-store.ts';
 import { isTrial } from './local-time.ts';
@@ -23,9 +24,9 @@ export async function localDenial(denial: Denial, circumstances: Circumstances):
   const { code, feature, message } = denial;
   const explanation = code === 'EXPIRED' ? await explainExpiry(circumstances) : explanations[code];
   if (explanation === undefined) return denial;
-  const facts = message
-    .replace(denialCodes[code].explanation, '')
-    .replace(/^Other checkouts .*/, () => `Not enough seats of "${feature}" are available.`);
+  const facts = blamesQueue(message)
+    ? `Not enough seats of "${feature}" are available.`
+    : message.replace(denialCodes[code].explanation, '');
   return { ...denial, message: `${facts.trim()} ${explanation}` };
 }
 

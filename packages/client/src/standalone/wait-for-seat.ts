@@ -1,6 +1,7 @@
 import type { Runtime } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import { DenialError, isDenialError } from '../errors/errors.ts';
+import { type TriedSource, withTriedSources } from '../errors/tried-sources.ts';
 import type { Grant } from '../grants/grant.ts';
 import type { CheckoutOptions } from '../options/options.ts';
 
@@ -21,9 +22,9 @@ export async function waitForSeat(
     } catch (error) {
       if (wait === 0 || !isDenialError(error) || error.code !== 'NO_SEATS' || !isWorthWaiting()) throw error;
       if (runtime.monotonic() >= untilMs) {
-        const tried = / Tried: .*/.exec(error.message)?.[0] ?? '';
-        const message = `No seat of "${error.denial.feature}" became free within ${wait / 1000} s. Close another program that uses it, or wait longer.${tried}`;
-        throw new DenialError({ ...error.denial, code: 'WAIT_OVER', message });
+        const sources = error.details['sources'] as readonly TriedSource[] | undefined;
+        const message = `No seat of "${error.denial.feature}" became free within ${wait / 1000} s. Close another program that uses it, or wait longer.`;
+        throw new DenialError({ ...error.denial, code: 'WAIT_OVER', message: withTriedSources(message, sources) });
       }
     }
     if (isFirst) onQueued?.({ position: 1 });

@@ -1,4 +1,4 @@
-import { bodyTooLarge, errorCode, isLicError, LicError } from '@lic/interfaces';
+import { bodyTooLarge, errorCode, LicError } from '@lic/interfaces';
 import type { ApiBackend } from '@lic/protocol/api';
 import type { Call } from './exchanges.ts';
 
@@ -16,16 +16,7 @@ export async function readFields<Fields>(
   { bytesMax, decode }: BodyFormat<Fields>,
 ): Promise<Fields> {
   const text = await readText(backend, call, bytesMax);
-  try {
-    return decode(text === '' ? '{}' : text);
-  } catch (error) {
-    if (!isLicError(error)) throw error;
-    // The caller uses HTTP, and does not know the terms of the protocol.
-    const message = error.message
-      .replaceAll('The message', 'The body')
-      .replace('docs/reference/protocol.md', '/api/v1/openapi.json');
-    throw new LicError(error.code, message, { details: error.details });
-  }
+  return decode(text === '' ? '{}' : text);
 }
 
 async function readText(backend: ApiBackend, call: Call, bytesMax: number): Promise<string> {

@@ -1,4 +1,5 @@
 import type { ActionFields } from '@lic/core';
+import { isDefaultReason } from '../legacy-wording.ts';
 import { parseActionSummary } from './action-summary.ts';
 
 /** The verb of the record that follows a refused action. Its fields are that action's `n`, and the `code`. */
@@ -28,7 +29,7 @@ interface Wording {
 const server = (name: string | undefined, otherwise = 'the server') => (name ? `server ${name}` : otherwise);
 const noted = (text: string | undefined) => (text ? `: "${text}"` : '');
 /** Formats a reason, unless it is the default that the commands send. */
-const because = (reason?: string) => noted(reason?.replace(/^(revoked|removed) by an administrator$/, ''));
+const because = (reason = '') => (isDefaultReason(reason) ? '' : noted(reason));
 const keysFor = ({ names }: ActionFields, noun: string) =>
   typeof names === 'object' && names.length === 1 ? `a ${noun}` : `${noun}s`;
 const switchTexts = new Map<string | undefined, string>([

@@ -1,4 +1,5 @@
 // The console imports this file, so it must not import a schema.
+import { saysNoConnection } from '../legacy-wording.ts';
 import { troubleCodeOf } from '../trouble.ts';
 import type { Notice, StatusReport } from '../values.ts';
 
@@ -9,9 +10,6 @@ export interface Forming {
   /** The notices that the wait does not explain, such as a refused certificate. */
   readonly notices: readonly Notice[];
 }
-
-// Servers of all releases report this cause only as a sentence. Any sentence that does not match remains an alarm.
-const notStarted = /^The server does not answer\.($| Nothing listens| Connections to \S+ (time out|fail))/;
 
 /**
  * Describes a triad whose running servers have never formed it, and only wait for the others. The result is undefined
@@ -31,8 +29,10 @@ export function describeForming({
   return { text: waitText(missing), notices: noticeDetails.filter((one) => !isPartOfWait(one)) };
 }
 
-const isPartOfWait = ({ code, text }: Notice): boolean =>
-  code === 'NO_QUORUM' || code === 'SERVER_TROUBLE' || (code === 'SERVER_LOST' && notStarted.test(text));
+function isPartOfWait({ code, text, cause }: Notice): boolean {
+  if (code !== 'SERVER_LOST') return code === 'NO_QUORUM' || code === 'SERVER_TROUBLE';
+  return cause === undefined ? saysNoConnection(text) : cause.code === 'NO_CONNECTION';
+}
 
 function waitText(missing: readonly string[]): string {
   if (missing.length === 0) return 'All servers are up and about to form the triad.';

@@ -5,9 +5,10 @@ import { Restricted } from '../../parts/permissions.tsx';
 import { SearchField, searched } from '../../parts/search-field.tsx';
 import { type Column, type RowOf, ServerTable } from '../../parts/table.tsx';
 import { Moment, Name } from '../../parts/texts.tsx';
+import { isServerToken } from '../../text/legacy-wording.ts';
 
 /** A hosting process acts with its server's own token, which no customer has. */
-const actorText = (by: string): string => (isHosted() && by.startsWith('admin.token of ') ? 'The vendor' : by);
+const actorText = (by: string): string => (isHosted() && isServerToken(by) ? 'The vendor' : by);
 
 const columns: readonly Column<RowOf<'acts'>>[] = [
   { title: 'When', kind: 'half', width: '15rem', cell: ({ at, done = at }) => <Moment at={done} /> },

@@ -173,11 +173,9 @@ function showDetails(preview: Preview, { request, files = [] }: Change, json: bo
 function withAdviceForOlderServers({ code, message, details }: LicError): LicError {
   const advice =
     'As a workaround, save the active licenses with `lic license get`, and then run `lic reload` with every license that should be active.';
-  return new LicError(
-    code,
-    `${message.replace(' Update all servers first.', '')} Update all servers first. ${advice}`,
-    { details },
-  );
+  // The refusal by the asked server has advice already, unlike one that it has passed on from the leader.
+  const update = code === 'BAD_MESSAGE' ? '' : ' Update all servers first.';
+  return new LicError(code, `${message}${update} ${advice}`, { details });
 }
 
 /** Throws if the licenses are too long for a triad, since a server would not read the message. */

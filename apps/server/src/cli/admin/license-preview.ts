@@ -1,5 +1,6 @@
 import { reloadPreviewSchema, timelineChangeSchema } from '@lic/protocol/api';
 import * as z from 'zod';
+import { mentionsDate } from '../../output/legacy-wording.ts';
 import { plain, print, printTable, style } from '../../output/print.ts';
 
 /** The number of features named in one list. `--json` lists all. */
@@ -72,8 +73,8 @@ function showSeats({ pools, holders, added, replaced, removed, endChanges = [], 
 /** Features that change in the same way share an entry. Permanent seats need none: the table of pools has them. */
 function showTimelines(timelines: NonNullable<Preview['timelines']>): void {
   const groups = new Map<string, { before: string; after: string; features: string[] }>();
-  for (const { feature, version, before, after } of timelines) {
-    if (![before, after].some((text) => text.includes(' until '))) continue;
+  for (const { feature, version, before, after, hasDates = [before, after].some(mentionsDate) } of timelines) {
+    if (!hasDates) continue;
     const group = groups.get(`${before}\n${after}`) ?? { before, after, features: [] };
     groups.set(`${before}\n${after}`, group);
     group.features.push(`${feature} ${version}`);

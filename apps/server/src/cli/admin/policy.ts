@@ -4,6 +4,7 @@ import { isLicError, LicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { readText } from '../../files/read-file.ts';
+import { saysGroupNeedsMembers } from '../../output/legacy-wording.ts';
 import { plain, print } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { type AdminOptions, type Ask, admin, administering, printAnswer } from './admin.ts';
@@ -74,9 +75,8 @@ async function sendPolicy(ask: Ask, request: AdminRequest): Promise<AdminResult>
   }
 }
 
-/** Servers up to 0.2.0 say this about an empty group, and about one from the directory. */
 function withVersionAdvice(error: LicError): LicError {
-  if (!error.message.includes('has no members: write a list of them.')) return error;
+  if (!saysGroupNeedsMembers(error.message)) return error;
   const advice =
     'Empty groups and groups synced from a directory require a server version later than 0.2.0. Update all servers first.';
   return new LicError(error.code, `${error.message} ${advice}`, { details: error.details });

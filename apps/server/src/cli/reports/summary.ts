@@ -76,8 +76,8 @@ function selectionOf(options: ReportOptions): Selection {
 const unlessOlder =
   (paths: readonly string[]) =>
   (error: unknown): false => {
-    if (paths.length === 0 && isLicError(error, 'BAD_MESSAGE') && /Field "|older version/.test(error.message))
-      return false;
+    const isFieldRefused = isLicError(error, 'BAD_MESSAGE') && Boolean(error.details['path']);
+    if (paths.length === 0 && isFieldRefused) return false;
     throw error;
   };
 

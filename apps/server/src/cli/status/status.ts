@@ -28,7 +28,7 @@ export async function status(
   const report = bestReport(answers) ?? nothingReached(answers);
   if (options.json === true) print(JSON.stringify(report));
   else showStatus(report, (await hostedSeatsOf(options)) ? undefined : userSetting(report, answers));
-  return report.quorum && lapseText(report) === undefined && doubleGrantText(report) === undefined ? 0 : 1;
+  return report.quorum && lapseText(report) === undefined && doubleGrantOf(report) === undefined ? 0 : 1;
 }
 
 async function askServers(options: ServerListOptions): Promise<readonly StatusAnswer[]> {
@@ -272,8 +272,8 @@ const doubleGrantTexts = [
   ['SERVER_REPLACED', 'Replaced by the vendor'],
 ] as const;
 
-function doubleGrantText({ noticeDetails = [] }: StatusReport): string | undefined {
-  return doubleGrantTexts.find(([code]) => noticeDetails.some((one) => one.code === code))?.[1];
+function doubleGrantOf({ noticeDetails = [] }: StatusReport): (typeof doubleGrantTexts)[number] | undefined {
+  return doubleGrantTexts.find(([code]) => noticeDetails.some((one) => one.code === code));
 }
 
 function headline(report: StatusReport): string {
@@ -289,10 +289,11 @@ function headline(report: StatusReport): string {
   const lapse = lapseText(report);
   if (lapse !== undefined)
     return `${style('red', lapse)}: new checkouts are not granted. ${who?.name ?? 'A server'} is in control, term ${term}.`;
-  const danger = doubleGrantText(report);
+  const danger = doubleGrantOf(report);
   if (danger !== undefined) {
-    const which = danger === 'More than one instance' ? ' of this one' : '';
-    return `${style('red', danger)}: ${who?.name ?? 'a server'} is in control${which}, term ${term}.`;
+    const [code, title] = danger;
+    const which = code === 'OTHER_INSTANCE' ? ' of this one' : '';
+    return `${style('red', title)}: ${who?.name ?? 'a server'} is in control${which}, term ${term}.`;
   }
   const closed = open ? '' : ' Checkouts are not open yet.';
   const name = who === undefined ? 'a server that is being replaced' : `${who.name} (rank ${who.rank})`;

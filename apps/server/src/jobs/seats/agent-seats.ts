@@ -2,6 +2,7 @@ import { connect, type Socket } from 'node:net';
 import { errorCode, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { sleep } from '@lic/runtime/internal/async';
+import { saysCountsIsUnknown } from '../../output/legacy-wording.ts';
 import type { Purpose } from '../../remote/server-list.ts';
 import { readLines } from './agent-lines.ts';
 import type { GrantFacts, HeldSeats, QueuePlace, Refusal, SeatEvent, TakeOptions } from './held-seats.ts';
@@ -19,7 +20,7 @@ const retryMsMax = 5_000;
 const agentRefusals: ReadonlySet<string> = new Set(['AGENT_STOPPING', 'AGENT_BUSY']);
 
 /** Whether the agent is a version before `counts`, which names the key as unknown. */
-const isTooOld = ({ code, message }: Refusal): boolean => code === 'INVALID_REQUEST' && message.includes('"counts"');
+const isTooOld = ({ code, message }: Refusal): boolean => code === 'INVALID_REQUEST' && saysCountsIsUnknown(message);
 
 /** A line that the agent sends (docs/reference/commands.md, The agent's messages). */
 type AgentLine =

@@ -1,6 +1,7 @@
 import { SerialQueue } from '@lic/overload';
 import { runtime } from '@lic/runtime';
 import { sleep } from '@lic/runtime/internal/async';
+import { readHoldComment } from '../../output/legacy-wording.ts';
 import type { Refusal } from '../seats/held-seats.ts';
 import { type AvailableSeats, availableSeats } from './available-seats.ts';
 import { ownComment, writeComment } from './job-comment.ts';
@@ -32,8 +33,6 @@ const transientCodes = ['MAX_REACHED', 'RESERVED'];
 const permanentCodes = ['EXCLUDED', 'NOT_INCLUDED'];
 /** Slurm may start a job before the loop has released the seats of the one before it. */
 const graceIntervals = 2;
-/** Slurm has the only record of a hold, in the job's comment, so any later loop can release it. */
-const holdComment = /^(Held|Released) after a refusal on (\S+?)(?::|$)/;
 
 const textOf = ({ message, code }: Refusal): string => `${message} (${code})`;
 
@@ -90,10 +89,13 @@ export class PolicyHolds {
     const components = jobs.filter(({ id, leader }) => id !== leader);
     const marked = (mark: string) =>
       jobs.flatMap((job) => {
-        const [, found, host = ''] = holdComment.exec(ownComment(job)) ?? [];
-        if (found !== mark || job.id !== job.leader) return [];
+        // Slurm has the only record of a hold, in the job's comment, so any later loop can release it.
+        const hold = readHoldComment(ownComment(job));
+        if (hold?.mark !== mark || job.id !== job.leader) return [];
         const all = [job, ...components.filter(({ leader }) => leader === job.id)];
-        return [{ job, host, seats: possibleSeats(all.map(({ licenses }) => licenses).join(), config.vendors) }];
+        return [
+          { job, host: hold.host, seats: possibleSeats(all.map(({ licenses }) => licenses).join(), config.vendors) },
+        ];
       });
     const promised = new Map<string, JobRequest['seats']>();
     const withPromised = (user: string, seats: JobRequest['seats']) =>

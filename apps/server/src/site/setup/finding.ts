@@ -1,4 +1,4 @@
-import { errorCode, errorMessage } from '@lic/interfaces';
+import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
 import { plain, print, style } from '../../output/print.ts';
 
 /** The result of one check. With an `error` the server would not start, or would not be reached. */
@@ -15,9 +15,14 @@ export const passed = (key: string, text: string): Finding => ({ level: 'ok', ke
 
 export const warning = (key: string, text: string): Finding => ({ level: 'warning', key, text });
 
-export function failed(key: string, error: unknown, text = errorMessage(error)): Finding {
-  const line = text.replace(/^The configuration can't be used:\s*/, '').replaceAll(/\s*\n\s*/g, ' ');
+export function failed(key: string, error: unknown, text = problemOf(error)): Finding {
+  const line = text.replaceAll(/\s*\n\s*/g, ' ');
   return { level: 'error', key, text: line, code: errorCode(error) };
+}
+
+function problemOf(error: unknown): string {
+  const problem = isLicError(error, 'CONFIG_INVALID') ? error.details['problem'] : undefined;
+  return typeof problem === 'string' ? problem : errorMessage(error);
 }
 
 export const hasErrors = (findings: readonly Finding[]): boolean => findings.some(({ level }) => level === 'error');

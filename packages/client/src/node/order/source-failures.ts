@@ -1,4 +1,5 @@
 import type { LicError } from '@lic/interfaces';
+import { withTriedSources } from '../../errors/tried-sources.ts';
 import type { LinkFailure } from '../../logic/inputs.ts';
 import { isActivatedFile, reworded } from '../sources/key-advice.ts';
 import type { Source } from '../sources/source.ts';
@@ -79,6 +80,5 @@ export function mostTelling(failures: Failures, vendor: string | undefined): Fai
 export function combinedError(failures: Failures, [source, best]: Failure): LicError {
   if (failures.size === 1 && source.name.kind === 'server') return best;
   const sources = [...failures].map(([{ name }, error]) => ({ ...name, code: error.code, message: error.message }));
-  const tried = sources.map(({ kind, path = kind, code }) => `${path} (${code})`);
-  return reworded(best, `${best.message} Tried: ${tried.join(', ')}.`, { sources });
+  return reworded(best, withTriedSources(best.message, sources), { sources });
 }

@@ -4,6 +4,7 @@ import type { CheckoutItem, SessionOpening } from '../commands/commands.ts';
 import type { Denial } from '../contract/denial.ts';
 import { type DenialCodeEntry, denialCodes } from '../contract/denial-codes.ts';
 import { wordedDenial } from '../contract/denial-wording.ts';
+import { withoutEarliestTime } from '../contract/legacy-wording.ts';
 import { resetsAtMs, unitsUsed } from '../meters/meters.ts';
 import { allowedSources } from '../policy/access.ts';
 import { needOf } from '../pools/claims.ts';
@@ -30,9 +31,6 @@ export interface DeniedAttempt extends Partial<Pick<CheckoutItem, 'version' | 'r
  */
 export const knownEndsMax = 1_000;
 
-/** The stored phrases that repeat `earliestMs`. */
-const promises = / The counter begins anew at \S+\.|: it can go to another user from \S+ on/;
-
 /** See `Ledger.shownDenial`. */
 export function shownDenial(
   state: LedgerState,
@@ -48,7 +46,7 @@ function withCheckedTime(state: LedgerState, stored: Denial, attempt: DeniedAtte
   const { earliestMs: storedMs, ...denial } = stored;
   const earliestMs = storedMs === undefined ? undefined : earliestOf(state, stored, storedMs, attempt);
   if (earliestMs === storedMs) return stored;
-  const message = denial.message.replace(promises, '');
+  const message = withoutEarliestTime(denial.message);
   return { ...denial, message, ...(Number.isFinite(earliestMs) && { earliestMs: earliestMs! }) };
 }
 

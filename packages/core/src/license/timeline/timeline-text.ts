@@ -9,6 +9,8 @@ export interface TimelineTextOptions {
   readonly stepsMax?: number;
   /** Adds "UTC" to each day, for a message that is read in any time zone. Default: false. */
   readonly withZone?: boolean;
+  /** Whether a last step without an end says "permanently". Default: true. */
+  readonly withPermanence?: boolean;
 }
 
 /**
@@ -17,7 +19,7 @@ export interface TimelineTextOptions {
  */
 export function describeTimeline(
   { steps, metered, tokens }: Pick<SeatTimeline, 'steps' | 'metered' | 'tokens'>,
-  { stepsMax = 6, withZone = false }: TimelineTextOptions = {},
+  { stepsMax = 6, withZone = false, withPermanence = true }: TimelineTextOptions = {},
 ): string {
   const said = steps.at(-1)?.count === 0 ? steps.slice(0, -1) : steps;
   if (said.length === 0) return 'expired';
@@ -25,7 +27,9 @@ export function describeTimeline(
   const texts = said.slice(0, stepsMax).map((step, at) => {
     const count = at === 0 ? amountText(step.count, metered, tokens !== undefined) : `${step.count || 'none'}`;
     const next = steps[at + 1];
-    return `${count}${remarks(step)} ${next === undefined ? 'permanently' : `until ${untilText(next.fromMs)}`}`;
+    const amount = `${count}${remarks(step)}`;
+    if (next !== undefined) return `${amount} until ${untilText(next.fromMs)}`;
+    return withPermanence ? `${amount} permanently` : amount;
   });
   const left = said.length - texts.length;
   if (left > 0) texts.push(plural(left, 'more change'));

@@ -43,7 +43,10 @@ export class AdminService {
       // A newer server may know verbs that this one does not.
       const request = controlRequestSchema.safeParse(asked);
       if (!request.success)
-        throw new LicError('ADMIN_FAILED', 'The leader runs a different version and does not know this command.');
+        // Released commands recognize this refusal by its last five words.
+        throw new LicError('ADMIN_FAILED', 'The leader runs a different version and does not know this command.', {
+          details: { reason: 'UNKNOWN_COMMAND' },
+        });
       const { verb } = request.data;
       logger.info('received an admin request from a peer', { from: roster.nameOf(from), verb });
       // The peer's log or clock may be behind. But only the peer can check its own admin.token.

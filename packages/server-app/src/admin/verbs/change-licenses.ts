@@ -135,10 +135,14 @@ async function checkOnPeers({ peers, calls, roster, self }: VerbContext, license
 function refuseLosses({ losses, advice, grantsEnding }: Awaited<ReturnType<typeof preview>>, changeId: string): void {
   if (losses.length === 0 && grantsEnding === 0) return;
   const loss = losses[0]?.text ?? 'grants that are in use will end';
-  const sentences = [`Nothing has changed. With this change, ${loss}.`, ...advice];
-  throw new LicError('NOT_CONFIRMED', `${sentences.join(' ')} To confirm the change, send \`changeId\` or \`yes\`.`, {
-    details: { changeId },
-  });
+  const consequence = [`With this change, ${loss}.`, ...advice].join(' ');
+  throw new LicError(
+    'NOT_CONFIRMED',
+    `Nothing has changed. ${consequence} To confirm the change, send \`changeId\` or \`yes\`.`,
+    {
+      details: { changeId, consequence },
+    },
+  );
 }
 
 function supersededWarning(superseded: readonly SupersededLicense[]): readonly string[] {

@@ -59,6 +59,7 @@ function changedTimelines(
       version,
       before: text(was.get(key)),
       after: text(will.get(key)),
+      hasDates: [was, will].some((side) => (side.get(key)?.steps.length ?? 0) > 1),
     }));
 }
 

@@ -1,5 +1,6 @@
 import { type Acknowledgement, sha256Hex } from '@lic/core';
 import { type Notice, type NoticeCode, noticesOf, type StatusReport } from '@lic/protocol';
+import { measuredDigits } from '../../cluster/replica/legacy-wording.ts';
 
 /** Makes reports for their notices. */
 export interface NoticeSource {
@@ -23,7 +24,7 @@ const measured: ReadonlySet<string> = new Set<NoticeCode>([
  * counts.
  */
 export function causeOf({ code, severity, text }: Notice): string {
-  return sha256Hex(`${severity} ${measured.has(code) ? /\d+/.exec(text)?.[0].length : text}`);
+  return sha256Hex(`${severity} ${measured.has(code) ? measuredDigits(text) : text}`);
 }
 
 /** Marks the notices that were acknowledged as they are now. */

@@ -51,6 +51,8 @@ export function explainFailure(failure: ReportedFailure, server: string): Explan
   return explanations[reason](failure, server);
 }
 
+const isNetworkFailure = ({ reason }: ReportedFailure): boolean => ['refused', 'timeout', 'other'].includes(reason);
+
 /** Why a server is missing from a report. */
 export interface Silence {
   /** The error of the call for its facts. */
@@ -62,13 +64,17 @@ export interface Silence {
 
 /** The notice about a server whose facts are missing. */
 export function lostNotice(server: string, { error, waitedMs, failure }: Silence): Notice {
-  const lost = (text: string, advice: string): Notice => notice('SERVER_LOST', text, { advice });
+  const lost = (text: string, advice: string, cause = 'OTHER'): Notice => ({
+    ...notice('SERVER_LOST', text, { advice }),
+    cause: { code: cause },
+  });
   if (failure !== undefined) {
     const { text, advice } = explainFailure(failure, server);
-    return lost(`The server does not answer. ${text}`, advice);
+    return lost(`The server does not answer. ${text}`, advice, isNetworkFailure(failure) ? 'NO_CONNECTION' : 'OTHER');
   }
   const code = errorCode(error);
-  if (code === 'PEER_UNREACHABLE') return notice('SERVER_LOST', 'The server does not answer.');
+  if (code === 'PEER_UNREACHABLE')
+    return { ...notice('SERVER_LOST', 'The server does not answer.'), cause: { code: 'NO_CONNECTION' } };
   if (code !== 'PEER_TIMEOUT' && code !== 'PEER_BUSY')
     return lost(
       `The server is running, but did not report its status: ${errorMessage(error)}`,
@@ -86,6 +92,5 @@ export function linkDownNotice(peer: string, failure: ReportedFailure | undefine
   if (failure === undefined) return notice('LINK_DOWN', text, { about: peer });
   // "Start the server" would be wrong: both servers run.
   const { text: why, advice } = explainFailure(failure, peer);
-  const isNetwork = ['refused', 'timeout', 'other'].includes(failure.reason);
-  return notice('LINK_DOWN', `${text} ${why}`, { about: peer, ...(isNetwork ? {} : { advice }) });
+  return notice('LINK_DOWN', `${text} ${why}`, { about: peer, ...(isNetworkFailure(failure) ? {} : { advice }) });
 }

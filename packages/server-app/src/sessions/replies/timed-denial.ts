@@ -1,6 +1,7 @@
 import type { Denial } from '@lic/core';
 import { type Shortage, storedExplanation } from '@lic/core/internal';
 import type { MemberContext } from '../../cluster/replica/context.ts';
+import { withWait } from '../../cluster/replica/legacy-wording.ts';
 import type { ClientActivity } from '../holds/client-activity.ts';
 import type { HoldTimers } from '../holds/hold-timers.ts';
 import { shortageOf } from '../requests/seat-request.ts';
@@ -35,7 +36,7 @@ export function openingIn(denial: Denial, leftMs: number, nowMs: number): Denial
     ...denial,
     leftMs: Math.ceil(leftMs),
     ...(denial.earliestMs !== undefined && { earliestMs: Math.ceil(nowMs + leftMs) }),
-    message: denial.message.replace(/about \d+ s/, `about ${seconds(leftMs)}`),
+    message: withWait(denial.message, seconds(leftMs)),
   };
 }
 

@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { describeTimeline, type SeatTimeline } from '@lic/core';
+import { describeTimeline, type SeatTimeline, type TimelineTextOptions } from '@lic/core';
 import type { DesktopChange } from './desktops.ts';
 import type { IssuePlan } from './plan-issue.ts';
 
@@ -74,8 +74,8 @@ function desktopBlocks({ desktops }: IssuePlan): Block[] {
 }
 
 function blocksOf({ before, after, maintenance }: IssuePlan, isTrial: boolean): Pick<PlanText, 'blocks' | 'rest'> {
-  const [was, is] = [textsOf(before, maintenance?.before), textsOf(after, maintenance?.after)];
-  if (isTrial) for (const [feature, text] of is) is.set(feature, text.replace(' permanently', ''));
+  const was = textsOf(before, maintenance?.before);
+  const is = textsOf(after, maintenance?.after, { withPermanence: !isTrial });
   const blocks = new Map<string, Block>();
   for (const feature of new Set([...was.keys(), ...is.keys()])) {
     const [old = 'nothing', now = 'nothing'] = [was.get(feature), is.get(feature)];
@@ -92,12 +92,13 @@ function blocksOf({ before, after, maintenance }: IssuePlan, isTrial: boolean): 
 function textsOf(
   timelines: readonly SeatTimeline[],
   maintenance: Readonly<Record<string, string>> = {},
+  options: TimelineTextOptions = {},
 ): Map<string, string> {
   return new Map(
     timelines.map((timeline) => {
       const { feature, version } = timeline;
       const maintained = Object.hasOwn(maintenance, feature) ? `, with maintenance until ${maintenance[feature]}` : '';
-      return [`${feature} ${version}`, describeTimeline(timeline) + maintained];
+      return [`${feature} ${version}`, describeTimeline(timeline, options) + maintained];
     }),
   );
 }

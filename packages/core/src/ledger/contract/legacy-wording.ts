@@ -1,3 +1,5 @@
+// The ledger stores the sentences of denials and refusals, and they are the same in all releases. This is the one file of
+// the package that matches our own wording.
 import { plural, pluralForm } from '@lic/interfaces';
 
 /** A pattern of stored text, and what is shown for it. A function gets the pattern's groups, '' for an absent one. */
@@ -7,6 +9,8 @@ const seats = (count: string, noun = 'seat'): string => plural(Number(count), no
 const are = (count: string): string => pluralForm(Number(count), 'is', 'are');
 const duration = (text: string): string => text.replace(/^1 days$/, '1 day');
 
+const queuedAhead = 'Other checkouts are already queued for';
+
 /** The first sentence of a message, which states the facts. */
 const facts: readonly Phrase[] = [
   [
@@ -14,7 +18,7 @@ const facts: readonly Phrase[] = [
     (used, count, overdraft, noun, feature, state) =>
       `${seats(used, noun)} of ${feature} ${are(used)} ${state} (licensed: ${count}, overdraft: ${overdraft}).`,
   ],
-  [/^Others wait for ("\S+") already\./, 'Other checkouts are already queued for $1.'],
+  [/^Others wait for ("\S+") already\./, `${queuedAhead} $1.`],
   [/^(\d+) checkouts wait for /, '$1 checkouts are queued for '],
   [/^("\S+"): No seat /, 'No seat of $1 '],
   [
@@ -155,6 +159,16 @@ const details: readonly Phrase[] = [
 export function wordedText(stored: string): string {
   const fact = facts.find(([pattern]) => pattern.test(stored));
   return details.reduce(reworded, fact === undefined ? stored : reworded(stored, fact));
+}
+
+/** Whether a message of {@link wordedText} gives the queue as the reason why no seat is free. */
+export function blamesQueue(shown: string): boolean {
+  return shown.startsWith(queuedAhead);
+}
+
+/** A stored message without the phrase that repeats the denial's `earliestMs`. */
+export function withoutEarliestTime(stored: string): string {
+  return stored.replace(/ The counter begins anew at \S+\.|: it can go to another user from \S+ on/, '');
 }
 
 function reworded(text: string, [stored, shown]: Phrase): string {

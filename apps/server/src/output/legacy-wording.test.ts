@@ -1,0 +1,78 @@
+// The sentences are copied from the commits of the releases. Never reword them.
+import { expect, it } from 'vitest';
+import {
+  countsUnits,
+  mentionsDate,
+  readHoldComment,
+  readLicenseRule,
+  refusedFieldIn,
+  rewordedRefusal,
+  saysBookIsUnknown,
+  saysCountsIsUnknown,
+  saysGroupNeedsMembers,
+  saysUnknownCommand,
+  splitQueueAdvice,
+  withoutConfirmationAdvice,
+} from './legacy-wording.ts';
+
+it.each([
+  ['0.0.0', 'The server in control does not know this verb: it runs another version.', saysUnknownCommand],
+  ['0.0.0', 'This server does not know the verb: it runs another version.', saysUnknownCommand],
+  ['0.1.0 to 0.9.0', 'The server in control runs another version and does not know this command.', saysUnknownCommand],
+  ['0.1.0 to 0.9.0', 'This server runs another version and does not know this command.', saysUnknownCommand],
+  ['1.0.0', 'The leader runs a different version and does not know this command.', saysUnknownCommand],
+  ['1.0.0', 'This server runs a different version and does not know this command.', saysUnknownCommand],
+  ['0.0.0 to 0.2.0', 'line 2: the group "team" has no members: write a list of them.', saysGroupNeedsMembers],
+  ['0.0.0 to 0.2.0', 'The message: Unrecognized key: "book"', saysBookIsUnknown],
+  ['0.1.0 to 0.2.0', 'The agent can\'t use the request: the line: Unrecognized key: "counts".', saysCountsIsUnknown],
+  ['0.2.0 to 0.4.0', '30 seats until 10 January 2027, then 20 permanently', mentionsDate],
+  ['0.5.0 to 1.0.0', '30 seats until 2027-01-10, then 20 permanently', mentionsDate],
+  ['0.0.0 to 0.9.0', '3 units of "pages" were asked for, 2 are licensed.', countsUnits],
+  ['1.0.0', 'Requested 3 units of "pages", but the license allows 2.', countsUnits],
+])('recognizes the wording of %s: %s', (_releases, sentence, recognizes) => {
+  expect([recognizes(sentence), recognizes('30 seats permanently')]).toEqual([true, false]);
+});
+
+it('still recognizes an unknown command after it has been reworded', () => {
+  const shown = rewordedRefusal('The leader runs a different version and does not know this command.');
+  expect(shown).toBe('The leader runs a different version and does not support this command.');
+  expect(saysUnknownCommand(shown)).toBe(true);
+});
+
+it('finds the refused field in the wording of 0.0.0 to 1.0.0', () => {
+  expect(refusedFieldIn('Field "request.verb": Invalid input')).toBe('request.verb');
+});
+
+it('shortens the refusal of a loss in the wording of 0.2.0 to 1.0.0', () => {
+  const consequence = 'With this change, grants that are in use will end.';
+  const message = `Nothing has changed. ${consequence} To confirm the change, send \`changeId\` or \`yes\`.`;
+  expect(withoutConfirmationAdvice(message)).toBe(consequence);
+});
+
+it.each([
+  ['Held after a refusal on node1: No. (MAX_REACHED)', { mark: 'Held', host: 'node1' }],
+  ['Released after a refusal on node1', { mark: 'Released', host: 'node1' }],
+  ['Waiting for seats', undefined],
+])('reads the job comment of 0.4.0 to 1.0.0: %s', (comment, hold) => {
+  expect(readHoldComment(comment)).toEqual(hold);
+});
+
+it.each([
+  ['0.0.0 to 0.9.0', 'Too few seats are free for this checkout.', 'or ask one of the holders to check in.'],
+  ['0.1.0 to 0.9.0', 'Too few seats are free for this checkout.', 'or ask the administrator, who can see the holders.'],
+  ['1.0.0', 'Not enough seats are available.', 'or ask one of the holders to check in.'],
+  ['1.0.0', 'Not enough seats are available.', 'or ask the administrator, who can see the holders.'],
+])('splits off the advice to wait of %s: %s %s', (_releases, explanation, alternative) => {
+  const facts = '2 of 2 seats of "cad" are in use.';
+  expect(splitQueueAdvice(`${facts} ${explanation} Wait in the queue, ${alternative}`)).toEqual({ facts, alternative });
+});
+
+it.each([
+  ['count', '1.0: 1 and 1 of overdraft', { numbers: [1, 1], isAbsent: false }],
+  ['borrow', '1.0: none', { isAbsent: true }],
+  ['named', '1.0: 1 users, 0 changes a month', { numbers: [1, 0], lastWord: 'month' }],
+  ['expiresAt', '1.0: to 2026-02-02T00:00:00.000Z', { lastWord: '2026-02-02T00:00:00.000Z' }],
+])('reads the stored rule for %s: %s', (field, text, term) => {
+  const rule = readLicenseRule({ source: 'license', where: `features[cad].${field}`, text });
+  expect(rule).toMatchObject({ field, terms: [{ feature: 'cad', version: '1.0', ...term }], isCut: false });
+});
