@@ -59,6 +59,8 @@ describe('the trouble of an older server', () => {
       'No space left for the log in /data (EDQUOT). This write was discarded. Free up disk space; the next write will try again.',
     ],
     ['0.0.0 to 0.9.0', 'IDENTITY_IN_USE', 'another process answers under this identity key (IDENTITY_IN_USE)'],
+    ['0.0.0 to 0.9.0', 'IDENTITY_IN_USE', 'IDENTITY_IN_USE: two processes answer under the identity of ash (k1)'],
+    ['1.0.0', 'IDENTITY_IN_USE', 'IDENTITY_IN_USE: two processes are using the identity of ash (k1)'],
     ['1.0.0', 'IDENTITY_IN_USE', 'another process is using this identity key (IDENTITY_IN_USE)'],
     [
       '0.0.0 to 1.0.0',

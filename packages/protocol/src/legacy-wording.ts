@@ -5,6 +5,7 @@ import type { Cause, TroubleCode } from '@lic/interfaces';
 /** Servers still send this ending, because released commands depend on it. */
 const resyncEnding = /(?:; it|\. It) is (?:resynced|refilled) from the other servers by lic repair\.$/;
 const failedDisk = /Unacknowledged writes may be lost|What was not acknowledged does not count/;
+const identityInUse = /^IDENTITY_IN_USE: |\(IDENTITY_IN_USE\)$/;
 const noSpace = /no space left/i;
 const plainWait = /^[^(]* can't be reached\. All servers must be up to form\.| is about to |^all servers are there\.$/;
 
@@ -14,7 +15,7 @@ export function legacyTroubleCause(trouble: string): Cause<TroubleCode> {
   if (failedDisk.test(trouble))
     return { code: 'DISK_FAILED', ...(noSpace.test(trouble) && { values: { reason: 'noSpace' } }) };
   if (noSpace.test(trouble)) return { code: 'DISK_FULL' };
-  if (trouble.endsWith('(IDENTITY_IN_USE)')) return { code: 'IDENTITY_IN_USE' };
+  if (identityInUse.test(trouble)) return { code: 'IDENTITY_IN_USE' };
   return { code: plainWait.test(trouble) ? 'FORMING' : 'OTHER' };
 }
 

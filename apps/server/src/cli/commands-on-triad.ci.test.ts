@@ -119,7 +119,15 @@ it('says in a dry run whose seats shrink, and keeps each license in its file', {
       holders: [expect.objectContaining({ feature: 'merge', count: 3 })],
       endChanges: [],
       grantsEnding: 0,
-      timelines: [{ feature: 'merge', version: '3.1', before: '3 seats permanently', after: '1 seat permanently' }],
+      timelines: [
+        {
+          feature: 'merge',
+          version: '3.1',
+          before: '3 seats permanently',
+          after: '1 seat permanently',
+          hasDates: false,
+        },
+      ],
       losses: [expect.objectContaining({ feature: 'merge', before: 3, after: 1 })],
       lossCount: 1,
       waiting: [],

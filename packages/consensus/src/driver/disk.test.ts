@@ -52,6 +52,7 @@ describe('a disk that fails', () => {
     const next = await triad.decided(300);
     expect(next.id).not.toBe('a');
     expect(a.consensus.status().trouble).not.toBe(null);
+    expect(a.consensus.status().troubleCause).toEqual({ code: 'DISK_FAILED' });
     triad.kill(triad.servers.find((each) => each !== a && each !== next)!);
     await triad.run(5_000);
     expect(triad.leader).toBeUndefined();
@@ -132,6 +133,7 @@ describe('a damaged log', () => {
     await triad.run(1_000);
     const trouble = expect.stringMatching(/0001\.log.*4096.*Bad checksum/);
     expect(c.consensus.status()).toMatchObject({ state: 'learner', leader: 'a', trouble });
+    expect(c.consensus.status().troubleCause).toMatchObject({ code: 'LOG_DAMAGED', values: { offset: 4096 } });
     triad.kill(triad.server('b'));
     await triad.run(5_000);
     expect(triad.leader).toBeUndefined();
@@ -155,6 +157,7 @@ describe('an older copy of a disk (I8)', () => {
     await triad.boot(c);
     await triad.run(15_000);
     expect(c.consensus.status()).toMatchObject({ state: 'learner', trouble: expect.stringContaining('older copy') });
+    expect(c.consensus.status().troubleCause?.code).toBe('LOG_OUTDATED');
     expect(triad.leader).toBeUndefined();
     await triad.boot(a);
     expect((await triad.decided(15_000)).machine.list).toEqual(['one', 'two']);

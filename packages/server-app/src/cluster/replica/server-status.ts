@@ -9,6 +9,7 @@ import type { LogRules } from './log-rules.ts';
 
 /** The trouble of a server whose identity a peer has seen in another process. */
 export const identityInUseText = 'another process is using this identity key (IDENTITY_IN_USE)';
+const identityInUse: Cause<TroubleCode> = { code: 'IDENTITY_IN_USE' };
 
 export interface ServerStatusParts {
   readonly logRules: LogRules;
@@ -79,7 +80,7 @@ export class ServerStatus {
     }
     const outside = { term: 0, leader: null };
     if (peers.identityInUse)
-      return { ...outside, state: 'fenced', trouble: identityInUseText, troubleCause: { code: 'IDENTITY_IN_USE' } };
+      return { ...outside, state: 'fenced', trouble: identityInUseText, troubleCause: identityInUse };
     if (status === undefined)
       return {
         ...outside,
@@ -90,13 +91,9 @@ export class ServerStatus {
     const removed = this.#removal(status);
     if (removed !== null) return { state: 'fenced', term: status.term, leader: null, trouble: removed };
     const trouble = logRules.troubleOf(status, peers.self);
-    return {
-      state: status.state,
-      term: status.term,
-      leader: status.leader,
-      trouble,
-      troubleCause: status.troubleCause,
-    };
+    // Consensus does not know why it has been suspended.
+    const troubleCause = this.hasDuplicate ? identityInUse : status.troubleCause;
+    return { state: status.state, term: status.term, leader: status.leader, trouble, troubleCause };
   }
 
   /** The leader's description for clients. `leader`, if given, is the server that is known to be the next leader. */

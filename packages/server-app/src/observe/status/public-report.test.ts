@@ -18,6 +18,12 @@ it('shows holders and reservations only if names are public, and never sessions'
   });
 });
 
+it("shows the code of a server's trouble, but not its values", () => {
+  const troubleCause = { code: 'LOG_DAMAGED', values: { file: '/home/ann/log', offset: 40 } };
+  const { servers } = publicReport(reportWith({ servers: [{ troubleCause }] }), true);
+  expect(servers).toEqual([{ troubleCause: { code: 'LOG_DAMAGED' } }]);
+});
+
 it('leaves out every field that is not declared, except numbers and booleans', () => {
   const added = { text: 'ann', list: ['ann'], byUser: { ann: 1 }, seats: 1, isNew: true };
   const kept = { seats: 1, isNew: true };

@@ -79,7 +79,8 @@ describe('two processes of one server, each linked to another peer', () => {
   it('both lose their vote, and all servers report it', { tags: 'slow' }, async () => {
     const { cluster, first, second, third, clone, session } = await startDoubled();
     for (const server of [third, clone]) {
-      expect(server.server.inspect().consensus?.trouble).toContain('IDENTITY_IN_USE');
+      expect(server.server.inspect().consensus?.trouble).toMatch(/^IDENTITY_IN_USE: /);
+      expect((await cluster.status(server)).servers[2]?.troubleCause).toEqual({ code: 'IDENTITY_IN_USE' });
     }
     for (const server of [first, second]) expect(says(server, 'IDENTITY_IN_USE: two processes')).toBe(true);
     expect((await cluster.status(first)).notices).toContainEqual(

@@ -74,6 +74,7 @@ it('a full disk of a stand-by degrades the triad, and makes only that server unr
   const { degraded, notices } = await verdict(cluster);
   expect(degraded).toBe(true);
   expect(notices).toContainEqual(expect.stringMatching(/^DISK_FULL secondary-2/));
+  expect((await cluster.status(cluster.server(1))).servers[2]?.troubleCause).toEqual({ code: 'DISK_FULL' });
   expect(await isReady(cluster, cluster.server(3))).toBe(false);
   expect(await isReady(cluster, cluster.server(2))).toBe(true);
 });
@@ -134,6 +135,7 @@ describe('a server without an answer', () => {
     expect((await cluster.status(cluster.server(2))).noticeDetails).toMatchObject([
       {
         code: 'SERVER_LOST',
+        cause: { code: 'NO_CONNECTION' },
         text: expect.stringContaining(`Connections to ${cluster.server(3).address} fail: connection refused.`),
         advice: expect.stringMatching(/^Start the server/),
       },

@@ -67,7 +67,7 @@ it('a loss needs a confirmation, which is valid only for the previewed change', 
   const license = await sign('less', { count: 1 }, { supersedes: ['license-1'] });
   expect(await add(license)).toMatchObject({
     message: expect.stringContaining('"compare" 12.0 has 1 seat instead of 3 from now on'),
-    details: { reason: 'NOT_CONFIRMED' },
+    details: { reason: 'NOT_CONFIRMED', consequence: expect.stringMatching(/^With this change, .* instead of 3/) },
   });
   const previewed = async (verb: 'licenseAdd' | 'reload') => {
     const answer = await ask({ verb, license, dryRun: true });
