@@ -1,6 +1,6 @@
 import { preset } from '../../tooling/tsup.ts';
 
 export default preset({
-  entry: ['src/index.ts', 'src/api.ts', 'src/compile/node.ts', 'src/compile/web.ts'],
+  entry: ['src/index.ts', 'src/api.ts', 'src/internal.ts', 'src/compile/node.ts', 'src/compile/web.ts'],
   platform: 'neutral',
 });

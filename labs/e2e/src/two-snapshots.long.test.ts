@@ -46,7 +46,7 @@ it('the third server is continued from if it starts first, and keeps its data if
   triad.startServer(good);
   await triad.until('the third server is fenced', ({ servers }) => servers[2]?.state === 'fenced');
   const { stdout } = await lic('status');
-  expect(stdout).toContain(`To keep the history of ${good}, run \`lic recover ${good}\`.`);
+  expect(stdout).toContain(`To keep the data of ${good}:\n    1. Run \`lic recover ${good}\`.`);
   expect(stdout.match(/\([A-Z_]+\)$/gm)).toEqual(['(TWO_HISTORIES)']);
   expect(await lic('recover', good, '--yes')).toMatchObject({ code: 0 });
   await triad.until('the borrow is back', ({ quorum, pools }) => quorum && pools[0]?.inUse === 2);

@@ -41,7 +41,7 @@ export { frozenWaitVersion } from './ledger/contract/ledger-versions.ts';
 export { blamesQueue, wordedText } from './ledger/contract/legacy-wording.ts';
 export type { SurplusView } from './ledger/contract/views.ts';
 export type { Holding, HoldingViews, Shortage } from './ledger/queries/holdings.ts';
-export { describeOpeningTimes } from './ledger/queries/opening-text.ts';
+export { describeOpeningTimes, durationText } from './ledger/queries/opening-text.ts';
 export type { OpeningTimes, OpeningViews } from './ledger/queries/opening-times.ts';
 export { holdOf } from './ledger/terms/lease-bounds.ts';
 export { builtInFacts } from './license/servers/host-id.ts';

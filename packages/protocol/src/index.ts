@@ -57,6 +57,7 @@ export { commandWord } from './command-word.ts';
 export { type ControlReason, controlReasonText } from './control-reasons.ts';
 export { protocolLimits, protocolVersions } from './limits.ts';
 export { negotiate, type VersionRange } from './negotiate.ts';
+export { soleSurvivor } from './next-steps/situation.ts';
 export { type NoticeCode, type NoticeCodeEntry, noticeCodes } from './notice-codes.ts';
 export {
   isLicenseNotice,
@@ -82,7 +83,6 @@ export {
   type SummaryTable,
   summaryTables,
 } from './query-verbs.ts';
-export { soleSurvivor } from './recovery-advice.ts';
 export { type RecoveryRequest, recoveryRequestSchema } from './recovery-verbs.ts';
 export {
   adminAnswerSchema,
@@ -123,6 +123,7 @@ export {
   endReasonSchema,
   grantSchema,
   id128Schema,
+  type NextStep,
   type Notice,
   type NoticeSeverity,
   nameSchema,

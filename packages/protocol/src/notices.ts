@@ -1,8 +1,10 @@
 import { commandWord } from './command-word.ts';
+import { nextSteps } from './next-steps/next-steps.ts';
+import { withNextSteps } from './next-steps/notice-advice.ts';
+import { oneInstance, serverSituationOf } from './next-steps/situation.ts';
 import { type NoticeCode, type NoticeCodeEntry, noticeCodes } from './notice-codes.ts';
-import { lostQuorumAdvice, repairAdvice } from './recovery-advice.ts';
-import { isDiskFull } from './trouble.ts';
-import { type Notice, noticeSeverities, type StatusReport } from './values.ts';
+import { isDiskFull, troubleText } from './trouble.ts';
+import { type NextStep, type Notice, noticeSeverities, type StatusReport } from './values.ts';
 
 /** The fields of a notice besides its code and text. */
 export interface NoticeOptions extends Partial<Pick<Notice, 'severity' | 'advice' | 'feature'>> {
@@ -85,20 +87,22 @@ export function noticesOf(report: StatusReport): readonly Notice[] {
 
 /**
  * Adds the notices that follow from the states of the servers. Each id is kept once, and the most severe come first.
+ * Notices get their advice from `steps`, by default those that the states of the servers call for.
  */
 export function withServerNotices(
   { quorum, servers }: Pick<StatusReport, 'quorum' | 'servers'>,
   others: readonly Notice[],
+  steps: readonly NextStep[] = nextSteps(oneInstance(servers.map(serverSituationOf))),
 ): Notice[] {
   // These notices say why a server is fenced, and what to do.
   const isExplained = (name: string): boolean =>
     others.some(({ code, server }) => code === 'TWO_HISTORIES' || (code === 'NOT_FOLLOWING' && server === name));
   const described = servers.filter(({ name, state }) => state !== 'fenced' || !isExplained(name));
   const ofServers = described.flatMap((server) =>
-    [...stateNotices(server, quorum, servers), ...clockNotices(server)].map((one) => noticeAt(server.name, one)),
+    [...stateNotices(server, quorum), ...clockNotices(server)].map((one) => noticeAt(server.name, one)),
   );
   const all = [...(quorum ? [] : [quorumNotice(servers)]), ...ofServers, ...others];
-  return [...new Map(all.map((one) => [one.id, one])).values()].sort(
+  return [...new Map(all.map((one) => [one.id, withNextSteps(one, steps)])).values()].sort(
     (a, b) => noticeSeverities.indexOf(b.severity) - noticeSeverities.indexOf(a.severity),
   );
 }
@@ -107,16 +111,14 @@ type Server = StatusReport['servers'][number];
 
 function quorumNotice(servers: readonly Server[]): Notice {
   const states = servers.map(({ name, state }) => `${name} is ${state}`).join(', ');
-  return notice('NO_QUORUM', `There is no known leader: ${states}.`, lostQuorumAdvice(servers));
+  return notice('NO_QUORUM', `There is no known leader: ${states}.`);
 }
 
-function stateNotices(server: Server, hasQuorum: boolean, servers: readonly Server[]): readonly Notice[] {
-  const { state, trouble, member = 'voter' } = server;
+function stateNotices(server: Server, hasQuorum: boolean): readonly Notice[] {
+  const { state, member = 'voter' } = server;
+  const trouble = troubleText(server);
   if (state === 'unreachable') return [notice('SERVER_LOST', 'The server does not answer.')];
-  if (trouble !== undefined) {
-    const code = isDiskFull(server) ? 'DISK_FULL' : 'SERVER_TROUBLE';
-    return [{ ...notice(code, trouble), ...repairAdvice(server, servers) }];
-  }
+  if (trouble !== undefined) return [notice(isDiskFull(server) ? 'DISK_FULL' : 'SERVER_TROUBLE', trouble)];
   if (!hasQuorum) return [];
   if (state === 'forming' || state === 'learner' || member !== 'voter')
     return [notice('SERVER_JOINING', 'The server cannot vote in leader elections yet.')];

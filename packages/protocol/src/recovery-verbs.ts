@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { verb } from './declare-verb.ts';
 import { ifUsed } from './if-used.ts';
-import { id128Schema, nameSchema } from './values.ts';
+import { id128Schema, nameSchema, nextStepSchema } from './values.ts';
 import * as facts from './verb-facts.ts';
 
 const serverName = nameSchema.describe('a name or rank, by default the queried server');
@@ -9,16 +9,25 @@ const serverName = nameSchema.describe('a name or rank, by default the queried s
 /** The first entries of a list, as text, and the length of the whole list. */
 const excerpt = () => z.object({ count: z.int(), first: facts.texts() });
 
+const nextSteps = () => z.array(nextStepSchema).optional().describe('the steps that follow this request');
+
 const givenUp = () =>
   z.object({
     sharedRecords: z.int().nullable().describe('the last usage record common to both sides; null if unknown'),
     seats: excerpt(),
     borrows: excerpt(),
+    returned: excerpt().optional().describe('borrows that only this side knows to be returned'),
     consumed: excerpt(),
     licenses: excerpt(),
     policy: excerpt(),
     administrators: excerpt(),
     users: excerpt().describe('named users and personal keys'),
+    listedBefore: z
+      .enum(['yes', 'possibly'])
+      .optional()
+      .describe(
+        'whether the preview on another server of this instance has had the same entries; absent if it has no other',
+      ),
     unknown: facts.texts().describe('why the lists may be incomplete'),
   });
 
@@ -29,7 +38,8 @@ export const recoveryRequestSchema = /* @__PURE__ */ ifUsed(() =>
       help: 'Resyncs a damaged server from the others, or reopens its disk',
       role: 'operator',
       fields: { server: serverName.optional() },
-      result: () => z.object({ server: z.string(), repair: z.enum(['refill', 'reopen']), why: z.string() }),
+      result: () =>
+        z.object({ server: z.string(), repair: z.enum(['refill', 'reopen']), why: z.string(), nextSteps: nextSteps() }),
     }),
     verb('rejoin', {
       help: "Sets the queried server's log and usage files aside, and joins another server's instance; never forwarded",
@@ -52,6 +62,7 @@ export const recoveryRequestSchema = /* @__PURE__ */ ifUsed(() =>
             .optional()
             .describe("in a dry run: the data that exists only in the queried server's instance"),
           lines: facts.lines().optional(),
+          nextSteps: nextSteps(),
         }),
     }),
     verb('form', {

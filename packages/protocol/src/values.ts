@@ -157,8 +157,30 @@ export const noticeSchema = z.object({
   cause: causeSchema.optional(),
   /** The remedy. Commands and keys are in backticks. */
   advice: z.string(),
+  /** Set if the advice is the report's whole list of `nextSteps`, which several notices may share. */
+  seeNextSteps: z.boolean().optional(),
   /** The acknowledgement, if the notice has one: its ISO time and, for administrators, its author and note. */
   acknowledged: z.object({ at: z.string(), by: z.string().optional(), note: z.string().optional() }).optional(),
+});
+
+/** One thing that an administrator has to do (docs/reference/notices.md, Next steps). */
+export const nextStepSchema = z.object({
+  /** What to do, such as `start` or `rejoin`. A newer server may send other actions. */
+  action: z.string(),
+  /** The name of the server on which to do it. */
+  server: z.string(),
+  /** The server to join, or the other end of a failed link. */
+  other: z.string().optional(),
+  /** The reason, as a code. */
+  why: z.string(),
+  /** Set if the step belongs to one of several alternatives: the servers whose data that alternative keeps. */
+  keeps: z.array(z.string()).optional(),
+  /** The command to run, without options for addresses and tokens. */
+  command: z.string().optional(),
+  /** For how long checkouts stay closed. */
+  waitMs: z.number().optional(),
+  /** The step in words. Commands are in backticks. */
+  text: z.string(),
 });
 
 /** A server has become the leader. `since`, `reason` and `from` are as in `control` of a report. */
@@ -197,6 +219,8 @@ export const statusReportSchema = z.object({
   licenseTime: z.string().nullable(),
   /** Whether checkouts are open. They are closed for a while after the servers were formed or recovered. */
   open: z.boolean(),
+  /** While `open` is false: the number of features whose own wait is over. Absent if there are none. */
+  openFeatures: z.int().optional(),
   /** The hash of the ledger at `hashIndex`. */
   stateHash: z.string().nullable(),
   /** The log index that `stateHash` belongs to. */
@@ -349,9 +373,13 @@ export const statusReportSchema = z.object({
   notices: z.array(z.string()),
   /** All notices, the most severe first. Servers of 0.0.0 have none: read them with `noticesOf`. */
   noticeDetails: z.array(noticeSchema).optional(),
+  /** The steps that bring the servers back in sync, in order. Absent if there are none, and on a shared log. */
+  nextSteps: z.array(nextStepSchema).optional(),
 });
 
 export type Notice = z.infer<typeof noticeSchema>;
+/** One thing that an administrator has to do, as in `nextSteps` of a status report. */
+export type NextStep = z.infer<typeof nextStepSchema>;
 export type ControlChange = z.infer<typeof controlChangeSchema>;
 export type NoticeSeverity = Notice['severity'];
 export type ServerState = z.infer<typeof serverStateSchema>;

@@ -62,14 +62,16 @@ export async function follow(
   );
 }
 
-/** The notices with this code as `lic status` prints them: a line of text, and a line of advice. */
+/** The notices with this code as `lic status` prints them: a line of text, a line of advice, and any next steps. */
 export async function printedNotices(terminal: Terminal, code: NoticeCode): Promise<readonly string[]> {
   const { stdout } = await terminal.lic('status');
   // Without an answer, every notice would seem to have cleared.
   expect(stdout).not.toContain('No server could be reached');
   // While a new triad waits for its servers, the headline stands for their trouble.
   if (code === 'SERVER_TROUBLE' && stdout.startsWith('Forming: ')) return stdout.split('\n', 1);
-  return stdout.match(new RegExp(`^[!i] .*\\n  .* \\(${code}\\)$`, 'gm')) ?? [];
+  const [steps = ''] = /^Next steps:(\n {2}.*)+/m.exec(stdout) ?? [];
+  const notices = stdout.match(new RegExp(`^[!i] .*\\n  .* \\(${code}\\)$`, 'gm')) ?? [];
+  return notices.map((text) => (text.includes('See the next steps') ? `${text}\n${steps}` : text));
 }
 
 async function carryOut(terminal: Terminal, command: string, step: Step): Promise<void> {

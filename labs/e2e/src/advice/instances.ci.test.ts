@@ -35,10 +35,8 @@ it('servers that have missed a recovery are started and rejoin, one at a time', 
   expect(await first.lic('repair', 'primary', '--join', 'secondary-2')).toMatchObject(notRunning);
 
   await start(1);
-  await follow(third, 'LINK_REFUSED', {
+  await follow(first, 'LINK_REFUSED', {
     'lic repair primary --join secondary-2': { on: first, asksFirst: true, shows: /log-aside-.*records-aside-/ },
-  });
-  await follow(third, 'SERVER_LOST', {
     'lic repair secondary-1 --join': { on: second, before: () => start(2), asksFirst: true },
   });
   await third.untilStatus(/^In sync/);
@@ -74,7 +72,7 @@ it('the recovered server gives way to the second instance', async () => {
   await follow(first, 'OTHER_INSTANCE', {
     'lic repair primary --join secondary-2': notChosen,
     'lic repair secondary-1 --join secondary-2': notChosen,
-    'lic repair secondary-2 --join primary': { on: third, asksFirst: true, shows: 'That instance is yielding' },
+    'lic repair secondary-2 --join primary': { on: third, asksFirst: true, shows: 'A new leader restarts this wait' },
   });
   await first.untilStatus(/^In sync/);
 });

@@ -36,8 +36,9 @@ async function shellsOn(triad: TriadUnderTest): Promise<TwoPlusOne> {
   };
 }
 
-/** The commands that a warning prints on lines of their own. */
-const commandsIn = (warning: string): readonly string[] => warning.match(/(?<=^ {4})(sudo|lic) .*/gm) ?? [];
+/** The commands that a warning prints on lines of their own, or in its next steps. */
+const commandsIn = (warning: string): readonly string[] =>
+  warning.match(/(?<=^ {4})sudo .*|(?<=run `)lic [^`]*/gm) ?? [];
 
 const untilHeld = (users: CompetingUsers, count: number): Promise<unknown> =>
   until(`${count} held seats`, () => users.held >= count, { seen: () => users.grants.map(({ state }) => state) });

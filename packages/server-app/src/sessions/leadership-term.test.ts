@@ -30,7 +30,7 @@ function waitingLeader() {
     status: { changed() {} },
     recovery: { isDue: () => false, done },
     hooks: ownBehaviour.termHooks(),
-    rivals: { lead() {}, stop() {} },
+    rivals: { lead() {}, stop() {}, yielding() {} },
     createSessions: () => ({ stop() {} }),
     async propose({ kind }: { kind: string }) {
       proposed.push(kind);

@@ -4,9 +4,10 @@ import type { Notice } from '@lic/protocol';
 import { licensesOf } from '../cluster/license/licenses-of.ts';
 import type { MemberContext } from '../cluster/replica/context.ts';
 import type { Unstamped } from '../cluster/replica/propose.ts';
-import type { RivalWatch } from '../cluster/rivals/rival-watch.ts';
+import type { RivalWatch, Yielding } from '../cluster/rivals/rival-watch.ts';
 import { OpeningTimer } from './opening-timer.ts';
 import type { SessionService } from './session-service.ts';
+import { yieldingDenial, yieldingNotice } from './yielding-wait.ts';
 
 /** An operator's `lic recover` that may not be in the log yet. */
 export interface Recovery {
@@ -52,7 +53,7 @@ export interface LeadershipTermParts
   readonly recovery: Recovery;
   readonly losses?: LossCheck | undefined;
   readonly hooks: TermHooks;
-  readonly rivals: Pick<RivalWatch, 'lead' | 'stop' | 'recoveredMs'>;
+  readonly rivals: Pick<RivalWatch, 'lead' | 'stop' | 'recoveredMs' | 'yielding'>;
   /** The highest ledger version that all servers know; null if a server does not report its version. */
   readonly versionKnownByAll: () => Promise<number | null>;
 }
@@ -130,15 +131,30 @@ export class LeadershipTerm {
     }
   }
 
-  /** Gives `NOT_OPEN_YET` the time at which this leader opens the feature. */
+  /** Gives `NOT_OPEN_YET` and `OTHER_INSTANCE` the time at which this leader opens the feature. */
   withOpeningTime(denial: Denial): Denial {
-    return denial.code === 'NOT_OPEN_YET' && this.#opening !== undefined
-      ? this.#opening.withOpeningTime(denial)
-      : denial;
+    if (denial.code === 'NOT_OPEN_YET') return this.#opening?.withOpeningTime(denial) ?? denial;
+    const leftMs = denial.code === 'OTHER_INSTANCE' ? this.yielding()?.leftMs : undefined;
+    return leftMs === undefined ? denial : yieldingDenial(denial, leftMs, this.#parts.clock.stampMs());
   }
 
+  /** The wait of an instance that yields. It ends no sooner than the wait after a recovery. */
+  yielding(): Yielding | undefined {
+    const yielding = this.#parts.rivals.yielding();
+    if (yielding?.leftMs === undefined) return yielding;
+    return { ...yielding, leftMs: Math.max(yielding.leftMs, this.#opening?.leftMs ?? 0) };
+  }
+
+  /** The features that can be checked out while others still wait after forming or a recovery. */
+  openFeatures(): readonly string[] {
+    return this.yielding() === undefined ? (this.#opening?.openFeatures() ?? []) : [];
+  }
+
+  /** While the instance yields, no feature opens when the wait after a recovery says. */
   notices(): readonly Notice[] {
-    return this.#opening?.notices() ?? [];
+    const yielding = this.yielding();
+    if (yielding === undefined) return this.#opening?.notices() ?? [];
+    return yielding.leftMs === undefined ? [] : [yieldingNotice(yielding.leftMs)];
   }
 
   async #begin(term: number): Promise<void> {

@@ -46,9 +46,20 @@ export class OpeningTimer {
     return this.#waitedMs() >= this.#nextOpeningMs();
   }
 
+  /** The time until the last feature opens, ms. */
+  get leftMs(): number {
+    return Math.max(0, this.#longestMs() - this.#waitedMs());
+  }
+
+  /** The features whose wait is over, while that of others is not. */
+  openFeatures(): readonly string[] {
+    const { ledger } = this.#parts;
+    if (ledger.summary().isOpen) return [];
+    return ledger.openingTimes(this.#waitedMsForLedger()).earlier.find(({ inMs }) => inMs === 0)?.features ?? [];
+  }
+
   start(): void {
-    const waitMs = Math.max(0, this.#longestMs() - this.#waitedMs());
-    this.#parts.logger.info('checkouts will open once all earlier grants have expired', { waitMs });
+    this.#parts.logger.info('checkouts will open once all earlier grants have expired', { waitMs: this.leftMs });
     this.#schedule();
   }
 

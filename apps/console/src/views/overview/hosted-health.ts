@@ -1,5 +1,5 @@
 import type { Notice } from '@lic/protocol';
-import type { Health, Verdict } from './verdict.ts';
+import { closedVerdictOn, type Health, type Verdict } from './verdict.ts';
 
 const renew = 'Renew the license. The renewal is applied automatically within ten minutes.';
 
@@ -36,7 +36,8 @@ export function withHostedNotices<Report extends Health>(report: Report): Report
 }
 
 /** The health of hosted seats. */
-export function hostedVerdictOn({ quorum, open, noticeDetails }: Health, isCurrent: boolean): Verdict {
+export function hostedVerdictOn(health: Health, isCurrent: boolean): Verdict {
+  const { quorum, open, noticeDetails } = health;
   if (!isCurrent)
     return {
       tone: 'critical',
@@ -51,11 +52,6 @@ export function hostedVerdictOn({ quorum, open, noticeDetails }: Health, isCurre
       title: 'Interrupted',
       text: 'New checkouts are not possible. Existing checkouts stay valid until their leases expire.',
     };
-  if (!open)
-    return {
-      tone: 'warning',
-      title: 'Not open yet',
-      text: 'New checkouts will be accepted once all previously granted seats have expired.',
-    };
+  if (!open) return closedVerdictOn(health);
   return { tone: 'good', title: 'Healthy', text: 'The vendor hosts these seats for you.' };
 }

@@ -20,6 +20,7 @@ export function Notices({ label, notices }: { readonly label: string; readonly n
       {sorted.map((notice) => {
         const { id, severity, acknowledged } = notice;
         const advice = withUploadAdvice(notice.advice);
+        const shown = notice.seeNextSteps === true ? 'See the next steps below.' : advice;
         const offersUpload = advice !== notice.advice && mayAct && hasRole('admin');
         const isOffered = acknowledged !== undefined || (severity !== 'info' && mayBeAcknowledged(notice));
         return (
@@ -30,7 +31,7 @@ export function Notices({ label, notices }: { readonly label: string; readonly n
               <b>
                 <Message text={noticeText(notice)} />
               </b>
-              <p class="muted">{acknowledged ? <Acknowledged {...acknowledged} /> : <Message text={advice} />}</p>
+              <p class="muted">{acknowledged ? <Acknowledged {...acknowledged} /> : <Message text={shown} />}</p>
             </div>
             <span class="row">
               {offersUpload ? <UploadButton text="Add a license" look="small" /> : linkFor(notice)}

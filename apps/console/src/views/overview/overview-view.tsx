@@ -12,6 +12,7 @@ import { PoolTable } from '../seats/pool-table.tsx';
 import { RoleDescription, ServerCard, ServerHost } from '../servers/server-card.tsx';
 import { UserSetting } from '../servers/user-setting.tsx';
 import { ControlChanges } from './control-changes.tsx';
+import { NextSteps } from './next-steps.tsx';
 import { Notices } from './notices.tsx';
 import { serviceVerdictOn } from './service-verdict.ts';
 import { SiteTriads } from './site-triads.tsx';
@@ -24,6 +25,7 @@ export function OverviewView({ status }: { readonly status: StatusEvent }) {
   const hasServers = !isHosted();
   const forming = hasServers ? describeForming(status) : undefined;
   const notices = forming?.notices ?? status.noticeDetails ?? [];
+  const hasSteps = notices.some(({ seeNextSteps }) => seeNextSteps === true);
   const isCurrent = connection.outage.value === undefined;
   const busiest = useSorted(pools, poolOrders.demand).slice(0, busiestShown);
   const verdict = serviceVerdictOn(status);
@@ -41,6 +43,7 @@ export function OverviewView({ status }: { readonly status: StatusEvent }) {
       {isCurrent && hasServers && <SiteTriads />}
       <Banner {...verdict} text={<Message text={verdict.text} />}>
         {isCurrent && <Notices label="Notices" notices={notices.filter((one) => !isLicenseNotice(one))} />}
+        {isCurrent && hasSteps && <NextSteps steps={status.nextSteps ?? []} />}
       </Banner>
       {hasServers && (
         <div class="triad">

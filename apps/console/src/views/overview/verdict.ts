@@ -9,7 +9,7 @@ export interface Verdict {
   readonly text: string;
 }
 
-export type Health = Pick<StatusEvent, 'quorum' | 'degraded' | 'open' | 'servers' | 'noticeDetails'>;
+export type Health = Pick<StatusEvent, 'quorum' | 'degraded' | 'open' | 'openFeatures' | 'servers' | 'noticeDetails'>;
 
 const isPressing = ({ severity, acknowledged }: Notice): boolean => severity !== 'info' && acknowledged === undefined;
 const isCritical = ({ severity }: Notice): boolean => severity === 'critical';
@@ -41,18 +41,21 @@ export function verdictOn(health: Health, isCurrent: boolean): Verdict {
   const text = needText(pressing);
   if (pressing.some(isCritical))
     return { tone: 'critical', title: degraded ? 'Degraded, action needed' : 'Action needed', text };
-  if (!open)
-    return {
-      tone: 'warning',
-      title: 'Not open yet',
-      text: 'New checkouts will be accepted once all previously granted seats have expired.',
-    };
+  if (!open) return closedVerdictOn(health);
   if (degraded)
     return { tone: 'warning', title: 'Degraded', text: 'Checkouts still work, but will stop if another server fails.' };
   if (pressing.length > 0)
     return { tone: 'warning', title: 'Needs attention', text: `All servers are in service. ${text}` };
   const title = noticeDetails.some(isPressing) ? 'Service is healthy' : 'Healthy';
   return { tone: 'good', title, text: 'All servers are in service.' };
+}
+
+/** The verdict while features wait after forming or a recovery. */
+export function closedVerdictOn({ openFeatures = 0 }: Pick<Health, 'openFeatures'>): Verdict {
+  const when = 'once all previously granted seats have expired.';
+  return openFeatures === 0
+    ? { tone: 'warning', title: 'Not open yet', text: `New checkouts will be accepted ${when}` }
+    : { tone: 'warning', title: 'Partly open', text: `Some features can be checked out. The others will open ${when}` };
 }
 
 /** The state of the license. Undefined if there is no notice about it. */

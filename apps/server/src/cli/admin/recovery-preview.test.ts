@@ -43,7 +43,8 @@ it('mentions no other servers for a single server', () => {
 
 it('names the servers that must stay stopped, and those of them that have answered', () => {
   expect(silentServersOf(survey({ answered: ['ash', 'cedar'] }))).toEqual({
-    survivor: 'ash',
+    founder: 'ash',
+    leftBehind: [],
     silent: ['birch', 'cedar'],
     running: ['cedar'],
   });

@@ -1,8 +1,8 @@
 import { describeOpeningTimes, type OpeningTimes } from '@lic/core/internal';
 import { pluralForm } from '@lic/interfaces';
-import { commandWord } from '@lic/protocol';
+import { type NextStep, troubleCodeOf } from '@lic/protocol';
 import type { RecoverySurvey } from './recovery-survey.ts';
-import { type SilentServers, stayStoppedWarning } from './stay-stopped.ts';
+import { newInstanceAdvice, type SilentServers } from './stay-stopped.ts';
 
 /** What `lic recover` prints without `--yes`. `--json` has all but `heading` and `details`. */
 export interface RecoveryPreview {
@@ -13,6 +13,7 @@ export interface RecoveryPreview {
   readonly licenses?: RecoverySurvey['licenses'];
   readonly opening?: OpeningTimes | undefined;
   readonly warning: readonly string[];
+  readonly nextSteps?: readonly NextStep[];
 }
 
 const wait =
@@ -24,8 +25,7 @@ const damage = 'If the data directory is damaged, log entries after the damaged 
 /** The preview of `lic recover SERVER`. */
 export function previewRecovery(survey: RecoverySurvey): RecoveryPreview {
   const { name, others } = survey;
-  const warning = stayStoppedWarning(silentServersOf(survey));
-  const facts = { ...ledgerFacts(survey), warning };
+  const facts = { ...ledgerFacts(survey), ...newInstanceAdvice(silentServersOf(survey)) };
   if (isLogShared(survey) === true)
     return { heading: `${name} would continue from the shared log:`, consequences: sharedConsequences, ...facts };
   if (others?.length === 0)
@@ -50,10 +50,12 @@ export function previewRollback(leader: RecoverySurvey | undefined): RecoveryPre
 
 /** The servers that must stay stopped after this recovery. */
 export function silentServersOf(survey: RecoverySurvey): SilentServers {
-  const { name, others, answered } = survey;
-  const isHarmless = isLogShared(survey) === true || hasQuorum(survey);
-  const silent = isHarmless ? [] : unreachable(others);
-  return { survivor: name, silent, running: silent.filter((other) => answered.includes(other)) };
+  const { name, others = [], answered } = survey;
+  if (isLogShared(survey) === true || hasQuorum(survey)) return { founder: name, silent: [] };
+  const silent = unreachable(others);
+  // The recovery resyncs the other running servers.
+  const leftBehind = others.filter((other) => troubleCodeOf(other) === 'LOG_DAMAGED').map((other) => other.name);
+  return { founder: name, silent, leftBehind, running: silent.filter((other) => answered.includes(other)) };
 }
 
 function triadConsequences(survey: RecoverySurvey): readonly string[] {
@@ -66,7 +68,7 @@ function triadConsequences(survey: RecoverySurvey): readonly string[] {
     borrows,
     damage,
     'Any running server whose log is behind or has diverged will save a copy of that log and then be resynced.',
-    `Any other server that has data must stay stopped until it rejoins with \`lic repair SERVER --join ${commandWord(name)}\`.`,
+    'Any other server that has data must stay stopped until it rejoins.',
     mayBeShared &&
       "If the servers use a shared log such as etcd, entries lost from that log can't be recovered. In that case, run `lic repair SERVER` for each of the other servers so that they rejoin.",
   ].filter((text) => text !== false);

@@ -6,10 +6,11 @@ import { askStatus, bestReport, describeFailure, type StatusAnswer } from '../..
 import { type KnownServer, resolveAccess, resolveServers } from '../../remote/server-list.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { type AdminOptions, type Ask, admin, administer, administering, printAnswer } from './admin.ts';
+import { printNextSteps } from './next-steps.ts';
 import { previewRecovery, previewRollback, type RecoveryPreview, silentServersOf } from './recovery-preview.ts';
 import { type RecoverySurvey, surveyServer } from './recovery-survey.ts';
 import { type RepairOptions, rejoin } from './rejoin.ts';
-import { printWarning, type SilentServers, stayStoppedWarning } from './stay-stopped.ts';
+import { newInstanceAdvice, printWarning, type SilentServers } from './stay-stopped.ts';
 
 /** Options of `lic recover`. */
 export interface RecoverOptions extends AdminOptions {
@@ -33,7 +34,7 @@ export function form(options: AdminOptions): Promise<number> {
     const answer = await ask({ verb: 'form' });
     const { absent } = verbResults.form.parse(answer.result);
     const founder = serverStates(await askServers(options)).find(({ name }) => !absent.includes(name));
-    return printWithWarning(answer, { silent: absent, survivor: founder?.name ?? 'SERVER' }, options);
+    return printWithWarning(answer, { silent: absent, founder: founder?.name ?? 'SERVER' }, options);
   });
 }
 
@@ -79,8 +80,8 @@ function notConfirmed(
 }
 
 function printWithWarning({ message, result }: AdminResult, servers: SilentServers, options: AdminOptions): number {
-  const warning = stayStoppedWarning(servers);
-  printAnswer({ message, result: { ...result, warning } }, options, () => printWarning(warning));
+  const advice = newInstanceAdvice(servers);
+  printAnswer({ message, result: { ...result, ...advice } }, options, () => printWarning(advice.warning));
   return 0;
 }
 
@@ -93,6 +94,7 @@ async function send(
     await targetFirst(server, options),
     server === undefined ? request : { ...request, server },
     options,
+    printNextSteps,
   );
 }
 

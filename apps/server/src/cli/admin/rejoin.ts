@@ -4,6 +4,7 @@ import { connect, describeFailure } from '../../remote/requests.ts';
 import { type KnownServer, resolveAccess, resolveServers } from '../../remote/server-list.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { type AdminOptions, administer, administering, reportingRefusals } from './admin.ts';
+import { printNextSteps } from './next-steps.ts';
 
 /** Options of `lic repair`. */
 export interface RepairOptions extends AdminOptions {
@@ -19,7 +20,7 @@ export function rejoin(server: string | undefined, join: string, options: Repair
   return reportingRefusals(options, async () => {
     const asked = await addressesOf(server, options);
     const request = { verb: 'rejoin', server, join } as const;
-    if (options.yes === true) return administer(asked, request, options);
+    if (options.yes === true) return administer(asked, request, options, printNextSteps);
     return administering(
       options,
       async (ask) => {
@@ -28,6 +29,7 @@ export function rejoin(server: string | undefined, join: string, options: Repair
         printError(style('bold', plain(message), process.stderr));
         const lines: unknown = result['lines'];
         if (Array.isArray(lines)) for (const line of lines) printError(plain(String(line)));
+        printNextSteps(result, printError);
         printError('To proceed, rerun the command with --yes.');
         return 2;
       },

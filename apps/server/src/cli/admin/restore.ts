@@ -9,7 +9,7 @@ import { backupFacts, outcomeOf, printBackup, readBackup, warnOfDamage } from '.
 import { withOtherMachineAdvice } from '../../site/by-key/other-machine.ts';
 import { startCommand, unitOf } from '../../site/setup/start-command.ts';
 import { usageError } from '../../system/usage-error.ts';
-import { printWarning, stayStoppedWarning } from './stay-stopped.ts';
+import { newInstanceAdvice, printWarning } from './stay-stopped.ts';
 
 /** Options of `lic restore`. */
 export interface RestoreOptions {
@@ -39,10 +39,10 @@ export async function restore(file: string, options: RestoreOptions): Promise<nu
   const { setAside } = yes ? await fillDataDirectory(config.data, { file, backup, plan }) : { setAside: [] };
 
   const next = startCommand(options.config);
-  const warning = stayStoppedWarning({ silent: plan.silent, survivor: plan.name, unit: unitOf(options.config) });
+  const advice = newInstanceAdvice({ silent: plan.silent, founder: plan.name, unit: unitOf(options.config) });
   if (json) {
     const outcome = yes ? { ok: true, next, setAside } : { ok: false, code: 'NOT_CONFIRMED' };
-    print(JSON.stringify({ ...outcome, server: plan.name, ...facts, consequences, warning }));
+    print(JSON.stringify({ ...outcome, server: plan.name, ...facts, consequences, ...advice }));
   } else {
     print(`${plan.name} ${yes ? 'begins' : 'would begin'} a new triad instance from ${file}:`);
     printBackup(facts);
@@ -55,9 +55,9 @@ export async function restore(file: string, options: RestoreOptions): Promise<nu
     for (const name of setAside) print(`  ${plain(name)}`);
     if (yes)
       print(
-        `\nDo not restore any other server, or both servers would grant the same seats. Start this server first, then the others with empty data directories:\n\n  ${next}`,
+        `\nDo not restore any other server, or both servers would grant the same seats. Start this server first:\n\n  ${next}`,
       );
-    printWarning(warning);
+    printWarning(advice.warning);
     if (!yes) printError('\nNothing has changed. To proceed, rerun the command with --yes.');
   }
   warnOfDamage(facts);

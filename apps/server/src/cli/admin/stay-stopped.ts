@@ -1,22 +1,29 @@
-import { commandWord } from '@lic/protocol';
+import type { NextStep } from '@lic/protocol';
+import { afterNewInstance, type NewInstance, nextSteps, stepLines } from '@lic/protocol/internal';
 import { plain, printError } from '../../output/print.ts';
 
 /** The servers that a new instance of the triad begins without. */
-export interface SilentServers {
-  readonly silent: readonly string[];
+export interface SilentServers extends NewInstance {
   /** Those of `silent` that have answered this command, although the survivor can't reach them. */
   readonly running?: readonly string[];
-  /** A server of the new instance. */
-  readonly survivor: string;
   /** The systemd unit of the servers, if it is known. */
   readonly unit?: string | undefined;
 }
 
-/**
- * The lines that state the condition of `lic recover`, `lic restore` and `lic form` (guarantee M5 Recovery). There are
- * none if no server is silent.
- */
-export function stayStoppedWarning({ silent, running = [], survivor, unit }: SilentServers): readonly string[] {
+/** What `lic recover`, `lic restore` and `lic form` say about the other servers, as fields of their JSON output. */
+export interface NewInstanceAdvice {
+  /** The condition of these commands (guarantee M5 Recovery) and the next steps, as lines. */
+  readonly warning: readonly string[];
+  readonly nextSteps: readonly NextStep[];
+}
+
+/** The advice for the servers outside of a new instance. Both lists are empty if there are no such servers. */
+export function newInstanceAdvice(servers: SilentServers): NewInstanceAdvice {
+  const steps = nextSteps(afterNewInstance(servers));
+  return { warning: [...stayStoppedWarning(servers), ...stepLines(steps)], nextSteps: steps };
+}
+
+function stayStoppedWarning({ silent, running = [], founder, unit }: SilentServers): readonly string[] {
   if (silent.length === 0) return [];
   const names = silent.join(' and ');
   const isOne = silent.length === 1;
@@ -24,16 +31,11 @@ export function stayStoppedWarning({ silent, running = [], survivor, unit }: Sil
   return [
     `Warning: ${names} must be stopped, and must remain stopped until ${isOne ? 'it rejoins' : 'they rejoin'}.`,
     running.length > 0
-      ? `  Still running: ${running.join(' and ')} responded to this command, but can't be reached from ${survivor}.`
+      ? `  Still running: ${running.join(' and ')} responded to this command, but can't be reached from ${founder}.`
       : `  No response from ${names}. From here, a network failure looks the same as a stopped server.`,
-    `  Servers that are still running with their old data can grant the same seats as ${survivor}.`,
+    `  Servers that are still running with their old data can grant the same seats as ${founder}.`,
     `  Hint: services start at boot. Keep ${isOne ? 'the' : 'each'} machine off, or disable its service${otherUnit}:`,
     `    sudo systemctl disable --now ${unit ?? 'lic'}`,
-    isOne
-      ? '  To bring it back, start it, and run this command with its own admin token:'
-      : '  Together these servers could form their own quorum, so bring them back one at a time. Start each server, and run its command with its own admin token:',
-    ...silent.map((name) => `    lic repair ${commandWord(name)} --join ${commandWord(survivor)}`),
-    '  A server without data only needs to be started.',
   ];
 }
 

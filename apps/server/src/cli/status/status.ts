@@ -2,6 +2,7 @@ import { endText } from '@lic/core';
 import { plural, pluralForm } from '@lic/interfaces';
 import { controlReasonText, type Notice, noticesOf, noticeText, type StatusReport } from '@lic/protocol';
 import { describeForming, describePool, describeReservations } from '@lic/protocol/api';
+import { stepLines } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
 import { coverageTexts } from '../../output/coverage.ts';
 import { countText, startText } from '../../output/feature-terms.ts';
@@ -166,7 +167,8 @@ const marks = { critical: ['red', '!'], warning: ['yellow', '!'], info: ['dim', 
 function showNotices(report: StatusReport): void {
   const all = describeForming(report)?.notices ?? noticesOf(report);
   for (const notice of [...all.filter((one) => !one.acknowledged), ...all.filter((one) => one.acknowledged)]) {
-    const { code, severity, advice, acknowledged } = notice;
+    const { code, severity, acknowledged } = notice;
+    const advice = notice.seeNextSteps === true ? 'See the next steps below.' : notice.advice;
     // If no server was reached, only the notices that give the reason for each address are shown.
     if (isNoneReached(report) && code !== 'OTHER') continue;
     const [colour, mark] = marks[acknowledged === undefined ? severity : 'info'];
@@ -174,6 +176,9 @@ function showNotices(report: StatusReport): void {
     if (code !== 'OTHER')
       print(style('dim', plain(`  ${acknowledged ? acknowledgedText(acknowledged) : advice} (${code})`)));
   }
+  if (!all.some(({ seeNextSteps }) => seeNextSteps === true)) return;
+  print('');
+  for (const line of stepLines(report.nextSteps ?? [])) print(plain(line));
 }
 
 function acknowledgedText({ at, by, note }: NonNullable<Notice['acknowledged']>): string {
@@ -277,7 +282,7 @@ function doubleGrantOf({ noticeDetails = [] }: StatusReport): (typeof doubleGran
 }
 
 function headline(report: StatusReport): string {
-  const { quorum, inControl, servers, term, asOf, open } = report;
+  const { quorum, inControl, servers, term, asOf } = report;
   const who = servers.find(({ rank }) => rank === inControl);
   if (isNoneReached(report)) return `${style('red', 'No server could be reached')}: seats and grants are unknown.`;
   const forming = describeForming(report);
@@ -295,9 +300,15 @@ function headline(report: StatusReport): string {
     const which = code === 'OTHER_INSTANCE' ? ' of this one' : '';
     return `${style('red', title)}: ${who?.name ?? 'a server'} is in control${which}, term ${term}.`;
   }
-  const closed = open ? '' : ' Checkouts are not open yet.';
   const name = who === undefined ? 'a server that is being replaced' : `${who.name} (rank ${who.rank})`;
-  return `${healthText(report)}: ${name} is in control, term ${term}.${closed}`;
+  return `${healthText(report)}: ${name} is in control, term ${term}.${closedText(report)}`;
+}
+
+function closedText({ open, openFeatures = 0 }: StatusReport): string {
+  if (open) return '';
+  return openFeatures === 0
+    ? ' Checkouts are not open yet.'
+    : ' Checkouts are open for some features, but not yet for all.';
 }
 
 function healthText(report: StatusReport): string {

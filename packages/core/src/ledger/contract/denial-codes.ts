@@ -121,7 +121,7 @@ export const denialCodes = {
     states: 'one instance of a license grants',
     retryable: true,
     explanation:
-      'Another set of servers is serving this license. The administrator must shut down one of the two sets (see lic status).',
+      'Another set of servers is serving this license, or was until recently. Ask the administrator, who can see the next steps with lic status.',
   },
   QUEUE_FULL: {
     source: 'server',

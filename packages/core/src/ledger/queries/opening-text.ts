@@ -12,14 +12,17 @@ export function describeOpeningTimes({ earlier, othersInMs }: OpeningTimes): rea
   return [...lines, `${whenText(othersInMs)}${bound}: all other features`];
 }
 
-/** Rounds up, so that a feature is open by the time that is shown. */
 function whenText(inMs: number): string {
-  const seconds = Math.ceil(inMs / 1000);
-  if (seconds === 0) return 'now';
-  if (seconds <= 120) return `in ${seconds} s`;
+  return inMs <= 0 ? 'now' : `in ${durationText(inMs)}`;
+}
+
+/** The length of a wait, such as `73 s` or `29 h 5 min`. It rounds up, so that the wait is over by the time shown. */
+export function durationText(ms: number): string {
+  const seconds = Math.ceil(ms / 1000);
+  if (seconds <= 120) return `${seconds} s`;
   const minutes = Math.ceil(seconds / 60);
-  if (minutes <= 120) return `in ${minutes} min`;
-  const hours = `in ${Math.floor(minutes / 60)} h`;
+  if (minutes <= 120) return `${minutes} min`;
+  const hours = `${Math.floor(minutes / 60)} h`;
   return minutes % 60 === 0 ? hours : `${hours} ${minutes % 60} min`;
 }
 

@@ -58,18 +58,14 @@ export function repairOf(
  */
 export function checkResync(server: string, others: readonly OtherServer[]): void {
   if (others.length === 0) {
-    throw notPossible(
-      server,
-      'it is the only server of its license, so it has the only copy of the data. See `lic recover`.',
-    );
+    throw notPossible(server, 'it is the only server of its license, so it has the only copy of the data.', { others });
   }
   const isFit = ({ state }: OtherServer): boolean => state === 'in-control' || state === 'standby';
   if (others.every(isFit) && others.some(({ state }) => state === 'in-control')) return;
   const states = others.map(({ name, state }) => `${name} is ${state}`).join(', ');
   throw notPossible(
     server,
-    `${states}. Both other servers must be up and in sync, and one must be the leader. Until then, the copy on this server may be ` +
-      'the last good one. Start them. If they are permanently lost, see `lic recover`.',
+    `${states}. Both other servers must be up and in sync, and one must be the leader. Until then, the copy on this server may be the last good one.`,
     { others: others.map(({ name, state }) => ({ name, state })) },
   );
 }
@@ -122,7 +118,7 @@ export function checkRecovery(own: ServerCondition, server: string, others: read
     'RECOVER_NOT_NEEDED',
     isIn
       ? `There is nothing to recover: ${server} is ${view.state}, and the triad has a quorum.`
-      : `${who}, with an intact copy of the log. There will be a quorum once ${server} is healthy. If ${server} is damaged, recover the other server instead.`,
+      : `${who}, with an intact copy of the log. There will be a quorum once ${server} is healthy.`,
     { details: { ...details, others: others.map(({ name, state }) => ({ name, state })) } },
   );
 }

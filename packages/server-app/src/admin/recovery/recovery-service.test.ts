@@ -14,6 +14,7 @@ function startService() {
     roster: { servers, nameOf: (id: string) => id },
     calls: { handle: handlers.set.bind(handlers) },
     verbs: { rejoin },
+    departures: { leave: (run: () => unknown) => run() },
   };
   return { service: new RecoveryService(parts as unknown as RecoveryServiceParts), handlers, rejoin };
 }

@@ -1,19 +1,27 @@
 import { isLicError, LicError, type PeerId } from '@lic/interfaces';
 import { type RecoveryRequest, recoveryRequestSchema } from '@lic/protocol';
+import { afterRejoin, afterRepair, nextSteps, stepsText, type TriadSituation } from '@lic/protocol/internal';
 import * as z from 'zod';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { serverFactsSchema } from '../../cluster/replica/server-facts.ts';
 import { findEndpoint } from '../verbs/find-endpoint.ts';
 import { type AdminOutcome, type OutcomeOf, outcomeSchema } from '../verbs/verbs.ts';
+import { givenUpLines } from './given-up-lines.ts';
 import type { OtherServer, RecoveredPeer } from './recovery-checks.ts';
 import type { RecoveryVerbs } from './recovery-verbs.ts';
-import { findGivenUp, givenUpLines, type RejoinPreviewParts } from './rejoin-preview.ts';
+import { findGivenUp, type RejoinPreviewParts } from './rejoin-preview.ts';
 import { findRejoinTarget, type RejoinTarget, type RejoinTargetParts, rejoinRefusal } from './rejoin-target.ts';
 
 type RejoinRequest = Extract<RecoveryRequest, { verb: 'rejoin' }>;
 type ForwardableRequest = Exclude<RecoveryRequest, RejoinRequest>;
 
-export interface RecoveryServiceParts extends RejoinTargetParts, RejoinPreviewParts, Pick<ServerContext, 'logger'> {
+export interface RecoveryServiceParts
+  extends Omit<RejoinTargetParts & RejoinPreviewParts, 'roster'>,
+    Pick<ServerContext, 'logger'> {
+  readonly roster: Pick<ServerContext['roster'], 'servers' | 'nameOf'>;
+  readonly departures: Pick<ServerContext['departures'], 'leave'>;
+  /** See `StatusService.situation`. */
+  readonly situation: () => Promise<TriadSituation | undefined>;
   readonly verbs: RecoveryVerbs;
   /** Keeps one of several processes with one identity, by its boot id. Default: this process. */
   keepProcess(peer: PeerId, bootId: string | undefined): Promise<void>;
@@ -71,7 +79,7 @@ export class RecoveryService {
 
   /** Never forwarded: only a credential that this server accepts may make it give up its data. */
   async rejoin({ server, join, dryRun }: RejoinRequest, record: () => Promise<void>): Promise<AdminOutcome> {
-    const { roster, self, verbs } = this.#parts;
+    const { roster, self, verbs, departures, situation } = this.#parts;
     const name = roster.nameOf(self);
     const named = server === undefined ? undefined : findEndpoint(roster.servers, server);
     if (named !== undefined && named.id !== self) {
@@ -83,18 +91,43 @@ export class RecoveryService {
       const givenUp = await findGivenUp(this.#parts, target);
       return { givenUp, lines: givenUpLines(givenUp, { server: name, join: target.server.name }) };
     };
-    return verbs.rejoin({ name, isDryRun: dryRun === true, findTarget, preview, record });
+    const stepsAfter = async (target: RejoinTarget) => {
+      const now = await situation();
+      return now === undefined ? [] : nextSteps(afterRejoin(now, target.server.name));
+    };
+    const isDryRun = dryRun === true;
+    const run = () => verbs.rejoin({ name, isDryRun, findTarget, preview, stepsAfter, record });
+    return isDryRun ? run() : departures.leave(run);
   }
 
-  #runHere({ verb }: ForwardableRequest): Promise<AdminOutcome> {
-    const { roster, self, verbs } = this.#parts;
+  async #runHere({ verb }: ForwardableRequest): Promise<AdminOutcome> {
+    const { roster, self, verbs, situation } = this.#parts;
     const nameOf = (id: PeerId): string => roster.nameOf(id);
-    return verbs[verb]({
-      name: nameOf(self),
-      nameOf,
-      others: () => this.#others(),
-      supersedeOthers: (own) => this.#supersedeOthers(own),
-    });
+    const stepsAfterRepair = async () => {
+      const now = await situation();
+      return now === undefined ? [] : nextSteps(afterRepair(now));
+    };
+    try {
+      return await verbs[verb]({
+        name: nameOf(self),
+        nameOf,
+        others: () => this.#others(),
+        supersedeOthers: (own) => this.#supersedeOthers(own),
+        stepsAfterRepair,
+      });
+    } catch (error) {
+      throw await this.#withNextSteps(error);
+    }
+  }
+
+  /** A refusal that depends on the other servers says only what is wrong. The remedy is the same as in the status. */
+  async #withNextSteps(error: unknown): Promise<unknown> {
+    if (!isLicError(error) || error.details['others'] === undefined) return error;
+    const situation = await this.#parts.situation();
+    const steps = situation === undefined ? [] : nextSteps(situation);
+    if (steps.length === 0) return error;
+    const message = `${error.message} ${stepsText(steps)}`;
+    return new LicError(error.code, message, { details: { ...error.details, nextSteps: steps } });
   }
 
   async #keep(peer: PeerId, keep: true | string): Promise<OutcomeOf<'recover'>> {

@@ -1,4 +1,5 @@
 import type { PeerId } from '@lic/interfaces';
+import type { NextStep } from '@lic/protocol';
 import type { VerbResult } from '@lic/protocol/api';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { RestartRequest } from '../../cluster/replica/restart-request.ts';
@@ -17,6 +18,8 @@ export interface AskedServer {
    * `STORE_FULL` before any of them does, if one has no room for its copy.
    */
   supersedeOthers(own: Pick<RecoveredPeer, 'refusesLeader'>): Promise<readonly string[]>;
+  /** The steps that would follow a repair of this server. */
+  stepsAfterRepair(): Promise<NextStep[]>;
 }
 
 /** A request that the asked server join another instance. */
@@ -27,6 +30,8 @@ export interface AskedRejoin {
   findTarget(): Promise<RejoinTarget>;
   /** The answer to a dry run. */
   preview(target: RejoinTarget): Promise<Pick<VerbResult<'rejoin'>, 'givenUp' | 'lines'>>;
+  /** The steps that would follow the rejoin. */
+  stepsAfter(target: RejoinTarget): Promise<NextStep[]>;
   /** Keeps the action for the usage record of the joined instance. */
   record(): Promise<void>;
 }

@@ -1,9 +1,10 @@
 import { expect, it, vi } from 'vitest';
 import type { ForkSearch } from '../../cluster/peers/fork-search.ts';
-import { findGivenUp, givenUpLines, type RejoinPreviewParts } from './rejoin-preview.ts';
+import { givenUpLines } from './given-up-lines.ts';
+import { findGivenUp, type RejoinPreviewParts } from './rejoin-preview.ts';
 import { shownMax } from './unshared-records.ts';
 
-const cedar = { server: { id: 'c', name: 'cedar', rank: 3, addresses: [] }, instance: 'new', isYielding: false };
+const cedar = { server: { id: 'c', name: 'cedar', rank: 3, addresses: [] }, instance: 'new' };
 
 const sharedFork = { low: 10, high: 11, isShared: true };
 const held = { state: 'held', user: 'cem', host: 'desk', feature: 'cad', version: '1.0', count: 1 };

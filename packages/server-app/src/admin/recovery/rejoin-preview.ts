@@ -2,16 +2,22 @@ import { parseUsageLine } from '@lic/core';
 import { errorMessage } from '@lic/interfaces';
 import type { VerbResult } from '@lic/protocol/api';
 import type { ServerContext } from '../../cluster/replica/context.ts';
+import { joinedMembers } from '../../cluster/rivals/instance-members.ts';
 import type { UsageRecorder } from '../../usage/usage-recorder.ts';
 import type { RejoinTarget } from './rejoin-target.ts';
 import { type Excerpt, seatsText, shownMax, UnsharedRecords } from './unshared-records.ts';
 
-export interface RejoinPreviewParts
-  extends Pick<ServerContext, 'self' | 'ledger' | 'license' | 'roster' | 'status' | 'comparisons'> {
+export interface RejoinPreviewParts extends Pick<ServerContext, 'self' | 'sightings'> {
+  readonly ledger: Pick<ServerContext['ledger'], 'grants'>;
+  readonly license: Pick<ServerContext['license'], 'readLicense'>;
+  readonly roster: Pick<ServerContext['roster'], 'nameOf'>;
+  readonly status: Pick<ServerContext['status'], 'view' | 'consensus'>;
+  readonly comparisons: Pick<ServerContext['comparisons'], 'compareWith'>;
   readonly usage: Pick<UsageRecorder, 'read'> | undefined;
 }
 
-type GivenUp = NonNullable<VerbResult<'rejoin'>['givenUp']>;
+/** What a server would give up by joining another instance. */
+export type GivenUp = NonNullable<VerbResult<'rejoin'>['givenUp']>;
 
 /** The most records that a preview reads, so that it answers within the command's timeout. */
 const readRecordsMax = 250_000;
@@ -19,7 +25,8 @@ const readRecordsMax = 250_000;
 const countedGrantsMax = 50_000;
 
 /** Finds what a server would give up by joining the target's instance. Changes nothing. */
-export async function findGivenUp(parts: RejoinPreviewParts, { server: other }: RejoinTarget): Promise<GivenUp> {
+export async function findGivenUp(parts: RejoinPreviewParts, target: RejoinTarget): Promise<GivenUp> {
+  const other = target.server;
   const { self, license, roster, status, comparisons } = parts;
   const own = roster.nameOf(self);
   const unshared = new UnsharedRecords((file) => license.readLicense(file).id);
@@ -40,14 +47,30 @@ export async function findGivenUp(parts: RejoinPreviewParts, { server: other }: 
   const hasQuorum = state === 'in-control' || state === 'standby';
   if (!hasQuorum)
     unknown.push(
-      `${own} has no quorum, so it may be missing the latest changes in its instance. Check this list on each server of that instance.`,
+      `${own} has no quorum, so it may be missing the latest changes in its instance. The list on another server of that instance may be longer.`,
     );
   // A server that has started without a quorum has not applied its log, but its usage files have the grants.
   const seats = hasQuorum || fork === undefined ? heldSeats(parts) : unshared.seats();
   if (seats.count === countedGrantsMax)
     unknown.push(`Only the first ${countedGrantsMax} checked-out seats were counted. The actual number may be higher.`);
   const sharedRecords = fork?.isShared === true ? fork.low : null;
-  return { sharedRecords, seats, ...unshared.lists(), unknown };
+  const listedBefore = wasListedBefore(parts, target);
+  return { sharedRecords, seats, ...unshared.lists(), ...(listedBefore && { listedBefore }), unknown };
+}
+
+/**
+ * A quorum has committed each record, so another member of this instance has it too. If all other members are in the
+ * target's instance, which lacks the record, then one of them has given it up before this server.
+ */
+function wasListedBefore(
+  { self, status, sightings }: RejoinPreviewParts,
+  target: RejoinTarget,
+): GivenUp['listedBefore'] {
+  const consensus = status.consensus?.status();
+  if (consensus === undefined) return 'possibly';
+  const others = joinedMembers(consensus).filter((id) => id !== self);
+  if (others.length === 0) return undefined;
+  return others.every((id) => sightings.last(id)?.instance === target.instance) ? 'yes' : 'possibly';
 }
 
 /** Returns a sentence if records are left unread. */
@@ -85,57 +108,4 @@ function heldSeats({ ledger }: RejoinPreviewParts): Excerpt {
     if (++count <= shownMax) first.push(seatsText(grant));
   }
   return { count, first };
-}
-
-const sections = [
-  [
-    'seats',
-    'Held seats',
-    'These seats will be revoked, unless the sessions that hold them also exist on the other instance. Tell the listed users to save their work and check out their seats again.',
-  ],
-  [
-    'borrows',
-    'Borrows',
-    'These borrowed seats remain usable, but the servers count them as free until each user runs `lic borrow FEATURE --present`.',
-  ],
-  [
-    'consumed',
-    'Consumed units',
-    'These units will no longer count as consumed. Either keep the saved copy of the usage files for your vendor, or record the consumption again with `lic consume`.',
-  ],
-  [
-    'licenses',
-    'Changes to licenses',
-    'After the repair, reapply these changes with `lic license add` or `lic reload`.',
-  ],
-  [
-    'policy',
-    'Changes to the policy',
-    'After the repair, reapply the most recent change with `lic policy apply`. The policy text is in the usage record entry for that change.',
-  ],
-  [
-    'administrators',
-    'Changes to administrators',
-    'After the repair, reapply these changes with `lic admin add` and `lic admin remove`. Until you do, any administrator who was removed will have access again.',
-  ],
-  [
-    'users',
-    'Changes to named users and personal keys',
-    'After the repair, reapply these changes with `lic name` and `lic user`.',
-  ],
-] as const;
-
-/** The lists for people, each with what to do about it. */
-export function givenUpLines(givenUp: GivenUp, { server, join }: Record<'server' | 'join', string>): string[] {
-  const lists = sections.flatMap(([key, title, advice]) => {
-    const { count, first } = givenUp[key];
-    if (count === 0) return [];
-    const more = count > first.length ? [`and ${count - first.length} more`] : [];
-    return [`${title} (${count}):`, ...[...first, ...more].map((entry) => `  - ${entry}`), `  ${advice}`];
-  });
-  const heading =
-    lists.length > 0
-      ? `Nothing is merged. The instance of ${server} loses the following:`
-      : `No checkouts, borrowed seats, consumed units or changes were found that exist on ${server} but not on ${join}.`;
-  return [heading, ...lists, ...givenUp.unknown.map((sentence) => `Note: ${sentence}`)];
 }

@@ -57,7 +57,12 @@ describe('a server without a link', () => {
   const priority = { vendor: sha256Hex('acme'), instance: 'new', isYielding: true };
 
   it.each([
-    ['is joined if it has a leader', { priority }, { server: cedar, instance: 'new', isYielding: true }],
+    ['is joined if it has a leader', { priority }, { server: cedar, instance: 'new' }],
+    [
+      'is not joined while it loses its quorum',
+      { priority: { ...priority, isDissolving: true } },
+      refused('OTHER_LEAVING'),
+    ],
     ['is not joined without a leader', {}, refused('NO_LEADER')],
     [
       'is not joined for another vendor',
@@ -82,7 +87,7 @@ describe('a server with a link', () => {
   }
 
   it.each(['in-control', 'standby'])('is joined if it is %s in another instance', async (state) => {
-    expect(await searchLinked('new', state)).toEqual({ server: cedar, instance: 'new', isYielding: false });
+    expect(await searchLinked('new', state)).toEqual({ server: cedar, instance: 'new' });
   });
 
   it.each([

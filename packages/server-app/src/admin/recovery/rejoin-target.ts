@@ -1,4 +1,4 @@
-import { sha256Hex } from '@lic/core';
+import { type License, sha256Hex } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import { ask } from '../../cluster/forming/offering.ts';
@@ -6,16 +6,16 @@ import type { PeerEndpoint } from '../../cluster/peers/peer-endpoint.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { factsTimeoutMs, serverFactsSchema } from '../../cluster/replica/server-facts.ts';
 
-export type RejoinTargetParts = Pick<
-  ServerContext,
-  'runtime' | 'timing' | 'self' | 'license' | 'roster' | 'peers' | 'calls' | 'sightings'
->;
+export interface RejoinTargetParts extends Pick<ServerContext, 'runtime' | 'timing' | 'self' | 'calls' | 'sightings'> {
+  readonly license: { readonly initial: { readonly license: Pick<License, 'vendor'> } };
+  readonly roster: Pick<ServerContext['roster'], 'nameOf'>;
+  readonly peers: Pick<ServerContext['peers'], 'instance' | 'isUp' | 'isHeard' | 'failureOf'>;
+}
 
 /** An instance that has a leader, and one of its servers, which has proved a licensed key. */
 export interface RejoinTarget {
   readonly server: PeerEndpoint;
   readonly instance: string;
-  readonly isYielding: boolean;
 }
 
 /** Servers without a link dial each other at least every 10 rounds. The command waits 15 s for its answer. */
@@ -26,6 +26,7 @@ type Reason =
   | 'NOT_THIS_SERVER'
   | 'NOT_REACHED'
   | 'NO_LEADER'
+  | 'OTHER_LEAVING'
   | 'OTHER_VENDOR'
   | 'SHARED_LOG'
   | 'IDENTITY_IN_USE'
@@ -54,6 +55,10 @@ export async function findRejoinTarget(parts: RejoinTargetParts, server: PeerEnd
     if (target !== undefined) return target;
     await sleep(runtime, timing.roundMs);
   }
+  if (sightings.since(server.id, sinceMs)?.priority?.isDissolving === true) {
+    const why = `the instance of ${server.name} is losing its quorum, probably because one of its servers is rejoining another instance. Nothing has changed on ${own}. See \`lic status\` before you retry.`;
+    throw rejoinRefusal(own, 'OTHER_LEAVING', why);
+  }
   if (peers.isHeard(server.id) || sightings.since(server.id, sinceMs) !== undefined) {
     const why = `${server.name} can't find a leader, so ${own} may have the best copy of the data. See \`lic status\` on ${server.name}.`;
     throw rejoinRefusal(own, 'NO_LEADER', why);
@@ -72,7 +77,7 @@ function fromMeeting(parts: RejoinTargetParts, server: PeerEndpoint, sinceMs: nu
     const why = `the server that responds as ${server.name} serves another vendor's license. Correct its address in \`servers\`.`;
     throw rejoinRefusal(roster.nameOf(self), 'OTHER_VENDOR', why);
   }
-  return { server, instance: priority.instance, isYielding: priority.isYielding };
+  return priority.isDissolving === true ? undefined : { server, instance: priority.instance };
 }
 
 /** Two servers have a link if they belong to the same instance, or if one of them belongs to none. */
@@ -85,7 +90,7 @@ async function overLink(parts: RejoinTargetParts, server: PeerEndpoint): Promise
     throw sameInstance(own, `${own} and ${server.name} already belong to the same instance. See \`lic status\`.`);
   const facts = await calls.call(server.id, 'status.facts', null, factsTimeoutMs(timing)).catch(() => undefined);
   const state = serverFactsSchema.safeParse(facts).data?.state;
-  return state === 'in-control' || state === 'standby' ? { server, instance, isYielding: false } : undefined;
+  return state === 'in-control' || state === 'standby' ? { server, instance } : undefined;
 }
 
 function sameInstance(server: string, message: string): LicError {

@@ -30,6 +30,8 @@ it('lists no feature whose units were all given back', () => {
 it('counts all entries, and shows only the first', () => {
   const many = Array.from({ length: 1_000 }, (_, at) => [
     { kind: 'borrowed', grant: `b${at}`, until: 'Monday', ...seats },
+    { kind: 'borrowEnded', grant: `earlier${at}`, reason: 'returned', ...seats },
+    { kind: 'borrowEnded', grant: `expired${at}`, reason: 'expired', ...seats },
     { kind: 'consumed', ...seats, feature: `f${at}` },
     { kind: 'license', files: ['one'] },
     { kind: 'policy' },

@@ -18,6 +18,8 @@ export class UnsharedRecords {
   readonly #seats = new Map<string, string>();
   /** By the borrow's id. */
   readonly #borrows = new Map<string, string>();
+  /** Borrows from before these records that were returned in them. */
+  readonly #returned: string[] = [];
   /** By feature and version. */
   readonly #units = new Map<string, number>();
   readonly #changes: Record<ChangeList, Excerpt> = {
@@ -44,7 +46,9 @@ export class UnsharedRecords {
         this.#borrows.set(record.grant, `${seatsText(record)}, until ${record.until}`);
         return;
       case 'borrowEnded':
-        this.#borrows.delete(record.grant);
+        // The other instance lets an expired borrow end, too.
+        if (!this.#borrows.delete(record.grant) && record.reason === 'returned')
+          this.#returned.push(`${seatsText(record)}: \`lic return ${record.grant}\``);
         return;
       case 'consumed':
       case 'unconsumed': {
@@ -86,9 +90,10 @@ export class UnsharedRecords {
     return excerptOf([...this.#seats.values()]);
   }
 
-  lists(): Record<ChangeList | 'borrows' | 'consumed', Excerpt> {
+  lists(): Record<ChangeList | 'borrows' | 'returned' | 'consumed', Excerpt> {
     const consumed = [...this.#units].flatMap(([pool, units]) => (units > 0 ? `${pool}: ${units}` : []));
-    return { borrows: excerptOf([...this.#borrows.values()]), consumed: excerptOf(consumed), ...this.#changes };
+    const borrows = excerptOf([...this.#borrows.values()]);
+    return { borrows, returned: excerptOf(this.#returned), consumed: excerptOf(consumed), ...this.#changes };
   }
 
   #change(list: ChangeList, { n, at }: UsageLine, text: string): void {

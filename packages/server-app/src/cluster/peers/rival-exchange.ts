@@ -32,8 +32,8 @@ export interface RivalHandler {
   answer(peer: PeerId, theirs: Offer): Promise<Offer>;
   /** The side that dialled has received the answer. */
   conclude(peer: PeerId, mine: Offer, theirs: Offer): void;
-  /** Either side has the other's offer. `instance` is that of its hello. */
-  seen?(peer: PeerId, instance: string, theirs: Offer): void;
+  /** A meeting begins. `instance` is that of the peer's hello. Returns what to call with the peer's offer. */
+  begin?(peer: PeerId, instance: string): (theirs: Offer) => void;
   /** Another instance answers at the peer's address, and does not prove its key. */
   unproved(peer: PeerId): void;
 }
@@ -64,10 +64,12 @@ export async function meetRival(
   handler: RivalHandler,
   proveBoth: () => Promise<void>,
 ): Promise<void> {
-  const { peer, isInitiator } = connection;
+  const { peer, instance, isInitiator } = connection;
+  // The peer makes its offer only after this side's proof, so the offer is newer than this call.
+  const onOffer = handler.begin?.(peer, instance);
   try {
     await proveBoth();
-    await exchangeOffers(connection, handler);
+    await exchangeOffers(connection, handler, onOffer);
   } catch (cause) {
     if (isLicError(cause, 'HANDSHAKE_ABORTED')) throw cause;
     // Anybody can dial this server, so only a process that answers at the peer's own address is reported.
@@ -85,17 +87,21 @@ export async function meetRival(
 }
 
 /** Each offer is signed, since somebody who forwards a handshake can change later frames. */
-async function exchangeOffers(connection: RivalConnection, handler: RivalHandler): Promise<void> {
-  const { peer, instance } = connection;
+async function exchangeOffers(
+  connection: RivalConnection,
+  handler: RivalHandler,
+  onOffer?: (theirs: Offer) => void,
+): Promise<void> {
+  const { peer } = connection;
   if (connection.isInitiator) {
     const mine = await handler.open();
     await send(connection, mine);
     const theirs = await receive(connection, offerSchema);
-    handler.seen?.(peer, instance, theirs);
+    onOffer?.(theirs);
     handler.conclude(peer, mine, theirs);
   } else {
     const theirs = await receive(connection, offerSchema);
-    handler.seen?.(peer, instance, theirs);
+    onOffer?.(theirs);
     await send(connection, await handler.answer(peer, theirs));
   }
 }

@@ -18,6 +18,14 @@ export const prioritySchema = z.object({
   isYielding: z.boolean(),
   /** Its newest recovery: when by its license time, and how long ago by its own clocks. */
   recovery: z.object({ atMs: z.int(), agoMs: z.int() }).optional(),
+  // The other fields don't decide which instance continues, and servers up to 1.0.0 send none of them.
+  /** The ranks of the servers that have joined it, and of its voters. */
+  members: z.array(z.int()).optional(),
+  voters: z.array(z.int()).optional(),
+  /** If it yields: how long it goes on yielding once its rival is gone, ms. */
+  quietMs: z.int().min(0).optional(),
+  /** It is about to lose its quorum, or may be, so no server may join it. See `Departures`. */
+  isDissolving: z.boolean().optional(),
 });
 
 export type RivalPriority = z.infer<typeof prioritySchema>;

@@ -8,7 +8,7 @@ export interface Sighting {
   readonly priority: RivalPriority | undefined;
 }
 
-/** Times are monotonic ms. */
+/** Times are monotonic ms. Each is the beginning of a meeting, so the peer has made its offer after it. */
 interface Meetings {
   readonly instance: string;
   readonly lastMs: number;
@@ -20,17 +20,30 @@ interface Meetings {
 export class RivalSightings {
   readonly #runtime: Runtime;
   readonly #meetings = new Map<PeerId, Meetings>();
+  readonly #linked = new Set<PeerId>();
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
   }
 
-  note(peer: PeerId, instance: string, offer: Offer): void {
-    const atMs = this.#runtime.monotonic();
+  /** Notes the offer of a meeting that began at `atMs`. */
+  note(peer: PeerId, instance: string, offer: Offer, atMs = this.#runtime.monotonic()): void {
     const before = this.#meetings.get(peer);
     const ledBefore = before?.instance === instance ? before.led : undefined;
     const led = typeof offer === 'string' ? ledBefore : { priority: offer, atMs };
     this.#meetings.set(peer, { instance, lastMs: atMs, led });
+    this.#linked.delete(peer);
+  }
+
+  /** A link to the peer has come up, so the peer is in no other instance. */
+  noteLink(peer: PeerId): void {
+    this.#meetings.delete(peer);
+    this.#linked.add(peer);
+  }
+
+  /** Whether the peer had a link to this server when it was last seen. False if it has not been seen. */
+  wasLinked(peer: PeerId): boolean {
+    return this.#linked.has(peer);
   }
 
   /** What the peer has shown since this time, monotonic ms. */
@@ -39,5 +52,10 @@ export class RivalSightings {
     if (meetings === undefined || meetings.lastMs < sinceMs) return undefined;
     const { instance, led } = meetings;
     return { instance, priority: led !== undefined && led.atMs >= sinceMs ? led.priority : undefined };
+  }
+
+  /** What the peer has shown last, however long ago. */
+  last(peer: PeerId): Sighting | undefined {
+    return this.since(peer, Number.NEGATIVE_INFINITY);
   }
 }

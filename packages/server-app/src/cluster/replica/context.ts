@@ -10,6 +10,7 @@ import type { PeerCalls } from '../peers/peer-calls.ts';
 import type { RecordComparisons } from '../peers/record-comparisons.ts';
 import type { RivalSightings } from '../peers/rival-sightings.ts';
 import type { TriadPeers } from '../peers/triad-peers.ts';
+import type { Departures } from '../rivals/departures.ts';
 import type { PeerRoster } from '../roster/peer-roster.ts';
 import type { ServerAddresses } from '../roster/server-addresses.ts';
 import type { LogRules } from './log-rules.ts';
@@ -49,6 +50,7 @@ export interface ServerContext {
   readonly peers: TriadPeers;
   readonly calls: PeerCalls;
   readonly sightings: RivalSightings;
+  readonly departures: Departures;
   readonly comparisons: RecordComparisons;
   /** The clock that the servers agree on. Commands are stamped with it. */
   readonly clock: TriadClock;

@@ -66,6 +66,8 @@ export const serverFactsSchema = z.object({
     .optional(),
   /** The peers to which the server has no link that works, by key, each with the last failure. */
   unlinked: z.array(z.object({ peer: z.string(), failure: reportedFailureSchema.optional() })).optional(),
+  /** The keys of the peers whose links are up and have not gone silent. */
+  heard: z.array(z.string()).readonly().optional(),
   paths: z.array(pathFactsSchema).optional(),
   /** The mean duration of the last writes to the disk of the log, ms. */
   writeMs: z.number().optional(),

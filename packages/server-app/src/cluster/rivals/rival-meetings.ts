@@ -6,6 +6,7 @@ import { peerLimits } from '../peers/peer-frames.ts';
 import type { RecordExchange, RivalHandler } from '../peers/rival-exchange.ts';
 import { type Offer, offerSchema, prevails, type RivalPriority } from '../peers/rival-priority.ts';
 import type { ServerContext } from '../replica/context.ts';
+import { joinedMembers } from './instance-members.ts';
 import type { RivalWatch } from './rival-watch.ts';
 import { ServiceAge } from './service-age.ts';
 
@@ -23,9 +24,16 @@ export interface RivalMeetingsParts
     | 'status'
     | 'sightings'
     | 'comparisons'
+    | 'departures'
   > {
   /** Undefined until the server has joined its triad. */
   readonly watch: () => RivalWatch | undefined;
+}
+
+/** The parts of a priority that the leader has to ask its peers for. */
+interface PeerAnswers {
+  readonly servedMs: number;
+  readonly keepsQuorum: boolean;
 }
 
 /** How long the leader may take for its part of a meeting, ms. */
@@ -77,8 +85,10 @@ export class RivalMeetings implements RivalHandler {
     void this.#atLeader('rivals.conclude', meeting, async () => this.#conclude(meeting));
   }
 
-  seen(peer: PeerId, instance: string, theirs: Offer): void {
-    this.#parts.sightings.note(peer, instance, theirs);
+  begin(peer: PeerId, instance: string): (theirs: Offer) => void {
+    const { runtime, sightings } = this.#parts;
+    const beganMs = runtime.monotonic();
+    return (theirs) => sightings.note(peer, instance, theirs, beganMs);
   }
 
   unproved(peer: PeerId): void {
@@ -97,7 +107,7 @@ export class RivalMeetings implements RivalHandler {
   }
 
   async #open(): Promise<Offer> {
-    const mine = this.#priority(await this.#age.servedMs());
+    const mine = this.#priority(await this.#askPeers());
     if (mine === undefined) return 'none';
     const untilMs = this.#parts.runtime.monotonic() + peerLimits.handshakeMsMax;
     if (!mine.isYielding) this.#pending = { serial: mine.serial, untilMs };
@@ -105,7 +115,7 @@ export class RivalMeetings implements RivalHandler {
   }
 
   async #answer({ peer, theirs }: z.infer<typeof answerSchema>): Promise<Offer> {
-    const mine = this.#priority(await this.#age.servedMs());
+    const mine = this.#priority(await this.#askPeers());
     if (mine === undefined) return 'none';
     this.#decide(peer, mine, theirs);
     return mine;
@@ -130,9 +140,14 @@ export class RivalMeetings implements RivalHandler {
     return pending !== undefined && this.#parts.runtime.monotonic() < pending.untilMs ? pending.serial : undefined;
   }
 
+  async #askPeers(): Promise<PeerAnswers> {
+    const [servedMs, keepsQuorum] = await Promise.all([this.#age.servedMs(), this.#parts.departures.keepsQuorum()]);
+    return { servedMs, keepsQuorum };
+  }
+
   /** This instance's priority; undefined unless this server is the leader and can negotiate with another instance. */
-  #priority(servedMs: number): RivalPriority | undefined {
-    const { runtime, ledger, peers, roster, clock, self } = this.#parts;
+  #priority({ servedMs, keepsQuorum }: PeerAnswers): RivalPriority | undefined {
+    const { runtime, ledger, peers, roster, clock, self, status } = this.#parts;
     const watch = this.#parts.watch();
     const license = ledger.license();
     if (watch?.isLeader !== true || license === null || peers.instance === null) return undefined;
@@ -145,6 +160,9 @@ export class RivalMeetings implements RivalHandler {
         ? Math.max(licenseTimeMs, clock.stampMs()) - (atMs ?? 0)
         : runtime.monotonic() - watch.recoveredMs,
     );
+    const ranksOf = (ids: readonly PeerId[]): number[] => ids.map((id) => roster.rankOf(id));
+    const consensus = status.consensus?.status();
+    const yielding = watch.yielding();
     return {
       vendor: sha256Hex(license.vendor),
       instance: peers.instance,
@@ -153,6 +171,9 @@ export class RivalMeetings implements RivalHandler {
       servedMs,
       isYielding: watch.isYielding,
       ...(atMs !== null && { recovery: { atMs, agoMs } }),
+      ...(consensus && { members: ranksOf(joinedMembers(consensus)), voters: ranksOf(roster.voters) }),
+      ...(yielding && { quietMs: Math.ceil(yielding.waitMs) }),
+      ...(!keepsQuorum && { isDissolving: true }),
     };
   }
 }

@@ -1,4 +1,5 @@
 import { incidentsVersion } from '@lic/core';
+import { durationText } from '@lic/core/internal';
 import { errorCode, type PeerId, type Timer } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import { backoff } from '@lic/runtime/internal/async';
@@ -6,7 +7,10 @@ import type { Offer, RivalPriority } from '../peers/rival-priority.ts';
 import type { MemberContext } from '../replica/context.ts';
 
 export interface RivalWatchParts
-  extends Pick<MemberContext, 'runtime' | 'logger' | 'timing' | 'ledger' | 'status' | 'roster' | 'peers' | 'propose'> {
+  extends Pick<
+    MemberContext,
+    'runtime' | 'logger' | 'timing' | 'ledger' | 'status' | 'roster' | 'propose' | 'sightings' | 'self' | 'peers'
+  > {
   /**
    * Raises the ledger version as far as the members of this instance know it. The rival's servers would be waited for
    * in vain.
@@ -19,6 +23,14 @@ export interface Meeting {
   readonly peer: PeerId;
   readonly theirs: RivalPriority;
   readonly isLost: boolean;
+}
+
+/** The wait of an instance that yields, as its leader times it. */
+export interface Yielding {
+  /** The whole wait, which begins when the rival is gone, ms. */
+  readonly waitMs: number;
+  /** The rest of the wait, ms; undefined while the rival is still there. */
+  readonly leftMs: number | undefined;
 }
 
 /** Times of {@link RivalWatch}. Servers without a link dial each other at least every 10 rounds. */
@@ -72,6 +84,9 @@ export class RivalWatch {
    */
   #resumptions = 0;
   #resume: Timer | undefined;
+  /** When `#resume` fires, and when this leader last lost a meeting, monotonic ms. */
+  #resumeMs = 0;
+  #lostMs = -Infinity;
   #onMet: (() => void) | undefined;
 
   constructor(parts: RivalWatchParts) {
@@ -90,6 +105,15 @@ export class RivalWatch {
   /** Whether this instance yields, but its ledger does not deny by itself. */
   get isHalted(): boolean {
     return this.#hasLost && !this.#parts.ledger.summary().isYielding;
+  }
+
+  /** Undefined unless this server leads an instance that yields. */
+  yielding(): Yielding | undefined {
+    if (!this.#isLeader || !this.isYielding) return undefined;
+    const { runtime, timing } = this.#parts;
+    const nowMs = runtime.monotonic();
+    const hasRival = !this.#haveAllJoined() && nowMs - this.#lostMs < rivalLimits.meetingRounds * timing.roundMs;
+    return { waitMs: this.#quietMs(), leftMs: hasRival ? undefined : Math.max(1, this.#resumeMs - nowMs) };
   }
 
   /**
@@ -132,6 +156,7 @@ export class RivalWatch {
     this.#servingMs.set(peer, nowMs);
     if (isLost) {
       this.#hasLost = true;
+      this.#lostMs = nowMs;
       this.#resumeAfter(this.#quietMs());
     }
     void this.#log(meeting);
@@ -169,15 +194,22 @@ export class RivalWatch {
     const names = this.#recentNames(this.#metMs);
     if (names !== '')
       return `This license is also served by ${names}, with different data. ${this.isYielding ? yieldingText : 'Only this instance grants seats.'}`;
-    if (!this.isYielding) return undefined;
-    const seconds = Math.ceil(this.#quietMs() / 1_000);
-    return `Another instance was recently granting seats under this license. ${yieldingText} This instance will resume granting seats once the other instance has not been detected for ${seconds} s.`;
+    if (!this.isYielding || this.#haveAllJoined()) return undefined;
+    return `Another instance was recently granting seats under this license. ${yieldingText} This instance will resume granting seats once the other instance has not been detected for ${durationText(this.#quietMs())}.`;
   }
 
+  /** Whether every other server was in this instance when it was last seen, so that no other instance is left. */
+  #haveAllJoined(): boolean {
+    const { roster, sightings, self } = this.#parts;
+    return roster.servers.every(({ id }) => id === self || sightings.wasLinked(id));
+  }
+
+  /** The servers that have recently answered for another instance, and have not joined this one since. */
   #recentNames(lastMessageMs: ReadonlyMap<PeerId, number>): string {
-    const peers = [...lastMessageMs].flatMap(([peer, atMs]) => (this.#isRecent(atMs) ? [peer] : []));
-    return peers
-      .map((peer) => this.#parts.roster.nameOf(peer))
+    const { roster, peers } = this.#parts;
+    return [...lastMessageMs]
+      .filter(([peer, atMs]) => this.#isRecent(atMs) && !peers.isUp(peer))
+      .map(([peer]) => roster.nameOf(peer))
       .sort()
       .join(' and ');
   }
@@ -237,6 +269,7 @@ export class RivalWatch {
 
   #resumeAfter(waitMs: number): void {
     this.#resume?.cancel();
+    this.#resumeMs = this.#parts.runtime.monotonic() + waitMs;
     this.#resume = this.#parts.runtime.setTimer(waitMs, () => void this.#grantAgain(), { keepAlive: false });
   }
 

@@ -36,6 +36,7 @@ export function composeAdmin({ backend, recovery, context, usage, server }: Laye
       ...context,
     }),
     usage,
+    situation: () => server().reports.situation(),
     keepProcess: async (peer, process) => {
       const { member } = server();
       if (member === undefined)

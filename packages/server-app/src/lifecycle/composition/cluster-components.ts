@@ -17,6 +17,7 @@ import type { MemberContext, ServerContext } from '../../cluster/replica/context
 import { prepareInSlices } from '../../cluster/replica/preparation-slices.ts';
 import { restartAsIs } from '../../cluster/replica/restart-request.ts';
 import { identityInUseText, ServerStatus } from '../../cluster/replica/server-status.ts';
+import { Departures } from '../../cluster/rivals/departures.ts';
 import { RivalMeetings } from '../../cluster/rivals/rival-meetings.ts';
 import { RivalWatch } from '../../cluster/rivals/rival-watch.ts';
 import { PeerRoster } from '../../cluster/roster/peer-roster.ts';
@@ -80,6 +81,10 @@ export function composeCluster(
   const status = new ServerStatus({ logRules, ledger, roster, peers, clock });
   clock.onChange(() => status.changed());
   status.onChange(behaviour.onChange);
+  const sightings = new RivalSightings(runtime);
+  peers.onChange(() => {
+    for (const peer of peers.peers()) if (peers.isHeard(peer)) sightings.noteLink(peer);
+  });
   const signerGuard = new SignerGuard({ runtime, logger, self, ledger, license });
   const context: ServerContext = {
     options,
@@ -98,7 +103,8 @@ export function composeCluster(
     roster,
     peers,
     calls,
-    sightings: new RivalSightings(runtime),
+    sightings,
+    departures: new Departures({ timing, self, calls, roster }),
     comparisons: new RecordComparisons({ runtime, timing, ledger, status, usage }),
     clock,
     status,

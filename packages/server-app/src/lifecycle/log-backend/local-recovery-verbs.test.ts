@@ -4,7 +4,7 @@ import { describe, expect, it, vi } from 'vitest';
 import type { AskedRejoin } from '../../admin/recovery/recovery-verbs.ts';
 import { LocalRecoveryVerbs, type LocalRecoveryVerbsParts } from './local-recovery-verbs.ts';
 
-const cedar = { server: { id: 'c', name: 'cedar', rank: 3, addresses: [] }, instance: 'new', isYielding: false };
+const cedar = { server: { id: 'c', name: 'cedar', rank: 3, addresses: [] }, instance: 'new' };
 const status = { failure: null, isDuplicated: false, view: () => ({ state: 'isolated' }) };
 const fullStore = { checkRoom: () => Promise.reject(new LicError('STORE_FULL', 'The disk is full.')) };
 
@@ -30,11 +30,12 @@ describe('a rejoin', () => {
     isDryRun: false,
     findTarget: async () => cedar,
     preview: async () => ({ lines: ['Held seats'] }),
+    stepsAfter: async () => [],
     record: async () => {},
   };
 
   it.each([
-    [undefined, [/^log-aside-/], /in its data directory\. It can't vote/],
+    [undefined, [/^log-aside-/], /in its data directory\.$/],
     [{ folder: '/usage' }, [/^log-aside-/, /^\/usage\/records-aside-/], /usage files in \/usage\/records-aside-/],
   ])('restarts the server and names its copies (usage: %j)', async (usage, copies, text) => {
     const { verbs, restart } = isolatedServer({ options: { usage } });
@@ -44,17 +45,11 @@ describe('a rejoin', () => {
     expect(restart).toHaveBeenCalledOnce();
   });
 
-  it.each([false, true])('says whether the joined instance is yielding (%s)', async (isYielding) => {
-    const findTarget = async () => ({ ...cedar, isYielding });
-    const { message } = await isolatedServer().verbs.rejoin({ ...asked, findTarget });
-    expect(message.includes('is yielding')).toBe(isYielding);
-  });
-
   it('changes nothing in a dry run', async () => {
     const { verbs, restart } = isolatedServer();
     const record = vi.fn();
     const { result } = await verbs.rejoin({ ...asked, isDryRun: true, record });
-    expect(result).toEqual({ server: 'ash', join: 'cedar', instance: 'new', lines: ['Held seats'] });
+    expect(result).toEqual({ server: 'ash', join: 'cedar', instance: 'new', lines: ['Held seats'], nextSteps: [] });
     expect([record.mock.calls, restart.mock.calls]).toEqual([[], []]);
   });
 
@@ -92,6 +87,7 @@ it.each([
     nameOf: (id) => id,
     others: async () => ['birch', 'cedar'].map((name) => ({ name, state: 'learner' })),
     supersedeOthers: async () => superseded,
+    stepsAfterRepair: async () => [],
   });
   expect(message.includes('must stay stopped')).toBe(isSaid);
 });

@@ -37,8 +37,9 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     this.#parts = parts;
   }
 
-  async repair({ name: server, others }: AskedServer): Promise<OutcomeOf<'repair'>> {
+  async repair({ name: server, others, stepsAfterRepair }: AskedServer): Promise<OutcomeOf<'repair'>> {
     const { restart, store, runtime } = this.#parts;
+    const nextSteps = await stepsAfterRepair();
     const condition = this.#condition();
     const repair = repairOf(condition, server);
     let kept = '';
@@ -52,13 +53,14 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     return {
       message:
         repair.kind === 'refill'
-          ? `${server} is discarding its data and is being resynced from the other servers.${kept} It can't vote until it has caught up and both other servers have accepted it. \`lic status\` shows its progress. Reason for the repair: ${repair.why}`
+          ? `${server} is discarding its data and is being resynced from the other servers.${kept} It can't vote until it has caught up and both other servers have accepted it. Reason for the repair: ${repair.why}`
           : `${server} is reopening its data directory, without a process restart. Reason for the repair: ${repair.why}`,
-      result: { server, repair: repair.kind, why: repair.why },
+      result: { server, repair: repair.kind, why: repair.why, nextSteps },
     };
   }
 
-  async rejoin({ name: server, isDryRun, findTarget, preview, record }: AskedRejoin): Promise<OutcomeOf<'rejoin'>> {
+  async rejoin(asked: AskedRejoin): Promise<OutcomeOf<'rejoin'>> {
+    const { name: server, isDryRun, findTarget, preview, stepsAfter, record } = asked;
     const { restart, store, runtime, options } = this.#parts;
     await this.#checkRejoin(server);
     const target = await findTarget();
@@ -67,11 +69,12 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
       instance,
       server: { name: join },
     } = target;
-    const result = { server, join, instance };
     if (isDryRun) {
       const message = `${server} would set its log and usage files aside as a copy, and join the instance of ${join}.`;
-      return { message, result: { ...result, ...(await preview(target)) } };
+      const [found, nextSteps] = await Promise.all([preview(target), stepsAfter(target)]);
+      return { message, result: { server, join, instance, ...found, nextSteps } };
     }
+    const result = { server, join, instance, nextSteps: await stepsAfter(target) };
     await record();
     const copyName = asideName(runtime.now());
     const why = `${server} is setting its data aside and joining the instance of ${join}, as requested by an operator.`;
@@ -79,11 +82,8 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     const log = `log-${copyName}`;
     const usage = options.usage && recordsAsidePath(options.usage, copyName);
     const kept = `The server keeps its log as ${log} in its data directory${usage === undefined ? '' : `, and its usage files in ${usage}`}.`;
-    const wait = target.isYielding
-      ? " That instance is yielding. It resumes granting seats once the other side has been without a quorum for the longest reclaim timeout, because that side's seats may be in use until then."
-      : '';
     return {
-      message: `${server} is joining the instance of ${join}. ${kept} It can't vote until it has caught up. \`lic status\` shows its progress.${wait}`,
+      message: `${server} is joining the instance of ${join}. ${kept}`,
       result: { ...result, copies: usage === undefined ? [log] : [log, usage] },
     };
   }

@@ -1,7 +1,8 @@
 import { decodeCommand } from '@lic/core';
 import type { PeerId } from '@lic/interfaces';
 import { pluralForm } from '@lic/interfaces';
-import { commandWord, type Notice, notice } from '@lic/protocol';
+import { type Notice, notice } from '@lic/protocol';
+import { type HistorySituation, nextSteps, oneInstance, stepsText } from '@lic/protocol/internal';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
 
@@ -9,7 +10,7 @@ import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
 export interface ServerWithFacts {
   readonly id: PeerId;
   readonly name: string;
-  readonly facts: Pick<ServerFacts, 'state' | 'history'> | undefined;
+  readonly facts: Pick<ServerFacts, 'state' | 'history' | 'noticeDetails'> | undefined;
 }
 
 /** This server's facts about its history. Undefined while no peer's history stands in its way. */
@@ -35,12 +36,19 @@ function timeOf(command: Uint8Array | undefined): number {
   }
 }
 
-/** The notice for servers that were restored from older copies, if an administrator has to act (M3 Lost disks). */
-export function historyNotice(servers: readonly ServerWithFacts[]): Notice | undefined {
-  return twoHistories(servers) ?? unelectedNewest(servers);
+/** Logs that differ in a way that an administrator has to settle. */
+export interface Histories {
+  readonly situation: HistorySituation;
+  /** Undefined if a server has raised the notice itself. */
+  readonly notice: Notice | undefined;
 }
 
-function twoHistories(servers: readonly ServerWithFacts[]): Notice | undefined {
+/** Finds the servers that were restored from older copies, if an administrator has to act (M3 Lost disks). */
+export function findHistories(servers: readonly ServerWithFacts[]): Histories | undefined {
+  return twoHistories(servers) ?? unelectedNewest(servers) ?? refusedLeader(servers);
+}
+
+function twoHistories(servers: readonly ServerWithFacts[]): Histories | undefined {
   const sideAgainst = ({ facts }: ServerWithFacts): ServerWithFacts[] =>
     servers.filter(({ id }) => facts?.history?.others.some((other) => other.id === id));
   const one = servers.map(sideAgainst).find((side) => side.length > 0);
@@ -51,12 +59,29 @@ function twoHistories(servers: readonly ServerWithFacts[]): Notice | undefined {
   const sharedIndex = Math.min(...one.flatMap(({ facts }) => facts?.history?.others.map((o) => o.sharedIndex) ?? []));
   const text = `The servers' logs diverged after entry ${sharedIndex}, so seats may be granted twice.`;
   // A server in control has a quorum, also if its stand-by is of a release that compares no histories.
-  const ways = sides.map((side, at) =>
-    side.length === 1 && !isServing(side) ? keepOne(namesOf(side)) : keepQuorum(namesOf(side), namesOf(sides[1 - at]!)),
-  );
-  return notice('TWO_HISTORIES', [text, ...sides.map((side) => describe(side, sharedIndex))].join(' '), {
-    advice: choiceAdvice(ways),
-  });
+  const known = sides.map((side) => ({
+    names: side.map(({ name }) => name),
+    hasQuorum: side.length > 1 || isServing(side),
+  }));
+  return {
+    situation: { kind: 'diverged', sides: known },
+    notice: notice('TWO_HISTORIES', [text, ...sides.map((side) => describe(side, sharedIndex))].join(' ')),
+  };
+}
+
+function refusedLeader(servers: readonly ServerWithFacts[]): Histories | undefined {
+  const refusing = servers.find(({ facts }) => facts?.noticeDetails?.some(({ code }) => code === 'NOT_FOLLOWING'));
+  if (refusing === undefined) return undefined;
+  const others = servers.filter((server) => server !== refusing).map(({ name }) => name);
+  return { situation: oneAgainstQuorum(refusing.name, others), notice: undefined };
+}
+
+function oneAgainstQuorum(one: string, quorum: readonly string[]): HistorySituation {
+  const sides = [
+    { names: [one], hasQuorum: false },
+    { names: quorum, hasQuorum: true },
+  ];
+  return { kind: 'diverged', sides };
 }
 
 /**
@@ -72,21 +97,8 @@ export function notFollowingNotices({
   if (leader === undefined) return [];
   const [own, other] = [roster.nameOf(peers.self), roster.nameOf(leader)];
   const text = `This server is rejecting log entries from ${other}, because ${other} lacks entries that were committed on this server. Seats may be granted twice.`;
-  return [notice('NOT_FOLLOWING', text, { advice: choiceAdvice([keepOne(own), keepQuorum(other, own)]) })];
-}
-
-function choiceAdvice(ways: readonly string[]): string {
-  return `Choose one history to keep; a copy of the other is saved. ${ways.join(' ')}`;
-}
-
-function keepOne(name: string): string {
-  return `To keep the history of ${name}, run \`lic recover ${commandWord(name)}\`.`;
-}
-
-/** The time comes first: the last command is refused without it, and the repair can't be undone. */
-function keepQuorum(names: string, third: string): string {
-  const commands = `\`lic time accept\`, \`lic repair ${commandWord(third)}\` and \`lic recover --rolled-back\``;
-  return `To keep the history of ${names}, check the clocks with \`lic time\`, and then run ${commands}, in that order.`;
+  const steps = nextSteps({ ...oneInstance([]), history: oneAgainstQuorum(own, [other]) });
+  return [notice('NOT_FOLLOWING', text, { advice: stepsText(steps) })];
 }
 
 function isServing(side: readonly ServerWithFacts[]): boolean {
@@ -107,7 +119,7 @@ function namesOf(side: readonly ServerWithFacts[]): string {
 }
 
 /** The server with the newest data can't be elected, and all others wait for it or have no vote. */
-function unelectedNewest(servers: readonly ServerWithFacts[]): Notice | undefined {
+function unelectedNewest(servers: readonly ServerWithFacts[]): Histories | undefined {
   const newest = servers.find(({ id }) => {
     const others = servers.filter((other) => other.id !== id).map(({ facts }) => facts);
     const waiting = others.filter((facts) => facts?.history?.newer.includes(id));
@@ -115,11 +127,6 @@ function unelectedNewest(servers: readonly ServerWithFacts[]): Notice | undefine
   });
   if (newest === undefined) return undefined;
   const { name } = newest;
-  return notice(
-    'NO_QUORUM',
-    `Only ${name} has the current data, but that server can't be elected leader. The other servers have older copies of the data.`,
-    {
-      advice: `To resume service with the data on ${name}, run \`lic recover ${commandWord(name)}\`.`,
-    },
-  );
+  const text = `Only ${name} has the current data, but that server can't be elected leader. The other servers have older copies of the data.`;
+  return { situation: { kind: 'unelected', newest: name }, notice: notice('NO_QUORUM', text) };
 }

@@ -55,6 +55,7 @@ export async function ownFacts(
     diskFreeBytes: options.diskFreeBytes?.(),
     ledgerVersionMax: (options.ledgerVersions ?? ledgerVersions).max,
     unlinked: unlinked.map((peer) => ({ peer, failure: peers.failureOf(peer) })),
+    heard: peers.peers().filter((peer) => peers.isHeard(peer)),
     ...measured,
     isConfirmed: consensus?.localLog?.isConfirmed,
     isLockedOut: options.isLockedOut?.(),

@@ -35,6 +35,7 @@ const publicReportFields: PublicFields<StatusReport> = {
     troubleCause: { code: true },
     lastContact: true,
   },
+  nextSteps: { action: true, server: true, other: true, why: true, keeps: true, command: true, text: true },
   pools: {
     feature: true,
     version: true,

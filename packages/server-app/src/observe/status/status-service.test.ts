@@ -22,11 +22,13 @@ const facts = {
   notices: [],
 };
 
+const members: ConsensusStatus['members'] = [];
+
 function status(state: LeaderView['state'], leader: string): StatusServiceParts['status'] {
   return {
     view: () => ({ state, term: 2, leader, trouble: null }),
     onChange() {},
-    consensus: { status: () => ({}) as ConsensusStatus, readBarrier: async () => {} },
+    consensus: { status: () => ({ members }) as ConsensusStatus, readBarrier: async () => {} },
   };
 }
 
@@ -41,6 +43,7 @@ function reportsBeside(answer: Json, more: Partial<StatusServiceParts> = {}): St
       self: 'a',
       peers: () => ['b'],
       failureOf: () => undefined,
+      isHeard: () => false,
       lastContactMs: () => undefined,
     } as unknown as TriadPeers,
     calls: { handle() {}, call: async () => answer } satisfies PeerCalls,
@@ -53,6 +56,7 @@ function reportsBeside(answer: Json, more: Partial<StatusServiceParts> = {}): St
       voters: ids,
       memberOf: () => undefined,
     },
+    logRules: { isLogShared: false },
     sightings: new RivalSightings(createVirtualWorld({ seed: 1 }).runtime('a')),
     control: () => undefined,
     notices: () => [],

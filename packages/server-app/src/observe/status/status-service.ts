@@ -11,36 +11,35 @@ import {
   statusReportSchema,
   withServerNotices,
 } from '@lic/protocol';
+import { nextSteps, type TriadSituation } from '@lic/protocol/internal';
 import { featureExpiryNotices } from '../../cluster/license/feature-expiries.ts';
 import { supersededNotices } from '../../cluster/license/superseded-notices.ts';
-import type { PeerEndpoint } from '../../cluster/peers/peer-endpoint.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { type HashNote, newestCommonIndex } from '../../cluster/replica/ledger-state-machine.ts';
-import { type ServerFacts, serverFactsSchema } from '../../cluster/replica/server-facts.ts';
+import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
 import type { ServerStatus } from '../../cluster/replica/server-status.ts';
 import type { PeerRoster } from '../../cluster/roster/peer-roster.ts';
 import type { AdminHooks } from '../../options/admin-hooks.ts';
-import type { AddressCheck } from '../watchers/address-check.ts';
 import { withAcknowledgements } from './acknowledgements.ts';
 import { frequentElectionNotices } from './frequent-elections.ts';
-import { historyNotice } from './histories.ts';
-import { withInstanceAdvice } from './instance-advice.ts';
-import { lostNotice } from './link-notices.ts';
 import { pathsOf, withMtuAdvice } from './path-notices.ts';
 import { redundancyOf } from './redundancy.ts';
 import { RenderedReport } from './rendered-report.ts';
 import { type KnownServer, noticesOfServer } from './report-notices.ts';
 import { grantInReport, poolInReport } from './report-rows.ts';
 import { reservationNotices } from './reservation-notices.ts';
+import { ServerSurvey, type ServerSurveyParts, serverWaitMs } from './server-survey.ts';
 import { staleRuleNotices } from './stale-rule-notices.ts';
+import { type TriadSituationParts, triadSituationOf } from './triad-situation.ts';
 
 export interface StatusServiceParts
-  extends Pick<
-    ServerContext,
-    'runtime' | 'logger' | 'ledger' | 'peers' | 'calls' | 'clock' | 'timing' | 'facts' | 'sightings'
-  > {
+  extends Pick<ServerContext, 'runtime' | 'logger' | 'ledger' | 'peers' | 'clock' | 'sightings'>,
+    Pick<ServerSurveyParts, 'calls' | 'timing' | 'facts' | 'addresses' | 'relayed'>,
+    Pick<TriadSituationParts, 'logRules' | 'yielding'> {
   readonly status: Pick<ServerStatus, 'view' | 'onChange' | 'consensus'>;
   readonly roster: Pick<PeerRoster, 'servers' | 'memberOf' | 'voters'>;
+  /** See `LeadershipTerm.openFeatures`. */
+  readonly openFeatures?: () => readonly string[];
   /** The advice that depends on where the log is stored. Absent if the reader does not run that log. */
   readonly adviceOnLog?: ServerContext['logRules']['adviceOn'] | undefined;
   /** Whether everybody sees who holds seats. */
@@ -48,8 +47,6 @@ export interface StatusServiceParts
   /** Throws if callers may not be given this report. */
   readonly checkReport?: ((report: StatusReport) => void) | undefined;
   readonly nextQuerySlice?: AdminHooks['nextQuerySlice'];
-  /** If absent, the servers' addresses are not checked. */
-  readonly addresses?: Pick<AddressCheck, 'check'> | undefined;
   /** Since when and why this server is the leader. */
   readonly control: () => StatusReport['control'];
   readonly controlChanges?: () => ControlChange[];
@@ -57,8 +54,6 @@ export interface StatusServiceParts
   readonly notices: () => readonly Notice[];
   /** Rewords the advice of the notices about the licenses in force. */
   readonly adviceFor?: (notice: Notice) => string | undefined;
-  /** How many clients each stand-by relays to this server. */
-  readonly relayed: () => ReadonlyMap<PeerId, number>;
   /** The stand-by that relays the client of a session to this server. */
   readonly relayedBy: (session: string) => PeerId | undefined;
   /** See `ClientActivity.freeInMs`; undefined unless this server is the leader. */
@@ -72,10 +67,6 @@ export const statusLimits = {
   everyMs: 100,
 } as const;
 
-/** How long a report waits for a server, ms: longer than consensus does, so a server that keeps its role is not lost. */
-const serverWaitMs = (timing: ConsensusTiming): number => timing.electionTimeoutMaxMs + 500;
-/** The longest wait for a stand-by that consensus has lost, ms. Clients would time out behind several full waits. */
-const lostServerWaitMsMax = 1_500;
 /** How long the leader may take for its report, ms. It may have to finish another report first. */
 const leaderWaitMs = (timing: ConsensusTiming): number => 2 * serverWaitMs(timing) + 500;
 
@@ -85,6 +76,7 @@ const leaderWaitMs = (timing: ConsensusTiming): number => 2 * serverWaitMs(timin
  */
 export class StatusService {
   readonly #parts: StatusServiceParts;
+  readonly #survey: ServerSurvey;
   readonly #reports: SharedWork<RenderedReport>;
   readonly #ownReports: SharedWork<StatusReport>;
   #isLeaderKnown = false;
@@ -97,6 +89,7 @@ export class StatusService {
 
   constructor(parts: StatusServiceParts) {
     this.#parts = parts;
+    this.#survey = new ServerSurvey(parts);
     this.#freshMs = parts.runtime.now();
     const { runtime } = parts;
     parts.status.onChange(() => {
@@ -144,6 +137,11 @@ export class StatusService {
   /** A report for its notices. The leader leaves out pools and grants, which take long with many features. */
   async brief(): Promise<StatusReport> {
     return this.#parts.status.view().state === 'in-control' ? this.#own(false) : (await this.#reports.next()).full;
+  }
+
+  /** What this server knows about the triad now. Undefined where `nextSteps` does not apply. */
+  async situation(): Promise<TriadSituation | undefined> {
+    return triadSituationOf(this.#parts, await this.#survey.take());
   }
 
   async #forCaller(): Promise<RenderedReport> {
@@ -194,46 +192,11 @@ export class StatusService {
     return this.#build(isFresh, hasSeats);
   }
 
-  /** Asks all servers. Servers that do not answer, or can't be understood, get a notice in `lost`. */
-  async #gather(): Promise<{ readonly gathered: ReadonlyMap<PeerId, KnownServer>; readonly lost: readonly Notice[] }> {
-    const { peers, calls, facts, addresses, roster } = this.#parts;
-    const waitMsFor = this.#waitsForPeers();
-    const gathered = new Map<PeerId, KnownServer>();
-    const errors = new Map<PeerId, unknown>();
-    const add = async (id: PeerId, asked: Promise<ServerFacts>): Promise<void> => {
-      const [known, found = { closed: [] }] = await Promise.all([asked, addresses?.check(id)]);
-      gathered.set(id, { ...known, ...found });
-    };
-    const ask = async (peer: PeerId) =>
-      serverFactsSchema.parse(await calls.call(peer, 'status.facts', null, waitMsFor(peer)));
-    await Promise.all([
-      add(peers.self, facts()),
-      ...peers.peers().map((peer) => add(peer, ask(peer)).catch((error: unknown) => errors.set(peer, error))),
-    ]);
-    const lost = roster.servers
-      .filter(({ id }) => errors.has(id))
-      .map(({ id, name }) =>
-        noticeAt(
-          name,
-          lostNotice(name, { error: errors.get(id), waitedMs: waitMsFor(id), failure: peers.failureOf(id) }),
-        ),
-      );
-    return { gathered, lost };
-  }
-
-  /** How long a report that begins now waits for each server, ms. */
-  #waitsForPeers(): (peer: PeerId) => number {
-    const { status, timing } = this.#parts;
-    const standbys = status.consensus?.status().peers ?? [];
-    const lost = new Set(standbys.filter(({ active }) => !active).map(({ id }) => id));
-    const waitMs = serverWaitMs(timing);
-    return (peer) => (lost.has(peer) ? Math.min(waitMs, lostServerWaitMsMax) : waitMs);
-  }
-
   async #build(isFresh: boolean, hasSeats = true): Promise<StatusReport> {
     const { ledger, clock, status, roster, relayedBy, freeInMs } = this.#parts;
     const before = status.consensus?.status();
-    const { gathered, lost } = await this.#gather();
+    const survey = await this.#survey.take();
+    const { gathered, rows, lost } = survey;
     await this.#parts.nextQuerySlice?.();
     const paths = pathsOf(roster.servers, gathered);
     const redundancy = redundancyOf({
@@ -249,10 +212,8 @@ export class StatusService {
     const { servers } = roster;
     const { term, leader } = status.view();
     const summary = ledger.summary();
-    const history = historyNotice(servers.map(({ id, name }) => ({ id, name, facts: gathered.get(id) })));
-    const isRefusing = ({ noticeDetails = [] }: KnownServer) =>
-      noticeDetails.some(({ code }) => code === 'NOT_FOLLOWING');
-    const isSplit = history !== undefined || [...gathered.values()].some(isRefusing);
+    const history = survey.history?.notice;
+    const isSplit = survey.history !== undefined;
     // States of two histories differ, of course.
     const common = isSplit ? undefined : compareHashes([...gathered.values()]);
     if (common?.isSame === false) this.#noteDifference(common.index);
@@ -270,7 +231,6 @@ export class StatusService {
       const endingUntilMs = leftMs === undefined ? undefined : clock.stampMs() + leftMs;
       grants.push(grantInReport(grant, { relayedBy: nameOf(relayedBy(grant.session)), endingUntilMs }));
     }
-    const rows = servers.map((endpoint) => this.#server(endpoint, gathered.get(endpoint.id)));
     const control = isFresh ? this.#parts.control() : undefined;
     const controlChanges = this.#parts.controlChanges?.() ?? [];
     // Nothing listens at a replaced machine's address, of course, and the notice about that address has the edit to make.
@@ -299,13 +259,16 @@ export class StatusService {
       // The newer data is still there, and one notice about histories says how to choose it.
     ].filter(({ code }) => !(code === 'ROLLED_BACK' && isSplit) && !(code === 'NOT_FOLLOWING' && history));
     const states = { quorum: isFresh, servers: rows };
-    const all = withInstanceAdvice(this.#parts, withServerNotices(states, [...lost, ...notices]));
+    const situation = triadSituationOf(this.#parts, survey);
+    const steps = situation === undefined ? [] : nextSteps(situation);
+    const all = withServerNotices(states, [...lost, ...notices], steps);
     const details = withMtuAdvice(all, paths).map((one) => ({
       ...one,
       advice: this.#parts.adviceOnLog?.(one, states) ?? one.advice,
     }));
     // The public report finds the details of a sentence by its words.
     const adviceById = new Map(details.map(({ id, advice }) => [id, advice]));
+    const openFeatures = this.#parts.openFeatures?.().length ?? 0;
     return {
       quorum: isFresh,
       stale: !isFresh,
@@ -318,6 +281,7 @@ export class StatusService {
       licenseHash: summary.licenseHash,
       licenseTime: summary.licenseHash === null ? null : new Date(presentMs).toISOString(),
       open: summary.isOpen && !summary.isYielding,
+      ...(openFeatures > 0 && { openFeatures }),
       stateHash: common?.hash ?? null,
       hashIndex: common?.index ?? null,
       servers: rows,
@@ -327,6 +291,7 @@ export class StatusService {
       sessions: summary.sessions,
       notices: notices.map((one) => noticeLine({ ...one, advice: adviceById.get(one.id) ?? one.advice })),
       noticeDetails: withAcknowledgements(details, ledger.acknowledgements()),
+      ...(steps.length > 0 && { nextSteps: steps }),
     };
   }
 
@@ -346,47 +311,6 @@ export class StatusService {
     if (index === this.#loggedDifferenceIndex) return;
     this.#loggedDifferenceIndex = index;
     this.#parts.logger.error(differenceText(index), { index });
-  }
-
-  /** The plain connections, with the servers' keys replaced by their names. */
-  #plain({ clients, servers }: NonNullable<ServerFacts['plain']>) {
-    const { roster } = this.#parts;
-    return { clients, servers: servers.map((id) => roster.servers.find((one) => one.id === id)?.name ?? id) };
-  }
-
-  #server(endpoint: PeerEndpoint, facts: ServerFacts | undefined): StatusReport['servers'][number] {
-    const { clock, ledger, peers } = this.#parts;
-    const { rank, name } = endpoint;
-    const addresses = [...endpoint.addresses];
-    const member = this.#parts.roster.memberOf(endpoint.id);
-    const relays = this.#parts.relayed().get(endpoint.id);
-    const known = { rank, name, addresses, ...(member === undefined ? {} : { member }) };
-    if (facts === undefined) {
-      const contactMs = peers.lastContactMs(endpoint.id);
-      const contact = contactMs === undefined ? {} : { lastContact: new Date(contactMs).toISOString() };
-      return { ...known, state: 'unreachable', ...contact };
-    }
-    const offset = clock.reports().find((report) => report.peer === endpoint.id)?.offsetMs;
-    return {
-      ...known,
-      state: facts.state,
-      ...(facts.pid === null ? {} : { pid: facts.pid }),
-      ...(facts.version === null ? {} : { version: facts.version }),
-      lastApplied: facts.lastApplied,
-      stateHash: facts.stateHash,
-      hashIndex: facts.lastApplied,
-      drained: ledger.summary().drained.includes(endpoint.id),
-      ...(endpoint.id === peers.self || offset === undefined ? {} : { clockOffsetMs: Math.round(offset) }),
-      clockAlarm: facts.clockAlarm,
-      ...(facts.clients === undefined ? {} : { clients: facts.clients }),
-      ...(facts.diskFreeBytes === undefined ? {} : { diskFreeBytes: facts.diskFreeBytes }),
-      ...(relays === undefined ? {} : { relays }),
-      ...(facts.plain === undefined ? {} : { plain: this.#plain(facts.plain) }),
-      ...(facts.hostId === undefined ? {} : { hostId: facts.hostId }),
-      ...(facts.origins === undefined ? {} : { origins: facts.origins }),
-      ...(facts.trouble === null ? {} : { trouble: facts.trouble }),
-      ...(facts.troubleCause === undefined ? {} : { troubleCause: facts.troubleCause }),
-    };
   }
 }
 

@@ -145,7 +145,14 @@ export class ScriptedLink {
   }
 
   async admin(token: string, request: AdminRequest): Promise<Answer> {
-    return this.ask(await this.#signed({ t: 'admin', id: this.nextId(), request }, token));
+    return this.answer(await this.sendAdmin(token, request));
+  }
+
+  /** Sends an admin request without letting time pass, and returns its id. */
+  async sendAdmin(token: string, request: AdminRequest): Promise<number> {
+    const id = this.nextId();
+    this.send(await this.#signed({ t: 'admin', id, request }, token));
+    return id;
   }
 
   #signed<Message extends Parameters<typeof withProof>[0]>(message: Message, secret: string): Promise<Message> {

@@ -370,7 +370,9 @@ describe('lic recover', () => {
     await cluster.run(12_000);
     expect(await ask(cluster, broken, { verb: 'recover' })).toMatchObject({
       code: 'RECOVER_NOT_NEEDED',
-      message: expect.stringMatching(/secondary-1 is (isolated|candidate).*recover the other server/),
+      message: expect.stringMatching(
+        /secondary-1 is (isolated|candidate).*permanently lost, run `lic recover secondary-1`/,
+      ),
     });
     const empty = await Cluster.make();
     await empty.during(empty.server(1).start());

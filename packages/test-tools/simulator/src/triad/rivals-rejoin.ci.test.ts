@@ -100,7 +100,7 @@ describe('the old servers rejoin the recovered one', () => {
     expect(await answers(cluster)).toEqual({ 1: 'granted', 3: 'OTHER_INSTANCE' });
     const holdMs = cluster.server(1).server.inspect().ledger.longestHoldMs();
     expect(await rejoin(cluster, 1, 3)).toMatchObject({
-      message: expect.stringContaining('That instance is yielding'),
+      result: { nextSteps: expect.arrayContaining([expect.objectContaining({ action: 'wait', why: 'yielding' })]) },
     });
     expect(await rejoin(cluster, 2, 3)).toMatchObject(answered);
     await cluster.run(holdMs);
@@ -292,21 +292,23 @@ describe('the advice', () => {
 
   it('for a server that has missed the recovery has the command', async () => {
     const cluster = await recoveredOnThird();
-    expect(await adviceOf(cluster, 3)).toEqual([
-      expect.stringMatching(/was recovered at .* UTC.*`lic repair primary --join secondary-2`/),
-      expect.stringContaining('`lic repair secondary-1 --join secondary-2`'),
-    ]);
+    const advice = /`lic repair primary --join secondary-2`.* was recovered at .* UTC.*`lic repair secondary-1 --join/;
+    expect(await adviceOf(cluster, 3)).toEqual([expect.stringMatching(advice), expect.stringMatching(advice)]);
   });
 
   it('is the same on every server, whichever side yields', async () => {
     const cluster = await recoveredBehindCutLine();
     const all = new Set<string>();
     for (const rank of [1, 2, 3]) for (const advice of await adviceOf(cluster, rank)) all.add(advice);
-    expect([...all].map((advice) => advice.replace(/\d{4}-\d\d-\d\d \d\d:\d\d/, 'TIME'))).toEqual([
-      'The servers belong to separate instances: secondary-2 (recovered at TIME UTC); primary and secondary-1. ' +
-        'To keep the data of secondary-2, run `lic repair primary --join secondary-2` on primary, and then `lic repair secondary-1 --join secondary-2` on secondary-1. ' +
-        'To keep the data of primary and secondary-1, run `lic repair secondary-2 --join primary` on secondary-2. ' +
-        'Each command first lists the data that would be lost on that server, and saves a copy of the data.',
+    expect([...all].map((advice) => advice.match(/To keep .*?:|`.*?`|Checkouts .*? \d+ s/g))).toEqual([
+      [
+        'To keep the data of secondary-2:',
+        '`lic repair primary --join secondary-2`',
+        '`lic repair secondary-1 --join secondary-2`',
+        'Checkouts of all features then stay closed for up to 10 s',
+        'To keep the data of primary and secondary-1:',
+        '`lic repair secondary-2 --join primary`',
+      ],
     ]);
   });
 });

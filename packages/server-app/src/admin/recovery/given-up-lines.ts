@@ -1,0 +1,71 @@
+import type { GivenUp } from './rejoin-preview.ts';
+
+const sections = [
+  [
+    'seats',
+    'Held seats',
+    'These seats will be revoked, unless the sessions that hold them also exist on the other instance. Tell the listed users to save their work and check out their seats again.',
+  ],
+  [
+    'borrows',
+    'Borrows',
+    'These borrowed seats remain usable, but the servers count them as free until each user runs `lic borrow FEATURE --present`.',
+  ],
+  [
+    'returned',
+    'Returned borrows',
+    'The other instance may still count these seats as borrowed. After the repair, run the command of each borrow that `lic status` still lists for the same user.',
+  ],
+  ['consumed', 'Consumed units', 'These units will no longer count as consumed.'],
+  [
+    'licenses',
+    'Changes to licenses',
+    'After the repair, reapply these changes with `lic license add` or `lic reload`.',
+  ],
+  [
+    'policy',
+    'Changes to the policy',
+    'After the repair, reapply the most recent change with `lic policy apply`. The policy text is in the usage record entry for that change.',
+  ],
+  [
+    'administrators',
+    'Changes to administrators',
+    'After the repair, reapply these changes with `lic admin add` and `lic admin remove`. Until you do, any administrator who was removed will have access again.',
+  ],
+  [
+    'users',
+    'Changes to named users and personal keys',
+    'After the repair, reapply these changes with `lic name` and `lic user`.',
+  ],
+] as const;
+
+const recordAgain =
+  'Either keep the saved copy of the usage files for your vendor, or record the consumption again with `lic consume`.';
+
+/** Unlike the other remedies, this one does harm if it is repeated. */
+function consumedAdvice({ listedBefore }: GivenUp): string {
+  if (listedBefore === undefined) return recordAgain;
+  return listedBefore === 'yes'
+    ? "Don't record them a second time: they were listed when the other server of this instance rejoined. Use `lic consume` only for units that you have not recorded from that list."
+    : `${recordAgain} The other servers of this instance list the same units, so record them only once.`;
+}
+
+/** The lists for people, each with what to do about it. */
+export function givenUpLines(givenUp: GivenUp, { server, join }: Record<'server' | 'join', string>): string[] {
+  const lists = sections.flatMap(([key, title, usual]) => {
+    const { count = 0, first = [] } = givenUp[key] ?? {};
+    if (count === 0) return [];
+    const more = count > first.length ? [`and ${count - first.length} more`] : [];
+    const advice = key === 'consumed' ? `${usual} ${consumedAdvice(givenUp)}` : usual;
+    return [`${title} (${count}):`, ...[...first, ...more].map((entry) => `  - ${entry}`), `  ${advice}`];
+  });
+  const repeated =
+    lists.length > 0 && givenUp.listedBefore === 'yes'
+      ? ['Another server of this instance has rejoined with the same list. Skip the entries that you have dealt with.']
+      : [];
+  const heading =
+    lists.length > 0
+      ? `Nothing is merged. The instance of ${server} loses the following:`
+      : `No checkouts, borrowed seats, consumed units or changes were found that exist on ${server} but not on ${join}.`;
+  return [heading, ...lists, ...[...repeated, ...givenUp.unknown].map((sentence) => `Note: ${sentence}`)];
+}

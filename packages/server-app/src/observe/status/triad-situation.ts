@@ -1,0 +1,148 @@
+// Collects what one server knows into the input of `nextSteps`.
+import { absentIncarnation, type PeerId } from '@lic/interfaces';
+import {
+  type InstanceSituation,
+  type ServerSituation,
+  serverSituationOf,
+  type TriadSituation,
+} from '@lic/protocol/internal';
+import type { LinkFailureReason } from '../../cluster/peers/link-failure.ts';
+import type { PeerEndpoint } from '../../cluster/peers/peer-endpoint.ts';
+import type { TriadPeers } from '../../cluster/peers/triad-peers.ts';
+import type { ServerContext } from '../../cluster/replica/context.ts';
+import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
+import type { ServerStatus } from '../../cluster/replica/server-status.ts';
+import { joinedMembers } from '../../cluster/rivals/instance-members.ts';
+import type { Yielding } from '../../cluster/rivals/rival-watch.ts';
+import type { PeerRoster } from '../../cluster/roster/peer-roster.ts';
+import type { Survey } from './server-survey.ts';
+
+export interface TriadSituationParts extends Pick<ServerContext, 'runtime' | 'timing' | 'sightings'> {
+  readonly logRules: Pick<ServerContext['logRules'], 'isLogShared'>;
+  readonly ledger: Pick<ServerContext['ledger'], 'summary'>;
+  readonly clock: Pick<ServerContext['clock'], 'stampMs'>;
+  readonly peers: Pick<TriadPeers, 'self' | 'isHeard' | 'failureOf'>;
+  readonly status: Pick<ServerStatus, 'consensus'>;
+  readonly roster: Pick<PeerRoster, 'servers' | 'voters'>;
+  /** Undefined unless this server leads an instance that yields. */
+  readonly yielding?: () => Yielding | undefined;
+}
+
+/** An instance with its voters, which decide whether it can still have a leader. */
+interface VotingInstance extends InstanceSituation {
+  readonly voters: readonly string[];
+}
+
+/** A server counts as running for this many rounds after a meeting. There is one at least every 10 rounds. */
+const recentRounds = 50;
+/** The failures that a stopped server or a broken network causes. */
+const networkFailures: ReadonlySet<LinkFailureReason> = new Set(['refused', 'timeout', 'other']);
+
+/** Undefined if the next steps don't apply: on a shared log, and for a server that the license no longer names. */
+export function triadSituationOf(parts: TriadSituationParts, survey: Survey): TriadSituation | undefined {
+  const { peers, roster, logRules } = parts;
+  const self = roster.servers.find(({ id }) => id === peers.self);
+  if (self === undefined || logRules.isLogShared) return undefined;
+  const own = ownInstance(parts, survey);
+  const others = otherInstances(parts, own);
+  const all = [own, ...others];
+  return {
+    self: self.name,
+    servers: survey.rows.map((row) => ({ ...serverSituationOf(row), ...silenceOf(parts, survey, row) })),
+    own: withoutLostLeader(own, all),
+    others: others.map((one) => withoutLostLeader(one, all)),
+    history: survey.history?.situation,
+  };
+}
+
+function ownInstance(parts: TriadSituationParts, { gathered }: Survey): VotingInstance {
+  const { ledger, clock, peers, roster } = parts;
+  const { recoveredAtMs } = ledger.summary();
+  const running = namesWhere(roster.servers, ({ id }) => gathered.has(id) || peers.isHeard(id));
+  const yielding = parts.yielding?.();
+  const leftMs = yielding?.leftMs;
+  return {
+    seen: running,
+    running,
+    serving: namesWhere(roster.servers, ({ id }) => ['in-control', 'standby'].includes(gathered.get(id)?.state ?? '')),
+    members: namesWhere(roster.servers, ({ id }) => !hasMissedBeginning(parts, id)),
+    voters: namesWhere(roster.servers, ({ id }) => roster.voters.includes(id)),
+    recoveredAtMs,
+    yielding: yielding && { waitMs: leftMs ?? yielding.waitMs, opensAtMs: leftMs && clock.stampMs() + leftMs },
+  };
+}
+
+/** Whether the instance was recovered or formed without this server, which may then have data of an earlier one. */
+function hasMissedBeginning({ ledger, status }: TriadSituationParts, id: PeerId): boolean {
+  const consensus = status.consensus?.status();
+  if (consensus === undefined || joinedMembers(consensus).includes(id)) return false;
+  // A replacement has not joined either, but its placeholder has no vote.
+  const wasAbsentAtForming = consensus.members.some(
+    (member) => member.id === id && member.voter && member.incarnation === absentIncarnation,
+  );
+  return wasAbsentAtForming || ledger.summary().recoveredAtMs !== null;
+}
+
+function otherInstances(parts: TriadSituationParts, own: InstanceSituation): readonly VotingInstance[] {
+  const { roster, sightings } = parts;
+  const byInstance = new Map<string, PeerEndpoint[]>();
+  for (const server of roster.servers) {
+    const instance = own.running.includes(server.name) ? undefined : sightings.last(server.id)?.instance;
+    if (instance !== undefined) byInstance.set(instance, [...(byInstance.get(instance) ?? []), server]);
+  }
+  return [...byInstance.values()].map((seen) => otherInstance(parts, seen));
+}
+
+function otherInstance(parts: TriadSituationParts, seen: readonly PeerEndpoint[]): VotingInstance {
+  const { runtime, timing, roster, sightings } = parts;
+  const sinceMs = runtime.monotonic() - recentRounds * timing.roundMs;
+  const recent = ({ id }: PeerEndpoint) => sightings.since(id, sinceMs);
+  const priorities = [...seen.map(recent), ...seen.map(({ id }) => sightings.last(id))].map((one) => one?.priority);
+  const priority = priorities.find((one) => one !== undefined);
+  // Servers up to 1.0.0 don't name the servers of their instance.
+  const ranks = seen.map(({ rank }) => rank);
+  const { members = ranks, voters = ranks } = priority ?? {};
+  return {
+    seen: seen.map(({ name }) => name),
+    running: namesWhere(seen, (server) => recent(server) !== undefined),
+    serving: namesWhere(seen, (server) => recent(server)?.priority !== undefined),
+    members: namesWhere(roster.servers, ({ rank }) => members.includes(rank)),
+    voters: namesWhere(roster.servers, ({ rank }) => voters.includes(rank)),
+    recoveredAtMs: priority?.recovery?.atMs ?? null,
+    yielding: priority?.isYielding === true ? { waitMs: priority.quietMs } : undefined,
+  };
+}
+
+/** For some seconds after a server has left, its former instance still seems to have a leader. */
+function withoutLostLeader(instance: VotingInstance, all: readonly InstanceSituation[]): InstanceSituation {
+  const { voters } = instance;
+  const hasLeft = (name: string): boolean => all.some((one) => one !== instance && one.seen.includes(name));
+  const gone = voters.filter(hasLeft).length;
+  return gone > 0 && 2 * gone >= voters.length ? { ...instance, serving: [] } : instance;
+}
+
+/** Why an unreachable server can't be reached, as far as that changes the next steps. */
+function silenceOf(
+  { peers, roster, sightings }: TriadSituationParts,
+  { gathered, earlierFailures }: Survey,
+  { name, state }: Survey['rows'][number],
+): Pick<ServerSituation, 'heardBy' | 'hasLinkFault'> {
+  const id = roster.servers.find((server) => server.name === name)?.id;
+  const reason = id === undefined || state !== 'unreachable' ? undefined : peers.failureOf(id)?.reason;
+  if (id === undefined || reason === undefined) return {};
+  // The handshake with a server of another instance always fails, and that failure stays until the next dial.
+  if (!networkFailures.has(reason)) return { hasLinkFault: sightings.last(id) === undefined };
+  // Another server may have answered before it could notice that this one has just died.
+  if (earlierFailures.get(id) === undefined) return {};
+  const witness = roster.servers.find((server) => hears(gathered.get(server.id), id));
+  return { heardBy: witness?.name };
+}
+
+/** Servers up to 1.0.0 report only the links that are down, and those up to 0.4.0 none. */
+function hears(facts: ServerFacts | undefined, id: PeerId): boolean {
+  return facts?.heard?.includes(id) ?? facts?.unlinked?.every(({ peer }) => peer !== id) ?? false;
+}
+
+function namesWhere(servers: readonly PeerEndpoint[], isWanted: (server: PeerEndpoint) => boolean): string[] {
+  return servers.filter(isWanted).map(({ name }) => name);
+}
