@@ -10,7 +10,7 @@ import type { ClientUnderTest, DriverCommand } from './client-under-test.ts';
 import { readRegistration } from './registration.ts';
 
 /** All clients have local licenses since 0.4.0, activation since 0.5.0, and hosted seats since 0.7.0. */
-export const clientReleases = ['0.4.0', '0.5.0', '0.7.0'] as const;
+export const clientReleases = ['0.4.0', '0.5.0', '0.7.0', '1.0.0'] as const;
 
 /** These clients as they were in a release, with the drivers of that release. Each is built once from the git history. */
 export function releasedClients(

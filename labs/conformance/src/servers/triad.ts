@@ -2,11 +2,14 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connectTo } from '@lic/client';
 import { joinLicenses, type LicenseFeature, parseLicense, signLicense } from '@lic/core';
+import { noticesOf } from '@lic/protocol';
 import { builtRelease } from '@lic/support/build-release';
 import { slowProfile } from '@lic/support/patient-profile';
 import type { Release } from '@lic/support/releases';
+import { runLic } from '@lic/support/run-lic';
 import { adminTokenPath } from '@lic/support/triad-status';
 import { type ServersOptions, TriadUnderTest } from '@lic/support/triad-under-test';
+import { until } from '@lic/support/waiting';
 import { tls } from '@lic/transport-tcp';
 import { type Administrator, featuresOf, type NamedTerms, Servers, type Target } from './servers.ts';
 import { nextKey, rsaKey, type SigningKey, strangersKey } from './vendor-keys.ts';
@@ -18,6 +21,9 @@ import { nextKey, rsaKey, type SigningKey, strangersKey } from './vendor-keys.ts
  */
 export type TriadKind = 'shared' | 'exclusive' | Release;
 
+/** Two data centers, by the names of their servers. */
+const sites = { first: ['primary', 'secondary-1'], second: 'secondary-2' } as const;
+
 /** Three real servers over TLS, and what their administrator and their vendor can do. */
 export class Triad extends Servers implements AsyncDisposable {
   /** The text of the license that the servers have started with. */
@@ -27,6 +33,8 @@ export class Triad extends Servers implements AsyncDisposable {
   readonly #trusted: readonly string[];
   #paused: number | undefined;
   #hasOtherLicense = false;
+  /** Whether the second site is an instance by itself. The administrator then asks only that site. */
+  #isSplit = false;
 
   private constructor(servers: TriadUnderTest, otherKeys: readonly string[]) {
     super();
@@ -81,6 +89,39 @@ export class Triad extends Servers implements AsyncDisposable {
     await this.admin({ verb: 'transfer' });
   }
 
+  /** Kills the first two servers, and recovers the third. */
+  async loseFirstSite(): Promise<void> {
+    await this.#servers.agreed();
+    await Promise.all(sites.first.map((name) => this.#servers.stopServer(name, 'SIGKILL')));
+    this.#isSplit = true;
+    this.disconnect();
+    await this.admin({ verb: 'recover' });
+  }
+
+  /** Starts the first two servers on their stale data, and waits until their leader has met the third. */
+  async bootFirstSite(): Promise<void> {
+    for (const name of sites.first) this.#servers.startServer(name);
+    await this.until('the second site reports another instance', (status) =>
+      noticesOf(status).some(({ code }) => code === 'OTHER_INSTANCE'),
+    );
+  }
+
+  /** Kills the third server and starts it again, so that its clients ask the other servers meanwhile. */
+  async restartSecondSite(): Promise<void> {
+    await this.#servers.stopServer(sites.second, 'SIGKILL');
+    this.#servers.startServer(sites.second);
+  }
+
+  /** Rejoins the first two servers to the third, and waits until all take part. */
+  async rejoinFirstSite(): Promise<void> {
+    for (const name of sites.first) {
+      const command = ['repair', name, '--join', sites.second, '--yes', '--dir', this.#servers.triadPath];
+      await until(`${name} rejoins`, async () => (await runLic(command)).code === 0);
+    }
+    await this.#servers.healthyLeader();
+    this.#isSplit = false;
+  }
+
   /** Signs a license for these servers. By default it has the first license's features and key. */
   sign(id: string, changes: { features?: LicenseFeature[]; key?: SigningKey }): Promise<string> {
     const { vendor, licensee, servers, features, issuedAt } = parseLicense(this.license);
@@ -119,7 +160,7 @@ export class Triad extends Servers implements AsyncDisposable {
   }
 
   protected async connect(): Promise<Administrator> {
-    const { servers } = this.#servers;
+    const servers = this.#servers.servers.filter(({ name }) => !this.#isSplit || name === sites.second);
     const { name = '' } = servers.find(({ rank }) => rank !== this.#paused && this.#servers.isUp(rank)) ?? {};
     const token = readFileSync(adminTokenPath(this.#servers.dataOf(name)), 'utf8').trim();
     const [address = ''] = this.#servers.addresses('tls', name);

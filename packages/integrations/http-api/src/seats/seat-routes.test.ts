@@ -56,6 +56,20 @@ it('repeats a request whose answer was outdated, without the caller', async () =
   expect(await renew(busy)).toMatchObject({ status: 429 });
 });
 
+it('does not blame an election if another instance may have the seats', async () => {
+  const details = { reason: 'OTHER_INSTANCE' };
+  const resume = {
+    t: 'error',
+    id: 1,
+    code: 'NOT_IN_CONTROL',
+    message: 'Elsewhere.',
+    retryable: true,
+    details,
+  } as const;
+  const { status, body } = await serverWith({ resume }).post('renew');
+  expect([status, JSON.parse(body.toString())]).toMatchObject([503, { message: 'Elsewhere.', details }]);
+});
+
 it('ends the connection at once when a waiting caller has gone', async () => {
   const { world, seen, checkout } = serverWith(queueing(60_000));
   (await checkout()).gone.abort();

@@ -19,9 +19,21 @@ export interface ClientDetourParts extends Pick<ServerContext, 'options' | 'runt
 type SessionMessage = Extract<ClientMessage, { session: string }>;
 type BorrowMessage = Extract<ClientMessage, { t: 'return' | 'present' }>;
 
+/** Why a client is sent away, and for how long. */
+interface Detour {
+  readonly why: string;
+  /** A server of the other instance. */
+  readonly rival?: PeerId;
+  /** The time since the first refusal, ms. */
+  readonly ageMs: number;
+  /** The time until this server answers, ms. */
+  readonly leftMs: number;
+}
+
 const detourLimits = {
-  /** A client has this many rounds to find the other instance. */
-  searchRounds: 10,
+  /** A client has this many rounds to find the other instance. Each further search is as long as all before it. */
+  searchRoundsMin: 10,
+  searchRoundsMax: 160,
   /** A new session is sent away at most once in this many rounds on each connection. */
   everyRounds: 100,
   /** How long a yielding instance leaves a borrow to the one that grants, ms. */
@@ -71,11 +83,10 @@ export class ClientDetour {
     if (rival === undefined) return false;
     // A resume at any instance raises the epoch, so the next one gets a new wait. An HTTP caller always sends the same
     // epoch, but needs no bound: its lease runs out, and its next checkout has another session.
-    const isOver =
-      !isOverHttp(link) && this.#deferrals.ageMs(`${message.session} ${message.epoch}`) >= this.#sessionWaitMs();
-    if (isOver) return false;
-    this.#sendAway(link, message, 'Another instance may have this session', rival);
-    this.#inviteBack(link);
+    const ageMs = isOverHttp(link) ? 0 : this.#deferrals.ageMs(`${message.session} ${message.epoch}`);
+    const leftMs = this.#sessionWaitMs() - ageMs;
+    if (leftMs <= 0) return false;
+    this.#sendAway(link, message, { why: 'Another instance may have this session', rival, ageMs, leftMs });
     return true;
   }
 
@@ -95,21 +106,21 @@ export class ClientDetour {
     const nowMs = runtime.monotonic();
     if (nowMs - (this.#sentAwayMs.get(link) ?? -Infinity) < detourLimits.everyRounds * timing.roundMs) return false;
     this.#sentAwayMs.set(link, nowMs);
-    this.#sendAway(link, message, 'Another instance is serving this license');
-    this.#inviteBack(link);
+    this.#sendAway(link, message, { why: 'Another instance is serving this license', ageMs: 0, leftMs: 0 });
     return true;
   }
 
-  /** Clients retry these messages without an invitation. */
   #defersBorrow(link: ClientLink, message: BorrowMessage): boolean {
     const rival = this.#parts.rivals()?.possibleRival();
     if (rival === undefined) return false;
     const key = message.t === 'return' ? message.borrow : sha256Hex(message.token);
-    if (this.#deferrals.ageMs(key) >= this.#borrowWaitMs(link, message)) {
+    const ageMs = this.#deferrals.ageMs(key);
+    const leftMs = this.#borrowWaitMs(link, message) - ageMs;
+    if (leftMs <= 0) {
       this.#deferrals.end(key);
       return false;
     }
-    this.#sendAway(link, message, 'Another instance may count this borrow', rival);
+    this.#sendAway(link, message, { why: 'Another instance may count this borrow', rival, ageMs, leftMs });
     return true;
   }
 
@@ -126,20 +137,25 @@ export class ClientDetour {
     return knowsSeveralServers(link) ? detourLimits.knownBorrowMs : 0;
   }
 
-  #sendAway(link: ClientLink, message: SessionMessage | BorrowMessage, why: string, rival?: PeerId): void {
-    const control = rival === undefined ? null : this.#parts.status.leaderHint(rival);
+  #sendAway(link: ClientLink, message: SessionMessage | BorrowMessage, detour: Detour): void {
+    const { status } = this.#parts;
+    const control = detour.rival === undefined ? null : status.leaderHint(detour.rival);
     if (message.t === 'heartbeat') {
       link.send({ t: 'heartbeatRefused', number: message.number, code: 'NOT_IN_CONTROL', control });
-      return;
+    } else {
+      const text = `${detour.why} (OTHER_INSTANCE). Try the other servers.`;
+      link.send(errorReply('NOT_IN_CONTROL', text, { id: message.id, control, details: { reason: 'OTHER_INSTANCE' } }));
     }
-    const text = `${why} (OTHER_INSTANCE). Try the other servers.`;
-    link.send(errorReply('NOT_IN_CONTROL', text, { id: message.id, control, details: { reason: 'OTHER_INSTANCE' } }));
+    if (isOverHttp(link)) return;
+    // Most clients choose their server by announcements alone, and would repeat the request here or through this relay.
+    link.send({ t: 'control', state: 'standby', term: status.view().term, control });
+    this.#inviteBack(link, detour);
   }
 
-  /** A client does not ask a server again that has answered `NOT_IN_CONTROL`, until that server announces a leader. */
-  #inviteBack(link: ClientLink): void {
+  /** Announces this leader again once the client has had time to search. */
+  #inviteBack(link: ClientLink, { ageMs, leftMs }: Detour): void {
     const { runtime, timing, announce } = this.#parts;
-    if (isOverHttp(link) || this.#searching.has(link)) return;
+    if (this.#searching.has(link)) return;
     this.#searching.add(link);
     const invite = (): void => {
       this.#searching.delete(link);
@@ -147,7 +163,10 @@ export class ClientDetour {
       if (link.relayedBy === undefined) announce(link);
       else link.close();
     };
-    runtime.setTimer(detourLimits.searchRounds * timing.roundMs, invite, { keepAlive: false });
+    // An invitation makes some clients drop their other connection attempts, so a slow one needs a longer search.
+    const searchMs = Math.min(ageMs, leftMs, detourLimits.searchRoundsMax * timing.roundMs);
+    const waitMs = Math.max(searchMs, detourLimits.searchRoundsMin * timing.roundMs);
+    runtime.setTimer(waitMs, invite, { keepAlive: false });
   }
 }
 

@@ -144,6 +144,17 @@ describe('a holder of the recovered server keeps its seats when the old site ret
     expect(troubles).toEqual([]);
   });
 
+  it('if it has a slow link to the recovered server', { tags: 'slow' }, async () => {
+    const cluster = await startTriad();
+    await recoverOn(cluster, 3);
+    const { troubles } = await holder(cluster);
+    await bootOldSite(cluster);
+    cluster.network.setLatency(700, { from: 'secondary-2', to: 'desk' });
+    cluster.network.resetAll('desk');
+    await cluster.run(holdMs + 2_000);
+    expect(troubles).toEqual([]);
+  });
+
   it('if a stand-by of the old site relays its resume', { tags: 'slow' }, async () => {
     const cluster = await startTriad();
     await recoverOn(cluster, 3);
@@ -177,6 +188,8 @@ describe('while two instances have a leader', { tags: 'slow' }, () => {
     const session = await cluster.session(cluster.server(3));
     const { id } = await session.hold();
     expect(await session.resume(await cluster.link(leader))).toMatchObject({ ...sentAway, control: { rank: 3 } });
+    // The clients for C, Java and Python leave a server only after this announcement.
+    expect(await session.link.next('control')).toMatchObject({ state: 'standby', control: { rank: 3 } });
     session.beat();
     expect(await session.link.next('heartbeatRefused')).toMatchObject({ code: 'NOT_IN_CONTROL' });
     expect(await session.checkin(id)).toMatchObject(sentAway);
