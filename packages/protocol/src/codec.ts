@@ -7,14 +7,19 @@ import { protocolLimits } from './limits.ts';
 import { type MessageCheck, messageCheck } from './message-check.ts';
 import { type ServerMessage, serverMessageSchema } from './server-messages.ts';
 
-/** How an error refers to the text that it refuses, and to the description of its format. */
-interface Terms {
+/** A kind of text that is decoded. */
+interface Format {
+  /** What an error calls the text. */
   readonly subject: string;
+  /** Where the format is described. */
   readonly reference: string;
+  /** Runs before the text is parsed. */
+  readonly guard?: (text: string, format: Format) => void;
 }
 
-const frameTerms: Terms = { subject: 'The message', reference: 'docs/reference/protocol.md' };
-const bodyTerms: Terms = { subject: 'The body', reference: '/api/v1/openapi.json' };
+const serverFrame: Format = { subject: 'The message', reference: 'docs/reference/protocol.md' };
+const clientFrame: Format = { subject: 'The message', reference: 'docs/reference/protocol.md', guard: assertSimple };
+const httpBody: Format = { subject: 'The body', reference: '/api/v1/openapi.json', guard: assertSimple };
 
 const checkClientMessage = /* @__PURE__ */ messageCheck(clientMessageSchema);
 const checkServerMessage = messageCheck(serverMessageSchema);
@@ -25,7 +30,7 @@ const checkServerMessage = messageCheck(serverMessageSchema);
  * read.
  */
 export function decodeClientMessage(text: string, bytesMax: number = protocolLimits.messageBytesMax): ClientMessage {
-  return decode(text, checkClientMessage, { bytesMax, terms: frameTerms, assertReadable: assertSimple });
+  return decode(text, checkClientMessage, bytesMax, clientFrame);
 }
 
 /**
@@ -46,25 +51,21 @@ export function decodeAdminRequest(verb: AdminRequest['verb'], text: string, byt
       typeof value === 'object' && value !== null && !Array.isArray(value) ? { ...value, verb } : value,
       inWords,
     );
-  return decode(text, check, { bytesMax, terms: bodyTerms, assertReadable: assertSimple });
+  return decode(text, check, bytesMax, httpBody);
 }
 
 /**
  * Decodes the body of an HTTP request that has this schema. Limits and errors are those of {@link decodeClientMessage}.
  */
 export function decodeFields<Fields>(schema: z.ZodType<Fields>, text: string): Fields {
-  return decode(text, (value) => schema.safeParse(value, inWords), {
-    bytesMax: protocolLimits.messageBytesMax,
-    terms: bodyTerms,
-    assertReadable: assertSimple,
-  });
+  return decode(text, (value) => schema.safeParse(value, inWords), protocolLimits.messageBytesMax, httpBody);
 }
 
 /**
  * Refuses messages that are expensive to parse: half a megabyte of nested arrays takes a hundred times as long as a
  * policy of that length. Short messages are not checked, since they can't exceed the limits.
  */
-function assertSimple(text: string, terms: Terms): void {
+function assertSimple(text: string, format: Format): void {
   const { messagePartsMax, messageDepthMax } = protocolLimits;
   if (text.length <= messagePartsMax / 2) return;
   let parts = 0;
@@ -81,9 +82,9 @@ function assertSimple(text: string, terms: Terms): void {
     } else if (char === closeList || char === closeObject) depth--;
   }
   if (parts > messagePartsMax)
-    throw badMessage(terms, `It has more than ${messagePartsMax} parts`, { limit: messagePartsMax });
+    throw badMessage(format, `It has more than ${messagePartsMax} parts`, { limit: messagePartsMax });
   if (deepest > messageDepthMax)
-    throw badMessage(terms, `It is nested deeper than ${messageDepthMax}`, { limit: messageDepthMax });
+    throw badMessage(format, `It is nested deeper than ${messageDepthMax}`, { limit: messageDepthMax });
 }
 
 const [quote, comma, openList, closeList, openObject, closeObject, backslash] = [...'",[]{}\\'].map((char) =>
@@ -121,7 +122,7 @@ export function senderOfLong(text: string): LongSender | undefined {
 
 /** Decodes a text frame of a server. Unknown keys are ignored. Throws like {@link decodeClientMessage}. */
 export function decodeServerMessage(text: string): ServerMessage {
-  return decode(text, checkServerMessage, { bytesMax: protocolLimits.answerBytesMax, terms: frameTerms });
+  return decode(text, checkServerMessage, protocolLimits.answerBytesMax, serverFrame);
 }
 
 /** Encodes a client message as a text frame. The message is not validated at run time. */
@@ -137,31 +138,22 @@ export function encodeServerMessage(message: ServerMessage): string {
   return JSON.stringify(message);
 }
 
-interface DecodeOptions {
-  readonly bytesMax: number;
-  readonly terms: Terms;
-  readonly assertReadable?: (text: string, terms: Terms) => void;
-}
-
-function decode<Message>(
-  text: string,
-  check: MessageCheck<Message>,
-  { bytesMax, terms, assertReadable }: DecodeOptions,
-): Message {
-  if (isLongerThan(text, bytesMax)) throw badMessage(terms, `It is longer than ${bytesMax} bytes`, { limit: bytesMax });
-  assertReadable?.(text, terms);
+function decode<Message>(text: string, check: MessageCheck<Message>, bytesMax: number, format: Format): Message {
+  if (isLongerThan(text, bytesMax))
+    throw badMessage(format, `It is longer than ${bytesMax} bytes`, { limit: bytesMax });
+  format.guard?.(text, format);
   let value: unknown;
   try {
     value = JSON.parse(text);
   } catch (error) {
-    throw badMessage(terms, 'It is not JSON', {}, error);
+    throw badMessage(format, 'It is not JSON', {}, error);
   }
   const result = check(value);
   if (result.success) return result.data;
   const issue = result.error.issues[0];
   const path = (issue?.path ?? []).map(String).join('.');
   const why = issue?.message ?? 'not as expected';
-  throw badMessage(terms, `${path === '' ? terms.subject : `Field "${path}"`}: ${why.slice(0, reasonCharsMax)}`, {
+  throw badMessage(format, `${path === '' ? format.subject : `Field "${path}"`}: ${why.slice(0, reasonCharsMax)}`, {
     path,
     ...idOf(value),
   });
@@ -179,14 +171,13 @@ function idOf(value: unknown): { readonly id?: number } {
   return typeof id === 'number' && Number.isSafeInteger(id) && id >= 1 ? { id } : {};
 }
 
-function badMessage(
-  { subject, reference }: Terms,
-  what: string,
-  details: Record<string, unknown>,
-  cause?: unknown,
-): LicError {
-  return new LicError('BAD_MESSAGE', `${subject} is not valid. ${what}. See ${reference} for the format.`, {
-    details: { path: '', ...details },
-    cause,
-  });
+function badMessage(format: Format, what: string, details: Record<string, unknown>, cause?: unknown): LicError {
+  return new LicError(
+    'BAD_MESSAGE',
+    `${format.subject} is not valid. ${what}. See ${format.reference} for the format.`,
+    {
+      details: { path: '', ...details },
+      cause,
+    },
+  );
 }
