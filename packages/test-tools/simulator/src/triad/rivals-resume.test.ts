@@ -149,7 +149,7 @@ describe('a holder of the recovered server keeps its seats when the old site ret
     await recoverOn(cluster, 3);
     const { troubles } = await holder(cluster);
     await bootOldSite(cluster);
-    cluster.network.setLatency(700, { from: 'secondary-2', to: 'desk' });
+    cluster.network.setLatency({ minMs: 700, maxMs: 700 }, { from: 'secondary-2', to: 'desk' });
     cluster.network.resetAll('desk');
     await cluster.run(holdMs + 2_000);
     expect(troubles).toEqual([]);
