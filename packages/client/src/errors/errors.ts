@@ -1,8 +1,9 @@
-import { type DenialCode, type DenialCodeEntry, denialCodes } from '@lic/core';
+import type { DenialCode } from '@lic/core';
 import { type ErrorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
 import type { WireDenial } from '@lic/protocol';
 import type { Failure } from '../logic/outputs.ts';
 import { type ClientErrorCode, clientErrorCodes } from './error-codes.ts';
+import { retryableDenials } from './retryable-denials.ts';
 
 /**
  * A failure of the client other than a denial, such as an unreachable server or an invalid argument.
@@ -43,9 +44,7 @@ export class DenialError extends LicError {
 
   /** Creates an error with the denial's code and message. */
   constructor(denial: WireDenial) {
-    // A newer server may have codes that this client does not know.
-    const known: Readonly<Record<string, DenialCodeEntry>> = denialCodes;
-    const retryable = known[denial.code]?.retryable === true;
+    const retryable = retryableDenials.has(denial.code);
     super(denial.code, denial.message, { retryable, details: { ...denial } });
     this.name = 'DenialError';
     this.denial = denial;

@@ -20,7 +20,7 @@ export interface DenialCodeEntry {
 }
 
 /**
- * Every code that a denial can have. Types, `lic explain`, the client's `retryable` and the table in
+ * Every code that a denial can have. Types, `lic explain` and the table in
  * docs/reference/denials.md (`LIC_GENERATE=1`) are derived from this table. Codes are stable: scripts name them.
  */
 export const denialCodes = {

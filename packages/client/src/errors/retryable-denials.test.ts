@@ -1,0 +1,8 @@
+import { type DenialCodeEntry, denialCodes } from '@lic/core';
+import { expect, it } from 'vitest';
+import { retryableDenials } from './retryable-denials.ts';
+
+it('has exactly the retryable codes of the table of denials', () => {
+  const table: Record<string, DenialCodeEntry> = denialCodes;
+  expect([...retryableDenials]).toEqual(Object.keys(table).filter((code) => table[code]?.retryable === true));
+});
