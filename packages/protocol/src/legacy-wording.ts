@@ -33,3 +33,8 @@ export function saysNoConnection(text: string): boolean {
 export function isDefaultReason(reason: string): boolean {
   return /^(revoked|removed) by an administrator$/.test(reason);
 }
+
+/** A notice's sentence with a placeholder for each number that stands alone. */
+export function withoutNumbers(sentence: string): string {
+  return sentence.replaceAll(/(?<=^| )\d+(?=[.:]?(?: |$))/g, '#');
+}

@@ -1,4 +1,5 @@
 import { commandWord } from './command-word.ts';
+import { withoutNumbers } from './legacy-wording.ts';
 import { nextSteps } from './next-steps/next-steps.ts';
 import { withNextSteps } from './next-steps/notice-advice.ts';
 import { oneInstance, serverSituationOf } from './next-steps/situation.ts';
@@ -31,7 +32,7 @@ export function noticeAt(server: string, one: Notice): Notice {
  * the cause lasts.
  */
 export function noticeFromSentence(sentence: string): Notice {
-  return notice('OTHER', sentence, { about: sentence.replaceAll(/(?<=^| )\d+(?=[.:]?(?: |$))/g, '#') });
+  return notice('OTHER', sentence, { about: withoutNumbers(sentence) });
 }
 
 const entries: ReadonlyMap<string, NoticeCodeEntry> = new Map(Object.entries(noticeCodes));
@@ -117,7 +118,8 @@ function quorumNotice(servers: readonly Server[]): Notice {
 function stateNotices(server: Server, hasQuorum: boolean): readonly Notice[] {
   const { state, member = 'voter' } = server;
   const trouble = troubleText(server);
-  if (state === 'unreachable') return [notice('SERVER_LOST', 'The server does not answer.')];
+  if (state === 'unreachable')
+    return [notice('SERVER_LOST', 'The server does not answer.', { cause: { code: 'NO_CONNECTION' } })];
   if (trouble !== undefined) return [notice(isDiskFull(server) ? 'DISK_FULL' : 'SERVER_TROUBLE', trouble)];
   if (!hasQuorum) return [];
   if (state === 'forming' || state === 'learner' || member !== 'voter')

@@ -26,7 +26,8 @@ it('names the silent servers, the license and the opening times, and changes not
   expect(stderr).toContain('  in 62 s: compare\n  in 24 h 15 min: all other features\n');
   expect(stderr).toContain(stayStopped);
   expect(stderr).toContain(
-    '    lic repair primary --join secondary-2\n    lic repair secondary-1 --join secondary-2\n',
+    '  2. On primary, run `lic repair primary --join secondary-2`',
+    '  4. On secondary-1, run `lic repair secondary-1 --join secondary-2`',
   );
   expect(stderr).not.toContain('twice');
   expect(JSON.parse(stdout)).toMatchObject({
@@ -49,7 +50,13 @@ it('has the warning in the JSON of --yes, for a server that is named by its rank
     ok: true,
     server: 'secondary-2',
     damage: null,
-    warning: expect.arrayContaining([stayStopped, '    lic repair primary --join secondary-2']),
+    warning: expect.arrayContaining([stayStopped, expect.stringContaining('lic repair primary --join secondary-2')]),
+    nextSteps: [
+      { action: 'start' },
+      { action: 'rejoin', server: 'primary' },
+      { action: 'start' },
+      { action: 'rejoin' },
+    ],
   });
 });
 

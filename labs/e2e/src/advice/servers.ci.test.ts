@@ -40,7 +40,23 @@ describe('a damaged log', () => {
     cluster.server(2).kill();
     await terminal.untilStatus(/When primary and secondary-1 are up and in sync, run `lic repair/);
     const before = () => cluster.startAll().then(() => cluster.run(2_000));
-    await follow(terminal, 'SERVER_TROUBLE', { 'lic repair secondary-2': { before } });
+    await follow(terminal, 'SERVER_TROUBLE', {
+      'lic repair secondary-2': { before },
+      'lic recover primary': notChosen,
+    });
+  });
+
+  it('is left behind by a recovery if the missing server is lost', async () => {
+    const cluster = await Cluster.start();
+    await using terminal = await ClusterTerminal.withToken(cluster, cluster.server(1));
+    await damaged(cluster, 3);
+    cluster.server(2).kill();
+    await terminal.untilStatus(/If the unreachable server is permanently lost/);
+    await follow(terminal, 'SERVER_TROUBLE', {
+      'lic repair secondary-2': notChosen,
+      'lic recover primary': { asksFirst: true },
+    });
+    await terminal.untilStatus(/1\. On secondary-2, run `lic repair secondary-2 --join primary`/);
   });
 
   it('of the only server is recovered', async () => {

@@ -1,9 +1,10 @@
-import type { HistorySide, HistorySituation } from './situation.ts';
+import { recoverySteps } from './server-steps.ts';
+import type { HistorySide, HistorySituation, ServerSituation } from './situation.ts';
 import type { Step } from './step.ts';
 
 /** The steps for servers whose logs differ (guarantee M3 Lost disks). */
-export function historySteps(history: HistorySituation): readonly Step[] {
-  if (history.kind === 'unelected') return [{ action: 'recover', server: history.newest, why: 'newestData' }];
+export function historySteps(history: HistorySituation, servers: readonly ServerSituation[]): readonly Step[] {
+  if (history.kind === 'unelected') return recoverySteps(history.newest, 'newestData', servers);
   const { sides } = history;
   return sides.flatMap((kept) => {
     const leaving = sides.flatMap((side) => (side === kept ? [] : side.names));

@@ -43,7 +43,7 @@ function troubleSteps(here: readonly NextStep[], steps: readonly NextStep[]): re
   const repair = here.find(({ action }) => action === 'repair');
   if (repair !== undefined) return [repair];
   const isRemedy = ({ action, why }: NextStep): boolean => action === 'rejoin' || why === 'onlyServer';
-  return here.some(isRemedy) || steps.some(({ why }) => why === 'onlyCompleteLog') ? steps : [];
+  return here.some(isRemedy) || steps.some(({ why }) => why === 'onlyCompleteLog' || why === 'newestData') ? steps : [];
 }
 
 /** Whether the usual advice of a lost server says the same as this step, with the details of the failed connection. */

@@ -8,7 +8,7 @@ import {
   type ServerSituation,
   type TriadSituation,
 } from './situation.ts';
-import type { Step } from './step.ts';
+import type { RecoveryReason, Step } from './step.ts';
 
 /** The servers that run in no known instance. */
 export function silentServers({ servers, own, others }: TriadSituation): readonly ServerSituation[] {
@@ -65,7 +65,7 @@ export function lostDataSteps(situation: TriadSituation): readonly Step[] {
   // `lic repair` is refused unless both other servers are in sync.
   if (intact.length > 1) return stale.map((server) => resyncStep(server, servers));
   const complete = intact.find(isWithoutQuorum);
-  return complete === undefined ? [] : recoverySteps(complete.name, stale);
+  return complete === undefined ? [] : recoverySteps(complete.name, 'onlyCompleteLog', stale);
 }
 
 function resyncStep(server: ServerSituation, servers: readonly ServerSituation[]): Step {
@@ -76,12 +76,16 @@ function resyncStep(server: ServerSituation, servers: readonly ServerSituation[]
   return { action: 'repair', server: server.name, why: 'needsResync', after, intact };
 }
 
-/** The recovery resyncs an older copy, but not a damaged log. */
-function recoverySteps(complete: string, stale: readonly ServerSituation[]): readonly Step[] {
-  const rejoins = stale
+/** Recovers the server that has the complete log. That resyncs an older copy on another server, but not a damaged log. */
+export function recoverySteps(
+  complete: string,
+  why: RecoveryReason,
+  servers: readonly ServerSituation[],
+): readonly Step[] {
+  const rejoins = servers
     .filter(({ trouble }) => trouble === 'LOG_DAMAGED')
     .map(
       ({ name }): Step => ({ action: 'rejoin', server: name, other: complete, why: 'logDamaged', recoveredAtMs: null }),
     );
-  return [{ action: 'recover', server: complete, why: 'onlyCompleteLog' }, ...rejoins];
+  return [{ action: 'recover', server: complete, why }, ...rejoins];
 }

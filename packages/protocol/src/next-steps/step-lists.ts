@@ -19,12 +19,12 @@ export function stepLists(steps: readonly NextStep[]): readonly StepList[] {
 }
 
 /** The next steps as numbered lines for a terminal, under a heading. There are none if there are no steps. */
-export function stepLines(steps: readonly NextStep[]): readonly string[] {
+export function stepLines(steps: readonly NextStep[], title = 'Next steps:'): readonly string[] {
   const lines = stepLists(steps).flatMap(({ heading, steps: listed }) => {
     const numbered = listed.map(({ text }, at) => `  ${at + 1}. ${text}`);
     return heading === undefined ? numbered : [`  ${heading}`, ...numbered.map((line) => `  ${line}`)];
   });
-  return lines.length === 0 ? [] : ['Next steps:', ...lines];
+  return lines.length === 0 ? [] : [title, ...lines];
 }
 
 /** The next steps as one paragraph. */

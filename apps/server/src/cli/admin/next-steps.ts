@@ -1,8 +1,15 @@
 import { nextStepSchema, stepLines } from '@lic/protocol/internal';
 import { plain, print } from '../../output/print.ts';
 
-/** Prints the next steps in the result of a repair or a rejoin. Older servers send none. */
-export function printNextSteps(result: Readonly<Record<string, unknown>>, printLine = print): void {
+type Result = Readonly<Record<string, unknown>>;
+
+/** The next steps in the result of a repair or a rejoin, as lines. Older servers send none. */
+export function nextStepLines(result: Result, title?: string): readonly string[] {
   const steps = nextStepSchema.array().safeParse(result['nextSteps']).data ?? [];
-  for (const line of stepLines(steps)) printLine(plain(line));
+  return stepLines(steps, title).map((line) => plain(line));
+}
+
+/** Prints {@link nextStepLines}. */
+export function printNextSteps(result: Result): void {
+  for (const line of nextStepLines(result)) print(line);
 }

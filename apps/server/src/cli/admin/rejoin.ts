@@ -4,7 +4,7 @@ import { connect, describeFailure } from '../../remote/requests.ts';
 import { type KnownServer, resolveAccess, resolveServers } from '../../remote/server-list.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { type AdminOptions, administer, administering, reportingRefusals } from './admin.ts';
-import { printNextSteps } from './next-steps.ts';
+import { nextStepLines, printNextSteps } from './next-steps.ts';
 
 /** Options of `lic repair`. */
 export interface RepairOptions extends AdminOptions {
@@ -29,7 +29,7 @@ export function rejoin(server: string | undefined, join: string, options: Repair
         printError(style('bold', plain(message), process.stderr));
         const lines: unknown = result['lines'];
         if (Array.isArray(lines)) for (const line of lines) printError(plain(String(line)));
-        printNextSteps(result, printError);
+        for (const line of nextStepLines(result, 'After the rejoin:')) printError(line);
         printError('To proceed, rerun the command with --yes.');
         return 2;
       },

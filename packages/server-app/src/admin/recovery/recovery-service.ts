@@ -46,7 +46,9 @@ export class RecoveryService {
     parts.calls.handle('life.run', async (params, from) => {
       const request = recoveryRequestSchema.safeParse(params);
       if (!request.success || request.data.verb === 'rejoin')
-        throw new LicError('ADMIN_FAILED', 'This server runs a different version and does not know this command.');
+        throw new LicError('ADMIN_FAILED', 'This server runs a different version and does not know this command.', {
+          details: { reason: 'UNKNOWN_COMMAND' },
+        });
       parts.logger.warn('received an admin request from a peer', { from, verb: request.data.verb });
       return this.#runHere(request.data);
     });
