@@ -1,9 +1,10 @@
 // The runbooks of docs/operations/two-data-centers.md, on real servers whose users compete for all seats.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { TriadUnderTest } from '@lic/support/triad-under-test';
+import { type Placement, TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';
 import { type ExpectStatic, it } from 'vitest';
+import { describeLastWithoutNextSteps } from '../released/each-release.ts';
 import { CompetingUsers } from './competing-users.ts';
 import { block, named } from './page.ts';
 import { ServerShell } from './server-shell.ts';
@@ -19,8 +20,8 @@ const timeout = 240_000;
 
 type TwoPlusOne = Readonly<Record<'ash' | 'birch' | 'cedar', ServerShell>>;
 
-const startTwoPlusOne = (): Promise<TriadUnderTest> =>
-  TriadUnderTest.startServers({ features, names: ['ash', 'birch', 'cedar'], settings: { lease: '10s' } });
+const startTwoPlusOne = (placement: Placement = {}): Promise<TriadUnderTest> =>
+  TriadUnderTest.startServers({ features, names: ['ash', 'birch', 'cedar'], settings: { lease: '10s' }, ...placement });
 
 async function shellOn(triad: TriadUnderTest, name: string): Promise<ServerShell> {
   const shell = new ServerShell(triad, name);
@@ -93,8 +94,8 @@ it.concurrent('with a witness, the loss of either site needs no action', { timeo
   expect(users.heldMax).toBe(seats);
 });
 
-it.concurrent('site A is lost with seats that cedar does not know, and returns', { timeout }, async ({ expect }) => {
-  await using triad = await startTwoPlusOne();
+async function loseSiteAndBringItBack(expect: ExpectStatic, placement?: Placement): Promise<void> {
+  await using triad = await startTwoPlusOne(placement);
   const shells = await shellsOn(triad);
   const { ash, birch, cedar } = shells;
   await using users = new CompetingUsers(triad, 'compare');
@@ -133,6 +134,43 @@ it.concurrent('site A is lost with seats that cedar does not know, and returns',
   await untilHeld(users, seats);
   expect(known?.ended).toBeUndefined();
   expect(users.heldMax).toBe(seats);
+}
+
+it.concurrent('site A is lost with seats that cedar does not know, and returns', { timeout }, ({ expect }) =>
+  loseSiteAndBringItBack(expect),
+);
+
+describeLastWithoutNextSteps((released) => {
+  it.concurrent.for(['ash', 'cedar'])(
+    'site A is lost and returns, while %s runs that release',
+    { timeout },
+    (old, { expect }) =>
+      loseSiteAndBringItBack(expect, {
+        commandOf: (name) => (name === old ? [process.execPath, released().lic] : undefined),
+      }),
+  );
+});
+
+it.concurrent('site A boots on its own, and its administrator follows the status', { timeout }, async ({ expect }) => {
+  await using triad = await startTwoPlusOne();
+  const { ash, birch, cedar } = await shellsOn(triad);
+  await using users = new CompetingUsers(triad, 'compare');
+  await Promise.all(['ash', 'birch'].map((name) => triad.stopServer(name, 'SIGKILL')));
+  await cedar.untilStatus(/^No quorum/);
+  await cedar.run('recover-cedar');
+  users.add(seats);
+  await untilHeld(users, seats);
+
+  for (const name of ['ash', 'birch']) triad.startServer(name);
+  await birch.untilStatus(/^More than one instance.*To keep the data of cedar:.*To keep the data of ash and birch:/s);
+  const { stdout } = await birch.type('lic status', 1);
+  const [rejoinAsh, rejoinBirch] = commandsIn(stdout);
+  const first = await ash.type(`${rejoinAsh} --yes`);
+  expect(commandsIn(first.stdout)).toEqual([rejoinBirch]);
+  await ash.untilStatus(/^Degraded: /);
+  await birch.type(`${rejoinBirch} --yes`);
+  await cedar.untilStatus(/^In sync/);
+  expect(users.grants.map(({ ended }) => ended)).toEqual(Array(seats).fill(undefined));
 });
 
 it.concurrent('site A is shut down as planned, and returns', { timeout }, async ({ expect }) => {

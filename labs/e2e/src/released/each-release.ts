@@ -83,6 +83,11 @@ export function describeActivatingReleases(define: DefineTests): void {
   describeReleases(between('0.5.0'), define);
 }
 
+/** Defines tests of the last release whose status has no next steps. */
+export function describeLastWithoutNextSteps(define: DefineTests): void {
+  describeReleases(between('1.0.0', '1.0.0'), define);
+}
+
 /** Leaves out the releases that this run does not select. Each other one is built before the first of its tests. */
 function describeReleases(subjects: readonly Release[], define: DefineTests): void {
   const chosen = subjects.filter((release) => selectedReleases.includes(release));
