@@ -273,6 +273,8 @@ export const statusReportSchema = z.object({
       inUse: z.int(),
       free: z.int().nullable(),
       queued: z.int(),
+      /** Set while `open` of the report is false, if this feature's own wait is over. */
+      open: z.boolean().optional(),
       /** Seats in `inUse` that are borrowed. */
       borrowed: z.int().optional(),
       /** Seats in `inUse` that are booked, and that no checkout uses now. */

@@ -34,4 +34,7 @@ it.each<[Partial<Pool>, string, string]>([
 
 it('promises no seat without a quorum', () => {
   expect(availabilityOf(pool, nowMs, { quorum: false, open: true }).text).toBe('No quorum');
+  const waiting = { quorum: true, open: false };
+  expect(availabilityOf(pool, nowMs, waiting).text).toBe('Not open yet');
+  expect(availabilityOf({ ...pool, open: true }, nowMs, waiting).text).not.toBe('Not open yet');
 });

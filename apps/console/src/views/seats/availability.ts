@@ -22,7 +22,8 @@ export function availabilityOf(
   const { count, free, queued, metered, named, overdraft = 0, overdrawn = 0, reserved = 0 } = pool;
   if (pool.startsAt !== undefined) return { tone: 'neutral', text: 'Not started' };
   if (leftMsOf(pool, timeMs) <= 0 && !pool.inGrace) return { tone: 'critical', text: 'Expired' };
-  if (!quorum || !open) return { tone: 'neutral', text: quorum ? 'Not open yet' : 'No quorum' };
+  if (!quorum) return { tone: 'neutral', text: 'No quorum' };
+  if (!open && pool.open !== true) return { tone: 'neutral', text: 'Not open yet' };
   if (free === null) return { tone: 'good', text: 'No limit' };
   if (named !== undefined && count !== 'uncounted') {
     const unassigned = count - named.seats;

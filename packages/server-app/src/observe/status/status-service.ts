@@ -268,7 +268,8 @@ export class StatusService {
     }));
     // The public report finds the details of a sentence by its words.
     const adviceById = new Map(details.map(({ id, advice }) => [id, advice]));
-    const openFeatures = this.#parts.openFeatures?.().length ?? 0;
+    const openFeatures = new Set(this.#parts.openFeatures?.());
+    const pools = hasSeats ? ledger.pools(timeMs).map((pool) => poolInReport(pool, license, timeMs)) : [];
     return {
       quorum: isFresh,
       stale: !isFresh,
@@ -281,11 +282,11 @@ export class StatusService {
       licenseHash: summary.licenseHash,
       licenseTime: summary.licenseHash === null ? null : new Date(presentMs).toISOString(),
       open: summary.isOpen && !summary.isYielding,
-      ...(openFeatures > 0 && { openFeatures }),
+      ...(openFeatures.size > 0 && { openFeatures: openFeatures.size }),
       stateHash: common?.hash ?? null,
       hashIndex: common?.index ?? null,
       servers: rows,
-      pools: hasSeats ? ledger.pools(timeMs).map((pool) => poolInReport(pool, license, timeMs)) : [],
+      pools: pools.map((pool) => (openFeatures.has(pool.feature) ? { ...pool, open: true } : pool)),
       grants,
       grantsCut: summary.grants > grants.length,
       sessions: summary.sessions,

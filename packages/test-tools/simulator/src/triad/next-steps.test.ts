@@ -4,7 +4,16 @@ import { noticesOf, type StatusReport } from '@lic/protocol';
 import { verbResults } from '@lic/protocol/api';
 import { describe, expect, it } from 'vitest';
 import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
-import { answers, openingMs, recover, recoveredOnThird, rejoin, start, twoSeats } from './rivals.test.fixture.ts';
+import {
+  answers,
+  openingMs,
+  recover,
+  recoveredOnThird,
+  rejoin,
+  start,
+  startStale,
+  twoSeats,
+} from './rivals.test.fixture.ts';
 
 const siteA = ['primary', 'secondary-1'];
 const statusOn = (cluster: Cluster, rank: number) => cluster.status(cluster.server(rank));
@@ -111,7 +120,15 @@ it('checkouts open when the status has said, after an instance has yielded', { t
 it('the status counts the features that have opened after a recovery', { tags: 'slow' }, async () => {
   const slow = { name: 'simulate', version: '1.0', count: 1, leaseSeconds: 600 };
   const cluster = await recoveredOnThird({ features: [twoSeats.features[0], slow] });
-  expect(await statusOn(cluster, 3)).toMatchObject({ open: false, openFeatures: 1 });
+  const report = await statusOn(cluster, 3);
+  expect(report).toMatchObject({ open: false, openFeatures: 1 });
+  expect(report.pools.filter(({ open }) => open).map(({ feature }) => feature)).toEqual(['compare']);
+
+  // The old servers yield, and their wait is not that of the recovered server.
+  await startStale(cluster);
+  await cluster.run(3_000);
+  const closed = noticesOf(await statusOn(cluster, 3)).find(({ code }) => code === 'CHECKOUTS_CLOSED');
+  expect(closed?.advice).toMatch(/^No action is needed/);
 });
 
 it('both ends of a failed link name it, if the third server reaches them', { tags: 'slow' }, async () => {
@@ -181,32 +198,37 @@ describe('the preview of a rejoin', { tags: 'slow' }, () => {
   });
 });
 
-describe('of two rejoins in opposite directions', () => {
-  async function race(named: number, delayMs: number) {
-    const cluster = await recoveredBehindCutLink(twoSeats);
-    const send = async (rank: number, other: number) => {
-      const server = cluster.server(rank);
-      const link = await cluster.link(server);
-      const id = await link.sendAdmin(server.adminToken, { verb: 'rejoin', join: cluster.server(other).name });
-      return () => link.answer(id);
-    };
-    const leaveA = await send(1, 3);
-    await cluster.run(delayMs);
-    const leaveB = await send(3, named);
-    const outcomes = [await leaveA(), await leaveB()];
-    await cluster.run(5_000);
-    return { accepted: outcomes.filter(({ t }) => t === 'adminAnswer').length, leaders: cluster.leaders().length };
+describe('two rejoins in opposite directions', () => {
+  /** Sends a rejoin without letting time pass. Returns a function that waits for its answer. */
+  async function sendRejoin(cluster: Cluster, rank: number, other: number) {
+    const server = cluster.server(rank);
+    const link = await cluster.link(server);
+    const id = await link.sendAdmin(server.adminToken, { verb: 'rejoin', join: cluster.server(other).name });
+    return () => link.answer(id);
   }
 
-  it('at most one is accepted', { tags: 'guarantee' }, async () => {
-    expect(await race(1, 0)).toSatisfy(({ accepted, leaders }) => accepted <= 1 && leaders >= 1);
+  it('are not both accepted', { tags: 'guarantee' }, async () => {
+    const cluster = await recoveredBehindCutLink(twoSeats);
+    const leaveA = await sendRejoin(cluster, 1, 3);
+    const leaveB = await sendRejoin(cluster, 3, 1);
+    expect([await leaveA(), await leaveB()].map(({ t }) => t)).toContain('error');
+    await cluster.run(5_000);
+    expect(cluster.leaders()).not.toEqual([]);
   });
 
-  it.each([0, 300, 600, 900, 1_200])(
-    'at most one is accepted if the second names the server that stays, %d ms later',
-    { tags: 'slow' },
-    async (delayMs) => {
-      expect(await race(2, delayMs)).toSatisfy(({ accepted, leaders }) => accepted <= 1 && leaders >= 1);
-    },
-  );
+  it.each([
+    [1, 2],
+    [2, 1],
+  ])('are refused while server %d is leaving, even if server %d is named', { tags: 'slow' }, async (leaving, named) => {
+    const cluster = await recoveredBehindCutLink(twoSeats);
+    // The leaving server searches in vain, and a second search outlasts that of the third server.
+    cluster.network.partition([cluster.server(leaving).name], ['secondary-2']);
+    await sendRejoin(cluster, leaving, 3);
+    const leaveB = await sendRejoin(cluster, 3, named);
+    await cluster.run(2_000);
+    const leaveA = await sendRejoin(cluster, leaving, 3);
+    expect(await leaveB()).toMatchObject({ code: 'REPAIR_NOT_POSSIBLE', details: { reason: 'OTHER_LEAVING' } });
+    expect(await leaveA()).toMatchObject({ details: { reason: 'NOT_REACHED' } });
+    expect(await rejoin(cluster, 3, named)).toMatchObject({ t: 'adminAnswer' });
+  });
 });
