@@ -14,10 +14,10 @@ import { RecordComparisons, type RecordComparisonsParts } from '../../cluster/pe
 import { RivalSightings } from '../../cluster/peers/rival-sightings.ts';
 import { createTriadPeers } from '../../cluster/peers/triad-peers.ts';
 import type { MemberContext, ServerContext } from '../../cluster/replica/context.ts';
+import { Departures } from '../../cluster/replica/departures.ts';
 import { prepareInSlices } from '../../cluster/replica/preparation-slices.ts';
 import { restartAsIs } from '../../cluster/replica/restart-request.ts';
 import { identityInUseText, ServerStatus } from '../../cluster/replica/server-status.ts';
-import { Departures } from '../../cluster/rivals/departures.ts';
 import { RivalMeetings } from '../../cluster/rivals/rival-meetings.ts';
 import { RivalWatch } from '../../cluster/rivals/rival-watch.ts';
 import { PeerRoster } from '../../cluster/roster/peer-roster.ts';

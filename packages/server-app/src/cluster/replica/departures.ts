@@ -1,15 +1,19 @@
-import { isLicError, type PeerId } from '@lic/interfaces';
-import type { ServerContext } from '../replica/context.ts';
-import { factsTimeoutMs } from '../replica/server-facts.ts';
+import { type ConsensusTiming, isLicError, type PeerId } from '@lic/interfaces';
+import type { PeerCalls } from '../peers/peer-calls.ts';
+import type { PeerRoster } from '../roster/peer-roster.ts';
+import { factsTimeoutMs } from './server-facts.ts';
 
-export interface DeparturesParts extends Pick<ServerContext, 'timing' | 'self' | 'calls'> {
-  readonly roster: Pick<ServerContext['roster'], 'voters'>;
+export interface DeparturesParts {
+  readonly timing: ConsensusTiming;
+  readonly self: PeerId;
+  readonly calls: PeerCalls;
+  readonly roster: Pick<PeerRoster, 'voters'>;
 }
 
 /**
  * Keeps two instances from joining each other (guarantee M9 One instance grants). A server marks itself as leaving
- * before it looks for the instance to join, and an instance with such a server can't be joined. So of two rejoins in
- * opposite directions, at least one sees the other.
+ * before it looks for the instance to join, and an instance that has no quorum without its leaving servers can't be
+ * joined. So of two rejoins in opposite directions, at least one sees the other.
  */
 export class Departures {
   readonly #parts: DeparturesParts;
