@@ -25,9 +25,11 @@ export function afterNewInstance({ founder, silent, leftBehind = [] }: NewInstan
 
 /** The situation once the server whose view it is has begun to resync, or has reopened its log. */
 export function afterRepair(situation: TriadSituation): TriadSituation {
-  const { self, servers } = situation;
-  const repaired: ServerSituation = { name: self, state: 'learner' };
-  return { ...situation, servers: servers.map((one) => (one.name === self ? repaired : one)), history: undefined };
+  const { self, servers, own } = situation;
+  const trouble = servers.find(({ name }) => name === self)?.trouble;
+  const keepsLog = trouble === 'DISK_FAILED' || trouble === 'DISK_FULL';
+  if (!keepsLog) return afterDiscardingLog(situation);
+  return withOwnState(situation, own.serving.length > 0 ? 'standby' : 'isolated');
 }
 
 /** The situation once the server whose view it is has joined the instance of `other`. */
@@ -35,17 +37,26 @@ export function afterRejoin(situation: TriadSituation, other: string): TriadSitu
   const { self, servers, own, others } = situation;
   const joined = others.find(({ running }) => running.includes(other));
   // A server that belongs to no instance has links to all.
-  if (joined === undefined) return afterRepair(situation);
+  if (joined === undefined) return afterDiscardingLog(situation);
   const withSelf = (names: readonly string[]): string[] =>
     namesOf(servers).filter((name) => name === self || names.includes(name));
   const withoutSelf = (names: readonly string[]): string[] => names.filter((name) => name !== self);
   // At most two servers run in an instance that has a rival, so the one that stays has no quorum.
   const left = { ...own, seen: withoutSelf(own.seen), running: withoutSelf(own.running), serving: [] };
-  return afterRepair({
+  return afterDiscardingLog({
     ...situation,
     own: { ...joined, seen: withSelf(joined.seen), running: withSelf(joined.running) },
     others: [...others.filter((one) => one !== joined), ...(left.seen.length === 0 ? [] : [left])],
   });
+}
+
+function afterDiscardingLog(situation: TriadSituation): TriadSituation {
+  return { ...withOwnState(situation, 'learner'), history: undefined };
+}
+
+function withOwnState(situation: TriadSituation, state: ServerSituation['state']): TriadSituation {
+  const { self, servers } = situation;
+  return { ...situation, servers: servers.map((one) => (one.name === self ? { name: self, state } : one)) };
 }
 
 function instanceOf(running: readonly string[]): InstanceSituation {

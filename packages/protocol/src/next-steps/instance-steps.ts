@@ -1,10 +1,12 @@
 // The steps that bring all servers into one instance (guarantee M9 One instance grants).
 import { belongsTo, linkStep, lostDataSteps, reachSteps, silentServers } from './server-steps.ts';
-import { type InstanceSituation, namesOf, type TriadSituation } from './situation.ts';
+import { type InstanceSituation, namesOf, type ServerSituation, type TriadSituation } from './situation.ts';
 import type { Step } from './step.ts';
 
+type OrderedStart = Extract<Step, { readonly keepStopped: readonly string[] }>;
+
 /**
- * One alternative for each instance that can be joined. The result does not depend on which instance is the own one, so
+ * One alternative for each instance that can be kept. The result does not depend on which instance is the own one, so
  * all servers give the same advice.
  */
 export function separateInstanceSteps(situation: TriadSituation): readonly Step[] {
@@ -12,12 +14,31 @@ export function separateInstanceSteps(situation: TriadSituation): readonly Step[
   const [newest = situation.own] = instances;
   // Every choice without the newest instance would discard its data.
   if (newest.running.length === 0) return newerInstanceSteps(situation, newest);
-  const joinable = instances.filter(({ serving }) => serving.length > 0);
-  if (joinable.length === 0) return leaderlessSteps(situation, newest);
-  return joinable.flatMap((kept) => {
-    const steps = [...reachSteps(situation, kept), ...joiningSteps(situation, kept)];
-    return joinable.length === 1 ? steps : steps.map((step) => ({ ...step, keeps: kept.running }));
+  if (!instances.some(hasLeader)) return leaderlessSteps(situation, newest);
+  const choices = instances.filter((one) => hasLeader(one) || isNewestAndWhole(situation, one));
+  return choices.flatMap((kept) => {
+    const steps = hasLeader(kept)
+      ? [...reachSteps(situation, kept), ...joiningSteps(situation, kept)]
+      : leaderlessSteps(situation, kept);
+    return choices.length === 1 ? steps : steps.map((step) => ({ ...step, keeps: kept.running }));
   });
+}
+
+function hasLeader({ serving }: InstanceSituation): boolean {
+  return serving.length > 0;
+}
+
+/** Such an instance remains a choice without a leader. Once a member has left it, the administrator has chosen another. */
+function isNewestAndWhole(situation: TriadSituation, instance: InstanceSituation): boolean {
+  const { own, others } = situation;
+  const isNewest = [own, ...others].every(
+    (one) => one === instance || recoveryOrderOf(one) < recoveryOrderOf(instance),
+  );
+  return isNewest && instance.members.every((name) => belongsTo(situation, instance, name));
+}
+
+function recoveryOrderOf({ recoveredAtMs }: InstanceSituation): number {
+  return recoveredAtMs ?? 0;
 }
 
 /** Moves the servers outside of an instance into it, one at a time, and then waits until it grants again. */
@@ -33,20 +54,33 @@ export function joiningSteps(situation: TriadSituation, kept: InstanceSituation)
   for (const [at, server] of silent.entries()) {
     const after = namesOf([...running, ...silent.slice(0, at)]);
     const keepStopped = namesOf(silent.slice(at + 1));
-    const start: Step = { action: 'start', server: server.name, why: 'notJoined', after, keepStopped };
-    steps.push(linkStep(situation, server) ?? start, { ...rejoin, server: server.name, why: 'notJoined' });
+    const start: OrderedStart = { action: 'start', server: server.name, why: 'notJoined', after, keepStopped };
+    steps.push(...startSteps(situation, server, start), { ...rejoin, server: server.name, why: 'notJoined' });
   }
   if (kept.yielding !== undefined) steps.push({ action: 'wait', server: other, why: 'yielding', ...kept.yielding });
   return steps;
 }
 
-/** Instances with equally old recoveries are ordered by whether they run, and then by rank. */
+/**
+ * A server with a link fault may be stopped too, for example if its hostname resolves only while it runs. So it keeps
+ * its start step if the order of the starts matters.
+ */
+function startSteps(situation: TriadSituation, server: ServerSituation, start: OrderedStart): readonly Step[] {
+  const link = linkStep(situation, server);
+  if (link === undefined) return [start];
+  const isOrdered = start.keepStopped.length > 0 || (start.why === 'notJoined' && start.after.length > 0);
+  return link.why === 'linkFault' && isOrdered ? [link, start] : [link];
+}
+
+/** Instances with equally old recoveries are ordered by the number of their running servers, and then by rank. */
 function newestFirst({ servers, own, others }: TriadSituation): readonly InstanceSituation[] {
   const rankOf = ({ running }: InstanceSituation): number => {
     const at = servers.findIndex(({ name }) => running.includes(name));
     return at < 0 ? servers.length : at;
   };
-  return [own, ...others].sort((a, b) => (b.recoveredAtMs ?? 0) - (a.recoveredAtMs ?? 0) || rankOf(a) - rankOf(b));
+  return [own, ...others].sort(
+    (a, b) => recoveryOrderOf(b) - recoveryOrderOf(a) || b.running.length - a.running.length || rankOf(a) - rankOf(b),
+  );
 }
 
 /** The time of an instance's recovery, unless another instance has the same one from before they parted. */
@@ -60,13 +94,12 @@ function newerInstanceSteps(situation: TriadSituation, newest: InstanceSituation
   const silent = silentServers(situation);
   const members = silent.filter(({ name }) => belongsTo(situation, newest, name));
   const keepStopped = namesOf(silent.filter((server) => !members.includes(server)));
-  return members.map(
-    (server) =>
-      linkStep(situation, server) ?? { action: 'start', server: server.name, why: 'newerInstance', keepStopped },
+  return members.flatMap((server) =>
+    startSteps(situation, server, { action: 'start', server: server.name, why: 'newerInstance', keepStopped }),
   );
 }
 
-/** No instance can be joined, so the newest one has to get a leader first. */
+/** The newest instance has to get a leader before it can be joined. */
 function leaderlessSteps(situation: TriadSituation, newest: InstanceSituation): readonly Step[] {
   const isOwn = newest === situation.own;
   const steps = [...reachSteps(situation, newest), ...(isOwn ? lostDataSteps(situation) : [])];

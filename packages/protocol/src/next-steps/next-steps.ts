@@ -17,7 +17,7 @@ export function nextSteps(situation: TriadSituation): NextStep[] {
 
 function plannedSteps(situation: TriadSituation): readonly Step[] {
   const { own, others, history } = situation;
-  if (history !== undefined) return historySteps(history, situation.servers);
+  if (history !== undefined) return [...diskSteps(situation), ...historySteps(history, situation.servers)];
   const first = [...diskSteps(situation), ...catchUpSteps(situation)];
   if (others.length > 0) return [...first, ...separateInstanceSteps(situation)];
   return [...first, ...reachSteps(situation, own), ...lostDataSteps(situation), ...joiningSteps(situation, own)];

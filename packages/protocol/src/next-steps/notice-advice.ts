@@ -33,17 +33,20 @@ function stepsFor({ id, code, server }: Notice, steps: readonly NextStep[]): rea
       if (here.length === 0) return steps.some(joinsInstances) ? steps : [];
       return here.filter(({ why }) => why === 'linkFailed');
     case 'SERVER_TROUBLE':
-    case 'DISK_FULL':
       return troubleSteps(here, steps);
+    case 'DISK_FULL':
+      // A rejoin or a recovery is refused until there is free space.
+      return here.filter(({ why }) => why === 'diskFailed');
     default:
       return [];
   }
 }
 
 function troubleSteps(here: readonly NextStep[], steps: readonly NextStep[]): readonly NextStep[] {
-  const repair = here.find(({ action }) => action === 'repair');
+  const repair = here.find(({ why }) => why === 'diskFailed' || why === 'needsResync');
   if (repair !== undefined) return [repair];
-  const isRemedy = ({ action, why }: NextStep): boolean => action === 'rejoin' || why === 'onlyServer';
+  const isRemedy = ({ action, why }: NextStep): boolean =>
+    action === 'rejoin' || why === 'onlyServer' || why === 'otherHistory';
   return here.some(isRemedy) || steps.some(({ why }) => why === 'onlyCompleteLog' || why === 'newestData') ? steps : [];
 }
 

@@ -71,9 +71,14 @@ export function lostDataSteps(situation: TriadSituation): readonly Step[] {
 function resyncStep(server: ServerSituation, servers: readonly ServerSituation[]): Step {
   const others = servers.filter((other) => other !== server);
   const after = others.every(isServing) ? [] : namesOf(others);
-  const isOneLost = others.some(({ state }) => state === 'unreachable');
-  const intact = isOneLost ? others.find(isWithoutQuorum)?.name : undefined;
-  return { action: 'repair', server: server.name, why: 'needsResync', after, intact };
+  return { action: 'repair', server: server.name, why: 'needsResync', after, fallback: fallbackOf(server, others) };
+}
+
+/** The server with the best data if the unreachable ones never return. */
+function fallbackOf(stale: ServerSituation, others: readonly ServerSituation[]): string | undefined {
+  const reachable = others.filter(({ state }) => state !== 'unreachable');
+  if (reachable.length === 0) return stale.name;
+  return reachable.length < others.length ? reachable.find(isWithoutQuorum)?.name : undefined;
 }
 
 /** Recovers the server that has the complete log. That resyncs an older copy on another server, but not a damaged log. */

@@ -92,8 +92,9 @@ function repairText(step: StepTo<'repair'>, command: string): string {
   const repair = `${command}, which resyncs it from the other servers.`;
   if (step.after.length === 0) return `Run ${repair}`;
   const later = `When ${step.after.join(' and ')} are up and in sync, run ${repair}`;
-  if (step.intact === undefined) return later;
-  return `${later} If the unreachable server is permanently lost, run \`lic recover ${commandWord(step.intact)}\` instead.`;
+  if (step.fallback === undefined) return later;
+  const lost = step.fallback === step.server ? 'the unreachable servers are' : 'the unreachable server is';
+  return `${later} If ${lost} permanently lost, run \`lic recover ${commandWord(step.fallback)}\` instead.`;
 }
 
 function recoveryText(why: RecoveryReason, server: string, command: string): string {
@@ -109,7 +110,7 @@ function recoveryText(why: RecoveryReason, server: string, command: string): str
     case 'otherHistory':
       return `Run ${command}. The other servers keep a copy of their history.`;
     case 'noLeader':
-      return `No instance has a leader. If that lasts for a minute, run ${command}, so that the other servers can join it.`;
+      return `If ${server} still has no leader after a minute, run ${command}, so that the other servers can join it.`;
   }
 }
 

@@ -29,12 +29,12 @@ type StepKind =
       readonly recoveredAtMs: number | null;
     }
   | { readonly action: 'repair'; readonly why: 'diskFailed' | 'otherHistory' }
-  /** `after`: the servers that have to be in sync first. `intact`: the server to recover if they never are. */
+  /** `after`: the servers that have to be in sync first. `fallback`: the server to recover if they never are. */
   | {
       readonly action: 'repair';
       readonly why: 'needsResync';
       readonly after: readonly string[];
-      readonly intact: string | undefined;
+      readonly fallback: string | undefined;
     }
   | { readonly action: 'recover'; readonly why: RecoveryReason }
   | { readonly action: 'acceptTime' | 'acceptRollback'; readonly why: 'otherHistory' }

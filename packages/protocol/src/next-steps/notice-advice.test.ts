@@ -1,0 +1,98 @@
+import { describe, expect, it } from 'vitest';
+import { notice, noticeAt } from '../notices.ts';
+import type { Notice } from '../values.ts';
+import { nextSteps } from './next-steps.ts';
+import { withNextSteps } from './notice-advice.ts';
+import type { TriadSituation } from './situation.ts';
+import {
+  damaged,
+  diskFailed,
+  down,
+  empty,
+  instance,
+  isolated,
+  leader,
+  names,
+  old,
+  recovered,
+  seenBy,
+  standby,
+  triad,
+} from './situations.test.fixture.ts';
+import { stepsText } from './step-lists.ts';
+
+type Case = readonly [what: string, one: Notice, situation: TriadSituation];
+
+const about = (server: string, code: Parameters<typeof notice>[0]) => noticeAt(server, notice(code, ''));
+const noQuorum = notice('NO_QUORUM', '');
+const refused = (code: string) => notice('LINK_REFUSED', '', { about: `${code}/cedar` });
+
+const loneOld = seenBy('ash', [old('ash'), recovered()]);
+const onlyCompleteLog = triad(damaged, damaged, isolated);
+const yielding = seenBy('cedar', [instance(names, { yielding: { waitMs: 1 } })]);
+const sides = [
+  { names: ['ash'], hasQuorum: false },
+  { names: ['birch', 'cedar'], hasQuorum: true },
+];
+const diverged: TriadSituation = { ...triad(isolated, leader, standby), history: { kind: 'diverged', sides } };
+
+describe('a notice keeps its own advice', () => {
+  it.each<Case>([
+    ['without a quorum, if servers are only down', noQuorum, triad(isolated, down, down)],
+    ['for a server that is only down', about('birch', 'SERVER_LOST'), triad(leader, down, standby)],
+    ['for a link that is refused for another reason', refused('WRONG_KEY'), loneOld],
+    ['for the wait after a recovery', notice('CHECKOUTS_CLOSED', ''), seenBy('cedar', [recovered()])],
+    ['for a full disk of a server that has to rejoin', about('ash', 'DISK_FULL'), loneOld],
+    ['for a full disk of a server that has to be recovered', about('cedar', 'DISK_FULL'), onlyCompleteLog],
+    ['for a full disk of a server with another history', about('ash', 'DISK_FULL'), diverged],
+    ['if the steps are not its remedy', about('ash', 'CLOCK_OFF'), loneOld],
+  ])('%s', (_, one, situation) => {
+    expect(withNextSteps(one, nextSteps(situation))).toEqual(one);
+  });
+});
+
+describe('a notice refers to all steps', () => {
+  it.each<Case>([
+    ['without a quorum beside another instance', noQuorum, loneOld],
+    ['for another instance', notice('OTHER_INSTANCE', ''), loneOld],
+    ['for the link to another instance', refused('OTHER_INSTANCE'), loneOld],
+    ['for an old server that is down', about('birch', 'SERVER_LOST'), loneOld],
+    ['for a running server of the instance to keep', about('cedar', 'SERVER_LOST'), loneOld],
+    ['for a damaged log that a recovery precedes', about('ash', 'SERVER_TROUBLE'), onlyCompleteLog],
+    ['for two histories', notice('TWO_HISTORIES', ''), diverged],
+    ['for a server that rejects its leader', about('ash', 'NOT_FOLLOWING'), diverged],
+    ['for a trouble whose repair would choose a history', about('ash', 'SERVER_TROUBLE'), diverged],
+  ])('%s', (_, one, situation) => {
+    const steps = nextSteps(situation);
+    expect(withNextSteps(one, steps)).toEqual({ ...one, advice: stepsText(steps), seeNextSteps: true });
+  });
+});
+
+describe('a notice has one step as its advice', () => {
+  const failedLink = triad(isolated, { ...down, heardBy: 'cedar' }, standby);
+
+  it.each<readonly [...Case, RegExp]>([
+    ['if only one server has data', noQuorum, triad(isolated, empty, empty), /^Only ash has data/],
+    ['without a quorum behind a failed link', noQuorum, failedLink, /^Restore the link between ash and birch/],
+    ['for the other end of that link', about('birch', 'SERVER_LOST'), failedLink, /^Restore the link/],
+    ['for a damaged log', about('ash', 'SERVER_TROUBLE'), triad(damaged, isolated, down), /^When birch and cedar/],
+    ['for the log of a single server', about('ash', 'SERVER_TROUBLE'), triad(damaged), /^Run `lic recover ash`/],
+    [
+      'for a disk that has failed when full',
+      about('ash', 'DISK_FULL'),
+      triad(diskFailed, down, down),
+      /^Once the disk/,
+    ],
+    ['for the wait after yielding', notice('CHECKOUTS_CLOSED', ''), yielding, /restarts this wait/],
+  ])('%s', (_, one, situation, advice) => {
+    expect(withNextSteps(one, nextSteps(situation))).toEqual({ ...one, advice: expect.stringMatching(advice) });
+  });
+});
+
+it('keeps the remedy of a faulty link in front of the steps', () => {
+  const lost = noticeAt('ash', notice('SERVER_LOST', '', { advice: 'Correct the certificate.' }));
+  const situation = seenBy('cedar', [instance(['birch', 'cedar'])], { ash: { ...down, hasLinkFault: true } });
+  expect(withNextSteps(lost, nextSteps(situation)).advice).toMatch(
+    /^Correct the certificate\. On ash, run `lic repair/,
+  );
+});
