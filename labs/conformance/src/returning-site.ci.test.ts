@@ -10,6 +10,8 @@ import { chosenClients, testResults } from './testing/suite-tests.ts';
 /** Leaves time to build the drivers. */
 const suiteMsMax = 900_000;
 
+const isLong = process.env['LIC_LONG'] === '1';
+
 const scenario: TriadScenario = {
   name: 'seats on a recovered server outlast the return of the old site, after a first and a second recovery',
   triad: 'exclusive',
@@ -58,12 +60,22 @@ const scenario: TriadScenario = {
     await loseSiteAndReturn('firstIdle');
     await together(() => triad.rejoinFirstSite());
     await loseSiteAndReturn('secondIdle');
+    if (!isLong) return;
+
+    // A session that neither instance has ends too, which takes the default reclaim timeout.
+    const driver = player.startDriver({});
+    const sleeper = await player.checkout(triad, feature('mesh'), { driver });
+    await driver.pause();
+    await triad.untilTaken(feature('mesh'), 0);
+    await together(() => triad.restartSecondSite());
+    driver.resume();
+    await sleeper.expectEnd('reclaimed', 'recovered');
   },
 };
 
 const directory = await TemporaryDirectory.make();
 /** CI leaves out the clients that it would have to compile. */
-const isPlayed = (id: string): boolean => process.env['LIC_LONG'] === '1' || id === 'javascript' || id === 'python';
+const isPlayed = (id: string): boolean => isLong || id === 'javascript' || id === 'python';
 const current = chosenClients(directory.path).filter(({ id }) => isPlayed(id));
 const clients = releasedClients(current, '1.0.0');
 let results: readonly Result[] = [];

@@ -1,4 +1,4 @@
-import { sha256Hex } from '@lic/core';
+import { type Ledger, sha256Hex } from '@lic/core';
 import { holdOf } from '@lic/core/internal';
 import type { PeerId } from '@lic/interfaces';
 import type { ClientMessage } from '@lic/protocol';
@@ -9,7 +9,10 @@ import type { ServerContext } from '../replica/context.ts';
 import { Deferrals } from './deferrals.ts';
 import type { RivalWatch } from './rival-watch.ts';
 
-export interface ClientDetourParts extends Pick<ServerContext, 'options' | 'runtime' | 'timing' | 'ledger' | 'status'> {
+export interface ClientDetourParts extends Pick<ServerContext, 'runtime' | 'timing'> {
+  readonly options: Pick<ServerContext['options'], 'settings'>;
+  readonly ledger: Pick<Ledger, 'summary' | 'session' | 'borrow' | 'replyWithoutEffect' | 'longestHoldMs'>;
+  readonly status: Pick<ServerContext['status'], 'view' | 'leaderHint'>;
   /** Announces the leader to a client. */
   readonly announce: (link: ClientLink) => void;
   /** Undefined until the server has joined its triad. */
@@ -34,6 +37,11 @@ const detourLimits = {
   /** A client has this many rounds to find the other instance. Each further search is as long as all before it. */
   searchRoundsMin: 10,
   searchRoundsMax: 160,
+  /**
+   * A client that has searched for this long gets each further refusal this much later, ms. If both instances send it
+   * away, it would otherwise reconnect dozens of times a second.
+   */
+  pauseMs: 1_000,
   /** A new session is sent away at most once in this many rounds on each connection. */
   everyRounds: 100,
   /** How long a yielding instance leaves a borrow to the one that grants, ms. */
@@ -138,6 +146,12 @@ export class ClientDetour {
   }
 
   #sendAway(link: ClientLink, message: SessionMessage | BorrowMessage, detour: Detour): void {
+    const refuse = (): void => this.#refuse(link, message, detour);
+    if (detour.ageMs < detourLimits.pauseMs) refuse();
+    else this.#parts.runtime.setTimer(detourLimits.pauseMs, refuse, { keepAlive: false });
+  }
+
+  #refuse(link: ClientLink, message: SessionMessage | BorrowMessage, detour: Detour): void {
     const { status } = this.#parts;
     const control = detour.rival === undefined ? null : status.leaderHint(detour.rival);
     if (message.t === 'heartbeat') {

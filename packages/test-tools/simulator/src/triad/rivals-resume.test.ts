@@ -226,6 +226,19 @@ describe('while two instances have a leader', { tags: 'slow' }, () => {
     await cluster.until('the end of the seat', () => troubles.includes('ended'), holdMs);
   });
 
+  it('a client that keeps asking is refused once a second', async () => {
+    const cluster = await startTriad();
+    await recoverOn(cluster, 3);
+    const leader = await bootOldSite(cluster);
+    const session = await unknownSession(cluster, leader);
+    await session.resume();
+    await cluster.run(1_000);
+    const startMs = cluster.world.nowMs;
+    for (let round = 0; round < 3; round++)
+      expect(await session.resume(await cluster.link(leader))).toMatchObject(sentAway);
+    expect(cluster.world.nowMs - startMs).toBeGreaterThanOrEqual(3_000);
+  });
+
   it('only the yielding instance waits for the longest lease', async () => {
     const cluster = await startTriad([{ name: 'batch', version: '1.0', count: 1, leaseSeconds: 30 }]);
     await recoverOn(cluster, 3);
