@@ -8,7 +8,7 @@ import { isDiskFull, troubleText } from './trouble.ts';
 import { type NextStep, type Notice, noticeSeverities, type StatusReport } from './values.ts';
 
 /** The fields of a notice besides its code and text. */
-export interface NoticeOptions extends Partial<Pick<Notice, 'severity' | 'advice' | 'feature'>> {
+export interface NoticeOptions extends Partial<Pick<Notice, 'severity' | 'advice' | 'feature' | 'cause'>> {
   /** Distinguishes notices with the same code and server. It must not change while the cause lasts. */
   readonly about?: string;
   /** The real names for the placeholders in the commands of the code's advice, such as `GROUP`. */
