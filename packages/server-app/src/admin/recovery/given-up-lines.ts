@@ -46,7 +46,7 @@ const recordAgain =
 function consumedAdvice({ listedBefore }: GivenUp): string {
   if (listedBefore === undefined) return recordAgain;
   return listedBefore === 'yes'
-    ? "Don't record them a second time: they were listed when the other server of this instance rejoined. Use `lic consume` only for units that you have not recorded from that list."
+    ? "Don't record them a second time. Use `lic consume` only for units that you have not yet recorded from the list of another server."
     : `${recordAgain} The other servers of this instance list the same units, so record them only once.`;
 }
 
@@ -61,7 +61,9 @@ export function givenUpLines(givenUp: GivenUp, { server, join }: Record<'server'
   });
   const repeated =
     lists.length > 0 && givenUp.listedBefore === 'yes'
-      ? ['Another server of this instance has rejoined with the same list. Skip the entries that you have dealt with.']
+      ? [
+          'Another server of this instance has already rejoined. Its preview had the same entries, unless it had lost its data. Skip the entries that you have dealt with.',
+        ]
       : [];
   const heading =
     lists.length > 0

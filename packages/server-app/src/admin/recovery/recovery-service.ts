@@ -105,8 +105,11 @@ export class RecoveryService {
   async #runHere({ verb }: ForwardableRequest): Promise<AdminOutcome> {
     const { roster, self, verbs, situation } = this.#parts;
     const nameOf = (id: PeerId): string => roster.nameOf(id);
+    // A survey can wait for seconds, and a forwarded verb has time for only one.
+    let survey: Promise<TriadSituation | undefined> | undefined;
+    const currentSituation = () => (survey ??= situation());
     const stepsAfterRepair = async () => {
-      const now = await situation();
+      const now = await currentSituation();
       return now === undefined ? [] : nextSteps(afterRepair(now));
     };
     try {
@@ -118,18 +121,9 @@ export class RecoveryService {
         stepsAfterRepair,
       });
     } catch (error) {
-      throw await this.#withNextSteps(error);
+      const dependsOnOthers = isLicError(error) && error.details['others'] !== undefined;
+      throw dependsOnOthers ? withRemedy(error, await currentSituation()) : error;
     }
-  }
-
-  /** A refusal that depends on the other servers says only what is wrong. The remedy is the same as in the status. */
-  async #withNextSteps(error: unknown): Promise<unknown> {
-    if (!isLicError(error) || error.details['others'] === undefined) return error;
-    const situation = await this.#parts.situation();
-    const steps = situation === undefined ? [] : nextSteps(situation);
-    if (steps.length === 0) return error;
-    const message = `${error.message} ${stepsText(steps)}`;
-    return new LicError(error.code, message, { details: { ...error.details, nextSteps: steps } });
   }
 
   async #keep(peer: PeerId, keep: true | string): Promise<OutcomeOf<'recover'>> {
@@ -178,4 +172,14 @@ export class RecoveryService {
       }),
     );
   }
+}
+
+/** A refusal that depends on the other servers says only what is wrong. The remedy is the same as in the status. */
+function withRemedy(refusal: LicError, situation: TriadSituation | undefined): LicError {
+  const { code, message, details } = refusal;
+  const steps = situation === undefined ? [] : nextSteps(situation);
+  if (steps.length > 0)
+    return new LicError(code, `${message} ${stepsText(steps)}`, { details: { ...details, nextSteps: steps } });
+  if (code !== 'REPAIR_NOT_POSSIBLE') return refusal;
+  return new LicError(code, `${message} If no other server has a copy of the data, see \`lic recover\`.`, { details });
 }

@@ -5,6 +5,7 @@ import {
   type Forecast,
   featureNames,
   type SupposedCheckout,
+  wordedDenial,
 } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import { inQuerySlices } from '../../options/query-slices.ts';
@@ -82,7 +83,8 @@ export const explain: Verb<'explain'> = async (context, { verb: _verb, ...reques
   };
 
   if (!found.granted) {
-    const denial = withOpeningTime(ledger.shownDenial(found.denial, { ...supposed, opening: supposed }));
+    const stored = ledger.shownDenial(found.denial, { ...supposed, opening: supposed }, 'stored');
+    const denial = wordedDenial(withOpeningTime(stored));
     return { message: denial.message, result: { granted: false, ...denial, ...details } };
   }
   const [first, ...others] = found.seats;

@@ -97,13 +97,18 @@ it('the wait of an instance that has yielded is announced, and then has an end',
     },
   ]);
   expect(report).not.toHaveProperty('openFeatures');
-  const session = await cluster.session(await cluster.leader());
-  expect(await session.checkout()).toMatchObject({
-    denial: {
-      code: 'OTHER_INSTANCE',
-      message: expect.stringMatching(/Checkouts open in about 2\d h[^.]*, unless a new leader restarts this wait\.$/),
-    },
-  });
+  const leader = await cluster.leader();
+  const session = await cluster.session(leader);
+  const denial = {
+    code: 'OTHER_INSTANCE',
+    message: expect.stringMatching(/Checkouts open in about 2\d h[^.]*, unless a new leader restarts this wait\.$/),
+  };
+  const answer = await session.checkout();
+  expect(answer).toMatchObject({ denial });
+
+  const explain = { verb: 'explain', user: 'ann', host: 'desk', feature: 'compare', count: 1 } as const;
+  const explained = await (await cluster.link(leader)).admin(leader.adminToken, explain);
+  expect(explained).toMatchObject({ result: denial, message: answer.t === 'denied' && answer.denial.message });
 });
 
 it('checkouts open when the status has said, after an instance has yielded', { tags: 'slow' }, async () => {
