@@ -1,5 +1,6 @@
 import { notice } from '@lic/protocol';
 import { expect, it } from 'vitest';
+import { hostedVerdictOn } from './hosted-health.ts';
 import { type Health, licenseVerdictOn, verdictOn } from './verdict.ts';
 
 const healthy: Health = { quorum: true, degraded: false, open: true, servers: [], noticeDetails: [] };
@@ -35,4 +36,12 @@ it('judges the license only by its own notices that nobody has acknowledged', ()
   const ended = { ...notice('FEATURE_ENDED', ''), acknowledged };
   expect(licenseVerdictOn({ noticeDetails: [ended] })?.tone).toBe('info');
   expect(licenseVerdictOn({ noticeDetails: [ended, notice('POOL_FULL', '')] })?.tone).toBe('warning');
+});
+
+it.each([verdictOn, hostedVerdictOn])('says whether some features are open already: case %#', (judge) => {
+  expect(judge({ ...healthy, open: false }, true).title).toBe('Not open yet');
+  expect(judge({ ...healthy, open: false, openFeatures: 1 }, true)).toMatchObject({
+    tone: 'warning',
+    title: 'Partly open',
+  });
 });

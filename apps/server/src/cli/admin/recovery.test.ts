@@ -1,3 +1,4 @@
+import { readdir } from 'node:fs/promises';
 import type { Connection } from '@lic/interfaces';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { InProcessTriad } from '../../testing/in-process-triad.ts';
@@ -89,25 +90,45 @@ describe('lic recover', () => {
   });
 });
 
-describe('lic repair --join', () => {
-  const answer = { t: 'adminAnswer', message: 'Joining.', result: { lines: ['Held seats (1):'] } };
-  const request = { verb: 'rejoin', server: 'lic1', join: 'lic2' };
-  const rejoin = (...more: readonly string[]) => withAnswer(answer, 'repair', 'lic1', '--join', 'lic2', ...more);
+describe('lic repair --join', { tags: 'slow' }, () => {
+  /** `lic3` was recovered without the last change, and then `lic1` has started again. */
+  let split: InProcessTriad;
+  const rejoin = (...more: readonly string[]) => split.lic('repair', 'lic1', '--join', 'lic3', ...more);
+  const copies = async () => (await readdir(split.at(1, 'data'))).filter((name) => name.startsWith('log-aside-'));
 
-  it('without --yes asks for a dry run, and prints what would be lost', async () => {
-    expect(await rejoin()).toEqual({
-      code: 2,
-      stdout: '',
-      stderr: expect.stringContaining('\nHeld seats (1):\n'),
-      requests: [{ ...request, dryRun: true }],
+  beforeAll(async () => {
+    split = await InProcessTriad.start([{ name: 'compare', version: '12.0', count: 1 }]);
+    await split.stop(3);
+    const added = await split.lic('admin', 'add', 'ann', '--role', 'viewer', '-o', split.folder.at('ann'));
+    expect(added).toMatchObject({ code: 0 });
+    await split.until('the change on both servers', ({ servers: [first, second] }) => {
+      return first?.lastApplied === second?.lastApplied;
     });
+    await split.stopAll();
+    await split.start(3);
+    expect(await split.lic('recover', 'lic3', '--yes')).toMatchObject({ code: 0 });
+    await split.until('the recovery', () => true);
+    await split.start(1);
   });
 
-  it('with --yes asks for the rejoin', async () => {
-    expect(await rejoin('--yes')).toMatchObject({ code: 0, requests: [expect.not.objectContaining({ dryRun: true })] });
+  afterAll(() => split[Symbol.asyncDispose]());
+
+  it('without --yes prints what would be lost and the next steps, and changes nothing', async () => {
+    const stderr = expect.stringMatching(
+      /\nChanges to administrators \(1\):\n {2}- ann .*`lic repair lic2 --join lic3`/s,
+    );
+    expect(await rejoin()).toEqual({ code: 2, stdout: '', stderr });
+    expect(await copies()).toEqual([]);
   });
 
-  it('is the only repair that takes --yes', async () => {
-    expect((await triad.lic('repair', 'lic1', '--yes')).stderr).toContain('--yes requires --join');
+  it('with --yes keeps a copy of the log, and rejoins', async () => {
+    const stdout = expect.stringMatching(/^lic1 is joining the instance of lic3.*\nNext steps:\n/s);
+    expect(await rejoin('--yes')).toMatchObject({ code: 0, stdout });
+    await split.until('lic1 to follow lic3', ({ servers: [first] }) => first?.state === 'standby');
+    expect(await copies()).toHaveLength(1);
   });
+});
+
+it('lic repair takes --yes only with --join', async () => {
+  expect((await triad.lic('repair', 'lic1', '--yes')).stderr).toContain('--yes requires --join');
 });

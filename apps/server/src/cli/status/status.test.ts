@@ -171,3 +171,35 @@ it('shows when a borrow expires', () => {
   const text = shownFor([{}], { grants: [{ id: 'b12', state: 'borrowed', ...seat, ...times }] });
   expect(text).toMatch(/^b12 .* borrowed until 2026-01-13 17:30 UTC$/m);
 });
+
+it.each<[Partial<StatusReport>, string]>([
+  [{ open: true }, ''],
+  [{ open: false }, ' Checkouts are not open yet.'],
+  [{ open: false, openFeatures: 1 }, ' Checkouts are open for some features, but not yet for all.'],
+])('says in the headline whether checkouts are open (%j)', (changes, text) => {
+  expect(shownFor([{}], changes).split('\n')[0]).toBe(`In sync: server-1 (rank 1) is in control, term 7.${text}`);
+});
+
+it('prints the next steps once, and only if a notice refers to them', () => {
+  const nextSteps = ['a', 'b'].map((server) => ({
+    action: 'start',
+    server,
+    why: 'notJoined',
+    text: `Start ${server}.`,
+  }));
+  const lost = ['a', 'b'].map((name) =>
+    noticeAt(name, notice('SERVER_LOST', 'Lost.', { advice: 'Start a. Start b.' })),
+  );
+  const noticeDetails = lost.map((one) => ({ ...one, seeNextSteps: true }));
+  expect(shownFor([{}], { nextSteps, noticeDetails }).split('\n').slice(1, 9)).toEqual([
+    '! a: Lost.',
+    '  See the next steps below. (SERVER_LOST)',
+    '! b: Lost.',
+    '  See the next steps below. (SERVER_LOST)',
+    '',
+    'Next steps:',
+    '  1. Start a.',
+    '  2. Start b.',
+  ]);
+  expect(shownFor([{}], { nextSteps, noticeDetails: lost })).not.toMatch(/next steps/i);
+});

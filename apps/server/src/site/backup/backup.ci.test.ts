@@ -138,7 +138,11 @@ describe('lic restore', () => {
   });
 
   it('starts a triad that the others join, which delays checkouts and adopts borrows made after the backup', async () => {
-    expect(await restore('--yes')).toMatchObject({ code: 0, stderr: stayStopped });
+    const restored = await restore('--yes');
+    expect(restored).toMatchObject({ code: 0, stderr: stayStopped });
+    // The other servers may have newer data than the backup.
+    expect(restored.stdout + restored.stderr).not.toMatch(/empty data director/);
+    expect(restored.stderr).toMatch(/`lic repair lic1 --join lic2`.*keeps a copy.*`lic repair lic3 --join lic2`/s);
     // As after an interruption.
     await rm(site.at(2, 'data/log/owner.rec'));
     expect(await restore('--yes')).toMatchObject({ code: 0 });

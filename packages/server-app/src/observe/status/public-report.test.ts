@@ -1,4 +1,12 @@
-import { type Notice, notice, noticeAt, noticeCodes, noticeLine, type StatusReport } from '@lic/protocol';
+import {
+  type NextStep,
+  type Notice,
+  notice,
+  noticeAt,
+  noticeCodes,
+  noticeLine,
+  type StatusReport,
+} from '@lic/protocol';
 import { expect, it } from 'vitest';
 import { publicReport } from './public-report.ts';
 
@@ -56,4 +64,20 @@ it('shows masked notices of one code once, as acknowledged only if all of them a
   expect(acknowledgementsOf({ ...first, acknowledged }, second)).toEqual([undefined]);
   expect(acknowledgementsOf(first, { ...second, acknowledged })).toEqual([undefined]);
   expect(acknowledgementsOf({ ...first, acknowledged }, { ...second, acknowledged })).toEqual([{ at: 'noon' }]);
+});
+
+it('shows the next steps whole, and the notices that refer to them', () => {
+  const step: Required<NextStep> = {
+    action: 'rejoin',
+    server: 'ash',
+    other: 'cedar',
+    why: 'otherInstance',
+    keeps: ['cedar'],
+    command: 'lic repair ash --join cedar',
+    waitMs: 1,
+    text: 'On ash, rejoin.',
+  };
+  const noticeDetails = [{ ...notice('OTHER_INSTANCE', ''), seeNextSteps: true }];
+  const report = reportWith({ nextSteps: [step], noticeDetails });
+  expect(publicReport(report, false)).toEqual(report);
 });
