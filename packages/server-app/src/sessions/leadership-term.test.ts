@@ -1,10 +1,12 @@
 import { type Denial, recoverVersion } from '@lic/core';
+import { defaultSettings } from '@lic/core/internal';
+import { LedgerFixture } from '@lic/core/internal/testing';
 import { silentLogger } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it, vi } from 'vitest';
 import { ownBehaviour } from '../lifecycle/composition/own-behaviour.ts';
-import { LeadershipTerm, type LeadershipTermParts } from './leadership-term.ts';
+import { LeadershipTerm } from './leadership-term.ts';
 
 const holdMs = 10_000;
 const commitMs = 1_000;
@@ -17,30 +19,34 @@ function waitingLeader() {
   const failing = new Set<string>();
   const done = vi.fn<() => Promise<void>>(async () => {});
   let isOpen = false;
-  const parts = {
+  const { ledger } = new LedgerFixture([{ name: 'cad', count: 1 }], { ledgerVersion: recoverVersion });
+  const term = new LeadershipTerm({
     runtime,
     logger: silentLogger,
+    options: { settings: defaultSettings },
+    license: { initial: { texts: [''], hash: '' } },
     ledger: {
-      summary: () => ({ isOpen, ledgerVersion: recoverVersion }),
+      ...ledger,
+      summary: () => ({ ...ledger.summary(), isOpen }),
       longestHoldMs: () => holdMs,
-      openingWait: () => undefined,
-      closedForMs: (_feature: string, waitedMs: number) => holdMs - waitedMs,
+      closedForMs: (_feature, waitedMs) => holdMs - waitedMs,
     },
     clock: { stampMs: () => 0 },
-    status: { changed() {} },
+    status: { isServing: false, changed() {} },
+    isNew: false,
     recovery: { isDue: () => false, done },
     hooks: ownBehaviour.termHooks(),
-    rivals: { lead() {}, stop() {}, yielding() {} },
+    rivals: { lead: () => undefined, stop() {}, yielding: () => undefined, recoveredMs: undefined },
+    versionKnownByAll: async () => recoverVersion,
     createSessions: () => ({ stop() {} }),
-    async propose({ kind }: { kind: string }) {
+    async propose({ kind }) {
       proposed.push(kind);
       await sleep(runtime, commitMs);
       if (failing.has(kind)) throw new Error('The log is busy.');
       isOpen = kind === 'opened';
-      return { reply: { kind: 'ok' } };
+      return { reply: { kind: 'ok' }, events: [], lines: [] };
     },
-  };
-  const term = new LeadershipTerm(parts as unknown as LeadershipTermParts);
+  });
   term.gained(1);
   return { term, proposed, failing, done, pass: (forMs: number) => world.run({ forMs }) };
 }
@@ -87,6 +93,6 @@ it('does not open if its term ends during a recovery', async () => {
 });
 
 it('promises no seat at the opening if the ledger has promised none', () => {
-  const denial = { code: 'NOT_OPEN_YET', message: '', leftMs: 0 } as Denial;
+  const denial: Denial = { code: 'NOT_OPEN_YET', feature: 'cad', requested: 1, message: '', leftMs: 0 };
   expect(waitingLeader().term.withOpeningTime(denial)).toEqual({ ...denial, leftMs: holdMs });
 });

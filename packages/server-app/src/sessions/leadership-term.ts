@@ -1,4 +1,4 @@
-import { type Denial, parseLicense, recoverVersion, versionNeededBy } from '@lic/core';
+import { type Denial, parseLicense, recoverVersion, type VerifiedLicenses, versionNeededBy } from '@lic/core';
 import { errorCode, LicError, type Timer } from '@lic/interfaces';
 import type { Notice } from '@lic/protocol';
 import { licensesOf } from '../cluster/license/licenses-of.ts';
@@ -41,13 +41,17 @@ export interface TermHooks {
   onOpened?(): void;
 }
 
-export interface LeadershipTermParts
-  extends Pick<
-    MemberContext,
-    'options' | 'runtime' | 'logger' | 'ledger' | 'license' | 'clock' | 'status' | 'propose'
-  > {
+/** What a term needs of the service for its sessions. */
+type TermSessions = Pick<SessionService, 'stop'>;
+
+export interface LeadershipTermParts<Sessions extends TermSessions = SessionService>
+  extends Pick<MemberContext, 'runtime' | 'logger' | 'ledger' | 'propose'> {
+  readonly options: Pick<MemberContext['options'], 'settings'>;
+  readonly license: { readonly initial: Pick<VerifiedLicenses, 'texts' | 'hash'> };
+  readonly clock: Pick<MemberContext['clock'], 'stampMs'>;
+  readonly status: Pick<MemberContext['status'], 'isServing' | 'changed'>;
   /** Creates the service for the sessions of a new term. */
-  readonly createSessions: () => SessionService;
+  readonly createSessions: () => Sessions;
   /** Whether all servers were started with `--new`. */
   readonly isNew: boolean;
   readonly recovery: Recovery;
@@ -71,22 +75,22 @@ const retryable = { retryable: true } as const;
  * sessions, and checkouts are enabled once no grant from before the triad can be in use (guarantee
  * M1 Forming).
  */
-export class LeadershipTerm {
-  readonly #parts: LeadershipTermParts;
+export class LeadershipTerm<Sessions extends TermSessions = SessionService> {
+  readonly #parts: LeadershipTermParts<Sessions>;
   #term: number | null = null;
-  #sessions: SessionService | undefined;
+  #sessions: Sessions | undefined;
   #retry: Timer | undefined;
   /** Undefined without a wait, and while a recovery commits. */
   #opening: OpeningTimer | undefined;
   #recoveriesBegun = 0;
   #versionAsks = 0;
 
-  constructor(parts: LeadershipTermParts) {
+  constructor(parts: LeadershipTermParts<Sessions>) {
     this.#parts = parts;
   }
 
   /** The session service of the current term; undefined while this server serves no sessions. */
-  get sessions(): SessionService | undefined {
+  get sessions(): Sessions | undefined {
     return this.#sessions;
   }
 
@@ -184,7 +188,7 @@ export class LeadershipTerm {
     hooks.onServing?.();
   }
 
-  #serve(sessions: SessionService | undefined): void {
+  #serve(sessions: Sessions | undefined): void {
     const { status } = this.#parts;
     this.#sessions?.stop();
     this.#sessions = sessions;

@@ -5,7 +5,12 @@ import { type Notice, notice } from '@lic/protocol';
 import type { MemberContext } from '../cluster/replica/context.ts';
 import { openingIn } from './replies/timed-denial.ts';
 
-export interface OpeningTimerParts extends Pick<MemberContext, 'runtime' | 'logger' | 'ledger' | 'clock' | 'propose'> {
+export interface OpeningTimerParts extends Pick<MemberContext, 'runtime' | 'logger' | 'propose'> {
+  readonly ledger: Pick<
+    MemberContext['ledger'],
+    'summary' | 'longestHoldMs' | 'openingWait' | 'openingTimes' | 'closedForMs'
+  >;
+  readonly clock: Pick<MemberContext['clock'], 'stampMs'>;
   readonly onOpened: () => void;
 }
 

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { consensusIn, viewIn } from '../cluster/replica/server-status.test.fixture.ts';
 import { lacksRecord, type RecordWitnesses } from './lacks-record.ts';
 
 const record = { records: 2, hash: 'second' };
@@ -9,8 +10,8 @@ function leader(barrier: () => Promise<typeof record>): RecordWitnesses {
   const readBarrier = async () => {
     head = await barrier();
   };
-  const status = { view: () => ({ state: 'in-control' }), consensus: { readBarrier } };
-  return { ledger: { usage: () => head }, status } as unknown as RecordWitnesses;
+  const status = { view: () => viewIn('in-control'), consensus: { ...consensusIn('in-control'), readBarrier } };
+  return { ledger: { usage: () => ({ ...head, unsigned: 0, unsignedSinceMs: 0 }) }, status, usage: undefined };
 }
 
 it('takes no record for lost that a peer has applied before the leader', async () => {

@@ -2,7 +2,9 @@ import type { ServerContext } from '../cluster/replica/context.ts';
 import type { UsageMark } from './usage-mark.ts';
 import type { UsageRecorder } from './usage-recorder.ts';
 
-export interface RecordWitnesses extends Pick<ServerContext, 'ledger' | 'status'> {
+export interface RecordWitnesses {
+  readonly ledger: Pick<ServerContext['ledger'], 'usage'>;
+  readonly status: Pick<ServerContext['status'], 'view' | 'consensus'>;
   readonly usage: Pick<UsageRecorder, 'hashOf'> | undefined;
 }
 

@@ -3,7 +3,7 @@ import type { UsageOptions } from '../options/server-options.ts';
 import { isQuarantined } from './quarantined-files.ts';
 
 /** Where {@link setRecordsAside} puts the files. The usage directory may be a disk of its own, so they stay inside it. */
-export function recordsAsidePath({ folder }: UsageOptions, copyName: string): string {
+export function recordsAsidePath({ folder }: Pick<UsageOptions, 'folder'>, copyName: string): string {
   return `${folder}/records-${copyName}`;
 }
 

@@ -1,22 +1,37 @@
 import { silentLogger } from '@lic/interfaces';
+import { oneInstance, type TriadSituation } from '@lic/protocol/internal';
 import { expect, it, vi } from 'vitest';
-import { RecoveryService, type RecoveryServiceParts } from './recovery-service.ts';
+import type { PeerCalls } from '../../cluster/peers/peer-calls.ts';
+import { Departures } from '../../cluster/replica/departures.ts';
+import { checkResync } from './recovery-checks.ts';
+import { partsOfAsh } from './recovery-parts.test.fixture.ts';
+import { RecoveryService } from './recovery-service.ts';
+import type { RecoveryVerbs } from './recovery-verbs.ts';
 
-const servers = ['ash', 'birch', 'cedar'].map((name, at) => ({ id: name, name, rank: at + 1, addresses: [] }));
-
-/** The service of the server `ash`. */
-function startService() {
-  const handlers = new Map<string, (params: unknown, from: string) => Promise<unknown>>();
-  const rejoin = vi.fn();
-  const parts = {
-    self: 'ash',
-    logger: silentLogger,
-    roster: { servers, nameOf: (id: string) => id },
-    calls: { handle: handlers.set.bind(handlers) },
-    verbs: { rejoin },
-    departures: { leave: (run: () => unknown) => run() },
+/** The service of the server `ash`, whose license names these servers. Its repair needs a resync. */
+function startService(names = ['ash', 'birch', 'cedar']) {
+  const ash = partsOfAsh();
+  const servers = names.map((name, at) => ({ id: name, name, rank: at + 1, addresses: [] }));
+  const handlers = new Map<string, Parameters<PeerCalls['handle']>[1]>();
+  const calls: PeerCalls = { ...ash.calls, handle: (method, handler) => void handlers.set(method, handler) };
+  const rejoin = vi.fn<RecoveryVerbs['rejoin']>();
+  const repair: RecoveryVerbs['repair'] = async ({ name, others, stepsAfterRepair }) => {
+    const nextSteps = await stepsAfterRepair();
+    checkResync(name, await others());
+    return { message: '', result: { nextSteps } };
   };
-  return { service: new RecoveryService(parts as unknown as RecoveryServiceParts), handlers, rejoin };
+  const situation = vi.fn<() => Promise<TriadSituation | undefined>>();
+  const service = new RecoveryService({
+    ...ash,
+    calls,
+    logger: silentLogger,
+    roster: { ...ash.roster, servers },
+    verbs: { rejoin, repair, recover: vi.fn(), form: vi.fn() },
+    departures: new Departures({ ...ash, calls, roster: { voters: names } }),
+    situation,
+    keepProcess: vi.fn(),
+  });
+  return { service, handlers, rejoin, situation };
 }
 
 it('does not let a peer make this server give up its data', async () => {
@@ -34,4 +49,35 @@ it('rejoins unless the request names another server', async () => {
   await ask({ server: 'ash' });
   await ask({});
   expect(rejoin).toHaveBeenCalledTimes(2);
+});
+
+it('counts as leaving after a rejoin, but not after a preview or a refusal', async () => {
+  const { service, rejoin, handlers } = startService();
+  const ask = (dryRun: boolean) => service.rejoin({ verb: 'rejoin', join: 'cedar', dryRun }, vi.fn());
+  const isLeaving = () => handlers.get('rivals.isLeaving')?.(null, 'birch');
+  await ask(true);
+  rejoin.mockRejectedValueOnce(new Error('Refused.'));
+  await expect(ask(false)).rejects.toThrow('Refused.');
+  expect(isLeaving()).toBe(false);
+  await ask(false);
+  expect(isLeaving()).toBe(true);
+});
+
+it('waits for the other servers only once to refuse a repair with the next steps', async () => {
+  const { service, situation } = startService();
+  situation.mockResolvedValue(
+    oneInstance([
+      { name: 'ash', state: 'learner', trouble: 'LOG_DAMAGED' },
+      { name: 'birch', state: 'unreachable' },
+      { name: 'cedar', state: 'unreachable' },
+    ]),
+  );
+  await expect(service.run({ verb: 'repair' })).rejects.toThrow(/Start birch.* run `lic recover ash` instead/);
+  expect(situation).toHaveBeenCalledOnce();
+});
+
+it('refers a single server to `lic recover` if its trouble has no next step', async () => {
+  const { service, situation } = startService(['ash']);
+  situation.mockResolvedValue(oneInstance([{ name: 'ash', state: 'forming', trouble: 'OTHER' }]));
+  await expect(service.run({ verb: 'repair' })).rejects.toThrow(/only copy of the data\. .*`lic recover`/);
 });

@@ -1,11 +1,14 @@
 import type { PeerId } from '@lic/interfaces';
 import type { NextStep } from '@lic/protocol';
 import type { VerbResult } from '@lic/protocol/api';
+import type { VerifiedLicense } from '../../cluster/license/license-service.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { RestartRequest } from '../../cluster/replica/restart-request.ts';
+import type { UsageOptions } from '../../options/server-options.ts';
 import type { AdminOutcome } from '../verbs/verbs.ts';
 import type { OtherServer, RecoveredPeer } from './recovery-checks.ts';
 import type { RejoinTarget } from './rejoin-target.ts';
+import type { ConditionStatus } from './server-condition.ts';
 
 /** The server that is asked, among the others of its license. */
 export interface AskedServer {
@@ -52,7 +55,13 @@ export interface RecoveryVerbs {
 }
 
 /** The context of the recovery verbs. */
-export interface RecoveryContext extends Pick<ServerContext, 'options' | 'runtime' | 'self' | 'license' | 'status'> {
+export interface RecoveryContext extends Pick<ServerContext, 'runtime' | 'self'> {
+  readonly options: { readonly usage?: Pick<UsageOptions, 'folder'> | undefined };
+  readonly license: Pick<ServerContext['license'], 'checkNamed'> & {
+    readonly initial: Pick<VerifiedLicense, 'hash'>;
+    read(): Promise<Pick<VerifiedLicense, 'license'>>;
+  };
+  readonly status: ConditionStatus & Pick<ServerContext['status'], 'ending' | 'waitingFor'>;
   /** Resolves when this server has formed or found its triad. */
   readonly joined: Promise<void>;
   /** Restarts this server after one peer round, so that the caller is answered first. */

@@ -1,31 +1,46 @@
+import type { GrantView } from '@lic/core';
+import type { ServerState } from '@lic/protocol';
 import { expect, it, vi } from 'vitest';
 import type { ForkSearch } from '../../cluster/peers/fork-search.ts';
+import { viewIn } from '../../cluster/replica/server-status.test.fixture.ts';
 import { givenUpLines } from './given-up-lines.ts';
+import { cedar, partsOfAsh } from './recovery-parts.test.fixture.ts';
 import { findGivenUp, type RejoinPreviewParts } from './rejoin-preview.ts';
 import { shownMax } from './unshared-records.ts';
 
-const cedar = { server: { id: 'c', name: 'cedar', rank: 3, addresses: [] }, instance: 'new' };
-
 const sharedFork = { low: 10, high: 11, isShared: true };
-const held = { state: 'held', user: 'cem', host: 'desk', feature: 'cad', version: '1.0', count: 1 };
+const held: GrantView = {
+  id: 'g1',
+  session: 's1',
+  state: 'active',
+  checkoutSeq: 1,
+  sinceMs: 0,
+  leaseMs: 1,
+  holdMs: 1,
+  reclaim: 'lease',
+  user: 'cem',
+  host: 'desk',
+  feature: 'cad',
+  version: '1.0',
+  count: 1,
+};
 
 interface Server {
   readonly usage?: RejoinPreviewParts['usage'];
-  readonly state?: string;
-  readonly grants?: readonly object[];
+  readonly state?: ServerState;
+  readonly grants?: readonly GrantView[];
 }
 
 /** The preview of a server whose comparison has this outcome. */
 function givenUpAfter(fork: ForkSearch | undefined, { usage, state = 'in-control', grants = [] }: Server = {}) {
-  const parts = {
-    self: 'a',
-    ledger: { grants: () => grants },
-    roster: { nameOf: () => 'ash' },
-    status: { view: () => ({ state }) },
+  const parts: RejoinPreviewParts = {
+    ...partsOfAsh(),
+    ledger: { grants: () => grants.values() },
+    status: { view: () => viewIn(state), consensus: undefined },
     comparisons: { compareWith: async () => fork },
     usage,
   };
-  return findGivenUp(parts as unknown as RejoinPreviewParts, cedar);
+  return findGivenUp(parts, { server: cedar, instance: 'new' });
 }
 
 it.each([
@@ -52,12 +67,12 @@ it.each([
   ['in-control', sharedFork],
   ['standby', sharedFork],
   ['isolated', undefined],
-])('takes the held seats from the ledger if the server is %s (comparison: %j)', async (state, fork) => {
+] as const)('takes the held seats from the ledger if the server is %s (comparison: %j)', async (state, fork) => {
   const { seats } = await givenUpAfter(fork, { state, grants: [held] });
   expect(seats).toEqual({ count: 1, first: ['cem on desk: 1 of cad 1.0'] });
 });
 
-it.each(['lingering', 'borrowed'])('does not count a %s seat as held', async (state) => {
+it.each(['lingering', 'borrowed'] as const)('does not count a %s seat as held', async (state) => {
   const { seats } = await givenUpAfter(sharedFork, { grants: [held, { ...held, state }] });
   expect(seats.count).toBe(1);
 });
@@ -114,4 +129,11 @@ it('prints only the lists that have entries, and counts the entries that it leav
     '  - bob',
     expect.stringContaining('remain usable'),
   ]);
+});
+
+it('does not claim that units were listed before, since the other server may have lost its disk', async () => {
+  const consumed = { count: 1, first: ['render 1.0: 20'] };
+  const givenUp = { ...(await givenUpAfter(sharedFork)), consumed, listedBefore: 'yes' as const };
+  const text = givenUpLines(givenUp, { server: 'ash', join: 'cedar' }).join('\n');
+  expect(text).toMatch(/Don't record them a second time.* unless it had lost its data/s);
 });

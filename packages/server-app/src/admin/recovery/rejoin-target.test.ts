@@ -1,9 +1,10 @@
 import { sha256Hex } from '@lic/core';
 import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
+import type { Json } from '../../cluster/peers/peer-calls.ts';
+import type { Offer } from '../../cluster/peers/rival-priority.ts';
+import { cedar, partsOfAsh } from './recovery-parts.test.fixture.ts';
 import { findRejoinTarget, type RejoinTargetParts } from './rejoin-target.ts';
-
-const cedar = { id: 'c', name: 'cedar', rank: 3, addresses: [] };
 
 it.each([
   [50, 2_000],
@@ -15,16 +16,10 @@ it.each([
     if (++looks > 100) throw new Error('The search does not pause.');
     return false;
   };
-  const parts = {
-    runtime: world.runtime('ash'),
-    timing: { roundMs },
-    self: 'a',
-    roster: { nameOf: () => 'ash' },
-    peers: { isUp, isHeard: () => false, failureOf: () => undefined },
-    sightings: { since: () => undefined },
-  };
+  const ash = partsOfAsh(world.runtime('ash'));
+  const parts = { ...ash, timing: { ...ash.timing, roundMs }, peers: { ...ash.peers, isUp } };
   let refusal: unknown;
-  findRejoinTarget(parts as unknown as RejoinTargetParts, cedar).catch((error: unknown) => {
+  findRejoinTarget(parts, cedar).catch((error: unknown) => {
     refusal = error;
   });
   await world.run({ forMs: searchMs - 1 });
@@ -33,20 +28,25 @@ it.each([
   expect(refusal).toMatchObject({ code: 'REPAIR_NOT_POSSIBLE', details: { reason: 'NOT_REACHED' } });
 });
 
+interface Searched {
+  readonly isLinked?: boolean;
+  /** What cedar offers in a meeting. */
+  readonly offer?: Offer;
+  /** What it answers over a link, by method. */
+  readonly answers?: Readonly<Record<string, Json>>;
+}
+
 /** The target or the error of a search for `cedar` by a server of the instance `old`. */
-async function search({ isUp = false, isHeard = false, sighting = undefined as object | undefined, answers = {} }) {
+async function search({ isLinked = false, offer, answers = {} }: Searched) {
   const world = createVirtualWorld({ seed: 1 });
-  const parts = {
-    runtime: world.runtime('ash'),
-    timing: { roundMs: 1_000 },
-    self: 'a',
-    roster: { nameOf: () => 'ash' },
-    license: { initial: { license: { vendor: 'acme' } } },
-    peers: { instance: 'old', isUp: () => isUp, isHeard: () => isHeard, failureOf: () => undefined },
-    sightings: { since: () => sighting },
-    calls: { call: async (_peer: string, method: keyof typeof answers) => answers[method] },
+  const ash = partsOfAsh(world.runtime('ash'));
+  const parts: RejoinTargetParts = {
+    ...ash,
+    peers: { ...ash.peers, isUp: () => isLinked, isHeard: () => isLinked },
+    calls: { ...ash.calls, call: async (_peer, method) => answers[method] ?? null },
   };
-  const outcome = findRejoinTarget(parts as unknown as RejoinTargetParts, cedar).catch((error: unknown) => error);
+  const outcome = findRejoinTarget(parts, cedar).catch((error: unknown) => error);
+  if (offer !== undefined) ash.sightings.note(cedar.id, 'new', offer);
   await world.run({ forMs: 10_000 });
   return outcome;
 }
@@ -54,36 +54,28 @@ async function search({ isUp = false, isHeard = false, sighting = undefined as o
 const refused = (reason: string) => ({ details: { reason } });
 
 describe('a server without a link', () => {
-  const priority = { vendor: sha256Hex('acme'), instance: 'new', isYielding: true };
+  const priority = { vendor: sha256Hex('acme'), instance: 'new', serial: 1, rank: 3, servedMs: 0, isYielding: true };
 
-  it.each([
-    ['is joined if it has a leader', { priority }, { server: cedar, instance: 'new' }],
-    [
-      'is not joined while it loses its quorum',
-      { priority: { ...priority, isDissolving: true } },
-      refused('OTHER_LEAVING'),
-    ],
-    ['is not joined without a leader', {}, refused('NO_LEADER')],
-    [
-      'is not joined for another vendor',
-      { priority: { ...priority, vendor: sha256Hex('x') } },
-      refused('OTHER_VENDOR'),
-    ],
-  ])('%s', async (_, sighting, outcome) => {
-    expect(await search({ sighting })).toMatchObject(outcome);
+  it.each<[string, Offer, object]>([
+    ['is joined if it has a leader', priority, { server: cedar, instance: 'new' }],
+    ['is not joined while it loses its quorum', { ...priority, isDissolving: true }, refused('OTHER_LEAVING')],
+    ['is not joined without a leader', 'none', refused('NO_LEADER')],
+    ['is not joined for another vendor', { ...priority, vendor: sha256Hex('x') }, refused('OTHER_VENDOR')],
+  ])('%s', async (_, offer, outcome) => {
+    expect(await search({ offer })).toMatchObject(outcome);
   });
 });
 
 describe('a server with a link', () => {
   function searchLinked(instance: string | null, state: string) {
     const common = { licenseHash: 'hash', isNew: false };
-    const formed = instance && { formation: { instance, members: [{ id: 'c', incarnation: 'x' }] }, ...common };
+    const formed = instance && { formation: { instance, members: [{ id: cedar.id, incarnation: 'x' }] }, ...common };
     const facts = { pid: null, version: null, lastApplied: 1, stateHash: '', hashNotes: [], clockAlarm: false };
     const answers = {
       'forming.state': { kind: formed === null ? 'empty' : 'formed', incarnation: 'x', formed, ...common },
       'status.facts': { state, trouble: null, notices: [], ...facts },
     };
-    return search({ isUp: true, isHeard: true, answers });
+    return search({ isLinked: true, answers });
   }
 
   it.each(['in-control', 'standby'])('is joined if it is %s in another instance', async (state) => {

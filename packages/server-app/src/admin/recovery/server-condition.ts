@@ -18,9 +18,11 @@ export interface ServerCondition {
   readonly isDuplicated: boolean;
 }
 
+export type ConditionStatus = Pick<ServerStatus, 'failure' | 'isDuplicated' | 'view' | 'consensus'>;
+
 /** The part of the condition that does not come from a data directory. */
 export function conditionOf(
-  status: ServerStatus,
+  status: ConditionStatus,
 ): Pick<ServerCondition, 'failure' | 'view' | 'status' | 'isDuplicated'> {
   const { failure, isDuplicated } = status;
   return { failure, view: status.view(), status: status.consensus?.status() ?? null, isDuplicated };

@@ -7,6 +7,6 @@ import type { InstallCommand, VerifiedLicenses } from '@lic/core';
 export function licensesOf({
   texts: [license, ...others],
   hash,
-}: VerifiedLicenses): Pick<InstallCommand, 'license' | 'others' | 'licenseHash'> {
+}: Pick<VerifiedLicenses, 'texts' | 'hash'>): Pick<InstallCommand, 'license' | 'others' | 'licenseHash'> {
   return { license, ...(others.length === 0 ? {} : { others }), licenseHash: hash };
 }

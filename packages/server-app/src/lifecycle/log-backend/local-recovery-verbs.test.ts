@@ -1,27 +1,53 @@
+import { LedgerFixture } from '@lic/core/internal/testing';
 import { LicError } from '@lic/interfaces';
-import { createVirtualWorld } from '@lic/testkit';
+import { createMemoryLogStore, createVirtualWorld, MemoryDisk } from '@lic/testkit';
 import { describe, expect, it, vi } from 'vitest';
 import type { AskedRejoin } from '../../admin/recovery/recovery-verbs.ts';
+import { FormationOverride } from '../../cluster/forming/formation-override.ts';
+import { viewIn } from '../../cluster/replica/server-status.test.fixture.ts';
 import { LocalRecoveryVerbs, type LocalRecoveryVerbsParts } from './local-recovery-verbs.ts';
 
 const cedar = { server: { id: 'c', name: 'cedar', rank: 3, addresses: [] }, instance: 'new' };
-const status = { failure: null, isDuplicated: false, view: () => ({ state: 'isolated' }) };
-const fullStore = { checkRoom: () => Promise.reject(new LicError('STORE_FULL', 'The disk is full.')) };
+const status: LocalRecoveryVerbsParts['status'] = {
+  failure: null,
+  isDuplicated: false,
+  ending: undefined,
+  waitingFor: null,
+  consensus: undefined,
+  view: () => viewIn('isolated'),
+};
+const license: LocalRecoveryVerbsParts['license'] = {
+  initial: { hash: 'hash' },
+  read: async () => ({ license: new LedgerFixture([{ name: 'cad', count: 1 }]).ledger.license()! }),
+  checkNamed() {},
+};
+const fullStore = Object.assign(createMemoryLogStore(new MemoryDisk()), {
+  checkRoom: () => Promise.reject(new LicError('STORE_FULL', 'The disk is full.')),
+});
 
 /** The verbs of an isolated server with an intact log. */
-function isolatedServer(changes: object = {}) {
+function isolatedServer(changes: Partial<LocalRecoveryVerbsParts> = {}) {
+  const runtime = createVirtualWorld({ seed: 1 }).runtime('ash');
   const restart = vi.fn();
-  const parts = {
-    runtime: createVirtualWorld({ seed: 1 }).runtime('ash'),
+  const verbs = new LocalRecoveryVerbs({
+    runtime,
+    self: 'ash',
     options: {},
-    store: {},
+    store: createMemoryLogStore(new MemoryDisk()),
+    override: new FormationOverride(runtime),
     status,
-    license: { initial: { hash: 'hash' }, read: async () => ({}), checkNamed: () => {} },
-    directory: () => ({ facts: { directory: 'formed' } }),
+    license,
+    directory: () => ({
+      facts: { directory: 'formed', isRecovering: false, damage: undefined },
+      recordStore: undefined,
+    }),
+    joined: Promise.resolve(),
     restart,
+    suspend: vi.fn(),
+    recover: vi.fn(),
     ...changes,
-  };
-  return { verbs: new LocalRecoveryVerbs(parts as unknown as LocalRecoveryVerbsParts), restart };
+  });
+  return { verbs, restart };
 }
 
 describe('a rejoin', () => {
@@ -54,10 +80,10 @@ describe('a rejoin', () => {
   });
 
   it.each([
-    ['RESTARTING', { status: { ...status, ending: { why: 'It is stopping.' } } }],
+    ['RESTARTING', { status: { ...status, ending: { why: 'It is stopping.', isRestarting: false } } }],
     ['IDENTITY_IN_USE', { status: { ...status, isDuplicated: true } }],
     ['FOLDER_FORMAT_UNKNOWN', { status: { ...status, failure: { code: 'FOLDER_FORMAT_UNKNOWN', message: '' } } }],
-    ['LICENSE_FILE', { license: { read: () => Promise.reject(new Error('No such file.')), checkNamed: () => {} } }],
+    ['LICENSE_FILE', { license: { ...license, read: () => Promise.reject(new Error('No such file.')) } }],
   ])('is refused for the reason %s', async (reason, changes) => {
     const { verbs, restart } = isolatedServer(changes);
     await expect(verbs.rejoin(asked)).rejects.toMatchObject({ code: 'REPAIR_NOT_POSSIBLE', details: { reason } });

@@ -26,7 +26,7 @@ export interface LocalRecoveryVerbsParts extends RecoveryContext {
   readonly store: LogStore;
   readonly override: FormationOverride;
   /** Undefined until it is open. */
-  readonly directory: () => DataDirectory | undefined;
+  readonly directory: () => Pick<DataDirectory, 'facts' | 'recordStore'> | undefined;
 }
 
 /** The verbs of a server that has its log on a disk of its own. */

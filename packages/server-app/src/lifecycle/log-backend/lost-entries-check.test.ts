@@ -1,12 +1,41 @@
-import { LicError, silentLogger } from '@lic/interfaces';
+import { createLedger } from '@lic/core';
+import { timingProfiles } from '@lic/core/internal';
+import { type ConsensusState, LicError, type Runtime, silentLogger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
+import type { Json, PeerCalls } from '../../cluster/peers/peer-calls.ts';
+import { consensusIn, viewIn } from '../../cluster/replica/server-status.test.fixture.ts';
 import { LostEntriesCheck, type LostEntriesCheckParts } from './lost-entries-check.ts';
+
+const hang = () => new Promise<never>(() => {});
+
+/** A server with 3 records and one peer. Its disk and log hang. */
+function partsIn(state: ConsensusState, runtime: Runtime): Omit<LostEntriesCheckParts, 'calls'> {
+  const ledger = createLedger({ verifyLicense: () => undefined });
+  const consensus = { ...consensusIn(state), readBarrier: hang };
+  return {
+    runtime,
+    logger: silentLogger,
+    timing: { ...timingProfiles.lan, roundMs: 100 },
+    peers: { peers: () => ['peer'], isUp: () => true },
+    ledger: { ...ledger, usage: () => ({ ...ledger.usage(), records: 3, hash: 'third' }) },
+    status: { onChange() {}, view: () => viewIn(state), consensus, isServing: false },
+    suspensions: { isSuspended: false },
+    usage: { hashOf: hang },
+    recover: hang,
+  };
+}
+
+interface Condition {
+  readonly isSuspended?: boolean;
+  readonly isUp?: boolean;
+  readonly state?: ConsensusState;
+}
 
 /** How often a fenced server sends its position in 5 s to a peer whose first calls fail with these codes. */
 async function announcements(
   failures: string[],
-  { isSuspended = false, isUp = true, state = 'fenced' } = {},
+  { isSuspended = false, isUp = true, state = 'fenced' }: Condition = {},
 ): Promise<number> {
   const world = createVirtualWorld({ seed: 1 });
   let count = 0;
@@ -16,17 +45,12 @@ async function announcements(
     if (code !== undefined) throw new LicError(code, 'The call has failed.');
     return null;
   };
-  const parts = {
-    runtime: world.runtime('fenced'),
-    logger: silentLogger,
-    timing: { roundMs: 100 },
+  new LostEntriesCheck({
+    ...partsIn(state, world.runtime('fenced')),
     peers: { peers: () => ['peer'], isUp: () => isUp },
-    calls: { call, handle: () => {} },
-    ledger: { usage: () => ({ records: 3, hash: 'third' }), summary: () => ({ recoveredAtMs: null }) },
-    status: { onChange: () => {}, consensus: { status: () => ({ state }) } },
+    calls: { call, handle() {} },
     suspensions: { isSuspended },
-  };
-  new LostEntriesCheck(parts as unknown as LostEntriesCheckParts).start();
+  }).start();
   await world.run({ forMs: 5_000 });
   return count;
 }
@@ -43,31 +67,19 @@ it('announces nothing if it has suspended itself, since its state may be wrong',
   expect(await announcements([], { isSuspended: true })).toBe(0);
 });
 
-it.each([{ state: 'standby' }, { isUp: false }])('announces nothing for %j', async (condition) => {
+it.each<Condition>([{ state: 'standby' }, { isUp: false }])('announces nothing for %j', async (condition) => {
   expect(await announcements([], condition)).toBe(0);
 });
 
-/** A server with 3 records, whose disk and log hang. Its peer answers with these positions. */
-function hangingServer(state: string, positions: readonly object[] = []) {
+/** A server whose peer answers with these positions. */
+function hangingServer(state: ConsensusState, positions: readonly Json[] = []) {
   const world = createVirtualWorld({ seed: 1 });
-  const handlers = new Map<string, (params: unknown) => unknown>();
-  const hang = () => new Promise(() => {});
-  const parts = {
-    runtime: world.runtime('leader'),
-    logger: silentLogger,
-    timing: { roundMs: 100 },
-    peers: { peers: () => ['peer'], isUp: () => true },
-    calls: { call: async () => positions, handle: handlers.set.bind(handlers) },
-    ledger: { usage: () => ({ records: 3, hash: 'third' }), summary: () => ({ recoveredAtMs: null }) },
-    status: {
-      onChange: () => {},
-      view: () => ({ state, term: 1 }),
-      consensus: { status: () => ({ state }), readBarrier: hang },
-    },
-    suspensions: { isSuspended: false },
-    usage: { hashOf: hang },
-  };
-  return { world, handlers, check: new LostEntriesCheck(parts as unknown as LostEntriesCheckParts) };
+  const handlers = new Map<string, Parameters<PeerCalls['handle']>[1]>();
+  const check = new LostEntriesCheck({
+    ...partsIn(state, world.runtime('leader')),
+    calls: { call: async () => positions, handle: (method, handler) => void handlers.set(method, handler) },
+  });
+  return { world, handlers, check };
 }
 
 it("delays grants as soon as a peer's answer proves a loss", async () => {
@@ -78,9 +90,9 @@ it("delays grants as soon as a peer's answer proves a loss", async () => {
 });
 
 describe('a server whose disk and log hang while a fenced server announces a position', () => {
-  function announced(records: number, hash: string, state = 'in-control') {
+  function announced(records: number, hash: string, state: ConsensusState = 'in-control') {
     const { world, handlers, check } = hangingServer(state);
-    const announce = () => handlers.get('log.fenced')?.({ records, hash, recoveredAtMs: 0 });
+    const announce = () => handlers.get('log.fenced')?.({ records, hash, recoveredAtMs: 0 }, 'peer');
     announce();
     return { world, check, announce };
   }

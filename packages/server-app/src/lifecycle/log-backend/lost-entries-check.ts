@@ -30,8 +30,11 @@ interface Report {
 }
 
 export interface LostEntriesCheckParts
-  extends RecordWitnesses,
-    Pick<ServerContext, 'runtime' | 'logger' | 'timing' | 'peers' | 'calls'> {
+  extends Pick<RecordWitnesses, 'usage'>,
+    Pick<ServerContext, 'runtime' | 'logger' | 'timing' | 'calls'> {
+  readonly peers: Pick<ServerContext['peers'], 'peers' | 'isUp'>;
+  readonly ledger: Pick<ServerContext['ledger'], 'usage' | 'summary'>;
+  readonly status: Pick<ServerContext['status'], 'view' | 'consensus' | 'onChange' | 'isServing'>;
   /** Commits a recovery while this server serves sessions. */
   readonly recover: () => Promise<void>;
   readonly suspensions: Pick<Suspensions, 'isSuspended'>;

@@ -11,8 +11,9 @@ import { findHistories, type Histories } from './histories.ts';
 import { lostNotice } from './link-notices.ts';
 import type { KnownServer } from './report-notices.ts';
 
-export interface ServerSurveyParts
-  extends Pick<ServerContext, 'ledger' | 'peers' | 'calls' | 'clock' | 'timing' | 'facts'> {
+export interface ServerSurveyParts extends Pick<ServerContext, 'ledger' | 'calls' | 'timing' | 'facts'> {
+  readonly peers: Pick<ServerContext['peers'], 'self' | 'peers' | 'failureOf' | 'lastContactMs'>;
+  readonly clock: Pick<ServerContext['clock'], 'reports'>;
   readonly status: Pick<ServerStatus, 'consensus'>;
   readonly roster: Pick<PeerRoster, 'servers' | 'memberOf'>;
   /** If absent, the servers' addresses are not checked. */

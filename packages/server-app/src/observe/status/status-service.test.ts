@@ -1,12 +1,10 @@
 import { createLedger } from '@lic/core';
-import { type ConsensusStatus, silentLogger } from '@lic/interfaces';
+import { type ConsensusState, silentLogger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
-import type { TriadClock } from '../../cluster/clock/triad-clock.ts';
 import type { Json, PeerCalls } from '../../cluster/peers/peer-calls.ts';
 import { RivalSightings } from '../../cluster/peers/rival-sightings.ts';
-import type { TriadPeers } from '../../cluster/peers/triad-peers.ts';
-import type { LeaderView } from '../../cluster/replica/leader-view.ts';
+import { consensusIn } from '../../cluster/replica/server-status.test.fixture.ts';
 import { refuseStaleReport } from '../../hosted/administration.ts';
 import { StatusService, type StatusServiceParts, statusLimits } from './status-service.ts';
 
@@ -22,13 +20,11 @@ const facts = {
   notices: [],
 };
 
-const members: ConsensusStatus['members'] = [];
-
-function status(state: LeaderView['state'], leader: string): StatusServiceParts['status'] {
+function status(state: ConsensusState, leader: string): StatusServiceParts['status'] {
   return {
     view: () => ({ state, term: 2, leader, trouble: null }),
     onChange() {},
-    consensus: { status: () => ({ members }) as ConsensusStatus, readBarrier: async () => {} },
+    consensus: consensusIn(state),
   };
 }
 
@@ -45,9 +41,9 @@ function reportsBeside(answer: Json, more: Partial<StatusServiceParts> = {}): St
       failureOf: () => undefined,
       isHeard: () => false,
       lastContactMs: () => undefined,
-    } as unknown as TriadPeers,
+    },
     calls: { handle() {}, call: async () => answer } satisfies PeerCalls,
-    clock: { reports: () => [], stampMs: () => 0 } as unknown as TriadClock,
+    clock: { reports: () => [], stampMs: () => 0 },
     timing: { roundMs: 100, electionTimeoutMinMs: 500, electionTimeoutMaxMs: 1_000 },
     status: status('in-control', 'a'),
     facts: async () => ({ ...facts, state: 'in-control' }),

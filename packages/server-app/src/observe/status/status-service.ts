@@ -33,9 +33,11 @@ import { staleRuleNotices } from './stale-rule-notices.ts';
 import { type TriadSituationParts, triadSituationOf } from './triad-situation.ts';
 
 export interface StatusServiceParts
-  extends Pick<ServerContext, 'runtime' | 'logger' | 'ledger' | 'peers' | 'clock' | 'sightings'>,
+  extends Pick<ServerContext, 'runtime' | 'logger' | 'ledger' | 'sightings'>,
     Pick<ServerSurveyParts, 'calls' | 'timing' | 'facts' | 'addresses' | 'relayed'>,
     Pick<TriadSituationParts, 'logRules' | 'yielding'> {
+  readonly peers: ServerSurveyParts['peers'] & TriadSituationParts['peers'];
+  readonly clock: ServerSurveyParts['clock'] & TriadSituationParts['clock'];
   readonly status: Pick<ServerStatus, 'view' | 'onChange' | 'consensus'>;
   readonly roster: Pick<PeerRoster, 'servers' | 'memberOf' | 'voters'>;
   /** See `LeadershipTerm.openFeatures`. */
