@@ -92,7 +92,7 @@ it("delays grants as soon as a peer's answer proves a loss", async () => {
 describe('a server whose disk and log hang while a fenced server announces a position', () => {
   function announced(records: number, hash: string, state: ConsensusState = 'in-control') {
     const { world, handlers, check } = hangingServer(state);
-    const announce = () => handlers.get('log.fenced')?.({ records, hash, recoveredAtMs: 0 }, 'peer');
+    const announce = () => void handlers.get('log.fenced')?.({ records, hash, recoveredAtMs: 0 }, 'peer');
     announce();
     return { world, check, announce };
   }
