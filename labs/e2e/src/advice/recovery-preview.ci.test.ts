@@ -25,10 +25,8 @@ it('names the silent servers, the license and the opening times, and changes not
   expect(stderr).toMatch(/^License on secondary-2:\n {2}\S+, issued \d{4}-\d\d-\d\d$/m);
   expect(stderr).toContain('  in 62 s: compare\n  in 24 h 15 min: all other features\n');
   expect(stderr).toContain(stayStopped);
-  expect(stderr).toContain(
-    '  2. On primary, run `lic repair primary --join secondary-2`',
-    '  4. On secondary-1, run `lic repair secondary-1 --join secondary-2`',
-  );
+  expect(stderr).toContain('  2. On primary, run `lic repair primary --join secondary-2`');
+  expect(stderr).toContain('  4. On secondary-1, run `lic repair secondary-1 --join secondary-2`');
   expect(stderr).not.toContain('twice');
   expect(JSON.parse(stdout)).toMatchObject({
     code: 'NOT_CONFIRMED',

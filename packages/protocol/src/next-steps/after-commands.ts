@@ -28,8 +28,10 @@ export function afterRepair(situation: TriadSituation): TriadSituation {
   const { self, servers, own } = situation;
   const trouble = servers.find(({ name }) => name === self)?.trouble;
   const keepsLog = trouble === 'DISK_FAILED' || trouble === 'DISK_FULL';
-  if (!keepsLog) return afterDiscardingLog(situation);
-  return withOwnState(situation, own.serving.length > 0 ? 'standby' : 'isolated');
+  if (keepsLog) return withOwnState(situation, own.serving.length > 0 ? 'standby' : 'isolated');
+  const [kept] = own.serving;
+  const discardsHistory = situation.history?.kind === 'diverged' && kept !== undefined;
+  return { ...afterDiscardingLog(situation), ...(discardsHistory && { history: { kind: 'discarded', kept } }) };
 }
 
 /** The situation once the server whose view it is has joined the instance of `other`. */

@@ -5,6 +5,7 @@ import type { Step } from './step.ts';
 /** The steps for servers whose logs differ (guarantee M3 Lost disks). */
 export function historySteps(history: HistorySituation, servers: readonly ServerSituation[]): readonly Step[] {
   if (history.kind === 'unelected') return recoverySteps(history.newest, 'newestData', servers);
+  if (history.kind === 'discarded') return [{ action: 'acceptRollback', server: history.kept, why: 'otherHistory' }];
   const { sides } = history;
   return sides.flatMap((kept) => {
     const leaving = sides.flatMap((side) => (side === kept ? [] : side.names));

@@ -237,7 +237,7 @@ describe('the steps that follow', () => {
     [
       'the resync of another history',
       afterRepair({ ...triad({ state: 'fenced' }, leader, standby), history: diverged }),
-      ['wait ash (catchingUp)'],
+      ['acceptRollback birch (otherHistory)'],
     ],
     ['the reopening of a log', afterRepair(triad(diskFailed, leader, standby)), []],
     [

@@ -44,6 +44,8 @@ export interface YieldingSituation {
 /** The logs of one instance's servers differ, because some were restored from older copies (guarantee M3 Lost disks). */
 export type HistorySituation =
   | { readonly kind: 'diverged'; readonly sides: readonly HistorySide[] }
+  /** The servers that keep their history have not accepted the loss of the other one yet. */
+  | { readonly kind: 'discarded'; readonly kept: string }
   /** One server has the newest data, but can't be elected. */
   | { readonly kind: 'unelected'; readonly newest: string };
 

@@ -4,10 +4,11 @@ import type { Denial } from '@lic/core';
 import { durationText, storedExplanation } from '@lic/core/internal';
 import { type Notice, notice } from '@lic/protocol';
 
-/** The notice of the wait. Its advice comes from the next steps. */
+/** The notice of the wait. The next steps replace its advice, except on a shared log. */
 export function yieldingNotice(leftMs: number): Notice {
   const text = `Checkouts of all features are suspended, because seats that another instance granted may still be in use. They will be allowed in ${durationText(leftMs)}.`;
-  return notice('CHECKOUTS_CLOSED', text, { severity: 'warning' });
+  const advice = 'A new leader restarts this wait, so avoid restarting the leader or transferring leadership.';
+  return notice('CHECKOUTS_CLOSED', text, { severity: 'warning', advice });
 }
 
 /** Says in the denial `OTHER_INSTANCE` when the wait ends. `nowMs` is the license time. */

@@ -6,6 +6,7 @@ import type { Json, PeerCalls } from '../../cluster/peers/peer-calls.ts';
 import { RivalSightings } from '../../cluster/peers/rival-sightings.ts';
 import { consensusIn } from '../../cluster/replica/server-status.test.fixture.ts';
 import { refuseStaleReport } from '../../hosted/administration.ts';
+import { yieldingNotice } from '../../sessions/yielding-wait.ts';
 import { StatusService, type StatusServiceParts, statusLimits } from './status-service.ts';
 
 const facts = {
@@ -78,6 +79,18 @@ describe('a report with the facts of a peer', () => {
   ])('is still produced if a peer answers with %s, and lists it as unreachable', async (_what, answer) => {
     expect(await states(reportsBeside(answer))).toEqual(['in-control', 'unreachable']);
   });
+});
+
+it('has the next steps also if the reporting server is being replaced', async () => {
+  const failed = { ...facts, trouble: 'The disk has failed.', troubleCause: { code: 'DISK_FAILED' } };
+  const servers = [{ id: 'b', name: 'server-b', rank: 1, addresses: [] }];
+  const reports = reportsBeside(failed, { roster: { servers, voters: ['a', 'b'], memberOf: () => undefined } });
+  expect((await reports.report(true)).nextSteps).toMatchObject([{ command: 'lic repair server-b' }]);
+});
+
+it('warns of a new leader during the wait for another instance, also on a shared log', async () => {
+  const reports = reportsBeside(facts, { logRules: { isLogShared: true }, notices: () => [yieldingNotice(60_000)] });
+  expect((await reports.report(true)).notices).toEqual([expect.stringContaining('A new leader restarts this wait')]);
 });
 
 it('is built locally and marked stale if the answer of the leader is unreadable', async () => {

@@ -2,6 +2,7 @@
 import { absentIncarnation, type PeerId } from '@lic/interfaces';
 import {
   type InstanceSituation,
+  oneInstance,
   type ServerSituation,
   serverSituationOf,
   type TriadSituation,
@@ -38,11 +39,14 @@ const recentRounds = 50;
 /** The failures that a stopped server or a broken network causes. */
 const networkFailures: ReadonlySet<LinkFailureReason> = new Set(['refused', 'timeout', 'other']);
 
-/** Undefined if the next steps don't apply: on a shared log, and for a server that the license no longer names. */
+/** Undefined on a shared log, where the next steps don't apply. */
 export function triadSituationOf(parts: TriadSituationParts, survey: Survey): TriadSituation | undefined {
   const { peers, roster, logRules } = parts;
   const self = roster.servers.find(({ id }) => id === peers.self);
-  if (self === undefined || logRules.isLogShared) return undefined;
+  if (logRules.isLogShared) return undefined;
+  const history = survey.history?.situation;
+  // A server that is being replaced has no name in the license, and can't join another instance.
+  if (self === undefined) return { ...oneInstance(survey.rows.map(serverSituationOf)), history };
   const own = ownInstance(parts, survey);
   const others = otherInstances(parts, own);
   const all = [own, ...others];
@@ -51,7 +55,7 @@ export function triadSituationOf(parts: TriadSituationParts, survey: Survey): Tr
     servers: survey.rows.map((row) => ({ ...serverSituationOf(row), ...silenceOf(parts, survey, row) })),
     own: withoutLostLeader(own, all),
     others: others.map((one) => withoutLostLeader(one, all)),
-    history: survey.history?.situation,
+    history,
   };
 }
 

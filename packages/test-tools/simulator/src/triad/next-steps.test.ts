@@ -63,6 +63,10 @@ it('an old server that starts alone gives the same advice as the recovered one',
   cluster.server(3).kill();
   await cluster.run(6_000);
   expect(stepsOf(await statusOn(cluster, 1))).toEqual(['start secondary-2']);
+  // That step's way out, if the recovered server is lost.
+  cluster.server(1).kill();
+  await start(cluster, cluster.server(1));
+  expect(stepsOf(await statusOn(cluster, 1))).toEqual(['start secondary-1', 'start secondary-2']);
 });
 
 it('a recovery is not ascribed to the server that leads afterwards', { tags: 'slow' }, async () => {
