@@ -45,12 +45,21 @@ function recoveryOrderOf({ recoveredAtMs }: InstanceSituation): number {
 export function joiningSteps(situation: TriadSituation, kept: InstanceSituation): readonly Step[] {
   const other = kept.serving[0] ?? kept.running[0];
   if (other === undefined) return [];
+  const { self } = situation;
   const outsiders = situation.servers.filter(({ name }) => !belongsTo(situation, kept, name));
   const silent = silentServers(situation).filter((server) => outsiders.includes(server));
   const running = outsiders.filter((server) => !silent.includes(server));
   const rejoin = { action: 'rejoin', other, recoveredAtMs: ownRecoveryOf(situation, kept) } as const;
 
-  const steps: Step[] = running.map(({ name }) => ({ ...rejoin, server: name, why: 'otherInstance' }));
+  const steps: Step[] = running.flatMap(({ name }): Step[] => {
+    const reached = kept.serving.find((member) => !isCut(situation, name, member));
+    const step: Step = { ...rejoin, server: name, other: reached ?? other, why: 'otherInstance' };
+    // This server has just met both, so only a link between the two others can be known to have failed.
+    const needsLink = reached === undefined && isCut(situation, name, other) && ![name, other].includes(self);
+    return needsLink
+      ? [{ action: 'reconnect', server: other, other: name, why: 'linkFailed', heardBy: self }, step]
+      : [step];
+  });
   for (const [at, server] of silent.entries()) {
     const after = namesOf([...running, ...silent.slice(0, at)]);
     const keepStopped = namesOf(silent.slice(at + 1));
@@ -70,6 +79,12 @@ function startSteps(situation: TriadSituation, server: ServerSituation, start: O
   if (link === undefined) return [start];
   const isOrdered = start.keepStopped.length > 0 || (start.why === 'notJoined' && start.after.length > 0);
   return link.why === 'linkFault' && isOrdered ? [link, start] : [link];
+}
+
+function isCut({ servers }: TriadSituation, one: string, other: string): boolean {
+  const reports = (from: string, to: string): boolean =>
+    servers.some(({ name, cutFrom }) => name === from && cutFrom?.includes(to) === true);
+  return reports(one, other) || reports(other, one);
 }
 
 /** Instances with equally old recoveries are ordered by the number of their running servers, and then by rank. */

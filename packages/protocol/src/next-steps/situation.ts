@@ -16,6 +16,8 @@ export interface ServerSituation {
   readonly heardBy?: string | undefined;
   /** For an unreachable server: whether the cause is neither the network nor a stopped process, such as a certificate. */
   readonly hasLinkFault?: boolean;
+  /** The servers that it reports as unreachable over the network, whichever instance they belong to. */
+  readonly cutFrom?: readonly string[];
 }
 
 /** What is known about one instance of the triad (guarantee M9 One instance grants). All lists are ordered by rank. */

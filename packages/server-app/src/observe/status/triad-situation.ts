@@ -37,7 +37,7 @@ interface VotingInstance extends InstanceSituation {
 /** A server counts as running for this many rounds after a meeting. There is one at least every 10 rounds. */
 const recentRounds = 50;
 /** The failures that a stopped server or a broken network causes. */
-const networkFailures: ReadonlySet<LinkFailureReason> = new Set(['refused', 'timeout', 'other']);
+const networkFailures: ReadonlySet<string> = new Set<LinkFailureReason>(['refused', 'timeout', 'other']);
 
 /** Undefined on a shared log, where the next steps don't apply. */
 export function triadSituationOf(parts: TriadSituationParts, survey: Survey): TriadSituation | undefined {
@@ -52,7 +52,11 @@ export function triadSituationOf(parts: TriadSituationParts, survey: Survey): Tr
   const all = [own, ...others];
   return {
     self: self.name,
-    servers: survey.rows.map((row) => ({ ...serverSituationOf(row), ...silenceOf(parts, survey, row) })),
+    servers: survey.rows.map((row) => ({
+      ...serverSituationOf(row),
+      ...silenceOf(parts, survey, row),
+      cutFrom: cutFrom(parts, survey, row),
+    })),
     own: withoutLostLeader(own, all),
     others: others.map((one) => withoutLostLeader(one, all)),
     history,
@@ -140,6 +144,13 @@ function silenceOf(
   if (earlierFailures.get(id) === undefined) return {};
   const witness = roster.servers.find((server) => hears(gathered.get(server.id), id));
   return { heardBy: witness?.name };
+}
+
+function cutFrom({ roster }: TriadSituationParts, { gathered }: Survey, { name }: Survey['rows'][number]): string[] {
+  const id = roster.servers.find((server) => server.name === name)?.id;
+  const unlinked = (id === undefined ? undefined : gathered.get(id)?.unlinked) ?? [];
+  const cut = unlinked.filter(({ failure }) => failure !== undefined && networkFailures.has(failure.reason));
+  return namesWhere(roster.servers, (server) => cut.some(({ peer }) => peer === server.id));
 }
 
 /** Servers up to 1.0.0 report only the links that are down, and those up to 0.4.0 none. */
