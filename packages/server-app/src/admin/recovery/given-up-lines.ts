@@ -4,7 +4,7 @@ const sections = [
   [
     'seats',
     'Held seats',
-    'These seats will be revoked, unless the sessions that hold them also exist on the other instance. Tell the listed users to save their work and check out their seats again.',
+    'These seats will be revoked, unless the other instance can resume their sessions. Tell the listed users to save their work and check out their seats again.',
   ],
   [
     'borrows',

@@ -1,6 +1,8 @@
 import { parseUsageLine } from '@lic/core';
 import { errorMessage } from '@lic/interfaces';
 import type { VerbResult } from '@lic/protocol/api';
+import { countedIn } from '../../cluster/peers/first-consumptions.ts';
+import type { Fork } from '../../cluster/peers/record-comparisons.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { joinedMembers } from '../../cluster/rivals/instance-members.ts';
 import type { UsageRecorder } from '../../usage/usage-recorder.ts';
@@ -41,7 +43,7 @@ export async function findGivenUp(parts: RejoinPreviewParts, target: RejoinTarge
       unknown.push(
         `One of the two instances has deleted the usage records up to number ${fork.low}, so only later records were compared.`,
       );
-    unknown.push(...(await readUnshared(parts, fork.low + 1, unshared)));
+    unknown.push(...(await readUnshared(parts, fork, unshared)));
   }
   const { state } = status.view();
   const hasQuorum = state === 'in-control' || state === 'standby';
@@ -76,9 +78,11 @@ function wasListedBefore(
 /** Returns a sentence if records are left unread. */
 async function readUnshared(
   { usage }: RejoinPreviewParts,
-  from: number,
+  fork: Fork,
   unshared: UnsharedRecords,
 ): Promise<readonly string[]> {
+  const from = fork.low + 1;
+  const isCountedThere = countedIn(fork.consumptions ?? []);
   let next = from;
   try {
     for (;;) {
@@ -90,7 +94,7 @@ async function readUnshared(
         ];
       for (const line of page.lines) {
         const record = parseUsageLine(line);
-        if (record !== undefined) unshared.add(record);
+        if (record !== undefined && !isCountedThere(record)) unshared.add(record);
       }
       next += page.lines.length;
     }

@@ -1,11 +1,19 @@
 import { errorCode, isLicError, LicError, type PeerId } from '@lic/interfaces';
 import * as z from 'zod';
+import { type ConsumptionMark, consumptionLimits, consumptionMarkSchema } from './first-consumptions.ts';
 import { decodeControl, encodeBytes, encodeControl, frameType } from './peer-frames.ts';
 import { type Offer, offerSchema } from './rival-priority.ts';
 
 /** The most records in one question. */
 export const questionRecordsMax = 8;
-const questionSchema = z.object({ numbers: z.array(z.int().min(1)).max(questionRecordsMax) });
+/** Asks for the first consumptions from record `from` on, without the first `skip` of them. */
+const consumptionsQuestionSchema = z.object({ from: z.int().min(1), skip: z.int().min(0) });
+export type ConsumptionsQuestion = z.infer<typeof consumptionsQuestionSchema>;
+/** Servers up to 1.0.0 ignore `consumptions`. */
+const questionSchema = z.object({
+  numbers: z.array(z.int().min(1)).max(questionRecordsMax),
+  consumptions: consumptionsQuestionSchema.optional(),
+});
 
 /**
  * What a server has under the number of a usage record: its hash, or `absent` if its record is shorter, `deleted`, or
@@ -14,12 +22,15 @@ const questionSchema = z.object({ numbers: z.array(z.int().min(1)).max(questionR
 const recordMarkSchema = z.union([z.string().regex(/^[0-9a-f]{64}$/), z.enum(['absent', 'deleted', 'later'])]);
 export type RecordMark = z.infer<typeof recordMarkSchema>;
 
-export type AskMarks = (numbers: readonly number[]) => Promise<readonly RecordMark[]>;
+/** What one instance can ask another about its usage record. */
+export interface RecordQuestions {
+  marksOf(numbers: readonly number[]): Promise<readonly RecordMark[]>;
+  consumptionsOf(question: ConsumptionsQuestion): Promise<readonly ConsumptionMark[]>;
+}
 
 /** The optional end of a meeting, in which the side that dialled compares usage records. Methods may reject. */
-export interface RecordExchange {
-  ask(peer: PeerId, askMarks: AskMarks): Promise<void>;
-  marksOf(numbers: readonly number[]): Promise<readonly RecordMark[]>;
+export interface RecordExchange extends RecordQuestions {
+  ask(peer: PeerId, theirs: RecordQuestions): Promise<void>;
 }
 
 /** This server's side of a meeting with a server of another instance, which has proved its key. No method rejects. */
@@ -79,9 +90,7 @@ export async function meetRival(
   }
   const { records } = handler;
   if (records === undefined) return;
-  const questions = isInitiator
-    ? records.ask(peer, (numbers) => askQuestion(connection, numbers))
-    : answerQuestions(connection, records);
+  const questions = isInitiator ? records.ask(peer, questionsTo(connection)) : answerQuestions(connection, records);
   // Either side may close the connection now. The next meeting continues an unfinished comparison.
   await questions.catch(() => {});
 }
@@ -109,15 +118,25 @@ async function exchangeOffers(
 /** Answers until the other side ends the meeting, which it usually does without a question. */
 async function answerQuestions(connection: RivalConnection, records: RecordExchange): Promise<void> {
   for (;;) {
-    const { numbers } = await receive(connection, questionSchema);
-    await send(connection, { marks: await records.marksOf(numbers) });
+    const { numbers, consumptions } = await receive(connection, questionSchema);
+    const consumed = consumptions && (await records.consumptionsOf(consumptions));
+    await send(connection, { marks: await records.marksOf(numbers), consumed });
   }
 }
 
-async function askQuestion(connection: RivalConnection, numbers: readonly number[]): Promise<readonly RecordMark[]> {
-  await send(connection, { numbers });
-  const answerSchema = z.object({ marks: z.array(recordMarkSchema).length(numbers.length) });
-  return (await receive(connection, answerSchema)).marks;
+function questionsTo(connection: RivalConnection): RecordQuestions {
+  return {
+    async marksOf(numbers) {
+      await send(connection, { numbers });
+      const answerSchema = z.object({ marks: z.array(recordMarkSchema).length(numbers.length) });
+      return (await receive(connection, answerSchema)).marks;
+    },
+    async consumptionsOf(consumptions) {
+      await send(connection, { numbers: [], consumptions });
+      const consumed = z.array(consumptionMarkSchema).max(consumptionLimits.inAnswerMax).default([]);
+      return (await receive(connection, z.object({ consumed }))).consumed;
+    },
+  };
 }
 
 async function send(connection: RivalConnection, message: Offer | object): Promise<void> {
