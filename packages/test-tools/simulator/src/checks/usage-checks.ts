@@ -7,12 +7,13 @@ import type { Fail } from './violation.ts';
 export async function usageFilesOf(
   server: ClusterServer,
   isWanted = (name: string): boolean => readUsageFileName(name) !== undefined,
+  directory = usageDirectory,
 ): Promise<ReadonlyMap<string, string>> {
   const fileSystem = server.disk.fileSystem();
   const files = new Map<string, string>();
-  for (const name of (await fileSystem.list(usageDirectory)).sort()) {
+  for (const name of (await fileSystem.list(directory)).sort()) {
     if (!isWanted(name)) continue;
-    const file = await fileSystem.open(`${usageDirectory}/${name}`, 'read');
+    const file = await fileSystem.open(`${directory}/${name}`, 'read');
     const bytes = new Uint8Array(await file.sizeBytes());
     await file.read(bytes, bytes.length, 0);
     await file.close();

@@ -1,7 +1,7 @@
 /**
  * The properties that a run may violate: the invariants, guarantees C1 Covered grants and F8 In sync, queue order, the
  * licensing `rules` of the reference model, the usage record, seats `kept` by connected clients, the clients'
- * `history`, progress after the last fault, and assertions (`bug`).
+ * `history`, the status's `advice`, progress after the last fault, and assertions (`bug`).
  */
 export type BrokenPromise =
   | 'I1'
@@ -19,6 +19,7 @@ export type BrokenPromise =
   | 'usage'
   | 'kept'
   | 'history'
+  | 'advice'
   | 'progress'
   | 'bug';
 

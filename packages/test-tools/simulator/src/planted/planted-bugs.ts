@@ -6,6 +6,7 @@ import { meterBugs } from './bugs/meter-bugs.ts';
 import { policyBugs } from './bugs/policy-bugs.ts';
 import { recoveryBugs } from './bugs/recovery-bugs.ts';
 import { replicationBugs } from './bugs/replication-bugs.ts';
+import { returnBugs } from './bugs/return-bugs.ts';
 import { sessionBugs } from './bugs/session-bugs.ts';
 import { storageBugs } from './bugs/storage-bugs.ts';
 import type { PlantedBug } from './planted-bug.ts';
@@ -22,4 +23,5 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...policyBugs,
   ...coverageBugs,
   ...recoveryBugs,
+  ...returnBugs,
 ];

@@ -47,7 +47,7 @@ export const usage = `npm run sim -- [--seeds N] [--seed S] [--seconds V] [--for
   --shrink         if the run fails, look for the smallest schedule that breaks the same promise, and write it to a file
   --history FILE   for one seed or schedule: write the clients' calls and outcomes as JSON Lines
   --in-sync        search for a false "In sync": lasting conditions, then the loss of a server
-  --site-loss      search for a doubled seat: the loss of two servers, a recovery, and their rejoin
+  --site-loss      search for a doubled seat or false advice: the loss of two servers, and their return
   --planted-bugs   put known bugs into the sources, one by one, and require that each is found within N seeds (default 400)
   --bug NAME       with it: only this one
   --record         with --planted-bugs: record for the tests which seeds found them`;

@@ -16,7 +16,8 @@ export async function expectAllSeats(
   { cluster, instance, auditor }: { readonly cluster: Cluster; readonly instance: Instance; readonly auditor: Users },
   waitMs: number,
 ): Promise<void> {
-  const features = ledgerOf(await instance.leader()).license()?.features ?? [];
+  const licensed = ledgerOf(await instance.leader()).license()?.features ?? [];
+  const features = licensed.filter(({ metered }) => metered === undefined);
   // Suites, tokens and higher versions come first, because they would also serve the other checkouts.
   const covers = ({ suite, tokens }: Feature): boolean => (suite ?? tokens) !== undefined;
   for (const feature of [...features.filter(covers), ...features.filter((one) => !covers(one)).toReversed()]) {

@@ -2,12 +2,20 @@ import type { GrantView, Ledger } from '@lic/core';
 import { minuteMs } from '@lic/interfaces';
 import { Beliefs, type Believed } from '../checks/beliefs.ts';
 import { countedSeats, type Feature } from '../cluster/cluster-license.ts';
-import { ledgerOf, type Stage } from './stage.ts';
+import { instanceOf, leadersWith, ledgerOf, type Stage } from './stage.ts';
 
 /** A smaller gain of license time is no leap: it only catches up after a pause between commands. */
 const leapMsMin = 10 * minuteMs;
 
 type Seats = Believed & { readonly version: string };
+
+interface Origin {
+  readonly host: string;
+  readonly id: string;
+  readonly isBorrow: boolean;
+  /** The instance that has granted the seats. Undefined if that is not certain. */
+  readonly instance: string | undefined;
+}
 
 /**
  * Counts the seats that clients believe they hold, whichever instance has granted them, against each pool (I3). It
@@ -17,14 +25,17 @@ export class HeldSeats {
   readonly #stage: Stage;
   readonly #beliefs: Beliefs;
   readonly #licensed = new Map<string, number>();
+  /** Counts each instance's seats apart, so that they still count while there is a rival. */
+  readonly #beliefsByInstance: Beliefs;
   /** Keyed by a number of their own, since two instances may give the same id to different grants. */
-  readonly #seats = new Map<string, { readonly host: string; readonly id: string; readonly isBorrow: boolean }>();
+  readonly #seats = new Map<string, Origin>();
   /** The largest difference between license time and the world's time so far, ms. Undefined until the clocks leap. */
   #leadMs: number | undefined;
 
   constructor(stage: Stage) {
     this.#stage = stage;
     this.#beliefs = new Beliefs((pool) => this.#licensed.get(pool) ?? 0, stage.fail);
+    this.#beliefsByInstance = new Beliefs((pool) => this.#licensed.get(pool.replace(/ in .*/, '')) ?? 0, stage.fail);
   }
 
   /** Called before a license is loaded. */
@@ -55,6 +66,19 @@ export class HeldSeats {
   check(): void {
     this.#followLicenseTime();
     this.#beliefs.check();
+    this.#beliefsByInstance.check();
+  }
+
+  /**
+   * Two instances have leaders, which guarantee M5 Recovery excludes. From now on only the seats of the instance that
+   * `grantsAlone` count against those of other instances.
+   */
+  rivalsRun(grantsAlone: string | undefined): void {
+    for (const [key, { instance }] of this.#seats) {
+      if (grantsAlone !== undefined && instance === grantsAlone) continue;
+      if (this.#beliefs.isHeld(key)) this.#stage.reached('excused: a seat of one of two instances');
+      this.#beliefs.release(key);
+    }
   }
 
   /** Stops counting what guarantee M5 Recovery excludes. `lost`: the ledgers of the servers that have stopped. */
@@ -94,16 +118,22 @@ export class HeldSeats {
   }
 
   #releaseBorrows(): void {
-    for (const [key, { isBorrow }] of this.#seats) if (isBorrow) this.#beliefs.release(key);
+    for (const [key, { isBorrow }] of this.#seats) {
+      if (!isBorrow) continue;
+      this.#beliefs.release(key);
+      this.#beliefsByInstance.release(key);
+    }
   }
 
   #add(host: string, seats: Seats, kind: 'grant' | 'borrow'): void {
     const key = String(this.#seats.size);
     const { feature, version, count } = seats.takes ?? seats;
-    this.#seats.set(key, { host, id: seats.id, isBorrow: kind === 'borrow' });
-    this.#beliefs.add(host, {
+    const [leader, ...others] = leadersWith(this.#stage.cluster, host, seats.id);
+    const instance = leader === undefined || others.length > 0 ? undefined : instanceOf(leader);
+    this.#seats.set(key, { host, id: seats.id, isBorrow: kind === 'borrow', instance });
+    const believedIn = (pool: string): Believed => ({
       id: key,
-      feature: `${feature} ${version}`,
+      feature: pool,
       count,
       share: seats.share && `${host} ${seats.share}`,
       get holds() {
@@ -113,5 +143,7 @@ export class HeldSeats {
         return seats.ended;
       },
     });
+    this.#beliefs.add(host, believedIn(`${feature} ${version}`));
+    if (instance !== undefined) this.#beliefsByInstance.add(host, believedIn(`${feature} ${version} in ${instance}`));
   }
 }

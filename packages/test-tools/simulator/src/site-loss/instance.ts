@@ -12,7 +12,7 @@ const repeatMs = 3_000;
 /** The share of recoveries and rejoins whose server crashes, and the latest time for that after the answer, ms. */
 const crash = { share: 0.2, afterMsMax: 600 };
 
-/** The newest instance of the triad, and what an operator does to it. Servers outside it are stopped (guarantee M5 Recovery). */
+/** The newest instance of the triad, and what an operator does to it. It follows the runbook (guarantee M5 Recovery). */
 export class Instance {
   readonly #stage: Stage;
   readonly #random: SeededRandom;
@@ -35,7 +35,9 @@ export class Instance {
   /** Waits until all members vote and one of them leads, and returns that one. */
   async leader(): Promise<ClusterServer> {
     await this.need('a leader, and a vote for each member', () => this.#isSettled());
-    return this.#stage.cluster.leader();
+    const leaders = () => this.#members.filter(({ state }) => state === 'in-control');
+    await this.need('one leader', () => leaders().length === 1);
+    return leaders()[0] as ClusterServer;
   }
 
   /** Advances time until `holds` returns true. Throws a {@link Violation} if that takes too long. */
@@ -56,7 +58,7 @@ export class Instance {
     return answer.t === 'error' ? answer.code : 'done';
   }
 
-  /** Lets the survivor continue alone. All other members must have stopped. */
+  /** Lets the survivor continue alone. It must reach no other member. */
   async recover(survivor: ClusterServer): Promise<void> {
     this.#members = [survivor];
     const hasCrashed = await this.#carryOut(survivor, { verb: 'recover' });
@@ -77,6 +79,11 @@ export class Instance {
     this.#members = [...this.#members, server];
     const hasCrashed = await this.#carryOut(server, { verb: 'rejoin', join });
     if (hasCrashed) reached('a crash during a rejoin');
+  }
+
+  /** All servers have joined one instance by other means. */
+  reunited(): void {
+    this.#members = this.#stage.cluster.servers;
   }
 
   async restart(server: ClusterServer, how: 'kill' | 'stop'): Promise<void> {

@@ -14,6 +14,13 @@ const borrow = { longestSeconds: 10, countMax: 2 };
 /** The feature that opens first, and that nothing covers until a reload. */
 export const view = { name: 'view', version: '1.0' };
 
+/** The features that only seeds with an administrator have. No reload changes them, and the workers don't ask for them. */
+export const returnFeatures = {
+  meter: { name: 'render', version: '1.0', count: 100_000, metered: 'once' },
+  travel: { name: 'travel', version: '1.0', count: 3, borrow: { longestSeconds: 86_400, countMax: 3 } },
+  desk: { name: 'desk', version: '1.0', count: 4, leaseSeconds: 15 },
+} as const satisfies Record<string, Feature>;
+
 /** Generates features with different leases. One or more have the longest. */
 export function generateFeatures(random: SeededRandom, longLeaseSeconds: number): readonly Feature[] {
   const leases = [shortLeaseSeconds, Math.round(longLeaseSeconds / 2), longLeaseSeconds];

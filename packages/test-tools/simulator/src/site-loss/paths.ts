@@ -23,11 +23,36 @@ const siteLossPaths = [
   'a rejoin during the wait',
   'a rejoin after the wait',
   'a crash during a rejoin',
+  'both old servers boot on their own',
+  'an old instance yields',
+  'the recovered instance yields',
+  'connections are reset while two instances run',
+  'advice from a lone old server',
+  'advice with alternatives',
+  'advice that was out of date',
+  'an advised start',
+  'an advised repair of a link',
+  'an advised rejoin',
+  'an advised wait',
+  'two rejoins in opposite directions',
+  'the old data is kept',
+  'units on the lists of two servers',
+  'a listed borrow is presented',
+  'a listed return is repeated',
+  'excused: a seat of one of two instances',
+  'excused: a holder had moved to the instance that was given up',
+  'excused: a consumption repeated while two instances run',
   'excused: a borrow that the survivor lacks',
   'excused: a lease extension that the survivor lacks',
 ] as const;
 
-export type SiteLossPath = (typeof siteLossPaths)[number];
+/** Exceptions that 300 fresh seeds may miss. */
+type RarestPath =
+  | 'excused: a seat lost while a link is down'
+  | 'excused: a session that both instances have'
+  | 'excused: a holder returns too late to the old site';
+
+export type SiteLossPath = (typeof siteLossPaths)[number] | RarestPath;
 
 /** So many seeds must reach every path. */
 const seedsForAllPaths = 300;

@@ -10,16 +10,16 @@ import { Trace } from '../simulation/trace.ts';
 import { expectAllSeats, expectOneState } from './convergence.ts';
 import { HeldSeats } from './held-seats.ts';
 import { Instance } from './instance.ts';
-import { type LicenseChange, productNames, shortLeaseSeconds, view, withChange } from './licenses.ts';
+import { type LicenseChange, productNames, returnFeatures, shortLeaseSeconds, view, withChange } from './licenses.ts';
+import { Losses } from './losses.ts';
 import type { SiteLossPath } from './paths.ts';
-import type { Scenario, SiteLoss, Step } from './scenario.ts';
+import { SiteReturn } from './return/site-return.ts';
+import type { Scenario, Step } from './scenario.ts';
 import { isWaiting, ledgerOf, type Stage } from './stage.ts';
 import { Users, type UsersParts } from './users.ts';
 
 /** The last ledger version with one wait for all features. */
 const singleWaitVersion = 14;
-/** Long enough for the other site to elect a leader, and to grant all seats, ms. */
-const partitionMs = { lan: 3_000, wan: 6_000 };
 /** License time follows a leap of less than an hour immediately (guarantee T2 No leaps). */
 const leapMs = 20 * minuteMs;
 /** The time that a wait or a reclaim may take beyond the longest hold, ms. */
@@ -30,10 +30,10 @@ const slackMs = 15_000;
  * paths that the run took as `rarePaths`.
  */
 export async function playSiteLoss(scenario: Scenario, traceLines = 0): Promise<SeedResult> {
-  const { seed, profile, features, returnMsOfClient, steps } = scenario;
+  const { seed, profile, returnMsOfClient, steps } = scenario;
   const cluster = await Cluster.make({
     seed,
-    features,
+    features: licensed(scenario, scenario.features),
     timing: timingProfiles[profile],
     // Only steps change the leader, so the wait has a known end after the last one.
     failback: 'sticky',
@@ -59,6 +59,10 @@ export async function playSiteLoss(scenario: Scenario, traceLines = 0): Promise<
   };
 }
 
+function licensed({ ending }: Scenario, features: readonly Feature[]): readonly Feature[] {
+  return ending === 'advice' ? [...features, ...Object.values(returnFeatures)] : features;
+}
+
 function countsOf(names: readonly string[]): Record<string, number> {
   const counts: Record<string, number> = {};
   for (const name of names) counts[name] = (counts[name] ?? 0) + 1;
@@ -75,13 +79,12 @@ class SiteLossRun {
   readonly #seats: HeldSeats;
   readonly #usersParts: UsersParts;
   readonly #users: Users;
+  readonly #losses: Losses;
+  /** Undefined if the servers come back by the runbook. */
+  readonly #return: SiteReturn | undefined;
   /** The features of the newest license that was signed. */
   #features: readonly Feature[];
   #licenses = 1;
-  readonly #survivors: ClusterServer[] = [];
-  #recoveredMs = 0;
-  /** The longest hold that a survivor has had at its recovery. */
-  #longestHoldMs = 0;
   #violation: Violation | undefined;
 
   constructor(scenario: Scenario, cluster: Cluster) {
@@ -99,7 +102,10 @@ class SiteLossRun {
       names: () => productNames(this.#features),
       pauseMsMax: scenario.longLeaseSeconds * 70,
     };
-    this.#users = new Users(this.#usersParts);
+    this.#users = new Users({ ...this.#usersParts, onGrant: (host, grant) => this.#return?.watch(host, grant) });
+    const parts = { ...this.#usersParts, scenario, instance: this.#instance, users: this.#users };
+    this.#losses = new Losses({ ...parts, random: this.#random, load: (leader, change) => this.#load(leader, change) });
+    this.#return = scenario.ending === 'advice' ? new SiteReturn(parts) : undefined;
   }
 
   /** Returns the first violation. */
@@ -132,8 +138,9 @@ class SiteLossRun {
           this.#fail('bug', `${server.name} logged: ${message}: ${fields.err.stack}`);
       };
     }
-    this.#seats.license(this.#features);
+    this.#seats.license(licensed(this.#scenario, this.#features));
     cluster.world.onEvent(() => {
+      this.#return?.check();
       this.#seats.check();
       if (this.#violation !== undefined) throw this.#violation;
     });
@@ -154,7 +161,7 @@ class SiteLossRun {
     this.trace.add('step', JSON.stringify(step));
     switch (step.kind) {
       case 'loss':
-        return this.#loseSite(step);
+        return this.#losses.play(step, step === this.#lastLoss() ? this.#return : undefined);
       case 'reload':
         return this.#reload(leader, step.change);
       case 'rejoin':
@@ -164,7 +171,7 @@ class SiteLossRun {
         return instance.restart(random.pick(instance.members), random.pick(['kill', 'stop'] as const));
       case 'election':
         this.#noteInWait('an election during the wait');
-        if (this.#cluster.world.nowMs - this.#recoveredMs > minuteMs)
+        if (this.#cluster.world.nowMs - this.#losses.recoveredMs > minuteMs)
           this.#noteInWait('a new leader after a minute of the wait');
         if (random.chance(0.5)) await instance.restart(leader, 'kill');
         else await instance.ask(leader, { verb: 'transfer' });
@@ -179,74 +186,8 @@ class SiteLossRun {
     }
   }
 
-  async #loseSite(loss: SiteLoss): Promise<void> {
-    const cluster = this.#cluster;
-    const survivor = this.#random.pick(this.#instance.members);
-    const lost = this.#instance.members.filter((server) => server !== survivor);
-    const holders = await this.#fillSite(loss, survivor, lost);
-    // Most holders go down with their site's network, and use their seats until their leases expire.
-    for (const host of holders) {
-      if (this.#random.chance(0.9)) cluster.network.partition([host], namesOf(cluster.servers));
-      else {
-        cluster.network.heal(host, survivor.name);
-        cluster.network.heal(survivor.name, host);
-      }
-    }
-
-    const ledger = ledgerOf(survivor);
-    const { licenseHash, isOpen } = ledger.summary();
-    if (lost.some((server) => ledgerOf(server).summary().licenseHash !== licenseHash))
-      this.paths.push('the survivor lacks a license');
-    if (ledger.leaseExtensionMs() > 0) this.paths.push('a recovery with extended leases');
-    if (!isOpen) this.paths.push('a recovery during the wait');
-    if (this.#survivors.some((earlier) => earlier !== survivor))
-      this.paths.push('a recovery of a server that has rejoined');
-    this.#survivors.push(survivor);
-    this.#longestHoldMs = Math.max(this.#longestHoldMs, ledger.longestHoldMs());
-
-    this.trace.add('fault', `${namesOf(lost).join(' and ')} stop`);
-    const seenAs = this.#random.pick(['reset', 'silence'] as const);
-    const lostLedgers = lost.map(ledgerOf);
-    for (const server of lost) server.kill({ seenAs });
-    // Answers that are in flight still arrive.
-    await cluster.run(100);
-    this.#seats.siteLost(ledger, lostLedgers);
-    await cluster.run(this.#random.between(500, 2_000));
-    await this.#instance.recover(survivor);
-    this.#recoveredMs = cluster.world.nowMs;
-  }
-
-  /** Lets the users of the site that will be lost take every seat. Returns their hosts. */
-  async #fillSite(loss: SiteLoss, survivor: ClusterServer, lost: readonly ClusterServer[]): Promise<string[]> {
-    const cluster = this.#cluster;
-    const hostOf = (name: string): string => `${name}@site-${this.#survivors.length + 1}`;
-    // Clients that connect only during the partition would raise the lease extension, which M5 excludes.
-    if (loss.hasKnownSessions || this.#scenario.returnMsOfClient !== undefined) {
-      for (const name of productNames(this.#features)) void this.#users.checkout(hostOf(name), name);
-      // The leader adjusts the lease extension to the number of clients once a second.
-      await cluster.run(1_500);
-    }
-    if (loss.isPartitioned) {
-      this.trace.add('fault', `${survivor.name} is cut off`);
-      cluster.network.partition([survivor.name], namesOf(lost));
-    }
-    const hasQuorum = lost.length > 1;
-    if (loss.lostChange !== undefined && hasQuorum) {
-      // A server that still seems to be linked would have to verify the license.
-      for (const { name } of lost) cluster.network.resetAll(survivor.name, name);
-      await cluster.run(timingProfiles[this.#scenario.profile].roundMs);
-      const leaderOfSite = () => lost.find(({ state }) => state === 'in-control');
-      await this.#instance.need('a leader at the other site', () => leaderOfSite() !== undefined);
-      await this.#load(leaderOfSite() as ClusterServer, loss.lostChange);
-    }
-    const names = productNames(this.#features);
-    if (loss.isPartitioned) cluster.network.partition([survivor.name], names.map(hostOf));
-    if (this.#random.fork(hostOf('laptop')).chance(0.2))
-      await cluster.during(this.#users.borrow(hostOf('laptop'), view.name));
-    const endMs = cluster.world.nowMs + partitionMs[this.#scenario.profile];
-    for (const name of names) void this.#users.takeAll(hostOf(name), name, () => cluster.world.nowMs < endMs);
-    await cluster.world.run({ untilMs: endMs });
-    return names.map(hostOf);
+  #lastLoss(): Step | undefined {
+    return this.#scenario.steps.findLast(({ kind }) => kind === 'loss');
   }
 
   async #reload(leader: ClusterServer, change: LicenseChange): Promise<void> {
@@ -270,8 +211,8 @@ class SiteLossRun {
 
   /** Each license derives from the one before, even if that was refused or lost. So none has longer leases. */
   async #load(leader: ClusterServer, change: LicenseChange): Promise<string> {
-    const features = withChange(this.#features, change);
-    this.#features = features;
+    this.#features = withChange(this.#features, change);
+    const features = licensed(this.#scenario, this.#features);
     this.#seats.license(features);
     const license = await this.#cluster.signLicense({ id: `license-${++this.#licenses}`, features });
     return this.#instance.ask(leader, { verb: 'reload', license });
@@ -293,7 +234,8 @@ class SiteLossRun {
   async #finish(): Promise<void> {
     const cluster = this.#cluster;
     const instance = this.#instance;
-    if (this.#scenario.lastRejoins === 'after the wait') await this.#awaitOpening();
+    await this.#return?.play(await this.#patienceMs());
+    if (this.#scenario.ending === 'runbook after the wait') await this.#awaitOpening();
     while (instance.outsiders.length > 0) await this.#playStep({ kind: 'rejoin' });
     await this.#awaitOpening();
     // If the wait was too short, the workers now get seats that are still in use.
@@ -312,14 +254,10 @@ class SiteLossRun {
 
   async #patienceMs(): Promise<number> {
     const ledger = ledgerOf(await this.#instance.leader());
-    return Math.max(this.#longestHoldMs, ledger.longestHoldMs()) + ledger.leaseExtensionMs() + slackMs;
+    return Math.max(this.#losses.longestHoldMs, ledger.longestHoldMs()) + ledger.leaseExtensionMs() + slackMs;
   }
 
   #noteInWait(path: SiteLossPath): void {
     if (isWaiting(this.#cluster)) this.paths.push(path);
   }
-}
-
-function namesOf(servers: readonly ClusterServer[]): string[] {
-  return servers.map(({ name }) => name);
 }

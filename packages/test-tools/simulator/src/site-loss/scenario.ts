@@ -11,12 +11,17 @@ export interface SiteLoss {
   readonly lostChange: LicenseChange | undefined;
   /** Whether the lost site's users have a session that the survivor knows. */
   readonly hasKnownSessions: boolean;
+  /** Whether only the link has failed, so that the other servers keep running. */
+  readonly isOnlyLink?: boolean;
 }
 
 export type Step =
   | SiteLoss
   | { readonly kind: 'reload'; readonly change: LicenseChange }
   | { readonly kind: 'restart' | 'election' | 'rejoin' | 'clockLeap' | 'upgrade' };
+
+/** The ways in which the servers come back that are still out after the last step. */
+export type Ending = 'runbook during the wait' | 'runbook after the wait' | 'advice';
 
 /** What a seed decides before the run. The details of a step, such as its server, are generated when it is played. */
 export interface Scenario {
@@ -28,9 +33,9 @@ export interface Scenario {
   readonly hasSingleWait: boolean;
   /** The estimated time of one client's reconnect. A long one extends all leases. */
   readonly returnMsOfClient: number | undefined;
-  /** The first is a loss. The servers that are still out after the last one rejoin then. */
+  /** The first is a loss. */
   readonly steps: readonly Step[];
-  readonly lastRejoins: 'during the wait' | 'after the wait';
+  readonly ending: Ending;
 }
 
 /** `longWait`: a wait of over a minute, so that the leader commits how much of it has passed. */
@@ -41,11 +46,23 @@ const shares = {
   extension: 0.2,
   partition: 0.85,
   lostChange: 0.3,
+  advice: 0.5,
+  onlyLink: 0.25,
 } as const;
 
 const servers = 3;
 
 export function generateScenario(seed: number): Scenario {
+  const scenario = generateRunbookScenario(seed);
+  const random = seededRandom(seed).fork('ending');
+  // An election late in a long wait is rare, and needs the steps that a return would drop.
+  const hasLateElection = scenario.longLeaseSeconds > 60 && scenario.steps.some(({ kind }) => kind === 'election');
+  if (!random.chance(shares.advice) || hasLateElection) return scenario;
+  return { ...scenario, steps: stepsBeforeReturn(scenario.steps, random), ending: 'advice' };
+}
+
+/** A scenario in which the old servers stay stopped until they rejoin. */
+export function generateRunbookScenario(seed: number): Scenario {
   const random = seededRandom(seed).fork('site loss');
   const isLong = random.chance(shares.longWait);
   // The slower rounds of `wan` need fewer events, but its steps take longer.
@@ -61,8 +78,17 @@ export function generateScenario(seed: number): Scenario {
     hasSingleWait,
     returnMsOfClient: random.chance(shares.extension) ? random.between(200, 600) : undefined,
     steps: generateSteps(random.fork('steps'), hasSingleWait),
-    lastRejoins: random.pick(['during the wait', 'after the wait'] as const),
+    ending: random.pick(['runbook during the wait', 'runbook after the wait'] as const),
   };
+}
+
+/** Drops the steps from the first rejoin after the last loss on, so that the administrator has servers to bring back. */
+function stepsBeforeReturn(steps: readonly Step[], random: SeededRandom): readonly Step[] {
+  const lossAt = steps.findLastIndex(({ kind }) => kind === 'loss');
+  if (random.chance(shares.onlyLink))
+    return [...steps.slice(0, lossAt), { ...generateLoss(random), isPartitioned: true, isOnlyLink: true }];
+  const rejoinAt = steps.findIndex(({ kind }, at) => kind === 'rejoin' && at > lossAt);
+  return rejoinAt === -1 ? steps : steps.slice(0, rejoinAt);
 }
 
 function generateSteps(random: SeededRandom, hasSingleWait: boolean): readonly Step[] {

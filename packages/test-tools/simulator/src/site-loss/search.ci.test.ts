@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { SiteLossPath } from './paths.ts';
 import { playSiteLoss } from './play.ts';
-import { generateScenario } from './scenario.ts';
+import { generateRunbookScenario, generateScenario } from './scenario.ts';
 
 it.each<[number, SiteLossPath[]]>([
   [29, ['the survivor lacks a license', 'a reload with shorter leases during the wait', 'a restart during the wait']],
@@ -12,13 +12,26 @@ it.each<[number, SiteLossPath[]]>([
   // A laptop borrows just after the survivor has restarted, when license time must already include the downtime.
   [709684062, ['a restart during the wait', 'a borrow during the wait']],
 ])('no seat is doubled with seed %i', async (seed, paths) => {
-  const { violation, rarePaths, trace } = await playSiteLoss(generateScenario(seed), 60);
+  const { violation, rarePaths, trace } = await playSiteLoss(generateRunbookScenario(seed), 60);
   expect(violation, trace.join('\n')).toBeUndefined();
   expect(Object.keys(rarePaths)).toEqual(expect.arrayContaining(['the survivor lacks a seat that is held', ...paths]));
 });
 
+it.each<[number, SiteLossPath[]]>([
+  [2, ['two rejoins in opposite directions', 'the recovered instance yields', 'a listed return is repeated']],
+  // The server that has rejoined first can't reach the second.
+  [66, ['an advised repair of a link', 'advice that was out of date']],
+  // Both instances count a consumption that is in flight when the link fails.
+  [93, ['advice from a lone old server', 'units on the lists of two servers', 'a listed borrow is presented']],
+  [1180, ['both old servers boot on their own', 'an old instance yields', 'advice with alternatives']],
+])('the advice can be followed with seed %i', async (seed, paths) => {
+  const { violation, rarePaths, trace } = await playSiteLoss(generateScenario(seed), 60);
+  expect(violation, trace.join('\n')).toBeUndefined();
+  expect(Object.keys(rarePaths)).toEqual(expect.arrayContaining(['an advised rejoin', ...paths]));
+});
+
 it('a seed gives the same run twice', async () => {
-  const first = await playSiteLoss(generateScenario(7));
-  expect(await playSiteLoss(generateScenario(7))).toEqual(first);
+  const first = await playSiteLoss(generateScenario(2));
+  expect(await playSiteLoss(generateScenario(2))).toEqual(first);
   expect(first.violation).toBeUndefined();
 });

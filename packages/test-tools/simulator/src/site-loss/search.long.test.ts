@@ -19,7 +19,7 @@ afterAll(() => {
 });
 
 it.for(Array.from({ length: numRuns }, (_, at) => first + at))(
-  'no seat is doubled: npm run sim -- --site-loss --seed %i',
+  'no seat is doubled, and the advice works: npm run sim -- --site-loss --seed %i',
   async (seed) => {
     const result = await playSiteLoss(generateScenario(seed), 80);
     outcome = addResult(outcome, result);

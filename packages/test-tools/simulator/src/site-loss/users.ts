@@ -12,6 +12,7 @@ export interface UsersParts extends Stage {
   readonly names: () => readonly string[];
   /** The longest pause between two requests of a worker, ms. */
   readonly pauseMsMax: number;
+  readonly onGrant?: (host: string, grant: Grant) => void;
 }
 
 /** The errors, besides denials, with which a request may fail. */
@@ -21,6 +22,7 @@ const borrowMs = 8_000;
 /** As many seats as are free in a pool. One at a time would not do, since a client's grants share a suite's seat. */
 const allFreeSeats = { count: 4, countMin: 1 };
 const holderPauseMs = 500;
+const keeperPauseMs = 5_000;
 
 /** The users of a run. Workers and laptops reach every server, and keep asking. Holders belong to a site that is lost. */
 export class Users {
@@ -54,6 +56,20 @@ export class Users {
     }
   }
 
+  /** Holds a seat of a name for as long as it can, and asks for another one when that has ended. */
+  async keep(host: string, name: string): Promise<void> {
+    let grant: Grant | undefined;
+    while (this.#isWorking) {
+      if (grant === undefined || grant.ended !== undefined) grant = await this.checkout(host, name);
+      await sleep(this.#runtime, keeperPauseMs);
+    }
+  }
+
+  /** Resets all connections of the clients, or of some. */
+  resetConnections(isHit: () => boolean): void {
+    for (const host of this.#clients.keys()) if (isHit()) this.#parts.cluster.network.resetAll(host);
+  }
+
   /** Undefined if it was denied, or failed. */
   async checkout(host: string, name: string, options: CheckoutOptions = {}): Promise<Grant | undefined> {
     const { cluster, trace, seats, reached } = this.#parts;
@@ -64,10 +80,11 @@ export class Users {
       grant.on('lost', () => trace.add(host, `${grant.id} lost`));
       grant.on('ended', ({ code }) => trace.add(host, `${grant.id} ended: ${code}`));
       seats.granted(host, grant);
+      this.#parts.onGrant?.(host, grant);
       if (isWaiting(cluster)) reached('a grant while other features wait');
       return grant;
     } catch (error) {
-      this.#failed(host, name, error);
+      this.failed(host, name, error);
       return undefined;
     }
   }
@@ -108,12 +125,13 @@ export class Users {
       if (borrow !== undefined) seats.borrowed(host, borrow, untilMs);
       if (isWaiting(cluster)) reached('a borrow during the wait');
     } catch (error) {
-      this.#failed(host, name, error);
+      this.failed(host, name, error);
     }
     await client.close();
   }
 
-  #failed(host: string, name: string, error: unknown): void {
+  /** Records a request's error, and fails the run if no client may get it. */
+  failed(host: string, name: string, error: unknown): void {
     const { trace, fail, reached } = this.#parts;
     const code = errorCode(error);
     trace.add(host, `${name}: ${code}`);
