@@ -176,7 +176,7 @@ describe('after the recovery of cedar', () => {
 
   it.each([down, linkFault])('the second old server stays stopped while cedar is silent (%j)', (cedar) => {
     const situation = seenBy('ash', [old('ash'), recovered({ running: [], serving: [] })], { cedar });
-    expect(textOf(situation)).toMatch(/newer instance.* Keep birch stopped until then\.$/);
+    expect(textOf(situation)).toMatch(/newer instance.* Keep birch stopped until then\. If cedar is permanently lost/);
   });
 
   it('names an instance by its recovery, unless the other instance has the same one', () => {
