@@ -29,6 +29,8 @@ export class HeldSeats {
   readonly #beliefsByInstance: Beliefs;
   /** Keyed by a number of their own, since two instances may give the same id to different grants. */
   readonly #seats = new Map<string, Origin>();
+  /** The keys of the seats that no longer count against other instances. */
+  readonly #contested = new Set<string>();
   /** The largest difference between license time and the world's time so far, ms. Undefined until the clocks leap. */
   #leadMs: number | undefined;
 
@@ -74,10 +76,15 @@ export class HeldSeats {
    * `grantsAlone` count against those of other instances.
    */
   rivalsRun(grantsAlone: string | undefined): void {
-    for (const [key, { instance }] of this.#seats) {
-      if (grantsAlone !== undefined && instance === grantsAlone) continue;
-      if (this.#beliefs.isHeld(key)) this.#stage.reached('excused: a seat of one of two instances');
+    const { cluster, reached } = this.#stage;
+    for (const [key, { host, id, instance }] of this.#seats) {
+      if (this.#contested.has(key) || (grantsAlone !== undefined && instance === grantsAlone)) continue;
+      this.#contested.add(key);
+      if (this.#beliefs.isHeld(key)) reached('excused: a seat of one of two instances');
       this.#beliefs.release(key);
+      // A holder may take a seat from before the recovery to the other instance.
+      const isInOther = leadersWith(cluster, host, id).some((leader) => instanceOf(leader) !== instance);
+      if (isInOther) this.#beliefsByInstance.release(key);
     }
   }
 

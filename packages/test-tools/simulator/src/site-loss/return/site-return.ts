@@ -162,7 +162,7 @@ export class SiteReturn implements LossHooks {
       case 'the site boots':
         if (stopped.length > 1) reached('both old servers boot on their own');
         this.#reconnectSite();
-        return sites.start(stopped);
+        return stopped.length > 0 ? sites.start(stopped) : undefined;
       case 'a server boots':
         return stopped.length > 0 ? sites.start([random.pick(stopped)]) : undefined;
       case 'power fails again':
