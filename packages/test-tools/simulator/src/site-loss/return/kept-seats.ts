@@ -6,14 +6,17 @@ import type { SiteLossPath } from '../paths.ts';
 import { instanceOf, leadersWith, ledgerOf, type Stage } from '../stage.ts';
 import type { Sites } from './sites.ts';
 
+/** A client's longest pause before it dials an address again, with its jitter. */
+const backoffMsMax = 22_500;
+
 /** No holder may lose a seat that the surviving instance still has (guarantee M9 One instance grants). */
 export class KeptSeats {
   readonly #stage: Stage;
   readonly #sites: Sites;
   /** By instance: the first seat that was lost while that instance had it. */
   readonly #losses = new Map<string, string>();
-  /** The grants whose leases have expired, and were not resumed. */
-  readonly #expired = new WeakSet<Grant>();
+  /** By host: when its outage ended. */
+  readonly #backMs = new Map<string, number>();
   #sinceMs = Infinity;
   #recovered: string | undefined;
 
@@ -28,10 +31,13 @@ export class KeptSeats {
     this.#recovered = recovered;
   }
 
+  /** These hosts have reached no server since their site was lost, and can do so again. */
+  outageEnded(hosts: readonly string[]): void {
+    for (const host of hosts) if (!this.#backMs.has(host)) this.#backMs.set(host, this.#stage.cluster.world.nowMs);
+  }
+
   watch(host: string, grant: Grant): void {
     const { world } = this.#stage.cluster;
-    grant.on('lost', () => this.#expired.add(grant));
-    grant.on('resumed', () => this.#expired.delete(grant));
     grant.on('ended', ({ code }) => {
       if (code !== 'checkedIn' && world.nowMs >= this.#sinceMs) this.#lost(host, grant);
     });
@@ -53,7 +59,7 @@ export class KeptSeats {
     const how = grant.ended === undefined ? 'expired' : `ended as ${grant.ended.code}`;
     const loss = `${grant.id} of ${host} ${how} at ${Math.round(cluster.world.nowMs)} ms`;
     for (const leader of leadersWith(cluster, host, grant.id)) {
-      const excuse = this.#excuseFor(grant, leader);
+      const excuse = this.#excuseFor(host, grant, leader);
       const instance = instanceOf(leader);
       trace.add('kept', `${loss}, and ${leader.name} still had it`);
       if (excuse !== undefined) reached(excuse);
@@ -62,8 +68,7 @@ export class KeptSeats {
   }
 
   /** The exceptions that the guarantees state. `leader` still has the grant. */
-  #excuseFor(grant: Grant, leader: ClusterServer): SiteLossPath | undefined {
-    const { id, ended, leaseMs } = grant;
+  #excuseFor(host: string, { id, ended, leaseMs }: Grant, leader: ClusterServer): SiteLossPath | undefined {
     if (ended === undefined)
       return this.#sites.hadLinkDown(leaseMs) ? 'excused: a seat lost while a link is down' : undefined;
     const ledger = ledgerOf(leader);
@@ -77,7 +82,8 @@ export class KeptSeats {
     // The recovered instance's holders reach it, and have resumed there, so their epochs are ahead of the old ledger.
     if (instanceOf(leader) === this.#recovered) return undefined;
     // After an outage, a client's backoff can outlast the default reclaim timeout, which is only seconds here.
-    if (this.#expired.has(grant)) return 'excused: a holder returns too late to the old site';
+    const sinceOutageMs = this.#stage.cluster.world.nowMs - (this.#backMs.get(host) ?? -Infinity);
+    if (sinceOutageMs < backoffMsMax) return 'excused: a holder returns too late to the old site';
     const session = [...ledger.grants()].find((one) => one.id === id)?.session;
     const isInBoth = session !== undefined && rivals.some((rival) => ledgerOf(rival).session(session) !== undefined);
     return isInBoth && ended.code === 'reclaimed' ? 'excused: a session that both instances have' : undefined;

@@ -190,7 +190,10 @@ export class SiteReturn implements LossHooks {
   }
 
   #reconnectSite(): void {
-    const { network, servers } = this.#parts.cluster;
+    const { cluster, scenario } = this.#parts;
+    const { network, servers } = cluster;
+    const isOnlyLink = scenario.steps.some((step) => step.kind === 'loss' && step.isOnlyLink);
+    if (!isOnlyLink) this.#kept.outageEnded(this.#siteHosts);
     for (const host of this.#siteHosts)
       for (const { name } of servers) {
         network.heal(host, name);
