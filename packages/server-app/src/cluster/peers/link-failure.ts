@@ -58,3 +58,10 @@ function reasonOf(error: unknown, cause: unknown, progress: DialProgress): LinkF
 export function mostTelling(failures: readonly LinkFailure[]): LinkFailure | undefined {
   return failures.toSorted((a, b) => reasons.indexOf(a.reason) - reasons.indexOf(b.reason))[0];
 }
+
+const networkFailures: ReadonlySet<string> = new Set<LinkFailureReason>(['refused', 'timeout', 'other']);
+
+/** Whether a stopped server or a broken network causes such a failure. A newer server may report other reasons. */
+export function isNetworkFailure(reason: string | undefined): boolean {
+  return reason !== undefined && networkFailures.has(reason);
+}

@@ -22,6 +22,8 @@ export const prioritySchema = z.object({
   /** The ranks of the servers that have joined it, and of its voters. */
   members: z.array(z.int()).optional(),
   voters: z.array(z.int()).optional(),
+  /** The ranks of the servers that its leader can't reach over the network. */
+  cutFrom: z.array(z.int()).optional(),
   /** If it yields: how long it goes on yielding once its rival is gone, ms. */
   quietMs: z.int().min(0).optional(),
   /** It is about to lose its quorum, or may be, so no server may join it. See `Departures`. */

@@ -1,6 +1,7 @@
 import { sha256Hex } from '@lic/core';
 import { isLicError, type PeerId } from '@lic/interfaces';
 import * as z from 'zod';
+import { isNetworkFailure } from '../peers/link-failure.ts';
 import type { JsonInput } from '../peers/peer-calls.ts';
 import { peerLimits } from '../peers/peer-frames.ts';
 import type { RecordExchange, RivalHandler } from '../peers/rival-exchange.ts';
@@ -172,6 +173,7 @@ export class RivalMeetings implements RivalHandler {
       isYielding: watch.isYielding,
       ...(atMs !== null && { recovery: { atMs, agoMs } }),
       ...(consensus && { members: ranksOf(joinedMembers(consensus)), voters: ranksOf(roster.voters) }),
+      cutFrom: ranksOf(peers.peers().filter((peer) => isNetworkFailure(peers.failureOf(peer)?.reason))),
       ...(yielding && { quietMs: Math.ceil(yielding.waitMs) }),
       ...(!keepsQuorum && { isDissolving: true }),
     };

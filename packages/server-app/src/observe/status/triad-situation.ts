@@ -7,7 +7,7 @@ import {
   serverSituationOf,
   type TriadSituation,
 } from '@lic/protocol/internal';
-import type { LinkFailureReason } from '../../cluster/peers/link-failure.ts';
+import { isNetworkFailure } from '../../cluster/peers/link-failure.ts';
 import type { PeerEndpoint } from '../../cluster/peers/peer-endpoint.ts';
 import type { TriadPeers } from '../../cluster/peers/triad-peers.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
@@ -36,8 +36,6 @@ interface VotingInstance extends InstanceSituation {
 
 /** A server counts as running for this many rounds after a meeting. There is one at least every 10 rounds. */
 const recentRounds = 50;
-/** The failures that a stopped server or a broken network causes. */
-const networkFailures: ReadonlySet<string> = new Set<LinkFailureReason>(['refused', 'timeout', 'other']);
 
 /** Undefined on a shared log, where the next steps don't apply. */
 export function triadSituationOf(parts: TriadSituationParts, survey: Survey): TriadSituation | undefined {
@@ -139,18 +137,25 @@ function silenceOf(
   const reason = id === undefined || state !== 'unreachable' ? undefined : peers.failureOf(id)?.reason;
   if (id === undefined || reason === undefined) return {};
   // The handshake with a server of another instance always fails, and that failure stays until the next dial.
-  if (!networkFailures.has(reason)) return { hasLinkFault: sightings.last(id) === undefined };
+  if (!isNetworkFailure(reason)) return { hasLinkFault: sightings.last(id) === undefined };
   // Another server may have answered before it could notice that this one has just died.
   if (earlierFailures.get(id) === undefined) return {};
   const witness = roster.servers.find((server) => hears(gathered.get(server.id), id));
   return { heardBy: witness?.name };
 }
 
-function cutFrom({ roster }: TriadSituationParts, { gathered }: Survey, { name }: Survey['rows'][number]): string[] {
-  const id = roster.servers.find((server) => server.name === name)?.id;
-  const unlinked = (id === undefined ? undefined : gathered.get(id)?.unlinked) ?? [];
-  const cut = unlinked.filter(({ failure }) => failure !== undefined && networkFailures.has(failure.reason));
-  return namesWhere(roster.servers, (server) => cut.some(({ peer }) => peer === server.id));
+/** The servers that one can't reach. The own instance's servers say so in their facts, and another's leader in its offers. */
+function cutFrom(parts: TriadSituationParts, { gathered }: Survey, { rank }: Survey['rows'][number]): string[] {
+  const { roster, sightings } = parts;
+  const id = roster.servers.find((server) => server.rank === rank)?.id;
+  if (id === undefined) return [];
+  const failed = gathered.get(id)?.unlinked?.filter(({ failure }) => isNetworkFailure(failure?.reason)) ?? [];
+  const priority = sightings.last(id)?.priority;
+  const offered = priority?.rank === rank ? (priority.cutFrom ?? []) : [];
+  return namesWhere(
+    roster.servers,
+    (other) => failed.some(({ peer }) => peer === other.id) || offered.includes(other.rank),
+  );
 }
 
 /** Servers up to 1.0.0 report only the links that are down, and those up to 0.4.0 none. */

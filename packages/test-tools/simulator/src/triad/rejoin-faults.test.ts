@@ -2,7 +2,15 @@
 import { verbResults } from '@lic/protocol/api';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
-import { recover, recoveredOnThird, rejoin, start, startStale, twoSeats } from './rivals.test.fixture.ts';
+import {
+  recover,
+  recoveredOnThird,
+  rejoin,
+  restoredThrice,
+  start,
+  startStale,
+  twoSeats,
+} from './rivals.test.fixture.ts';
 
 const siteA = ['primary', 'secondary-1'];
 
@@ -23,6 +31,15 @@ describe('a failed link between two instances', { tags: 'slow' }, () => {
     for (const rank of [1, 2, 3])
       expect((await stepsOn(cluster, rank)).at(-1)).toBe('lic repair secondary-1 --join secondary-2');
     expect(await rejoin(cluster, 2, 3)).toMatchObject({ t: 'adminAnswer' });
+  });
+
+  it('is named by a third instance, which has learnt of it from an offer', async () => {
+    const cluster = await restoredThrice(await Cluster.start(twoSeats));
+    cluster.network.partition(['primary'], ['secondary-2']);
+    await cluster.run(6_000);
+    const { nextSteps = [] } = await cluster.status(cluster.server(2));
+    const first = nextSteps.find(({ keeps }) => keeps?.includes('secondary-2'));
+    expect(first).toMatchObject({ action: 'reconnect', server: 'secondary-2', other: 'primary' });
   });
 
   it('is restored first if the rejoin needs it', async () => {
