@@ -1,13 +1,13 @@
 // Every command of the root package.json: `node tooling/run.mjs COMMAND [ARGS]`.
 import { rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { bootstrap } from './bootstrap.mjs';
+import { bootstrap } from './workspace/bootstrap.mjs';
 
 bootstrap();
 
 // These modules need the installed dependencies.
-const { attach, capture, root, StepError } = await import('./process.mjs');
-const { packageDirectories } = await import('./packages.mjs');
+const { attach, capture, root, StepError } = await import('./workspace/process.mjs');
+const { packageDirectories } = await import('./workspace/packages.mjs');
 
 /**
  * Runs tasks of turbo.json. Prints only failures, because a script may parse the next step's output.
@@ -38,7 +38,8 @@ const building = async (step) => {
 };
 
 /** Bundles all packages without turbo, whose process for each package would add 20 CPU seconds. */
-const bundle = () => building(async () => (await import('./bundle-packages.mjs')).bundlePackages(packageDirectories()));
+const bundle = () =>
+  building(async () => (await import('./bundling/bundle-packages.mjs')).bundlePackages(packageDirectories()));
 
 /** @param {string} script @param {readonly string[]} args */
 const runBuilt = async (script, ...args) => (await turbo('build')) || attach(process.execPath, [script, ...args]);
@@ -49,8 +50,8 @@ const triad = ['apps/server/bin/lic.js', 'triad', '--terms', 'examples/acme.term
 /** Bundles only what a triad and a product need. The command is made from the sources, so neither waits for the other. */
 const bundleCommandAndClient = () =>
   building(async () => {
-    const { bundleCommand } = await import('./bundle-command.mjs');
-    const { bundleClient } = await import('./bundle-client.mjs');
+    const { bundleCommand } = await import('./bundling/bundle-command.mjs');
+    const { bundleClient } = await import('./bundling/bundle-client.mjs');
     const builds = [bundleCommand(), bundleClient()];
     // After an error in one build, the other must end before it can be started again.
     await Promise.allSettled(builds);
@@ -69,8 +70,8 @@ const testPackages = async (...args) =>
 
 /** Bundles the `lic` command and the conformance suite, and runs the suite. @param {readonly string[]} args */
 const conformance = async (...args) => {
-  const { bundleCommand } = await import('./bundle-command.mjs');
-  const { bundleConformance, conformanceScript } = await import('./bundle-conformance.mjs');
+  const { bundleCommand } = await import('./bundling/bundle-command.mjs');
+  const { bundleConformance, conformanceScript } = await import('./bundling/bundle-conformance.mjs');
   const failed = await building(() => bundleCommand().then(bundleConformance));
   return failed || attach(process.execPath, [conformanceScript, ...args]);
 };
@@ -105,7 +106,7 @@ const testing =
 
 /** Runs the named checks, or all of them. @param {readonly string[]} names */
 const check = async (...names) => {
-  const { runChecks } = await import('./checks.mjs');
+  const { runChecks } = await import('./checks/checks.mjs');
   return (await runChecks(names, bundle)) ? 0 : 1;
 };
 
@@ -134,7 +135,7 @@ const artifact =
 /** @type {Record<string, (...args: string[]) => Promise<number>>} */
 const commands = {
   start: async (...args) => (await bundleCommandAndClient()) || attach(process.execPath, [...triad, ...args]),
-  dev: async (...args) => (await import('./dev.mjs')).develop(bundleCommandAndClient, [...triad, ...args]),
+  dev: async (...args) => (await import('./bundling/dev.mjs')).develop(bundleCommandAndClient, [...triad, ...args]),
   test: testing('npm test'),
   'test:packages': testPackages,
   'test:ci': testing('npm run test:ci', 'ciRun'),
@@ -161,7 +162,7 @@ const commands = {
   'fault-lab': (...args) => runBuilt('labs/fault-lab/dist/fault-lab.js', ...args),
   soak: (...args) => runBuilt('labs/soak/dist/main.js', ...args),
   sbom: async (file) => (await import('./release/sbom.mjs')).writeSbom(file),
-  model: async (...args) => (await import('./models.mjs')).checkModels(args),
+  model: async (...args) => (await import('./checks/models.mjs')).checkModels(args),
   format: (...args) => attach('biome', ['check', '--write', ...(args.length > 0 ? args : ['.'])]),
   clean: async () => {
     const outputs = [root, ...packageDirectories()].map((directory) => join(directory, 'dist'));

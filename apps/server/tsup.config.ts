@@ -1,4 +1,4 @@
-import { preset } from '../../tooling/tsup.ts';
+import { preset } from '../../tooling/bundling/tsup.ts';
 
 export default {
   ...preset({ entry: { index: 'src/index.ts', testing: 'src/test-server/index.ts' } }),

@@ -1,3 +1,3 @@
-import { preset } from '../../tooling/tsup.ts';
+import { preset } from '../../tooling/bundling/tsup.ts';
 
 export default preset({ entry: ['src/main.ts', 'src/try.ts'] });

@@ -1,4 +1,4 @@
-import { labPreset } from '../../tooling/tsup.ts';
+import { labPreset } from '../../tooling/bundling/tsup.ts';
 
 export default labPreset({
   'fault-lab': 'src/main.ts',

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
+import { preset } from '../../tooling/bundling/tsup.ts';
 import { checkedSchemas } from '../../tooling/client-bundle/check-schemas.ts';
 import { fewChunks, narrowIndex, smallSchemas } from '../../tooling/client-bundle/plugins.ts';
-import { preset } from '../../tooling/tsup.ts';
 
 const root = resolve('../..');
 

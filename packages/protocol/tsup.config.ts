@@ -1,4 +1,4 @@
-import { preset } from '../../tooling/tsup.ts';
+import { preset } from '../../tooling/bundling/tsup.ts';
 
 export default preset({
   entry: ['src/index.ts', 'src/api.ts', 'src/internal.ts', 'src/compile/node.ts', 'src/compile/web.ts'],

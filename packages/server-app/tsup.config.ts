@@ -1,5 +1,5 @@
-import { reviewProgramDefinition } from '../../tooling/bundle-review-program.mjs';
-import { preset } from '../../tooling/tsup.ts';
+import { reviewProgramDefinition } from '../../tooling/bundling/bundle-review-program.mjs';
+import { preset } from '../../tooling/bundling/tsup.ts';
 
 export default {
   ...preset({ entry: ['src/index.ts', 'src/internal.ts'] }),

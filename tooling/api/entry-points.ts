@@ -2,9 +2,9 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { execFileSync } from '@lic/support/children';
 import ts from 'typescript';
-import { manifestOf, publishedDirectories, type Target } from '../packages.mjs';
-import { root } from '../process.mjs';
 import { writeJson } from '../release/files.mjs';
+import { manifestOf, publishedDirectories, type Target } from '../workspace/packages.mjs';
+import { root } from '../workspace/process.mjs';
 import { BreakingChanges } from './breaking-changes.ts';
 
 /** The source file that an entry of `exports` leads to on a platform, if there is one. */
@@ -56,7 +56,7 @@ export function checkOut(commit: string, directory: string): string {
 /** The changes from one checkout's entry points to another's that break a program, sorted. */
 export function breakingChanges(oldTree: string, newTree: string): readonly string[] {
   const [olds, nows] = [entryPointsOf(oldTree), entryPointsOf(newTree)];
-  const base = ts.readConfigFile(join(root, 'tooling/tsconfig.base.json'), (path) => ts.sys.readFile(path));
+  const base = ts.readConfigFile(join(root, 'tooling/typescript/tsconfig.base.json'), (path) => ts.sys.readFile(path));
   const { options } = ts.parseJsonConfigFileContent(base.config, ts.sys, root);
   const typeRoots = [join(root, 'node_modules/@types')];
   const changes = new BreakingChanges(

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { root } from '../process.mjs';
 import { inTemporaryDirectory, write, writeJson } from '../release/files.mjs';
 import { lastRelease, missingCommit } from '../release/versions.mjs';
+import { root } from '../workspace/process.mjs';
 import { checkOut } from './entry-points.ts';
 import { undocumentedExports } from './new-exports.ts';
 

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import ts from 'typescript';
-import { publishedDirectories } from '../packages.mjs';
+import { publishedDirectories } from '../workspace/packages.mjs';
 import { entryPointsOf } from './entry-points.ts';
 
 /** The names that a module exports. Parsing a few files takes far less time than the type checker. */

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { releases } from '@lic/support/releases';
 import { expect, test } from 'vitest';
-import { root } from '../process.mjs';
 import { inTemporaryDirectory, write, writeJson } from '../release/files.mjs';
 import { missingCommit } from '../release/versions.mjs';
+import { root } from '../workspace/process.mjs';
 import { breakingChanges, checkOut } from './entry-points.ts';
 
 /** Differences that stay, each with the reason. */

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { spawnSync } from '@lic/support/children';
 import { expect, onTestFinished, test } from 'vitest';
-import { root } from '../process.mjs';
+import { root } from '../workspace/process.mjs';
 
 /** The files of a sample repository, each with the import rules that it breaks. */
 const files: Record<string, readonly [source: string, ...rules: string[]]> = {
@@ -58,8 +58,8 @@ const files: Record<string, readonly [source: string, ...rules: string[]]> = {
     'import-by-name',
     'consensus-tests-import',
   ],
-  'tooling/tsup.ts': ['export {};'],
-  'packages/core/tsup.config.ts': ["import '../../tooling/tsup.ts';"],
+  'tooling/bundling/tsup.ts': ['export {};'],
+  'packages/core/tsup.config.ts': ["import '../bundling/tsup.ts';"],
   'packages/interfaces/src/internal.ts': ['export {};'],
   'packages/core/src/shares.ts': ["import '@lic/interfaces/internal';"],
   'examples/unix-transport/src/index.ts': ["import '@lic/interfaces/internal';", 'examples-import-public-entries'],

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import ts from 'typescript';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { root } from '../process.mjs';
+import { root } from '../workspace/process.mjs';
 import { mayImport } from './table.mjs';
 
 const [sourceEntry, builtEntry] = [/(?<!\.d)\.ts$/, /\.js$/];

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { root } from '../process.mjs';
-import { sourceFiles } from '../source-files.mjs';
+import { root } from '../workspace/process.mjs';
+import { sourceFiles } from '../workspace/source-files.mjs';
 
 const directory = 'packages/shared/sockets/src/node/private-apis';
 const privateNames = /\b_(handle|parent|socket|receiver|sender|consumed|(read|writ)ableState)\b|resetAnd(Closing)/;

@@ -3,8 +3,8 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { bootstrap } from '../bootstrap.mjs';
 import { missingCSources, opensslArchive } from '../release/c-dependencies.mjs';
+import { bootstrap } from '../workspace/bootstrap.mjs';
 import { cacheDirectory, pruneCache } from './cache.mjs';
 import * as condaPrograms from './conda-programs.mjs';
 import * as debianPrograms from './debian-programs.mjs';

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { spawnSync } from '@lic/support/children';
 import { expect, test } from 'vitest';
-import { root } from '../process.mjs';
 import { longRun } from '../vitest/runs.mjs';
+import { root } from '../workspace/process.mjs';
 import { actionlint } from './conda-programs.mjs';
 
 const workflow = join(root, '.github/workflows/ci.yml');

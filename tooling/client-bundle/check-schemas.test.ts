@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { root } from '../process.mjs';
 import { inTemporaryDirectory, write } from '../release/files.mjs';
+import { root } from '../workspace/process.mjs';
 import { checkSchemas } from './check-schemas.ts';
 
 const check = (code: string): Promise<void> =>

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import fc from 'fast-check';
 import { beforeAll, expect, test } from 'vitest';
-import { root } from '../process.mjs';
+import { root } from '../workspace/process.mjs';
 import { smallSchemas } from './plugins.ts';
 
 type Parsers = Record<'parseLicense' | 'decodeServerMessage', (text: string) => unknown>;

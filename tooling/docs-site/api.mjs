@@ -1,8 +1,8 @@
 // The API reference: TypeDoc turns the TSDoc of the entry points into Markdown pages.
 import { join } from 'node:path';
 import { Application, CommentTag, Converter, TypeScript } from 'typedoc';
-import { root, StepError } from '../process.mjs';
 import { write, writeJson } from '../release/files.mjs';
+import { root, StepError } from '../workspace/process.mjs';
 
 /**
  * The import paths, each with the exports that a newcomer needs, in reading order.
@@ -75,7 +75,7 @@ export const writeApi = async (out, scratch) => {
     return file.replaceAll('\\', '/');
   });
   const tsconfig = join(scratch, 'tsconfig.json');
-  writeJson(tsconfig, { extends: join(root, 'tooling/tsconfig.base.json'), files });
+  writeJson(tsconfig, { extends: join(root, 'tooling/typescript/tsconfig.base.json'), files });
   const app = await Application.bootstrapWithPlugins({ ...options, entryPoints: files, tsconfig, out });
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, regroup);
   // Show the types in a signature as the source names them. The compiler would spell out those that come from a schema.

@@ -2,8 +2,8 @@
 import { cpSync, readFileSync, rmSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { build } from 'vitepress';
-import { root, StepError } from '../process.mjs';
 import { writeJson } from '../release/files.mjs';
+import { root, StepError } from '../workspace/process.mjs';
 import { modulePages, writeApi } from './api.mjs';
 import { deadLinks } from './dead-links.mjs';
 import { sidebarOf, stagePages } from './pages.mjs';

@@ -1,10 +1,10 @@
 // `npm run docs`, and the site's part of a release. This module works before the generator is installed.
 import { cpSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { compiler } from '../checks.mjs';
-import { manifestOf } from '../packages.mjs';
-import { attach, root, StepError, succeed } from '../process.mjs';
+import { compiler } from '../checks/checks.mjs';
 import { inTemporaryDirectory } from '../release/files.mjs';
+import { manifestOf } from '../workspace/packages.mjs';
+import { attach, root, StepError, succeed } from '../workspace/process.mjs';
 import { generator, site } from './paths.mjs';
 
 /** @param {string} file */

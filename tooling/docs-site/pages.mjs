@@ -1,10 +1,10 @@
 // Copies the repository's Markdown for VitePress, and follows its links to everything else that the site needs.
 import { cpSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { linkPattern, sectionsOf } from '../markdown.mjs';
-import { root } from '../process.mjs';
+import { linkPattern, sectionsOf } from '../docs-checks/markdown.mjs';
 import { write } from '../release/files.mjs';
-import { sourceFiles } from '../source-files.mjs';
+import { root } from '../workspace/process.mjs';
+import { sourceFiles } from '../workspace/source-files.mjs';
 import { api, staged, stagedName } from './paths.mjs';
 
 /** @param {string} page */

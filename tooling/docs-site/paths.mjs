@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { root } from '../process.mjs';
+import { root } from '../workspace/process.mjs';
 
 export const generator = join(root, 'tooling/docs-site');
 /** The Markdown that VitePress reads. A page has the same path here as in the repository. */

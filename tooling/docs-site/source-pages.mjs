@@ -3,9 +3,9 @@
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import highlighter from 'highlight.js';
-import { root } from '../process.mjs';
 import { write } from '../release/files.mjs';
-import { sourceFiles } from '../source-files.mjs';
+import { root } from '../workspace/process.mjs';
+import { sourceFiles } from '../workspace/source-files.mjs';
 import { site } from './paths.mjs';
 
 /** Larger files are data, and are shown without colors. */

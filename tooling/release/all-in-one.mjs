@@ -2,9 +2,9 @@
 // they depend on in `dist/node_modules`. A package from git can't depend on its siblings.
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { commandScript, serverDirectory } from '../bundle-command.mjs';
-import { manifestOf, publishedDirectories, withDependencies } from '../packages.mjs';
-import { root } from '../process.mjs';
+import { commandScript, serverDirectory } from '../bundling/bundle-command.mjs';
+import { manifestOf, publishedDirectories, withDependencies } from '../workspace/packages.mjs';
+import { root } from '../workspace/process.mjs';
 import { inTemporaryDirectory, write, writeJson } from './files.mjs';
 import { manualPages, writeManual } from './manual.mjs';
 import { packStaged } from './pack.mjs';

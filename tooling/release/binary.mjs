@@ -1,8 +1,8 @@
 // `npm run binary`: the command inside a copy of Node, as a single executable application.
 import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { bundleCommand, commandScript, serverDirectory } from '../bundle-command.mjs';
-import { root, succeed } from '../process.mjs';
+import { bundleCommand, commandScript, serverDirectory } from '../bundling/bundle-command.mjs';
+import { root, succeed } from '../workspace/process.mjs';
 import { inTemporaryDirectory, write, writeJson } from './files.mjs';
 import { fuse } from './node-builds.mjs';
 import { componentsOf, noticesOf } from './sbom.mjs';

@@ -1,8 +1,8 @@
 // The sources of the bindings on top of the C client. The header for C++ is in the C client's archives too.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { manifestOf } from '../packages.mjs';
-import { root } from '../process.mjs';
+import { manifestOf } from '../workspace/packages.mjs';
+import { root } from '../workspace/process.mjs';
 import { archiveSources } from './client-archive.mjs';
 import { write } from './files.mjs';
 

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { bundlePackages } from '../bundle-packages.mjs';
-import { types } from '../checks.mjs';
-import { publishedDirectories } from '../packages.mjs';
-import { root, succeed } from '../process.mjs';
+import { bundlePackages } from '../bundling/bundle-packages.mjs';
+import { types } from '../checks/checks.mjs';
+import { publishedDirectories } from '../workspace/packages.mjs';
+import { root, succeed } from '../workspace/process.mjs';
 
 /** Writes the bundles and declarations of the published packages, without a type check. */
 export const buildPublished = async () => {

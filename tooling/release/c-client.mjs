@@ -2,8 +2,8 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { zig } from '../ci/conda-programs.mjs';
-import { manifestOf } from '../packages.mjs';
-import { root } from '../process.mjs';
+import { manifestOf } from '../workspace/packages.mjs';
+import { root } from '../workspace/process.mjs';
 import { opensslSource, windowsRuntime } from './c-dependencies.mjs';
 import { installedCLibraries } from './c-libraries.mjs';
 import { cPlatforms, missingForCLibraries } from './c-toolchain.mjs';

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { zig } from '../ci/conda-programs.mjs';
-import { root } from '../process.mjs';
+import { root } from '../workspace/process.mjs';
 import { cBuilds, exclusively, keyOf, zigTargets } from './c-toolchain.mjs';
 import { builtOpenssl, opensslKey } from './openssl.mjs';
 

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { zig } from '../ci/conda-programs.mjs';
-import { root, succeed } from '../process.mjs';
+import { root, succeed } from '../workspace/process.mjs';
 import { missingCSources } from './c-dependencies.mjs';
 
 /** zig's target for each platform, with the oldest supported glibc or macOS. @type {Record<string, string>} */

@@ -1,7 +1,7 @@
 // The format of the root's CHANGELOG.md. Changesets would write a changelog for each package, so it only sets versions.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../process.mjs';
+import { root } from '../workspace/process.mjs';
 
 /** The one changelog, which every artifact of a release contains. */
 export const changelogFile = join(root, 'CHANGELOG.md');

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { linkPattern } from '../markdown.mjs';
-import { clientDirectories, manifestOf, packageDirectories } from '../packages.mjs';
-import { root } from '../process.mjs';
+import { linkPattern } from '../docs-checks/markdown.mjs';
+import { clientDirectories, manifestOf, packageDirectories } from '../workspace/packages.mjs';
+import { root } from '../workspace/process.mjs';
 import { changelogFile, hasEntryFor, parseChangeset, pendingChanges, withVersion } from './changelog.mjs';
 
 const parts = ['@lic/server', '@lic/client-c', '@lic/client-cpp', '@lic/core'];
@@ -76,7 +76,7 @@ test('each changeset names only packages that exist, or else it would stop `npm 
   expect(unknown).toEqual([]);
 });
 
-// tooling/docs.test.ts follows the links.
+// tooling/docs-checks/docs.test.ts follows the links.
 test('each changeset is short, and links to a page', () => {
   for (const { file, text } of pendingChanges().filter(({ packages }) => packages.length > 0)) {
     expect.soft(text.split('\n').length, `lines of ${file}`).toBeLessThanOrEqual(3);

@@ -4,7 +4,7 @@ import { spawnSync } from '@lic/support/children';
 import { sh } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { root } from '../process.mjs';
+import { root } from '../workspace/process.mjs';
 import { writeChecksums } from './checksums.mjs';
 
 const page = readFileSync(join(root, 'docs/operations/install.md'), 'utf8');

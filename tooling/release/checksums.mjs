@@ -1,7 +1,7 @@
 // SHA256SUMS and its signature. docs/operations/install.md says how to verify them.
 import { rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { attach, StepError } from '../process.mjs';
+import { attach, StepError } from '../workspace/process.mjs';
 import { fileNamedBy, inTemporaryDirectory, sha256Of, write } from './files.mjs';
 
 /** The releaser's SSH key, if one is named. It signs once as a test, so that a wrong key fails before the build. */

@@ -1,6 +1,6 @@
 import { cpSync, rmSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
-import { root, succeed } from '../process.mjs';
+import { root, succeed } from '../workspace/process.mjs';
 import { inTemporaryDirectory } from './files.mjs';
 import { writeChangelog, writeManual } from './manual.mjs';
 

@@ -1,8 +1,8 @@
 // Installs the packed client with TCP as a product does, and checks its size, its modules and its types.
 import { mkdirSync, readdirSync, statSync, symlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { compiler } from '../checks.mjs';
-import { capture, root, succeed } from '../process.mjs';
+import { compiler } from '../checks/checks.mjs';
+import { capture, root, succeed } from '../workspace/process.mjs';
 import { inTemporaryDirectory, write, writeJson } from './files.mjs';
 
 const installedBytesMax = 6_000_000;

@@ -2,7 +2,7 @@
 // product installs none of the three.
 import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { root, succeed } from '../process.mjs';
+import { root, succeed } from '../workspace/process.mjs';
 import { inTemporaryDirectory, write } from './files.mjs';
 
 export const clientDirectory = join(root, 'packages/client');

@@ -1,9 +1,9 @@
 // The commands that make release artifacts. Each takes the output directory.
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { serverDirectory } from '../bundle-command.mjs';
-import { clientDirectories, manifestOf, publishedDirectories } from '../packages.mjs';
-import { root, StepError, succeed } from '../process.mjs';
+import { serverDirectory } from '../bundling/bundle-command.mjs';
+import { clientDirectories, manifestOf, publishedDirectories } from '../workspace/packages.mjs';
+import { root, StepError, succeed } from '../workspace/process.mjs';
 import { packAllInOne } from './all-in-one.mjs';
 import { makeBinary, writeLicenseTexts } from './binary.mjs';
 import { setDotnetVersion } from './bindings.mjs';

@@ -5,8 +5,8 @@ import { dirname, join, relative, sep } from 'node:path';
 import { build } from 'esbuild';
 import { write, writeJson } from './files.mjs';
 
-/** @typedef {import('../packages.mjs').Manifest} Manifest */
-/** @typedef {import('../packages.mjs').Target} Target */
+/** @typedef {import('../workspace/packages.mjs').Manifest} Manifest */
+/** @typedef {import('../workspace/packages.mjs').Target} Target */
 
 /** Dependencies that have no CommonJS build, and are therefore bundled into ours. */
 export const inlined = ['@noble/hashes', 'canonicalize', 'postgres'];

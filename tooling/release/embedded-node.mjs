@@ -1,5 +1,5 @@
 // What follows for a release from the Node that its executable contains.
-import { StepError } from '../process.mjs';
+import { StepError } from '../workspace/process.mjs';
 
 /** The last day with security updates, by major version. */
 const endOfLife = new Map([

@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join, posix } from 'node:path';
 import ts from 'typescript';
-import { dependenciesOf, manifestOf, publishedDirectories } from '../packages.mjs';
-import { root, StepError } from '../process.mjs';
+import { dependenciesOf, manifestOf, publishedDirectories } from '../workspace/packages.mjs';
+import { root, StepError } from '../workspace/process.mjs';
 import { write, writeJson } from './files.mjs';
 import { writeManual } from './manual.mjs';
 

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { StepError } from '../process.mjs';
+import { StepError } from '../workspace/process.mjs';
 
 /** Writes a file, and creates its directory. @param {string} path @param {string | Uint8Array} content */
 export const write = (path, content) => {

@@ -4,7 +4,7 @@ import { outputOf } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
 import { helm } from '../ci/conda-programs.mjs';
-import { root } from '../process.mjs';
+import { root } from '../workspace/process.mjs';
 import { write } from './files.mjs';
 import { chartManifest, packChart } from './helm-chart.mjs';
 

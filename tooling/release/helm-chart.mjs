@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { manifestOf } from '../packages.mjs';
-import { root } from '../process.mjs';
+import { manifestOf } from '../workspace/packages.mjs';
+import { root } from '../workspace/process.mjs';
 import { archiveSources } from './client-archive.mjs';
 import { write } from './files.mjs';
 

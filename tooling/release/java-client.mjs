@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../process.mjs';
+import { root } from '../workspace/process.mjs';
 import { withShippedChangelog } from './client-archive.mjs';
 import { write } from './files.mjs';
 

@@ -1,7 +1,7 @@
 // A package is read without the repository, so it contains the pages that its README links to.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
-import { root } from '../process.mjs';
+import { root } from '../workspace/process.mjs';
 import { changelogFile } from './changelog.mjs';
 import { write } from './files.mjs';
 

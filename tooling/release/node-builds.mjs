@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { windowsNode } from '../ci/conda-programs.mjs';
 import { pinnedNode, whyNotAsPinned } from '../ci/newest-node.mjs';
-import { StepError, succeed } from '../process.mjs';
+import { StepError, succeed } from '../workspace/process.mjs';
 import { fileNamedBy, sha256Of } from './files.mjs';
 import { missingTool } from './parts.mjs';
 import { runInWine } from './windows-target.mjs';

@@ -13,7 +13,7 @@ import { outputOf } from '@lic/support/shell';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { mono, oldestDotnetSdk } from '../ci/conda-programs.mjs';
-import { manifestOf } from '../packages.mjs';
+import { manifestOf } from '../workspace/packages.mjs';
 import { missingForCLibraries, packCClient } from './c-client.mjs';
 import { write, writeJson } from './files.mjs';
 import { buildWithDotnet, missingForNuget, packNuget } from './nuget.mjs';

@@ -2,8 +2,8 @@
 import { cpSync, existsSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { mono, oldestDotnetSdk } from '../ci/conda-programs.mjs';
-import { manifestOf } from '../packages.mjs';
-import { root, succeed } from '../process.mjs';
+import { manifestOf } from '../workspace/packages.mjs';
+import { root, succeed } from '../workspace/process.mjs';
 import { inTemporaryDirectory, write } from './files.mjs';
 import { writeChangelog, writeManual } from './manual.mjs';
 

@@ -5,7 +5,7 @@ import { availableParallelism } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { ensureEntry, entryPath } from '../ci/cache.mjs';
 import { zig } from '../ci/conda-programs.mjs';
-import { StepError } from '../process.mjs';
+import { StepError } from '../workspace/process.mjs';
 import { opensslSource } from './c-dependencies.mjs';
 import { cBuilds, cPlatforms, exclusively, keyOf, missingForCLibraries, zigTargets } from './c-toolchain.mjs';
 

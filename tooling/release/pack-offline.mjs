@@ -2,8 +2,8 @@
 // them without a registry. The tarballs have no declarations, because a test run builds none.
 // For the name of an example, it packs only what the example depends on.
 import { basename, dirname, join } from 'node:path';
-import { manifestOf, packageDirectories, publishedDirectories, withDependencies } from '../packages.mjs';
-import { succeed } from '../process.mjs';
+import { manifestOf, packageDirectories, publishedDirectories, withDependencies } from '../workspace/packages.mjs';
+import { succeed } from '../workspace/process.mjs';
 import { inTemporaryDirectory } from './files.mjs';
 import { packStaged } from './pack.mjs';
 import { shippedDependenciesOf, stagePackage } from './stage.mjs';

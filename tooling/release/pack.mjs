@@ -1,8 +1,8 @@
 // `npm run pack`: a tarball for each published package.
 import { mkdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { manifestOf, publishedDirectories, withDependencies } from '../packages.mjs';
-import { succeed } from '../process.mjs';
+import { manifestOf, publishedDirectories, withDependencies } from '../workspace/packages.mjs';
+import { succeed } from '../workspace/process.mjs';
 import { inTemporaryDirectory } from './files.mjs';
 import { writeChangelog } from './manual.mjs';
 import { shippedDependenciesOf, stagePackage } from './stage.mjs';

@@ -1,8 +1,8 @@
 // The two pages in a release's directory, for readers who have nothing else.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { manifestOf } from '../packages.mjs';
-import { root } from '../process.mjs';
+import { manifestOf } from '../workspace/packages.mjs';
+import { root } from '../workspace/process.mjs';
 import { write } from './files.mjs';
 import { writeChangelog } from './manual.mjs';
 

@@ -1,8 +1,8 @@
 // `npm run release`: makes everything, with license texts, a bill of materials and checksums. It publishes nothing.
 import { join } from 'node:path';
 import { packSite } from '../docs-site/commands.mjs';
-import { manifestOf } from '../packages.mjs';
-import { root, succeed } from '../process.mjs';
+import { manifestOf } from '../workspace/packages.mjs';
+import { root, succeed } from '../workspace/process.mjs';
 import { packAllInOne } from './all-in-one.mjs';
 import { makeBinary, writeLicenseTexts } from './binary.mjs';
 import { packBindings } from './bindings.mjs';

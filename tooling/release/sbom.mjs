@@ -2,8 +2,8 @@
 // materials (CycloneDX 1.6), and the license texts of packages.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { manifestOf, packageDirectories, publishedDirectories, withDependencies } from '../packages.mjs';
-import { root } from '../process.mjs';
+import { manifestOf, packageDirectories, publishedDirectories, withDependencies } from '../workspace/packages.mjs';
+import { root } from '../workspace/process.mjs';
 import { missingCSources, opensslSource, windowsRuntime } from './c-dependencies.mjs';
 
 /** @typedef {{ name: string; version: string; license?: string; directory: string }} Component */

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { publishedDirectories } from '../packages.mjs';
+import { publishedDirectories } from '../workspace/packages.mjs';
 import { sha256Of } from './files.mjs';
 import { componentsOf, noticesOf, writeSbom } from './sbom.mjs';
 

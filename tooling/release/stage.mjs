@@ -2,10 +2,10 @@
 import { cpSync, existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import ts from 'typescript';
-import { commandScript, serverDirectory } from '../bundle-command.mjs';
-import { compiler } from '../checks.mjs';
-import { dependenciesOf, manifestOf } from '../packages.mjs';
-import { root, succeed } from '../process.mjs';
+import { commandScript, serverDirectory } from '../bundling/bundle-command.mjs';
+import { compiler } from '../checks/checks.mjs';
+import { dependenciesOf, manifestOf } from '../workspace/packages.mjs';
+import { root, succeed } from '../workspace/process.mjs';
 import { bundledIntoClient, clientDirectory, copyClientModules, writeClientDeclarations } from './client-package.mjs';
 import { inlined, manifestWithCommonJs, writeCommonJs } from './commonjs.mjs';
 import { stageExamples, testkitDirectory } from './examples.mjs';
@@ -13,7 +13,7 @@ import { write, writeJson } from './files.mjs';
 import { writeManual } from './manual.mjs';
 import { componentsOf, noticesOf } from './sbom.mjs';
 
-/** @typedef {import('../packages.mjs').Manifest} Manifest */
+/** @typedef {import('../workspace/packages.mjs').Manifest} Manifest */
 
 /** Files and directories among the sources that are not published. Markdown pages are copied with the manual. */
 const unpublished = /[.]test[.]|^testing$|^fixtures$|[.]md$/;

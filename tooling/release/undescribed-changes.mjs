@@ -1,8 +1,8 @@
 // Without a changeset, the changelog would say nothing about a changed package.
 import { readFileSync } from 'node:fs';
 import { relative, sep } from 'node:path';
-import { clientDirectories, manifestOf, publishedDirectories } from '../packages.mjs';
-import { root, StepError, succeed } from '../process.mjs';
+import { clientDirectories, manifestOf, publishedDirectories } from '../workspace/packages.mjs';
+import { root, StepError, succeed } from '../workspace/process.mjs';
 import { changelogFile, hasEntryFor, pendingChanges } from './changelog.mjs';
 
 /** @typedef {{ name: string; directory: string }} Part A published package, or a client. */

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { succeed } from '../process.mjs';
+import { succeed } from '../workspace/process.mjs';
 import { parseChangeset } from './changelog.mjs';
 import { assertDescribed, changedSince } from './undescribed-changes.mjs';
 

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../process.mjs';
+import { root } from '../workspace/process.mjs';
 
 const [firstSection = ''] = readFileSync(join(root, 'docs/reference/versions.md'), 'utf8').split('\n## ');
 const [header = [], , ...rows] = firstSection

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root, StepError } from '../process.mjs';
+import { root, StepError } from '../workspace/process.mjs';
 import { inTemporaryDirectory } from './files.mjs';
 
 /**

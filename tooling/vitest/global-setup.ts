@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { bundleCommand } from '../bundle-command.mjs';
+import { bundleCommand } from '../bundling/bundle-command.mjs';
 import { cacheDirectory } from '../ci/cache.mjs';
 
 let directory: string | undefined;

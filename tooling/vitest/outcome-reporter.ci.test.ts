@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { spawnSync } from '@lic/support/children';
 import { expect, onTestFinished, test } from 'vitest';
-import { root } from '../process.mjs';
+import { root } from '../workspace/process.mjs';
 
 test('every failure is counted with its message, and a skip carries its reason, and a test that is left out is no skip', () => {
   const directory = mkdtempSync(join(tmpdir(), 'lic-outcome-'));

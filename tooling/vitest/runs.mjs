@@ -4,9 +4,9 @@ import { delimiter, dirname, join } from 'node:path';
 import { earlierNode26, node22, node24 } from '../ci/conda-programs.mjs';
 import { newerEtcd } from '../ci/debian-programs.mjs';
 import { newestNodeMajor, pinnedNode, whyNotAsPinned } from '../ci/newest-node.mjs';
-import { root } from '../process.mjs';
 import { prebuildOpenssl } from '../release/openssl.mjs';
-import { sourceFiles } from '../source-files.mjs';
+import { root } from '../workspace/process.mjs';
+import { sourceFiles } from '../workspace/source-files.mjs';
 import { failInvalidSkips, isCi, runVitest } from './tests.mjs';
 
 /** @typedef {import('./outcome-reporter.ts').Outcome} Outcome */

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { root } from '../process.mjs';
+import { root } from '../workspace/process.mjs';
 import { ciRun, longRun, longTests, runParts } from './runs.mjs';
 
 test('the long tests are the long files and all searches', () => {

@@ -23,7 +23,7 @@ const slowFiles: readonly string[] = [
   'packages/vendor-side/vendor-office/src/ten-years.ci.test.ts',
   'packages/test-tools/simulator/src/planted/planted-search.ci.test.ts',
   'packages/test-tools/simulator/src/triad/reconnect-storm.ci.test.ts',
-  'tooling/models.ci.test.ts',
+  'tooling/checks/models.ci.test.ts',
   'tooling/api/released-types.ci.test.ts',
   'tooling/release/nuget.long.test.ts',
   'labs/e2e/src/c/products.ci.test.ts',

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { attach } from '../process.mjs';
+import { attach } from '../workspace/process.mjs';
 import { shortRunFlags } from './v8-flags.mjs';
 
 /** @typedef {import('./outcome-reporter.ts').Outcome} Outcome */

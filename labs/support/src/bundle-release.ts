@@ -9,6 +9,9 @@ import { inRepository } from './repository.ts';
 /** What tests import from a release. */
 export const libraryPath = inRepository('labs/e2e/src/released/library.ts');
 
+/** Where releases have the script that bundles their command. The first ones have none. */
+const bundlerPaths = ['tooling/bundling/bundle-command.mjs', 'tooling/bundle-command.mjs'];
+
 /**
  * Bundles a release's `lic` and `library.ts` with their dependencies, laid out as the package `@lic/server`: a process
  * that reads a few files starts in half of the time of one that reads hundreds.
@@ -21,8 +24,9 @@ export async function bundleRelease(tree: string, directory: string): Promise<vo
   await copyFile(libraryPath, join(server, 'src/library.ts'));
   const { version, type } = JSON.parse(await readFile(join(server, 'package.json'), 'utf8'));
   await writeFile(join(directory, 'package.json'), JSON.stringify({ version, type }));
-  if (existsSync(join(tree, 'tooling/bundle-command.mjs'))) {
-    await runOwnBundler(tree, directory);
+  const bundler = bundlerPaths.find((path) => existsSync(join(tree, path)));
+  if (bundler !== undefined) {
+    await runOwnBundler(tree, bundler, directory);
     await bundleModules(server, directory, ['src/library.ts']);
   } else {
     await bundleModules(server, directory, ['src/main.ts', 'src/library.ts']);
@@ -32,12 +36,12 @@ export async function bundleRelease(tree: string, directory: string): Promise<vo
 }
 
 /** The release's tools are not installed, so its script gets this repository's. */
-async function runOwnBundler(tree: string, directory: string): Promise<void> {
+async function runOwnBundler(tree: string, bundler: string, directory: string): Promise<void> {
   const { resolve } = createRequire(inRepository('tooling/package.json'));
   await mkdir(join(tree, 'tooling/node_modules'), { recursive: true });
   for (const name of ['esbuild', 'cross-spawn'])
     await symlink(dirname(resolve(`${name}/package.json`)), join(tree, 'tooling/node_modules', name), 'junction');
-  const script = "import { bundleCommand } from './tooling/bundle-command.mjs'; await bundleCommand(process.argv[1]);";
+  const script = `import { bundleCommand } from './${bundler}'; await bundleCommand(process.argv[1]);`;
   await execFileAsync(process.execPath, ['--input-type=module', '--eval', script, directory], { cwd: tree });
 }
 

@@ -1,4 +1,4 @@
-import { preset } from '../../../tooling/tsup.ts';
+import { preset } from '../../../tooling/bundling/tsup.ts';
 
 // A chunk that several entry points share would only be one more file to load. A program loads the runtime of one
 // platform, and the internal entry points share no state.

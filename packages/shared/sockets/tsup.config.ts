@@ -1,4 +1,4 @@
-import { preset } from '../../../tooling/tsup.ts';
+import { preset } from '../../../tooling/bundling/tsup.ts';
 
 // The internal entry points are bundled apart: a chunk shared with them would be one more file for every client to load.
 export default [

@@ -1,3 +1,3 @@
-import { labPreset } from '../../../tooling/tsup.ts';
+import { labPreset } from '../../../tooling/bundling/tsup.ts';
 
 export default labPreset({ main: 'src/main.ts' });

@@ -1,3 +1,3 @@
-import { preset } from '../../../tooling/tsup.ts';
+import { preset } from '../../../tooling/bundling/tsup.ts';
 
 export default [preset({ platform: 'neutral' }), preset({ entry: ['src/internal.ts'], platform: 'neutral' })];

@@ -2,9 +2,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { renderMermaidSVG } from 'beautiful-mermaid';
 import { defineConfig } from 'vitepress';
-import { anchorOf } from '../../markdown.mjs';
-import { manifestOf } from '../../packages.mjs';
-import { root } from '../../process.mjs';
+import { anchorOf } from '../../docs-checks/markdown.mjs';
+import { manifestOf } from '../../workspace/packages.mjs';
+import { root } from '../../workspace/process.mjs';
 import { api, site, staged } from '../paths.mjs';
 import { miniSearch } from '../search.mjs';
 

@@ -137,10 +137,10 @@ it('the stores wait for a program that has their file open', { timeout }, async 
 });
 
 it("the repository's scripts start the tools in node_modules/.bin", { timeout }, async () => {
-  await bundled(inRepository('tooling/process.mjs'), 'tooling/process.mjs');
+  await bundled(inRepository('tooling/workspace/process.mjs'), 'tooling/workspace/process.mjs');
   await mkdir(directory.at('node_modules', '.bin'), { recursive: true });
   await writeFile(directory.at('node_modules', '.bin', 'turbo.cmd'), '@echo fake turbo %*\r\n');
-  const script = "import('./tooling/process.mjs').then(({ attach }) => attach('turbo', ['build']))";
+  const script = "import('./tooling/workspace/process.mjs').then(({ attach }) => attach('turbo', ['build']))";
   expect((await wine.run(nodeExe, '-e', script)).output).toMatch(/^fake turbo .*build/);
 });
 

@@ -1,4 +1,4 @@
-// The program of a `ReviewThread`. tooling/bundle-review-program.mjs turns it into a string.
+// The program of a `ReviewThread`. tooling/bundling/bundle-review-program.mjs turns it into a string.
 import { parentPort } from 'node:worker_threads';
 import { type ReviewRequest, review } from './review.ts';
 

@@ -1,9 +1,9 @@
 // Watches the sources of the `lic` command, in whichever package they are.
 import { context } from 'esbuild';
+import { root } from '../workspace/process.mjs';
 import { commandEntry } from './bundle-command.mjs';
 import { consoleSources } from './bundle-console.mjs';
 import { reviewProgramEntry } from './bundle-review-program.mjs';
-import { root } from './process.mjs';
 
 /**
  * Calls `onChange` now, and after each change of a source. A change during a call causes another call after it.

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { stop as stopEsbuild } from 'esbuild';
-import { root, stopSignal } from './process.mjs';
+import { root, stopSignal } from '../workspace/process.mjs';
 import { watchCommand } from './watch-command.mjs';
 
 /**

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { sourceFiles } from './source-files.mjs';
+import { sourceFiles } from '../workspace/source-files.mjs';
 
-const root = resolve(import.meta.dirname, '..');
+const root = resolve(import.meta.dirname, '../..');
 const page = ['guarantees.md', 'cluster-guarantees.md']
   .map((name) => readFileSync(join(root, 'docs/internals', name), 'utf8'))
   .join('\n');

@@ -1,11 +1,11 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, posix, resolve } from 'node:path';
 import { expect, it } from 'vitest';
+import { versions } from '../release/versions.mjs';
+import { sourceFiles } from '../workspace/source-files.mjs';
 import { anchorOf, linkPattern, sectionsOf } from './markdown.mjs';
-import { versions } from './release/versions.mjs';
-import { sourceFiles } from './source-files.mjs';
 
-const root = resolve(import.meta.dirname, '..');
+const root = resolve(import.meta.dirname, '../..');
 const documents = sourceFiles(/\.md$/);
 
 function headingsOf(page: string): readonly string[] {

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { root } from './process.mjs';
+import { root } from '../workspace/process.mjs';
 
 const directory = join(root, 'packages/consensus/model');
 

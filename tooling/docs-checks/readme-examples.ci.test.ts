@@ -4,11 +4,11 @@ import { join, relative } from 'node:path';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import ts from 'typescript';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { write } from '../release/files.mjs';
+import { publishedDirectories } from '../workspace/packages.mjs';
+import { root } from '../workspace/process.mjs';
+import { sourceFiles } from '../workspace/source-files.mjs';
 import { examplesOf, importsOf, openingOf } from './markdown.mjs';
-import { publishedDirectories } from './packages.mjs';
-import { root } from './process.mjs';
-import { write } from './release/files.mjs';
-import { sourceFiles } from './source-files.mjs';
 
 /** The values that examples leave to the reader. */
 const placeholders = `
@@ -62,7 +62,7 @@ beforeAll(async () => {
   project = await TemporaryDirectory.make();
   symlinkSync(join(root, 'node_modules'), project.at('node_modules'), 'junction');
   for (const code of allModules) write(pathOf(code), code);
-  const base = ts.readConfigFile(join(root, 'tooling/tsconfig.base.json'), (path) => ts.sys.readFile(path));
+  const base = ts.readConfigFile(join(root, 'tooling/typescript/tsconfig.base.json'), (path) => ts.sys.readFile(path));
   const { options } = ts.parseJsonConfigFileContent(base.config, ts.sys, root);
   const typeRoots = [join(root, 'node_modules/@types')];
   program = ts.createProgram(allModules.map(pathOf), { ...options, typeRoots, noUnusedLocals: false });

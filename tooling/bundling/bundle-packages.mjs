@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'tsup';
+import { root } from '../workspace/process.mjs';
 import { bundleCommand } from './bundle-command.mjs';
-import { root } from './process.mjs';
 
 /**
  * Writes each package's bundles into its `dist`, in the given order.

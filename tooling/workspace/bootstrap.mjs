@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync, rmSync, statSync, utimesSync } from 'node:fs';
 
-const root = new URL('../', import.meta.url);
+const root = new URL('../../', import.meta.url);
 const installed = new URL('node_modules/.modules.yaml', root);
 
 /** A file's modification time in milliseconds, or 0 if it does not exist. @param {URL} file */

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { keyIdOf, licenseHash, parseLicense, publicKeyFromPem, signLicense } from '@lic/core';
 import { execFileSync, spawnSync } from '@lic/support/children';
 import { describe, expect, it } from 'vitest';
-import { root } from './process.mjs';
-import { inTemporaryDirectory } from './release/files.mjs';
+import { inTemporaryDirectory } from '../release/files.mjs';
+import { root } from '../workspace/process.mjs';
 
 const page = readFileSync(join(root, 'docs/reference/license-file.md'), 'utf8');
 

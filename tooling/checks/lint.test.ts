@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { spawnSync } from '@lic/support/children';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { browserPackages } from './boundaries/table.mjs';
-import { root } from './process.mjs';
-import { write } from './release/files.mjs';
+import { browserPackages } from '../boundaries/table.mjs';
+import { write } from '../release/files.mjs';
+import { root } from '../workspace/process.mjs';
 
 /** Sources that use real time or randomness, each with the rule that forbids it. */
 const ambient = [
@@ -60,7 +60,7 @@ function lint(command: string, ...args: string[]): unknown {
 }
 
 beforeAll(() => {
-  for (const file of ['.oxlintrc.json', 'biome.json', 'tooling/no-current-date.grit'])
+  for (const file of ['.oxlintrc.json', 'biome.json', 'tooling/checks/no-current-date.grit'])
     cpSync(join(root, file), join(sample, file));
   write(join(sample, 'tsconfig.json'), '{ "compilerOptions": { "strict": true, "types": [] } }');
   for (const one of cases) write(join(sample, pathOf(one)), `${one[1]};\nexport {};\n`);

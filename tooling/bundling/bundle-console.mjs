@@ -3,7 +3,7 @@ import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { basename, extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { root } from './process.mjs';
+import { root } from '../workspace/process.mjs';
 
 /** @type {Record<string, string>} */
 const mediaTypes = {

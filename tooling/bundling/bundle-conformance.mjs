@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { root } from './process.mjs';
+import { root } from '../workspace/process.mjs';
 
 /** The runner's path. */
 export const conformanceScript = join(root, 'labs/conformance/dist/main.js');

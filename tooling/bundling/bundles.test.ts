@@ -4,7 +4,7 @@ import { gzipSync } from 'node:zlib';
 import { execFileSync } from '@lic/support/children';
 import { type BuildOptions, build } from 'esbuild';
 import { describe, expect, it } from 'vitest';
-import { root } from './process.mjs';
+import { root } from '../workspace/process.mjs';
 
 /**
  * The size limit of the client in a browser, minified and gzipped. Before raising it, run `npx

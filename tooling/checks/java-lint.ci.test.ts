@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { execFileSync, spawnSync } from '@lic/support/children';
 import { expect, it } from 'vitest';
-import { javaLinters } from './ci/conda-programs.mjs';
-import { root } from './process.mjs';
+import { javaLinters } from '../ci/conda-programs.mjs';
+import { root } from '../workspace/process.mjs';
 
 it.for([
   ['google-java-format', '--dry-run', '--set-exit-if-changed'],

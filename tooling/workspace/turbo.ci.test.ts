@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path/posix';
 import { execFileSync } from '@lic/support/children';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { describe, expect, test } from 'vitest';
+import { write, writeJson } from '../release/files.mjs';
 import { root } from './process.mjs';
-import { write, writeJson } from './release/files.mjs';
 import { sourceFiles } from './source-files.mjs';
 
 /** A task in the output of `turbo run --dry=json`. */
@@ -94,7 +94,7 @@ const sampleTask = `
 test('`pnpm test:packages` builds in parallel, and then tests one package at a time', async ({ skip }) => {
   skip(availableParallelism() < 2, 'needs two CPUs');
   await using workspace = await TemporaryDirectory.make();
-  const tools = sourceFiles(/^tooling\/([\w-]+\.mjs|package\.json)$/);
+  const tools = sourceFiles(/^tooling\/((workspace\/)?[\w-]+\.mjs|package\.json)$/);
   for (const path of ['package.json', 'pnpm-workspace.yaml', 'turbo.json', '.gitignore', ...tools])
     cpSync(join(root, path), workspace.at(path));
   for (const path of ['node_modules', 'tooling/node_modules']) symlinkSync(join(root, path), workspace.at(path));

@@ -1,4 +1,4 @@
-import { capture } from './process.mjs';
+import { capture } from '../workspace/process.mjs';
 
 /** The native compiler is five times faster. Other tools import the JavaScript compiler. */
 export const compiler = 'node_modules/typescript-native/bin/tsc';

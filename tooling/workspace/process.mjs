@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import spawn from 'cross-spawn';
 
 /** The repository's root directory. */
-export const root = fileURLToPath(new URL('../', import.meta.url));
+export const root = fileURLToPath(new URL('../../', import.meta.url));
 
 const environment = {
   ...process.env,

@@ -6,9 +6,9 @@ import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } fr
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
+import { root } from '../workspace/process.mjs';
 import { bundleConsole } from './bundle-console.mjs';
 import { reviewProgramDefinition } from './bundle-review-program.mjs';
-import { root } from './process.mjs';
 
 /** The directory of the package `@lic/server`. */
 export const serverDirectory = join(root, 'apps/server');

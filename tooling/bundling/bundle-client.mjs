@@ -1,13 +1,18 @@
 // Bundles what a product in the clone imports: `@lic/client`, the transports, and the packages that they depend on.
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { manifestOf, packageDirectories, withDependencies } from './packages.mjs';
-import { root } from './process.mjs';
+import { manifestOf, packageDirectories, withDependencies } from '../workspace/packages.mjs';
+import { root } from '../workspace/process.mjs';
 
 const imported = ['packages/client', 'packages/transport-tcp', 'packages/transport-ws'];
 
 /** The inputs of every package's bundles, besides its own files. */
-const sharedInputs = ['pnpm-lock.yaml', 'tooling/tsup.ts', 'tooling/tsconfig.base.json', 'tooling/client-bundle'];
+const sharedInputs = [
+  'pnpm-lock.yaml',
+  'tooling/bundling/tsup.ts',
+  'tooling/typescript/tsconfig.base.json',
+  'tooling/client-bundle',
+];
 
 /** A file's modification time in milliseconds, or 0 if it does not exist. @param {string} path */
 const changedMs = (path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
