@@ -203,14 +203,8 @@ function showReady(
     );
   }
   const dir = typed(prepared.directory);
-  const plain = prepared.servers
-    .flatMap(({ addresses }) => addresses.map(shownAddress))
-    .find((address) => address.startsWith('ws:'));
   print('');
-  const signIn = 'token' in prepared ? `/#token=${prepared.token}` : '';
-  const url = plain && `${plain.replace('ws', 'http')}${signIn}`;
-  print(`Console: ${style('cyan', url ?? `${typedCommand()} console --dir ${dir}`)}`);
-  if (url !== undefined && signIn !== '') print(style('dim', 'This URL signs you in as the administrator "olga".'));
+  printConsoles(prepared, shownAddress);
   const pid = processes.find(({ server }) => server.rank === inControl)?.pid ?? 0;
   const commands = [
     [`${typedCommand()} status --dir ${dir}`, 'show the leader and the seats in use'],
@@ -233,6 +227,19 @@ function showReady(
   for (const [text, why] of commands) print(`  ${style('cyan', text.padEnd(commandWidth))}  ${style('dim', why)}`);
   print('');
   print(style('dim', `Logs: ${dir}/<server>/server.log   Ctrl-C stops the servers.`));
+}
+
+/** Each server has a console, so the others still work after the leader is killed. */
+function printConsoles(prepared: Prepared, shownAddress: (address: string) => string): void {
+  const signIn = 'token' in prepared ? `/#token=${prepared.token}` : '';
+  const urls = prepared.servers.flatMap(({ addresses }) => {
+    const plain = addresses.map(shownAddress).find((address) => address.startsWith('ws:'));
+    return plain === undefined ? [] : [`${plain.replace('ws', 'http')}${signIn}`];
+  });
+  const [first = `${typedCommand()} console --dir ${typed(prepared.directory)}`, ...others] = urls;
+  print(`Console: ${style('cyan', first)}`);
+  for (const url of others) print(`     or: ${style('cyan', url)}`);
+  if (urls.length > 0 && signIn !== '') print(style('dim', 'Each URL signs you in as the administrator "olga".'));
 }
 
 function headline(prepared: Prepared): string {
