@@ -7,6 +7,7 @@ import { root } from '../workspace/process.mjs';
 import { actionlint } from './conda-programs.mjs';
 
 const workflow = join(root, '.github/workflows/ci.yml');
+const releaseWorkflow = join(root, '.github/workflows/release.yml');
 
 test('the workflow calls .ci/run, with the whole git history', () => {
   expect(readFileSync(workflow, 'utf8')).toMatch(/fetch-depth: 0$.*- run: \.ci\/run$/ms);
@@ -37,7 +38,23 @@ test('the workflow restores and saves the cache of tools, and nothing else', () 
   for (const [line] of text.matchAll(/ path: .*/g)) expect(line).toContain('env.LIC_CACHE');
 });
 
-test('actionlint accepts the workflow', ({ skip }) => {
+test('a pull request also gets the checks and short tests, without privileges', () => {
+  const [job = ''] = /^ {2}quick:.*?\n\n/ms.exec(readFileSync(workflow, 'utf8')) ?? [];
+  expect(job.match(/(?<=- run: ).*/g)).toEqual(['npm run check', 'npm test']);
+  expect(job).not.toMatch(/container|sudo|secrets/);
+});
+
+test('a release starts only by hand, and checks the repository before it installs or publishes anything', () => {
+  const text = readFileSync(releaseWorkflow, 'utf8');
+  expect(text).toContain('\non:\n  workflow_dispatch:\n\n');
+  expect(/^ +(?:- )?run: (.*)/m.exec(text)?.[1]).toContain('check-repository.mjs');
+  expect(text).toMatch(/id-token: write.*NPM_CONFIG_PROVENANCE: "true".*changeset publish/s);
+});
+
+test('actionlint accepts the workflows', ({ skip }) => {
   skip(actionlint.missing() !== '', actionlint.missing());
-  expect(spawnSync(actionlint.path, [workflow], { encoding: 'utf8' })).toMatchObject({ stdout: '', status: 0 });
+  expect(spawnSync(actionlint.path, [workflow, releaseWorkflow], { encoding: 'utf8' })).toMatchObject({
+    stdout: '',
+    status: 0,
+  });
 });
