@@ -59,7 +59,7 @@ const files: Record<string, readonly [source: string, ...rules: string[]]> = {
     'consensus-tests-import',
   ],
   'tooling/bundling/tsup.ts': ['export {};'],
-  'packages/core/tsup.config.ts': ["import '../bundling/tsup.ts';"],
+  'packages/core/tsup.config.ts': ["import '../../tooling/bundling/tsup.ts';"],
   'packages/interfaces/src/internal.ts': ['export {};'],
   'packages/core/src/shares.ts': ["import '@lic/interfaces/internal';"],
   'examples/unix-transport/src/index.ts': ["import '@lic/interfaces/internal';", 'examples-import-public-entries'],
