@@ -45,6 +45,17 @@ test('the page of packages lists every published package', () => {
   expect(page.match(/(?<=\[`)@lic\/[\w-]+/g)?.toSorted()).toEqual(names.toSorted());
 });
 
+test('the page of packages marks each as core or extension, and no core library needs an extension', () => {
+  const page = readFileSync(join(root, 'docs/reference/packages.md'), 'utf8');
+  const rows = page.matchAll(/\[`(@lic\/[\w-]+)`\]\S+ \| (core|extension) \|/g);
+  const kinds = new Map([...rows].map(([, name, kind]) => [name, kind]));
+  const manifests = publishedDirectories().map(manifestOf);
+  expect(manifests.filter(({ name }) => !kinds.has(name))).toEqual([]);
+  const libraries = manifests.filter(({ name, bin }) => kinds.get(name) === 'core' && bin === undefined);
+  const needed = libraries.flatMap(({ dependencies = {} }) => Object.keys(dependencies));
+  expect(needed.filter((name) => kinds.get(name) === 'extension')).toEqual([]);
+});
+
 describe.each(publishedDirectories().map((path) => relative(root, path)))('in a registry, %s', (directory) => {
   const { name, description = '', keywords = [] } = manifestOf(join(root, directory));
   const opening = openingOf(readFileSync(join(root, directory, 'README.md'), 'utf8'));
