@@ -30,6 +30,7 @@ const installations = [
   'labs/e2e/src/installed/*.ci.test.ts',
   'labs/e2e/src/{bindings,python-package}.ci.test.ts',
   'labs/e2e/src/c/*.{ci,long}.test.ts',
+  'tooling/release/add-lic.ci.test.ts',
   'tooling/release/nuget.long.test.ts',
 ];
 

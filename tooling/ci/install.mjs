@@ -10,6 +10,7 @@ import * as condaPrograms from './conda-programs.mjs';
 import * as debianPrograms from './debian-programs.mjs';
 import { pinnedNode } from './newest-node.mjs';
 import { otherRuntimes } from './other-runtimes.mjs';
+import * as packageManagers from './package-managers.mjs';
 
 /** @param {string} command @param {readonly string[]} args */
 const succeeds = (command, ...args) =>
@@ -60,7 +61,12 @@ const debianInstalled = once(debian, 'exit');
 bootstrap();
 const { zig, ...otherCondaPrograms } = condaPrograms;
 await zig.install();
-const pinnedInstalled = installEach([...Object.values(otherCondaPrograms), pinnedNode, otherRuntimes]);
+const pinnedInstalled = installEach([
+  ...Object.values(otherCondaPrograms),
+  ...Object.values(packageManagers),
+  pinnedNode,
+  otherRuntimes,
+]);
 const [debianCode] = await debianInstalled;
 if (debianCode !== 0) process.exit(1);
 await Promise.all([pinnedInstalled, installOpenssl(), installEach(Object.values(debianPrograms))]);

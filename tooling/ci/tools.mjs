@@ -4,8 +4,16 @@ import * as condaPrograms from './conda-programs.mjs';
 import * as debianPrograms from './debian-programs.mjs';
 import { pinnedNode } from './newest-node.mjs';
 import { otherRuntimes } from './other-runtimes.mjs';
+import * as packageManagers from './package-managers.mjs';
 
-const tools = Object.values({ ...condaPrograms, ...debianPrograms, pinnedNode, otherRuntimes, opensslArchive });
+const tools = Object.values({
+  ...condaPrograms,
+  ...debianPrograms,
+  ...packageManagers,
+  pinnedNode,
+  otherRuntimes,
+  opensslArchive,
+});
 
 /** Tests outside `tooling` reach this through `@lic/support/cache`. @param {string} name */
 export const toolNamed = (name) => {

@@ -15,7 +15,7 @@ import { write, writeJson } from './files.mjs';
 import { setChartVersion } from './helm-chart.mjs';
 import { setJavaVersion } from './java-client.mjs';
 import { localNode, missingForWindows, nodeForWindows } from './node-builds.mjs';
-import { packAll, tarballsNeeded } from './pack.mjs';
+import { packSeparately } from './pack.mjs';
 import { assertDescribedSince } from './undescribed-changes.mjs';
 import { lastRelease, missingCommit } from './versions.mjs';
 
@@ -32,8 +32,7 @@ const report = (path, { version }) => {
 
 /** @param {string} directory */
 export const pack = async (directory) => {
-  const tarballs = await packAll(directory);
-  console.log(`Wrote ${tarballs.length} separate packages. Each needs these tarballs:\n${tarballsNeeded().join('\n')}`);
+  await packSeparately(directory);
   console.log(`Wrote the all-in-one package. To install it:\n  npm install ${await packAllInOne(directory)}`);
 };
 

@@ -18,7 +18,7 @@ import { makeJavaClient } from './java-client.mjs';
 import { missingForWindows, nodeForWindows, releaseNode } from './node-builds.mjs';
 import { missingForNuget, packNuget } from './nuget.mjs';
 import { unpackedOpenssl } from './openssl.mjs';
-import { packAll } from './pack.mjs';
+import { packAll, writeAddScript } from './pack.mjs';
 import { makeParts, missingTool } from './parts.mjs';
 import { writeReleaseNotes } from './release-notes.mjs';
 import { writeSbom } from './sbom.mjs';
@@ -45,6 +45,7 @@ export const release = async (directory) => {
     { name: 'the README and the changelog', make: writeReleaseNotes },
     { name: 'the all-in-one npm package', make: async () => [await packAllInOne(directory)] },
     { name: 'the separate npm packages', make: packAll },
+    { name: 'the script that adds them to a project', make: () => [writeAddScript(directory)] },
     ...nodes.map(executablePart),
     { name: 'lic.exe', missing: noWindows ?? '' },
     debianPart(node),

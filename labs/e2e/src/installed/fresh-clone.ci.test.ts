@@ -8,7 +8,7 @@ import { outputOf, sh } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { buildMsMax, installCommands, repository, snapshot } from './artifacts.ts';
+import { buildMsMax, repository, snapshot } from './artifacts.ts';
 
 const readme = readFileSync(join(repository, 'README.md'), 'utf8');
 const [product = ''] = /(?<=```js\n).*?(?=```)/s.exec(readme) ?? [];
@@ -17,6 +17,7 @@ const [
   start = '',
   test = '',
   pack = '',
+  add = '',
   install = '',
   checkout = '',
   status = '',
@@ -64,8 +65,8 @@ describe('the README', { timeout: buildMsMax }, () => {
     expect(otherCommands).toEqual([]);
     // Here, it would run all short tests a second time.
     expect(readFileSync(join(repository, '.ci/run'), 'utf8')).toContain(`\nstep ${test.replace(/ +#.*/, '')}\n`);
-    // Packing takes too long for CI. `npm run check` installs these packages too.
-    expect(`${install}\n`).toBe(installCommands('client-alone'));
+    // Packing takes too long here. tooling/release/add-lic.ci.test.ts runs these two commands.
+    expect(`${add}\n${install}`).toMatch(/^node lic-packages\/add-lic\.mjs npm .*\nnpm install$/);
   });
 
   it('runs a triad that serves a product, and keeps a seat when a server is killed', async () => {
