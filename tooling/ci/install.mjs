@@ -8,6 +8,7 @@ import { bootstrap } from '../workspace/bootstrap.mjs';
 import { cacheDirectory, pruneCache } from './cache.mjs';
 import * as condaPrograms from './conda-programs.mjs';
 import * as debianPrograms from './debian-programs.mjs';
+import { verdaccio } from './local-registry.mjs';
 import { pinnedNode } from './newest-node.mjs';
 import { otherRuntimes } from './other-runtimes.mjs';
 import * as packageManagers from './package-managers.mjs';
@@ -66,6 +67,7 @@ const pinnedInstalled = installEach([
   ...Object.values(packageManagers),
   pinnedNode,
   otherRuntimes,
+  verdaccio,
 ]);
 const [debianCode] = await debianInstalled;
 if (debianCode !== 0) process.exit(1);

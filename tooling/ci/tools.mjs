@@ -2,6 +2,7 @@
 import { opensslArchive } from '../release/c-dependencies.mjs';
 import * as condaPrograms from './conda-programs.mjs';
 import * as debianPrograms from './debian-programs.mjs';
+import { verdaccio } from './local-registry.mjs';
 import { pinnedNode } from './newest-node.mjs';
 import { otherRuntimes } from './other-runtimes.mjs';
 import * as packageManagers from './package-managers.mjs';
@@ -12,6 +13,7 @@ const tools = Object.values({
   ...packageManagers,
   pinnedNode,
   otherRuntimes,
+  verdaccio,
   opensslArchive,
 });
 
