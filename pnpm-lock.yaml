@@ -49,7 +49,7 @@ catalogs:
       specifier: 4.6.7
       version: 4.6.7
 
-pnpmfileChecksum: sha256-ODn+q1XH5GxD63N5wZUK55RlGlT1UFUWxLKX1EWPAzY=
+pnpmfileChecksum: sha256-JQaQ+1dcnzvjt7/HAQZ1ZhP87/ktbMMVkA3tR5vxYkE=
 
 importers:
 
@@ -215,6 +215,7 @@ importers:
       ws:
         specifier: 'catalog:'
         version: 8.23.0
+    publishDirectory: .staged
 
   clients/c: {}
 
@@ -673,6 +674,7 @@ importers:
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
+    publishDirectory: .staged
 
   packages/consensus:
     dependencies:
@@ -692,6 +694,7 @@ importers:
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
+    publishDirectory: .staged
 
   packages/consensus-etcd:
     dependencies:
@@ -720,6 +723,7 @@ importers:
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
+    publishDirectory: .staged
 
   packages/core:
     dependencies:
@@ -754,6 +758,7 @@ importers:
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
+    publishDirectory: .staged
 
   packages/integrations/directory-ldap:
     dependencies:
@@ -773,6 +778,7 @@ importers:
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
+    publishDirectory: .staged
 
   packages/integrations/flexnet:
     dependencies:
@@ -795,6 +801,7 @@ importers:
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
+    publishDirectory: .staged
 
   packages/integrations/http-api:
     dependencies:
@@ -835,6 +842,7 @@ importers:
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
+    publishDirectory: .staged
 
   packages/integrations/oidc:
     dependencies:
@@ -860,6 +868,7 @@ importers:
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
+    publishDirectory: .staged
 
   packages/interfaces:
     dependencies:
@@ -873,6 +882,7 @@ importers:
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
+    publishDirectory: .staged
 
   packages/protocol:
     dependencies:
@@ -892,6 +902,7 @@ importers:
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
+    publishDirectory: .staged
 
   packages/server-app:
     dependencies:
@@ -926,18 +937,21 @@ importers:
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
+    publishDirectory: .staged
 
   packages/shared/metrics:
     devDependencies:
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
+    publishDirectory: .staged
 
   packages/shared/overload:
     devDependencies:
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
+    publishDirectory: .staged
 
   packages/shared/postgres:
     dependencies:
@@ -957,6 +971,7 @@ importers:
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
+    publishDirectory: .staged
 
   packages/shared/replication:
     dependencies:
@@ -973,6 +988,7 @@ importers:
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
+    publishDirectory: .staged
 
   packages/shared/runtime:
     dependencies:
@@ -986,6 +1002,7 @@ importers:
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
+    publishDirectory: .staged
 
   packages/shared/sockets:
     dependencies:
@@ -1014,6 +1031,7 @@ importers:
       ws:
         specifier: 'catalog:'
         version: 8.23.0
+    publishDirectory: .staged
 
   packages/shared/usage:
     dependencies:
@@ -1036,6 +1054,7 @@ importers:
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
+    publishDirectory: .staged
 
   packages/test-tools/simulator:
     dependencies:
@@ -1095,6 +1114,7 @@ importers:
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
+    publishDirectory: .staged
 
   packages/transport-tcp:
     dependencies:
@@ -1123,6 +1143,7 @@ importers:
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
+    publishDirectory: .staged
 
   packages/transport-ws:
     dependencies:
@@ -1157,6 +1178,7 @@ importers:
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
+    publishDirectory: .staged
 
   packages/vendor-side/hosting:
     dependencies:
@@ -1197,6 +1219,7 @@ importers:
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
+    publishDirectory: .staged
 
   packages/vendor-side/hosting-postgres:
     dependencies:
@@ -1222,6 +1245,7 @@ importers:
       postgres:
         specifier: 'catalog:'
         version: 4.4.0
+    publishDirectory: .staged
 
   packages/vendor-side/office-postgres:
     dependencies:
@@ -1247,6 +1271,7 @@ importers:
       postgres:
         specifier: 'catalog:'
         version: 4.4.0
+    publishDirectory: .staged
 
   packages/vendor-side/vendor-office:
     dependencies:
@@ -1284,6 +1309,7 @@ importers:
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
+    publishDirectory: .staged
 
   tooling:
     devDependencies:

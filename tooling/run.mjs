@@ -153,6 +153,7 @@ const commands = {
   // It builds by itself, after it has checked its settings.
   release: artifact('release', { needsBuild: false }),
   bump: artifact('bump', { needsBuild: false }),
+  changeset: async (...args) => (await import('./release/changesets.mjs')).changeset(args),
   check,
   docs: async (...args) => (await import('./docs-site/commands.mjs')).docs(args),
   conformance,

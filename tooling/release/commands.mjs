@@ -1,8 +1,8 @@
 // The commands that make release artifacts. Each takes the output directory.
-import { readFileSync, statSync } from 'node:fs';
+import { readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { serverDirectory } from '../bundling/bundle-command.mjs';
-import { clientDirectories, manifestOf, publishedDirectories } from '../workspace/packages.mjs';
+import { clientDirectories, manifestOf, packageDirectories, publishedDirectories } from '../workspace/packages.mjs';
 import { root, StepError, succeed } from '../workspace/process.mjs';
 import { packAllInOne } from './all-in-one.mjs';
 import { makeBinary, writeLicenseTexts } from './binary.mjs';
@@ -62,6 +62,15 @@ export const deb = async (directory) => {
 /** Loaded on demand, since an installation from git needs none of it. @param {string} directory */
 export const release = async (directory) => (await import('./release.mjs')).release(directory);
 
+/** Lets Changesets set the versions of the workspace's packages, and delete the changesets. */
+const setPackageVersions = async () => {
+  // changelog-guard.cjs requires this variable.
+  await succeed('changeset', ['version'], { LIC_BUMP: '1' });
+  // With a changelog module, Changesets writes a changelog for each package. We keep only the root's.
+  for (const directory of [...packageDirectories(), ...clientDirectories()])
+    rmSync(join(directory, 'CHANGELOG.md'), { force: true });
+};
+
 /** Turns the changesets into the next version and its section of the changelog. */
 export const bump = async () => {
   const missing = missingCommit(lastRelease().commit);
@@ -70,7 +79,7 @@ export const bump = async () => {
   const changes = pendingChanges();
   if (changes.every(({ packages }) => packages.length === 0))
     throw new StepError('No changeset describes a change. Add one with: npx --no changeset');
-  await succeed('changeset', ['version']);
+  await setPackageVersions();
   const { version } = manifestOf(serverDirectory);
   const parts = [...publishedDirectories(), ...clientDirectories()].map((directory) => manifestOf(directory).name);
   write(changelogFile, withVersion(readFileSync(changelogFile, 'utf8'), { version, changes, parts }));

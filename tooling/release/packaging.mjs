@@ -1,6 +1,7 @@
-// Packs every package as for publishing, and checks that the result can be imported with its types.
+// Packs every package as for publishing, and checks that the result can be imported with its types. With tarballs
+// as arguments, it checks those.
 import { readFileSync } from 'node:fs';
-import { basename } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core';
 import { publint } from 'publint';
 import { formatMessage } from 'publint/utils';
@@ -42,7 +43,9 @@ const report = (subject, problems) => {
 };
 
 await inTemporaryDirectory(async (directory) => {
-  const tarballs = await packAll(directory);
+  // npm would take a relative path for the name of a git repository.
+  const given = process.argv.slice(2).map((path) => resolve(path));
+  const tarballs = given.length > 0 ? given : await packAll(directory);
   for (const tarball of tarballs) report(basename(tarball), await problemsOf(readFileSync(tarball)));
   report('The client with TCP', await problemsOfInstalledClient(tarballs));
 });

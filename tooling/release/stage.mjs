@@ -1,6 +1,6 @@
 // Copies a built package into the layout in which it is published.
 import { cpSync, existsSync, readFileSync } from 'node:fs';
-import { basename, dirname, join, relative } from 'node:path';
+import { basename, dirname, join, relative, sep } from 'node:path';
 import ts from 'typescript';
 import { commandScript, serverDirectory } from '../bundling/bundle-command.mjs';
 import { compiler } from '../checks/checks.mjs';
@@ -91,7 +91,23 @@ const publishedManifest = (directory) => {
     ...manifest,
     exports: Object.fromEntries(entries),
     dependencies: Object.fromEntries(needed.map(({ name, version }) => [name, version])),
+    // The other settings only lead pnpm to the staging directory.
+    publishConfig: { access: 'public' },
+    ...repositoryFieldOf(directory),
   };
+};
+
+/**
+ * The root's `repository`, if it has one, with the package's directory. npm's provenance requires it.
+ *
+ * @param {string} directory
+ * @returns {Pick<Manifest, 'repository'>}
+ */
+const repositoryFieldOf = (directory) => {
+  const { repository } = manifestOf(root);
+  if (repository === undefined) return {};
+  const location = typeof repository === 'string' ? { type: 'git', url: repository } : repository;
+  return { repository: { ...location, directory: relative(root, directory).replaceAll(sep, '/') } };
 };
 
 /**

@@ -33,7 +33,8 @@ export const clientDirectories = () => directoriesIn(join(root, 'clients'));
  *   private?: boolean; license?: string; type?: string;
  *   engines?: { node?: string }; bin?: Record<string, string>; files?: string[]; sideEffects?: boolean;
  *   exports?: Record<string, Target>; imports?: Record<string, Target>; dependencies?: Dependencies;
- *   devDependencies?: Dependencies }} Manifest
+ *   devDependencies?: Dependencies; publishConfig?: { access?: string };
+ *   repository?: string | { type?: string; url: string; directory?: string } }} Manifest
  */
 
 /** Reads a directory's package.json. @param {string} directory @returns {Manifest} */

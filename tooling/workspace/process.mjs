@@ -84,13 +84,14 @@ const launch = (command, args, options, onOutput) =>
  *
  * @param {string} command
  * @param {readonly string[]} args
+ * @param {Record<string, string>} [variables] Added to the environment.
  * @returns {Promise<{ ok: boolean; output: string; seconds: number }>}
  */
-export const capture = async (command, args) => {
+export const capture = async (command, args, variables = {}) => {
   const startedMs = performance.now();
   /** @type {Buffer[]} */
   const chunks = [];
-  const env = { ...environment, NO_COLOR: '1' };
+  const env = { ...environment, ...variables, NO_COLOR: '1' };
   const code = await launch(command, args, { env, stdio: ['ignore', 'pipe', 'pipe'] }, (chunk) => chunks.push(chunk));
   if (stopping.signal.aborted) process.exit(1);
   const seconds = (performance.now() - startedMs) / 1000;
@@ -116,9 +117,10 @@ export class StepError extends Error {}
  *
  * @param {string} command
  * @param {readonly string[]} args
+ * @param {Record<string, string>} [variables]
  */
-export const succeed = async (command, args) => {
-  const { ok, output } = await capture(command, args);
+export const succeed = async (command, args, variables) => {
+  const { ok, output } = await capture(command, args, variables);
   if (!ok) throw new StepError(`This failed: ${command} ${args.join(' ')}\n${output}`.trimEnd());
   return output;
 };

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { basename, join, relative } from 'node:path';
+import { basename, join, posix, relative, sep } from 'node:path';
 import { globbySync } from 'globby';
 import { describe, expect, test } from 'vitest';
 import { mayImport, testsMayImport, testsOfExamplesMayImport } from '../boundaries/table.mjs';
@@ -59,6 +59,13 @@ test('the page of packages marks each as core or extension, and no core library 
 describe.each(publishedDirectories().map((path) => relative(root, path)))('in a registry, %s', (directory) => {
   const { name, description = '', keywords = [] } = manifestOf(join(root, directory));
   const opening = openingOf(readFileSync(join(root, directory, 'README.md'), 'utf8'));
+
+  test('is packed from its staging directory, and refuses to be published alone', () => {
+    const { scripts, publishConfig } = read(`${directory}/package.json`);
+    const script = `node ${posix.relative(directory.replaceAll(sep, '/'), 'tooling/release/lifecycle.mjs')}`;
+    expect(scripts).toMatchObject({ prepack: script, postpack: script, prepublishOnly: script });
+    expect(publishConfig).toEqual({ access: 'public', directory: '.staged', linkDirectory: false });
+  });
 
   test('has a description for a reader who does not know lic', () => {
     expect(description).toMatch(/^[A-Z].{40,158}\.$/);
