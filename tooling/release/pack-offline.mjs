@@ -5,7 +5,7 @@ import { basename, dirname, join } from 'node:path';
 import { manifestOf, packageDirectories, publishedDirectories, withDependencies } from '../workspace/packages.mjs';
 import { succeed } from '../workspace/process.mjs';
 import { inTemporaryDirectory } from './files.mjs';
-import { packStaged } from './pack.mjs';
+import { packStaged, writeAddScript } from './pack.mjs';
 import { shippedDependenciesOf, stagePackage } from './stage.mjs';
 
 const [destination = '.', ...names] = process.argv.slice(2);
@@ -20,6 +20,7 @@ await inTemporaryDirectory(async (stage) => {
   for (const directory of ours) await stagePackage(directory, staged(directory), { withTypes: false });
   await packStaged(ours.map(staged), destination);
 });
+writeAddScript(destination);
 // `npm pack` would run their build scripts.
 for (const directory of thirdParty) {
   const name = basename(directory);
