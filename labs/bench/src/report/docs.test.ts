@@ -7,7 +7,7 @@ import { freezeName } from '../failover/report.ts';
 import { hostingFailoverFigures } from '../hosting/failover.ts';
 import { slowestCheckout } from '../peak-load/failover.ts';
 import { renderedFiles, storedRun } from './docs.ts';
-import { withHeadlines } from './headlines.ts';
+import { headlineParts, withHeadlines } from './headlines.ts';
 import { withTables } from './page.ts';
 import type { Result } from './report.ts';
 import { type Run, runOf, withPartsOf } from './run.ts';
@@ -44,7 +44,19 @@ it('puts the figures of TLS into README.md with two significant digits, and leav
   const changed = withHeadlines(readme, other)
     .split('\n')
     .filter((line) => !readme.includes(line));
-  expect(changed).toEqual(Array(9).fill(expect.stringMatching(/ \| 780 \S+ \|$/)));
+  expect(changed).toEqual(Array(9).fill(expect.stringMatching(/ \| 780 \S+ \| [^|]+ \|$/)));
+});
+
+it('gives the range of a headline figure, and the version of Node', () => {
+  const rows = run.rows.map((row) => ({ ...row, median: 5_778, min: 1_299, max: 6_461 }));
+  const origins = run.origins.map((origin) => ({ ...origin, machine: { ...origin.machine, node: 'v99.1.0' } }));
+  const written = withHeadlines(readme, { ...run, rows, origins });
+  expect(written).toContain('| 5,800 /s | 1,300–6,500 /s |');
+  expect(written).toContain(' on Node 99.1.0, ');
+});
+
+it.each(headlineParts)('refuses a README whose figures of %s are from another run', (part) => {
+  expect(() => withHeadlines(readme, remeasured(part, storedRows(part)))).toThrow('must come from one run');
 });
 
 it('shows the rate and the failures of many workers', () => {

@@ -11,6 +11,16 @@ export function originText(run: Run, parts: readonly string[]): string {
   return [...partsByPlace].map(([place, names]) => `\`${names.join()}\` ran ${place}.`).join('\n');
 }
 
+/** The origin that these parts share. Throws if they were measured in different runs. */
+export function oneOriginOf(run: Run, [first, ...others]: readonly [string, ...string[]]): Origin {
+  const origin = originOf(run, first);
+  // The load before a run tells two runs on one machine apart.
+  const runOf = ({ commit, machine }: Origin): string => JSON.stringify([commit, machine]);
+  if (others.some((part) => runOf(originOf(run, part)) !== runOf(origin)))
+    throw new Error(`the README's figures must come from one run: use --only ${[first, ...others].join()}`);
+  return origin;
+}
+
 function originOf({ origins }: Run, name: string): Origin {
   const origin = origins.find(({ part }) => part === name);
   if (origin === undefined) throw new Error(`the run has not measured the part ${name}`);
