@@ -86,6 +86,8 @@ it('has the next steps also if the reporting server is being replaced', async ()
   const servers = [{ id: 'b', name: 'server-b', rank: 1, addresses: [] }];
   const reports = reportsBeside(failed, { roster: { servers, voters: ['a', 'b'], memberOf: () => undefined } });
   expect((await reports.report(true)).nextSteps).toMatchObject([{ command: 'lic repair server-b' }]);
+  // A repair of the reporting server must not be taken for one of another server.
+  expect((await reports.situation())?.self).not.toBe('server-b');
 });
 
 it('warns of a new leader during the wait for another instance, also on a shared log', async () => {

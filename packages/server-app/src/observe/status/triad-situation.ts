@@ -44,7 +44,7 @@ export function triadSituationOf(parts: TriadSituationParts, survey: Survey): Tr
   if (logRules.isLogShared) return undefined;
   const history = survey.history?.situation;
   // A server that is being replaced has no name in the license, and can't join another instance.
-  if (self === undefined) return { ...oneInstance(survey.rows.map(serverSituationOf)), history };
+  if (self === undefined) return { ...oneInstance(survey.rows.map(serverSituationOf)), self: '', history };
   const own = ownInstance(parts, survey);
   const others = otherInstances(parts, own);
   const all = [own, ...others];
