@@ -310,9 +310,13 @@ class Servers:
         failures = (server.failure for server in self._servers.values())
         if vendors := [one.details.get("vendor") for one in failures if isinstance(one, NotTrusted)]:
             details["vendors"] = vendors
-        for server in self._servers.values():
-            if server.failure is not None and server.failure.code in PERMANENT_FAILURES:
-                return type(server.failure)(server.failure.code, f"{server.address}: {server.failure.message}", details)
+        refusals = {
+            str(server.address): server.failure
+            for server in self._servers.values()
+            if server.failure is not None and server.failure.code in PERMANENT_FAILURES
+        }
+        if refusals:
+            return _refusal_of(refusals, states, details)
         unconnected = [server for server in self._servers.values() if server.trusted is None]
         if unconnected and all(server.has_other_protocol for server in unconnected):
             tried += f". {SIGN_IN_ADVICE}"
@@ -355,6 +359,17 @@ class Servers:
                     addresses.append(address)
                     self._servers.setdefault(address, _Server(address))
         return addresses
+
+
+def _refusal_of(refusals: dict[str, LicenseError], states: dict[str, str], details: Message) -> LicenseError:
+    """The servers that have responded come first, as the likely cause. If all have, the first stands for the others."""
+    first = next(iter(refusals.values()))
+    refused = [f"{address}: {failure.message}" for address, failure in refusals.items()]
+    unreached = "; ".join(f"{address}: {state}" for address, state in states.items() if address not in refusals)
+    if not unreached:
+        return type(first)(first.code, refused[0], details)
+    message = " ".join([*refused, f"No other license server could be reached. Tried {unreached}"])
+    return type(first)(first.code, message, details)
 
 
 def _state_of(server: _Server, is_hosted: bool) -> str:

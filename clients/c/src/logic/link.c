@@ -53,6 +53,10 @@ bool link_is_in_control(const struct link *link) {
   return link->stage == LINK_TRUSTED && text_equal(link->view.state, "in-control");
 }
 
+bool link_has_failed_permanently(const struct link *link) {
+  return text_equal(link->failure.code, "SERVER_NOT_TRUSTED") || text_equal(link->failure.code, "PROTOCOL_UNSUPPORTED");
+}
+
 void link_dial(struct link *link) {
   link->dials++;
   link->has_answered_second = false;

@@ -120,6 +120,9 @@ bool link_awaits_welcome(const struct link *link);
 
 bool link_is_in_control(const struct link *link);
 
+/** Whether the server has responded and can't be used, which waiting does not change. */
+bool link_has_failed_permanently(const struct link *link);
+
 void link_dial(struct link *link);
 
 /** What to report about a link that has neither a welcome nor a failure. */

@@ -32,6 +32,16 @@ static const char *state_of(const struct link *link, bool is_hosted, int64_t gav
   return link_is_in_control(link) ? "no answer" : "the server is not ready";
 }
 
+/** Appends the state of each address whose server has responded and can't be used, or of each other address. */
+static void append_states(struct buffer *states, const struct servers *servers, bool are_refused, bool is_hosted,
+                          int64_t gave_up_ms) {
+  for (const struct link *link = servers->links; link < servers->links + servers->count; link++) {
+    if (!servers_list(servers, link) || link_has_failed_permanently(link) != are_refused) continue;
+    BUFFER_JOIN(states, states->length == 0 ? " " : "; ", address_format(&link->address).text, ": ",
+                state_of(link, is_hosted, gave_up_ms));
+  }
+}
+
 void outage_explain(const struct servers *servers, const struct access *access, int64_t gave_up_ms, int64_t waited_ms,
                     lic_error *error) {
   static const struct {
@@ -47,16 +57,17 @@ void outage_explain(const struct servers *servers, const struct access *access, 
   bool is_hosted = access_is_set(access);
   size_t first = sizeof causes / sizeof *causes - 1;
   bool is_any_stalled = false;
-  struct buffer states = {0};
   for (const struct link *link = servers->links; link < servers->links + servers->count; link++) {
     if (!servers_list(servers, link)) continue;
     for (size_t i = 0; i < first; i++) {
       if (text_equal(causes[i].code, code_of(link, is_hosted, gave_up_ms))) first = i;
     }
     is_any_stalled = is_any_stalled || is_stalled(link);
-    BUFFER_JOIN(&states, states.length == 0 ? " " : "; ", address_format(&link->address).text, ": ",
-                state_of(link, is_hosted, gave_up_ms));
   }
+  // The servers that have responded come first, as the likely cause.
+  struct buffer states = {0};
+  append_states(&states, servers, true, is_hosted, gave_up_ms);
+  append_states(&states, servers, false, is_hosted, gave_up_ms);
   char advice[256] = "";
   if (is_any_stalled && text_equal(causes[first].code, "NO_SERVER")) {
     text_format(

@@ -248,15 +248,11 @@ void servers_cancel_swallowed_dials(struct servers *servers) {
   }
 }
 
-static bool has_failed_for_good(const struct link *link) {
-  return text_equal(link->failure.code, "SERVER_NOT_TRUSTED") || text_equal(link->failure.code, "PROTOCOL_UNSUPPORTED");
-}
-
 bool servers_have_failed(const struct servers *servers, int64_t since_ms, bool is_for_good) {
   for (size_t i = 0; i < servers->count; i++) {
     const struct link *link = &servers->links[i];
     if (!servers_list(servers, link)) continue;
-    if (link->failure.at_ms < since_ms || (is_for_good && !has_failed_for_good(link))) return false;
+    if (link->failure.at_ms < since_ms || (is_for_good && !link_has_failed_permanently(link))) return false;
   }
   return true;
 }
@@ -272,7 +268,7 @@ int64_t servers_refused_access_ms(const struct servers *servers) {
 bool servers_are_foreign(const struct servers *servers) {
   bool has_answer = false;
   for (const struct link *link = servers->links; link < servers->links + servers->count; link++) {
-    if (!servers_list(servers, link) || (link->stage != LINK_TRUSTED && !has_failed_for_good(link))) continue;
+    if (!servers_list(servers, link) || (link->stage != LINK_TRUSTED && !link_has_failed_permanently(link))) continue;
     if (!link->failure.is_foreign) return false;
     has_answer = true;
   }

@@ -1,6 +1,6 @@
 import { canonicalize, ed25519Scheme, encodeBase64url, joinLicenses, parseLicense, sha256Hex } from '@lic/core';
 import { type FakeServerOptions, vendor } from '@lic/support/fake-server';
-import { expectEqual, expectError, expectFields } from '../runner/expectations.ts';
+import { expectEqual, expectError, expectFields, expectThat } from '../runner/expectations.ts';
 import type { Player } from '../runner/player.ts';
 import type { Scenario } from '../runner/scenario.ts';
 import { listen, tlsTerminator } from '../servers/listener.ts';
@@ -135,6 +135,23 @@ export const welcomeScenarios: readonly Scenario[] = [
         'compare',
       );
       expectFields('the seat', seat.facts, { licenseId: 'ACME-2' });
+    },
+  },
+  {
+    name: 'an error leads with the servers that are not trusted, before one that is down',
+    isSlow: true,
+    async play(player) {
+      const foreign = { features, privateKeyPem: strangersKey.privateKeyPem };
+      const [first, second] = [await player.fake(foreign), await player.fake(foreign)];
+      const down = await player.fake({ features });
+      await down[Symbol.asyncDispose]();
+      const target = { vendorKeys: down.vendorKeys, addresses: [down.address, first.address, second.address] };
+      const checkout = player.checkout(target, 'compare', { controlWaitMs: 3_000 });
+      const { message } = await expectError(checkout, ['NO_SERVER', 'SERVER_NOT_TRUSTED']);
+      const placeOf = ({ address }: TlsFake) => message.indexOf(address.replace('tls://', ''));
+      const isInOrder = [first, second].every((server) => placeOf(server) >= 0 && placeOf(server) < placeOf(down));
+      expectThat(isInOrder, `The servers that responded don't come first: ${message}`);
+      expectThat(!message.includes('Check the addresses and the network'), `The network is blamed: ${message}`);
     },
   },
   {

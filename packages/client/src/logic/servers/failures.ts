@@ -4,8 +4,11 @@ import type { ServersKind } from '../inputs.ts';
 import type { ClientFailure } from '../outputs.ts';
 import type { ServerLinks } from './server-links.ts';
 
+/** A server has responded, and the client can't use it. */
+const refusalCodes = ['SERVER_NOT_TRUSTED', 'PROTOCOL_UNSUPPORTED', 'CRYPTO_UNSUPPORTED'] as const;
+
 /** Failures that waiting does not fix. */
-const permanentCodes = ['SERVER_NOT_TRUSTED', 'PROTOCOL_UNSUPPORTED', 'CRYPTO_UNSUPPORTED', 'ADDRESS_INVALID'] as const;
+const permanentCodes = [...refusalCodes, 'ADDRESS_INVALID'] as const;
 
 /** A measured wait, without the few milliseconds by which a timer is late. */
 export const secondsText = (ms: number): string =>
@@ -46,7 +49,7 @@ export function noLeaderFailure(links: ServerLinks, waitedMs: number, kind: Serv
   };
 }
 
-/** Why no server was reached, for each address. */
+/** Why no server was reached, for each address. Servers that have responded come first, as the likely cause. */
 export function noServerFailure(links: ServerLinks, within = '', stalled: readonly string[] = []): ClientFailure {
   const servers = [
     ...stalled.map((address) => ({ address, code: 'TIMEOUT', message: stalledState })),
@@ -56,17 +59,17 @@ export function noServerFailure(links: ServerLinks, within = '', stalled: readon
     const isListed = servers.some((failure) => failure.address === address);
     if (!isListed) servers.push({ address, code: 'TIMEOUT', message: 'the server did not handle the request' });
   }
-  const advice =
-    stalled.length > 0
-      ? `A server accepted the connection, but did not respond. ${stallAdvice}`
-      : 'Check the addresses and the network, then try again.';
-  const tried = servers.map(({ address, message }) => `${address}: ${message}`);
-  return {
-    code: 'NO_SERVER',
-    message:
-      `No license server could be reached${within}. ${advice}` +
-      (links.areAllStrangers ? ` ${signInAdvice}` : '') +
-      (tried.length === 0 ? '' : ` Tried ${tried.join('; ')}`),
-    details: { servers },
-  };
+  const refused = servers.filter(({ code }) => refusalCodes.some((refusal) => refusal === code));
+  const unreached = servers.filter((server) => !refused.includes(server));
+  const sentences =
+    refused.length === 0
+      ? [`No license server could be reached${within}.`]
+      : [...refused.map(stateOf), `No other license server could be reached${within}.`];
+  if (stalled.length > 0) sentences.push(`A server accepted the connection, but did not respond. ${stallAdvice}`);
+  else if (refused.length === 0) sentences.push('Check the addresses and the network, then try again.');
+  if (links.areAllStrangers) sentences.push(signInAdvice);
+  if (unreached.length > 0) sentences.push(`Tried ${unreached.map(stateOf).join('; ')}`);
+  return { code: 'NO_SERVER', message: sentences.join(' '), details: { servers } };
 }
+
+const stateOf = ({ address, message }: { address: string; message: string }): string => `${address}: ${message}`;

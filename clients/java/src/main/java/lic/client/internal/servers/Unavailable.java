@@ -59,10 +59,9 @@ public final class Unavailable {
     }
     List<Server> refused = servers.stream().filter(Server::hasFailedPermanently).toList();
     if (!refused.isEmpty()) {
-      Server first = refused.get(0);
       return new LicenseException(
-          first.failure.code(),
-          first.address + ": " + problemOf(first),
+          refused.get(0).failure.code(),
+          refusalText(refused, states),
           Map.of("servers", states, "vendors", claimedVendors(refused)));
     }
     List<Server> unconnected = servers.stream().filter(one -> !one.isReady()).toList();
@@ -75,6 +74,23 @@ public final class Unavailable {
         "NO_SERVER",
         "No license server could be reached. " + advice + (areForeign ? SIGN_IN : "") + tried,
         details);
+  }
+
+  /**
+   * The servers that have responded come first, as the likely cause. If all have, the first stands
+   * for the others.
+   */
+  private static String refusalText(List<Server> refused, Map<String, Object> states) {
+    List<String> problems =
+        refused.stream().map(server -> server.address + ": " + problemOf(server)).toList();
+    var unreached = new LinkedHashMap<>(states);
+    refused.forEach(server -> unreached.remove(server.address.toString()));
+    if (unreached.isEmpty()) {
+      return problems.get(0);
+    }
+    return String.join(" ", problems)
+        + " No other license server could be reached."
+        + listOf(unreached);
   }
 
   private static String listOf(Map<String, Object> states) {
