@@ -8,6 +8,7 @@ import {
 } from '@commander-js/extra-typings';
 import { doubtAboutNumber, readDate, readNumber } from '@lic/interfaces';
 import type { CountArgument, CountOptions } from '../../jobs/seats/feature-counts.ts';
+import { waitMsMax } from '../../jobs/seats/seat-options.ts';
 
 const numberParser =
   (expected: string, isValid: (value: number) => boolean) =>
@@ -32,6 +33,12 @@ export const port = numberParser(
 
 /** Parses seconds from 0. */
 export const seconds = numberParser('seconds from 0', (value) => value >= 0);
+
+/** Parses a wait in the queue. */
+export const waitSeconds = numberParser(
+  `seconds from 0 to ${waitMsMax / 1_000} (${waitMsMax / 3_600_000} hours)`,
+  (value) => value >= 0 && value * 1_000 <= waitMsMax,
+);
 
 /** Converts a date, with or without a time, to ISO 8601. */
 export const date = (text: string): string => {

@@ -7,6 +7,7 @@ import {
   moment,
   optionSet,
   seconds,
+  waitSeconds,
   wholeNumber,
   withAdminOptions,
   withClientOptions,
@@ -57,7 +58,7 @@ const withPurposeOptions = optionSet((command) =>
       '--agent',
       'check out through the local agent, using its default socket (setting LIC_AGENT also enables the agent)',
     )
-    .option('--wait <seconds>', 'wait in the queue if too few seats are free (single feature only)', seconds),
+    .option('--wait <seconds>', 'wait in the queue if too few seats are free (single feature only)', waitSeconds),
 );
 
 const withBorrowFile = optionSet((command) =>
@@ -164,7 +165,7 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
     .option(
       '--wait <seconds>',
       'wait in the queue for up to this many seconds until all requested seats are free',
-      seconds,
+      waitSeconds,
     )
     .action(runs(() => import('../seats/book.ts'), 'book'));
 

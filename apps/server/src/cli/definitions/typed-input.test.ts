@@ -1,5 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { parseLicense } from '@lic/core';
+import { protocolLimits } from '@lic/protocol';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
 import { durationSchema } from '../../config/duration.ts';
@@ -19,6 +20,15 @@ it.each([
   ['checkout cad --wait 3.600', '3600 or 3.6'],
 ])('refuses lic %s', async (args, why) => {
   expect(await lic(...args.split(' '))).toMatchObject({ code: 2, stderr: expect.stringContaining(why) as string });
+});
+
+it.each([
+  ['run --feature cad --wait 172800 -- true', 125],
+  ['book --feature cad --wait 172800 -- true', 125],
+  ['checkout cad --wait 86400.5', 2],
+])('refuses lic %s in seconds', async (args, code) => {
+  const why = new RegExp(`'--wait <seconds>'.* expected seconds from 0 to ${protocolLimits.waitMsMax / 1_000} `);
+  expect(await lic(...args.split(' '))).toMatchObject({ code, stderr: expect.stringMatching(why) as string });
 });
 
 it.each(['2027-01-02', '2027-01-02 18:00', '2027-1-2', 'Jan 2 2027', '12/24/2026 6:00 PM', '2027-01-02T18:00+01:00'])(

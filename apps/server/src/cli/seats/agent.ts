@@ -7,7 +7,6 @@ import { runtime } from '@lic/runtime';
 import { Agent, stopWaitMs } from '../../jobs/agent/agent.ts';
 import { listenForJobs } from '../../jobs/agent/listen.ts';
 import type { AgentReport } from '../../jobs/agent/report.ts';
-import { Program } from '../../jobs/run/program.ts';
 import { runAsProxy } from '../../jobs/run/proxy-process.ts';
 import { askAgentStatus } from '../../jobs/seats/agent-seats.ts';
 import { agentAddress, configuredSocketPath, defaultSocketPath } from '../../jobs/seats/agent-socket-path.ts';
@@ -41,13 +40,12 @@ const socketOf = ({ socket }: AgentStatusOptions): string =>
  */
 export async function agent(command: readonly string[], options: AgentOptions): Promise<number> {
   if (command.length === 0) return serve(options);
-  return runAsProxy(async (signals) => {
+  return runAsProxy(async (proxy) => {
     const directory = await mkdtemp(join(tmpdir(), 'lic-agent-'));
     const path = agentAddress(options.socket ?? join(directory, 'agent.sock'));
     const { seatAgent, server } = await start(options, path);
     try {
-      const program = await Program.start(command, { ...process.env, LIC_AGENT: path });
-      signals.passTo(program);
+      const program = await proxy.start(command, { ...process.env, LIC_AGENT: path });
       return await program.ended;
     } finally {
       server.close();

@@ -1,11 +1,10 @@
 import { id128Schema } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
 import { runCodes } from '../../jobs/run/exit-codes.ts';
-import { Program, type ProgramEnd } from '../../jobs/run/program.ts';
-import { runAsProxy } from '../../jobs/run/proxy-process.ts';
+import type { ProgramEnd } from '../../jobs/run/program.ts';
+import { type ProxyProcess, runAsProxy } from '../../jobs/run/proxy-process.ts';
 import { say, sayInBackground } from '../../jobs/run/say.ts';
 import { SeatSupervisor } from '../../jobs/run/seat-supervisor.ts';
-import type { SignalRelay } from '../../jobs/run/signals.ts';
 import { bookingSource, newBookingKey } from '../../jobs/seats/booking-source.ts';
 import { isHeld } from '../../jobs/seats/held-seats.ts';
 import { type QueueOptions, seatRequestOf } from '../../jobs/seats/seat-options.ts';
@@ -23,23 +22,22 @@ export interface BookOptions extends ConnectOptions, Purpose, Omit<QueueOptions,
  * runCodes}.
  */
 export function book(command: readonly string[], options: BookOptions): Promise<number> {
-  return runAsProxy((signals) => runBooked(command, options, signals));
+  return runAsProxy((proxy) => runBooked(command, options, proxy));
 }
 
-async function runBooked(command: readonly string[], options: BookOptions, signals: SignalRelay): Promise<ProgramEnd> {
+async function runBooked(command: readonly string[], options: BookOptions, proxy: ProxyProcess): Promise<ProgramEnd> {
   const { wait = 0, ...seatOptions } = options;
   const wanted = { ...seatRequestOf(options.feature, seatOptions), waitMs: wait * 1_000 };
   // Nested commands book under one key, since a job can show only one.
   const key = id128Schema.safeParse(process.env['LIC_BOOKING']).data ?? newBookingKey();
   await using source = bookingSource(await clientOptions(options), { key });
-  const seats = await source.take(wanted, { signal: signals.ended, onQueued: queueReporter(wanted) });
+  const seats = await source.take(wanted, { signal: proxy.ended, onQueued: queueReporter(wanted) });
   if (!isHeld(seats)) {
     sayRefused(seats);
     return { code: runCodes.noSeat, signal: null };
   }
-  signals.ended.throwIfAborted();
-  const program = await Program.start(command, { ...process.env, ...seatVariables(seats), LIC_BOOKING: key });
-  signals.passTo(program);
+  proxy.ended.throwIfAborted();
+  const program = await proxy.start(command, { ...process.env, ...seatVariables(seats), LIC_BOOKING: key });
   sayInBackground();
   const warn = (text: string): void => say(plain(text));
   const lost = (text: string): void => warn(`${text}; the job continues without the booking`);

@@ -1,11 +1,10 @@
 import { runtime } from '@lic/runtime';
 import { runCodes } from '../../jobs/run/exit-codes.ts';
 import { guardProgram } from '../../jobs/run/guard.ts';
-import { Program, type ProgramEnd } from '../../jobs/run/program.ts';
-import { runAsProxy } from '../../jobs/run/proxy-process.ts';
+import type { Program, ProgramEnd } from '../../jobs/run/program.ts';
+import { type ProxyProcess, runAsProxy } from '../../jobs/run/proxy-process.ts';
 import { say, sayInBackground } from '../../jobs/run/say.ts';
 import { SeatSupervisor } from '../../jobs/run/seat-supervisor.ts';
-import type { SignalRelay } from '../../jobs/run/signals.ts';
 import { stopBySignal, stopOnWindows } from '../../jobs/run/stop-program.ts';
 import { type HeldSeats, isHeld, type QueuePlace, type Refusal } from '../../jobs/seats/held-seats.ts';
 import { jobRuntime } from '../../jobs/seats/job-runtime.ts';
@@ -30,17 +29,13 @@ export interface RunOptions extends SeatSourceOptions, QueueOptions {
  * runCodes}.
  */
 export function run(command: readonly string[], options: RunOptions): Promise<number> {
-  return runAsProxy((signals) => runUnderSeat(command, options, signals));
+  return runAsProxy((proxy) => runUnderSeat(command, options, proxy));
 }
 
-async function runUnderSeat(
-  command: readonly string[],
-  options: RunOptions,
-  signals: SignalRelay,
-): Promise<ProgramEnd> {
+async function runUnderSeat(command: readonly string[], options: RunOptions, proxy: ProxyProcess): Promise<ProgramEnd> {
   const wanted = seatRequestOf(options.feature, options);
   await using source = seatSource(options, say, jobRuntime);
-  const seats = await source.take(wanted, { signal: signals.ended, onQueued: queueReporter(wanted) });
+  const seats = await source.take(wanted, { signal: proxy.ended, onQueued: queueReporter(wanted) });
   if (!isHeld(seats)) {
     sayRefused(seats);
     return ended(runCodes.noSeat);
@@ -48,13 +43,12 @@ async function runUnderSeat(
   sayInBackground();
   let program: Program;
   try {
-    signals.ended.throwIfAborted();
-    program = await Program.start(command, { ...process.env, ...seatVariables(seats) });
+    proxy.ended.throwIfAborted();
+    program = await proxy.start(command, { ...process.env, ...seatVariables(seats) });
   } catch (error) {
     await seats.giveBack();
     throw error;
   }
-  signals.passTo(program);
   // Awaited here, since the source is closed at the end of this function.
   return await supervise(program, { seats, source, wanted, options });
 }

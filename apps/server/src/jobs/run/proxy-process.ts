@@ -1,17 +1,32 @@
 import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
 import { signalCode } from '../../system/interrupted.ts';
 import { runCodes } from './exit-codes.ts';
-import type { ProgramEnd } from './program.ts';
+import { inheritedDescriptors, stdioWith } from './inherited-descriptors.ts';
+import type { Program, ProgramEnd } from './program.ts';
 import { say } from './say.ts';
 import { SignalRelay } from './signals.ts';
+import { startProgram } from './start-program.ts';
+
+/** What a command needs to run a program in its place. */
+export interface ProxyProcess {
+  /** Aborted if this process is asked to end before the program has started. */
+  readonly ended: AbortSignal;
+  /** Starts the program, and relays signals to it. Rejects with `PROGRAM_NOT_FOUND` or `PROGRAM_NOT_EXECUTABLE`. */
+  start(command: readonly string[], env: NodeJS.ProcessEnv): Promise<Program>;
+}
 
 /**
  * Makes this process a proxy for the program that `work` starts. It forwards signals, and returns the program's exit
  * code or one of {@link runCodes}.
  */
-export async function runAsProxy(work: (signals: SignalRelay) => Promise<ProgramEnd>): Promise<number> {
+export async function runAsProxy(work: (proxy: ProxyProcess) => Promise<ProgramEnd>): Promise<number> {
   const signals = new SignalRelay();
-  const end = await work(signals).catch((error: unknown) => failure(error, signals.ended));
+  const inherited = inheritedDescriptors();
+  const proxy: ProxyProcess = {
+    ended: signals.ended,
+    start: (command, env) => signals.passTo(startProgram({ command, env, stdio: stdioWith(inherited) })),
+  };
+  const end = await work(proxy).catch((error: unknown) => failure(error, signals.ended));
   signals[Symbol.dispose]();
   // A loop in a shell ends at Ctrl-C only if its command was ended by the signal.
   if (end.signal === 'SIGINT' && signals.wasInterrupted) process.kill(process.pid, 'SIGINT');

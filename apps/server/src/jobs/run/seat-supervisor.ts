@@ -1,6 +1,6 @@
 import type { Runtime, Timer } from '@lic/interfaces';
 import { type GrantFacts, type HeldSeats, isHeld, type SeatEvent } from '../seats/held-seats.ts';
-import type { SeatRequest } from '../seats/seat-options.ts';
+import { type SeatRequest, waitMsMax } from '../seats/seat-options.ts';
 import type { SeatSource } from '../seats/seat-source.ts';
 import { switchingText } from '../seats/server-switch.ts';
 
@@ -15,8 +15,6 @@ const finalEndReasons: ReadonlySet<string> = new Set(['revoked', 'removed', 'idl
  * (guarantee L3 Hold).
  */
 const waitLeases = 1.5;
-/** The longest wait that the servers accept. */
-const waitMsMax = 86_400_000;
 
 export interface SeatSupervisorParts {
   readonly runtime: Runtime;

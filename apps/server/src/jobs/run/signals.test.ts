@@ -1,30 +1,56 @@
+import { setImmediate } from 'node:timers/promises';
 import { runtime } from '@lic/runtime';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { setSignalListenersAside } from '../../testing/own-signals.ts';
+import type { ProgramEnd } from './program.ts';
 import { SignalRelay } from './signals.ts';
 
 beforeEach(setSignalListenersAside);
 
-it('aborts waiting before the program starts, and loses no signal during its start', () => {
+const fakeProgram = (ended: Promise<ProgramEnd> = new Promise(() => {})) => ({
+  signal: vi.fn(),
+  relay: vi.fn(async () => {}),
+  ended,
+});
+
+it('aborts waiting before the program starts, and loses no signal during its start', async () => {
   using relay = new SignalRelay();
   process.emit('SIGUSR1', 'SIGUSR1');
   expect(relay.ended.aborted).toBe(false);
   process.emit('SIGTERM', 'SIGTERM');
   expect([relay.ended.aborted, relay.ended.reason]).toEqual([true, 'SIGTERM']);
-  const passed: string[] = [];
-  relay.passTo({ signal: (signal) => void passed.push(signal), ended: new Promise(() => {}) });
-  process.emit('SIGUSR1', 'SIGUSR1');
-  expect(passed).toEqual(['SIGTERM', 'SIGUSR1']);
+  const program = fakeProgram();
+  const started = relay.passTo(Promise.resolve(program));
+  process.emit('SIGUSR2', 'SIGUSR2');
+  await started;
+  await vi.waitFor(() => expect(program.relay.mock.calls).toEqual([['SIGUSR2']]));
+  expect(program.signal.mock.calls).toEqual([['SIGTERM']]);
+});
+
+it('does not suspend itself if SIGCONT has come before SIGTSTP was relayed', async () => {
+  using kill = vi.spyOn(process, 'kill').mockReturnValue(true);
+  using relay = new SignalRelay();
+  await relay.passTo(Promise.resolve(fakeProgram()));
+  process.emit('SIGTSTP', 'SIGTSTP');
+  process.emit('SIGCONT', 'SIGCONT');
+  await setImmediate();
+  expect(kill).not.toHaveBeenCalled();
+  process.emit('SIGTSTP', 'SIGTSTP');
+  await setImmediate();
+  expect(kill.mock.calls).toEqual([[process.pid, 'SIGSTOP']]);
 });
 
 it('forwards every signal while the program runs, and forces an exit only after that', async () => {
   using setTimer = vi.spyOn(runtime, 'setTimer').mockReturnValue({ cancel() {} });
   using relay = new SignalRelay();
-  const program = { signal: vi.fn(), ended: Promise.resolve({ code: 0, signal: null }) };
-  relay.passTo(program);
+  let end = (_: ProgramEnd): void => {};
+  const program = fakeProgram(new Promise((resolve) => (end = resolve)));
+  await relay.passTo(Promise.resolve(program));
   for (let sent = 0; sent < 3; sent++) process.emit('SIGTERM', 'SIGTERM');
-  expect(program.signal).toHaveBeenCalledTimes(3);
+  await setImmediate();
+  expect(program.relay).toHaveBeenCalledTimes(3);
   expect(setTimer).not.toHaveBeenCalled();
+  end({ code: 0, signal: null });
   await program.ended;
   process.emit('SIGTERM', 'SIGTERM');
   expect(setTimer).toHaveBeenCalledOnce();

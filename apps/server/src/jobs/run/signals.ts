@@ -1,24 +1,22 @@
-import { stopSignals, untilInterrupted } from '../../system/interrupted.ts';
+import { untilInterrupted } from '../../system/interrupted.ts';
 import { isInForeground } from '../../system/terminal.ts';
 import type { Program } from './program.ts';
+import { relayedSignals, terminatingSignals } from './relayed-signals.ts';
 
-/** Signals that terminate a program unless it catches them. */
-const terminating: readonly NodeJS.Signals[] = [...stopSignals, 'SIGQUIT'];
-const others: readonly NodeJS.Signals[] = ['SIGUSR1', 'SIGUSR2', 'SIGWINCH', 'SIGTSTP', 'SIGCONT'];
-/** A terminal sends these to the program as well, so they must not be relayed. */
-const terminalSignals: ReadonlySet<NodeJS.Signals> = new Set(['SIGINT', 'SIGQUIT', 'SIGHUP', 'SIGWINCH', 'SIGTSTP']);
+type Receiver = Pick<Program, 'signal' | 'relay' | 'ended'>;
 
 /** Relays signals of this process to a program. Before and after the program, a second signal ends this process. */
 export class SignalRelay implements Disposable {
   readonly #ended = new AbortController();
-  #receiver: ((signal: NodeJS.Signals) => void) | undefined;
-  #missed: NodeJS.Signals | undefined;
+  /** Resolves to undefined if the program does not start. */
+  #receiver: Promise<Receiver | undefined> | undefined;
+  #isSuspending = false;
   #wasInterrupted = false;
   #isProgramRunning = false;
   readonly #interruption = untilInterrupted({ isForwarding: () => this.#isProgramRunning });
 
   constructor() {
-    for (const signal of [...terminating, ...others]) process.on(signal, this.#onSignal);
+    for (const signal of relayedSignals) process.on(signal, this.#onSignal);
   }
 
   /** Aborted if this process is asked to end before the program has started; the reason is the signal. */
@@ -31,32 +29,33 @@ export class SignalRelay implements Disposable {
     return this.#wasInterrupted;
   }
 
-  /** The program has started. */
-  passTo(program: Pick<Program, 'signal' | 'ended'>): void {
-    this.#receiver = (signal) => program.signal(signal);
+  /** Relays all further signals to the program that is starting. */
+  async passTo<Started extends Receiver>(starting: Promise<Started>): Promise<Started> {
+    this.#receiver = starting.catch(() => undefined);
+    const program = await starting;
     this.#isProgramRunning = true;
     void program.ended.then(() => (this.#isProgramRunning = false));
-    // The signal came while the program was starting.
-    if (this.#missed !== undefined) program.signal(this.#missed);
+    if (this.ended.aborted) program.signal(this.ended.reason as NodeJS.Signals);
+    return program;
   }
 
   [Symbol.dispose](): void {
     this.#interruption[Symbol.dispose]();
-    for (const signal of [...terminating, ...others]) process.off(signal, this.#onSignal);
+    for (const signal of relayedSignals) process.off(signal, this.#onSignal);
   }
 
   readonly #onSignal = (signal: NodeJS.Signals): void => {
-    // On Windows all signals are events of the console, and sending one kills its receiver.
-    const isWindows = process.platform === 'win32';
-    const isFromTerminal = isWindows || (terminalSignals.has(signal) && isInForeground());
-    if (isFromTerminal && !isWindows && signal === 'SIGINT') this.#wasInterrupted = true;
-    if (!isFromTerminal) this.#receiver?.(signal);
-    if (this.#receiver === undefined && terminating.includes(signal)) {
-      this.#ended.abort(signal);
-      if (!isFromTerminal) this.#missed = signal;
-    }
+    if (signal === 'SIGINT' && process.platform !== 'win32' && isInForeground()) this.#wasInterrupted = true;
+    if (signal === 'SIGTSTP' || signal === 'SIGCONT') this.#isSuspending = signal === 'SIGTSTP';
+    if (this.#receiver === undefined && terminatingSignals.includes(signal)) this.#ended.abort(signal);
+    void this.#relay(signal);
+  };
+
+  async #relay(signal: NodeJS.Signals): Promise<void> {
+    const program = await this.#receiver;
+    if (program !== undefined) await Promise.race([program.relay(signal), program.ended]);
     // A shell gets its terminal back only if this process stops, too. Then nothing renews the seat, unless an agent
     // holds it.
-    if (signal === 'SIGTSTP') process.kill(process.pid, 'SIGSTOP');
-  };
+    if (signal === 'SIGTSTP' && this.#isSuspending) process.kill(process.pid, 'SIGSTOP');
+  }
 }

@@ -1,6 +1,9 @@
 import { usageError } from '../../system/usage-error.ts';
 import { type CountOptions, checkedCount, featureCounts, type SeatCount } from './feature-counts.ts';
 
+/** The protocol's limit of a wait in the queue. A job that has an agent does not load the protocol. */
+export const waitMsMax = 86_400_000;
+
 /** Options of a request for seats. With several features they apply to each. */
 export interface SeatOptions extends SeatCount {
   /** The lowest acceptable version. */

@@ -1,0 +1,149 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { EventEmitter } from 'node:events';
+import { existsSync } from 'node:fs';
+import type { Duplex } from 'node:stream';
+import { runtime } from '@lic/runtime';
+import { processFacts } from '../../system/process-facts.ts';
+import type { Stdio } from './inherited-descriptors.ts';
+
+/** Not looked up in `PATH`, which belongs to the program. */
+const perl = '/usr/bin/perl';
+const askAgainMs = 100;
+
+/**
+ * Does what Node can't: it passes bytes that are not UTF-8, leaves SIGHUP ignored, and reads the whole wait status. It
+ * loads no module, so it starts in about a millisecond. The command and the environment come through a socket, since
+ * every user can read a command line. The script never mentions lic, so that `pkill -f lic` does not look like a signal
+ * to the whole group.
+ *
+ * A signal from before the fork has not reached the program, so it is not reported. Perl runs pending handlers in the
+ * order of their numbers, so the report of SIGSYS, which has the highest, follows all others.
+ */
+const script = `
+open my $peer, '+<&=', shift or exit 1;
+my $pid;
+sub tell_peer { syswrite $peer, "@_\\n" }
+sub fields { map { scalar readline $peer } 1 .. readline $peer }
+sub on_signal {
+  if ($pid) { tell_peer 'signal', "SIG$_[0]" }
+  elsif (defined $pid) { $SIG{$_[0]} = 'DEFAULT'; kill $_[0], $$ }
+}
+$SIG{$_} = \\&on_signal for @ARGV, 'SYS';
+$/ = "\\0";
+chomp(my @ignored = fields);
+chomp(my @command = fields);
+chomp(my @variables = fields);
+readline $peer or exit;
+pipe my $failure, my $failed or tell_peer('failed', $! + 0), exit;
+$pid = fork // (tell_peer('failed', $! + 0), exit);
+if (!$pid) {
+  $SIG{$_} = 'DEFAULT' for @ARGV;
+  $SIG{$_} = 'IGNORE' for @ignored;
+  %ENV = ();
+  /=/ and $ENV{$\`} = $' for @variables;
+  exec { $command[0] } @command;
+  syswrite $failed, $! + 0;
+  exit 127;
+}
+$SIG{PIPE} = 'IGNORE';
+close $failed;
+my $errno = readline $failure;
+tell_peer $errno ? ('failed', $errno) : ('started', $pid);
+waitpid $pid, 0;
+tell_peer 'ended', $?;
+`;
+
+/** What the parent starts. */
+interface ParentRequest {
+  readonly command: readonly Buffer[];
+  /** `NAME=value` entries. */
+  readonly variables: readonly Buffer[];
+  readonly ignored: readonly NodeJS.Signals[];
+}
+
+interface ParentEvents {
+  started: [pid: number];
+  failed: [errno: number];
+  /** The parent has received a signal. */
+  signal: [signal: NodeJS.Signals];
+  flushed: [];
+  /** The program has ended: see wait(2). */
+  ended: [waitStatus: number];
+  /** The parent has exited, perhaps because of a signal. This is the last event. */
+  gone: [signal: NodeJS.Signals | null];
+}
+
+const perlName = (signal: NodeJS.Signals): string => signal.slice('SIG'.length);
+
+/** A small process in this process group, which starts a program as its child and reports on it. */
+export class PerlParent extends EventEmitter<ParentEvents> {
+  readonly pid: number;
+  readonly #child: ChildProcess;
+  readonly #socket: Duplex;
+  #flushed: Promise<void> | undefined;
+
+  private constructor(child: ChildProcess, pid: number, socket: Duplex) {
+    super();
+    this.pid = pid;
+    this.#child = child;
+    this.#socket = socket;
+    let rest = '';
+    socket.on('error', () => {});
+    socket.on('data', (chunk: Buffer) => {
+      const lines = (rest + chunk.toString()).split('\n');
+      rest = lines.pop() ?? '';
+      for (const line of lines) this.#report(line);
+    });
+    child.on('close', (_, signal) => this.emit('gone', signal));
+  }
+
+  /** Undefined without Linux and Perl. It gets the descriptors in `stdio`, and reports the `signals` that it receives. */
+  static spawn(stdio: Stdio, signals: readonly NodeJS.Signals[]): PerlParent | undefined {
+    if (process.platform !== 'linux' || !existsSync(perl) || processFacts(process.pid)?.parent !== process.ppid)
+      return undefined;
+    const socketFd = [...stdio, 'ignore'].indexOf('ignore');
+    const args = ['-e', script, String(socketFd), ...signals.map(perlName)];
+    try {
+      const child = spawn(perl, args, { stdio: stdio.toSpliced(socketFd, 1, 'pipe'), env: {} });
+      child.on('error', () => {});
+      return child.pid === undefined ? undefined : new PerlParent(child, child.pid, child.stdio[socketFd] as Duplex);
+    } catch {
+      return undefined;
+    }
+  }
+
+  start({ command, variables, ignored }: ParentRequest): void {
+    const lists = [ignored.map(perlName), command, variables];
+    // The last field shows that the request is complete.
+    const fields = [...lists.flatMap((list) => [String(list.length), ...list]), 'start'];
+    const text = fields.map((field) => `${typeof field === 'string' ? field : field.toString('latin1')}\0`).join('');
+    this.#socket.write(text, 'latin1');
+  }
+
+  /** Resolves when the parent has reported every signal that it has received so far; never, if it has exited. */
+  flush(): Promise<void> {
+    this.#flushed ??= new Promise((resolve) => {
+      // Perl postpones a handler if the signal comes just before a system call, until the next signal.
+      const ask = (): void => {
+        // SIGSTOP may have gone to the whole group, and SIGCONT only to this process.
+        if (processFacts(this.pid)?.state === 'T') this.#child.kill('SIGCONT');
+        if (this.#child.kill('SIGSYS')) timer = runtime.setTimer(askAgainMs, ask, { keepAlive: false });
+      };
+      let timer: { cancel(): void } | undefined;
+      this.once('flushed', () => {
+        timer?.cancel();
+        this.#flushed = undefined;
+        resolve();
+      });
+      ask();
+    });
+    return this.#flushed;
+  }
+
+  #report(line: string): void {
+    const [kind, value] = line.split(' ');
+    if (value === 'SIGSYS') this.emit('flushed');
+    else if (kind === 'signal') this.emit(kind, value as NodeJS.Signals);
+    else if (kind === 'started' || kind === 'failed' || kind === 'ended') this.emit(kind, Number(value));
+  }
+}

@@ -1,0 +1,16 @@
+import { startDirectly } from './direct-program.ts';
+import { startThrough } from './parented-program.ts';
+import { PerlParent } from './perl-parent.ts';
+import type { Program, ProgramRequest } from './program.ts';
+import { relayedSignals } from './relayed-signals.ts';
+import { startError } from './start-error.ts';
+
+/** Starts a program as transparently as this system allows. */
+export async function startProgram(request: ProgramRequest): Promise<Program> {
+  const parent = PerlParent.spawn(request.stdio, relayedSignals);
+  try {
+    return await (parent === undefined ? startDirectly(request) : startThrough(parent, request));
+  } catch (error) {
+    throw startError(request.command[0] ?? '', request.env['PATH'], error);
+  }
+}

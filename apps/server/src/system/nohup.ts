@@ -1,0 +1,28 @@
+import { constants, readFileSync, readlinkSync } from 'node:fs';
+import { basename } from 'node:path';
+
+/**
+ * Whether this process was started with SIGHUP ignored. Node resets that before any script runs, so this looks for the
+ * traces of `nohup`. A wrong yes would keep a shell script from trapping the signal, so redirected streams don't count.
+ */
+export function isUnderNohup(): boolean {
+  // bash, ksh and zsh put the program that they start into this variable.
+  if (basename(process.env['_'] ?? '') === 'nohup') return true;
+  try {
+    return isIgnoredByParent() || hasUnreadableInput();
+  } catch {
+    return false;
+  }
+}
+
+/** As in `nohup make`. SIGHUP is the lowest bit of the mask. */
+function isIgnoredByParent(): boolean {
+  return /^SigIgn:\s*\w*[13579bdf]$/m.test(readFileSync(`/proc/${process.ppid}/status`, 'latin1'));
+}
+
+/** GNU's `nohup` replaces a terminal by `/dev/null`, opened for writing only. */
+function hasUnreadableInput(): boolean {
+  if (readlinkSync('/proc/self/fd/0') !== '/dev/null') return false;
+  const flags = /^flags:\s*(\d+)$/m.exec(readFileSync('/proc/self/fdinfo/0', 'latin1'))?.[1] ?? '0';
+  return (Number.parseInt(flags, 8) & constants.O_WRONLY) !== 0;
+}
