@@ -85,8 +85,8 @@ const sameAsEnv: readonly (readonly [name: string, script: string, part: string]
   ],
 ];
 
-/** Prints the signals that it gets. SIGURG marks the end of a step, and SIGHUP ends it. */
-const counter = String.raw`$| = 1; $SIG{$_} = sub { print "$_[0]\n" } for qw(INT TERM USR1 ALRM CONT URG);
+/** Prints the signals that it gets. SIGUSR2 marks the end of a step, and SIGHUP ends it. */
+const counter = String.raw`$| = 1; $SIG{$_} = sub { print "$_[0]\n" } for qw(INT TERM USR1 ALRM CONT USR2);
 print "pid $$ ", getppid, " ", getpgrp, "\n"; select undef, undef, undef, 0.05 while 1`;
 
 /** Starts a command in a new session, and waits for the first line of {@link counter} in its output. */
@@ -114,9 +114,9 @@ async function startCounter(command: string) {
       lines.length = 0;
       send();
       await until('a signal', async () => lines[0]);
-      process.kill(proxy, 'SIGURG');
-      await until('the marker', async () => lines.find((line) => line === 'URG'));
-      return lines.filter((line) => line !== 'URG');
+      process.kill(proxy, 'SIGUSR2');
+      await until('the marker', async () => lines.find((line) => line === 'USR2'));
+      return lines.filter((line) => line !== 'USR2');
     },
   };
 }
@@ -146,6 +146,8 @@ describe.skipIf(!hasTools)(`a program under lic${hasTools ? '' : ' (needs Linux 
     const script = `ulimit -n 500; ulimit -Sn 100
       env --ignore-signal=INT --block-signal=USR2 $RUN sh -c 'ulimit -n; readlink /proc/self/fd/0; exec ${signalMasks.replaceAll("'", '"')}' <&-`;
     expect((await seenWith(run, script)).stdout).toMatch(/^500\n\/dev\/null\nSigBlk:\t0+\nSigIgn:\t\w+0000\n/);
+    const nonBlocking = `echo | perl -MFcntl -e 'fcntl STDIN, F_SETFL, O_NONBLOCK; exec @ARGV' $RUN grep flags /proc/self/fdinfo/0`;
+    expect((await seenWith(run, nonBlocking)).stdout).toMatch(/^flags:\t00\n/);
   });
 
   it('is started with a warning if Perl is missing and bytes are replaced', async ({ skip }) => {

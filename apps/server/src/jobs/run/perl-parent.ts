@@ -64,7 +64,7 @@ interface ParentRequest {
 interface ParentEvents {
   started: [pid: number];
   failed: [errno: number];
-  /** The parent has received a signal. */
+  /** The parent has received a signal. This never comes before `started`. */
   signal: [signal: NodeJS.Signals];
   flushed: [];
   /** The program has ended: see wait(2). */
@@ -80,6 +80,7 @@ export class PerlParent extends EventEmitter<ParentEvents> {
   readonly pid: number;
   readonly #child: ChildProcess;
   readonly #socket: Duplex;
+  #hasStarted = false;
   #flushed: Promise<void> | undefined;
 
   private constructor(child: ChildProcess, pid: number, socket: Duplex) {
@@ -143,7 +144,13 @@ export class PerlParent extends EventEmitter<ParentEvents> {
   #report(line: string): void {
     const [kind, value] = line.split(' ');
     if (value === 'SIGSYS') this.emit('flushed');
-    else if (kind === 'signal') this.emit(kind, value as NodeJS.Signals);
     else if (kind === 'started' || kind === 'failed' || kind === 'ended') this.emit(kind, Number(value));
+    else if (kind === 'signal') {
+      const emit = (): void => void this.emit(kind, value as NodeJS.Signals);
+      // On a busy machine, the program can run and be signaled before its start is reported.
+      if (this.#hasStarted) emit();
+      else this.once('started', emit);
+    }
+    if (kind === 'started') this.#hasStarted = true;
   }
 }
