@@ -30,7 +30,7 @@ export async function run(args: readonly string[], plugIns?: PlugIns): Promise<n
   let exitCode = 0;
   const program = buildProgram((code) => {
     exitCode = code;
-  });
+  }, args[0]);
   try {
     if (plugIns !== undefined) {
       const { checkPlugIns } = await import('./config/check-plug-ins.ts');

@@ -97,7 +97,8 @@ async function startCounter(command: string) {
   createInterface(child.stdout).on('line', (line) => lines.push(line.replace(/^\^./, '')));
   const ids = await until('the program', async () => /pid (\d+) (\d+) (\d+)/.exec(lines.join('\n')) ?? undefined);
   const [program = 0, parent = 0, group = 0] = ids.slice(1).map(Number);
-  const proxy = parent === group ? parent : Number(statOf(parent)[1]);
+  const hasOwnParent = readFileSync(`/proc/${parent}/comm`, 'utf8') === 'job-parent\n';
+  const proxy = hasOwnParent ? Number(statOf(parent)[1]) : parent;
   onTestFinished(async () => {
     if (isAlive(program)) process.kill(program, 'SIGKILL');
     child.stdin.end();

@@ -15,11 +15,23 @@ import { addSlurmCommands } from './slurm-commands.ts';
 import { doubtsAboutNames } from './typed-names.ts';
 import { addUserCommands } from './user-commands.ts';
 
+const allCommands = [
+  addLicenseCommands,
+  addOfficeCommands,
+  addHostingCommands,
+  addServerCommands,
+  addSeatCommands,
+  addSlurmCommands,
+  addReportCommands,
+  addAdminCommands,
+  addUserCommands,
+];
+
 /**
  * Builds the command line. `setExitCode` receives the exit code of the command; usage errors are thrown as
- * `CommanderError`.
+ * `CommanderError`. Declaring all commands takes milliseconds, which `lic run` saves by passing its `firstArgument`.
  */
-export function buildProgram(setExitCode: (code: number) => void): Command {
+export function buildProgram(setExitCode: (code: number) => void, firstArgument?: string): Command {
   const program = new Command('lic')
     .description('lic is a license server for software sold by the seat.')
     .version(productVersion)
@@ -33,15 +45,7 @@ export function buildProgram(setExitCode: (code: number) => void): Command {
     .configureOutput({ writeOut, writeErr: writeError })
     .showHelpAfterError('See `lic --help` or `lic help COMMAND`.');
   const commandLine = commandLineOf(program, setExitCode);
-  addLicenseCommands(commandLine);
-  addOfficeCommands(commandLine);
-  addHostingCommands(commandLine);
-  addServerCommands(commandLine);
-  addSeatCommands(commandLine);
-  addSlurmCommands(commandLine);
-  addReportCommands(commandLine);
-  addAdminCommands(commandLine);
-  addUserCommands(commandLine);
+  for (const add of firstArgument === 'run' ? [addSeatCommands] : allCommands) add(commandLine);
   joinRepeatedLists(program);
   addHelp(program);
   return program;

@@ -18,9 +18,14 @@ function targetOf(fd: number, pid: number | 'self' = 'self'): string | undefined
   }
 }
 
-/** The permissions of the link show whether a descriptor is open for reading or for writing. */
-const accessModeOf = (fd: number): number | undefined =>
-  lstatSync(`/proc/self/fd/${fd}`, { throwIfNoEntry: false })?.mode;
+/** Whether the descriptors of one pipe, in ascending order, are its two ends rather than copies of one end. */
+function hasBothEnds(ends: readonly Descriptor[]): boolean {
+  const [first, second] = ends;
+  // Node's own pipes usually look like this, which saves system calls.
+  if (first !== undefined && second?.fd === first.fd + 1) return true;
+  // The permissions of the link show whether a descriptor is open for reading or for writing.
+  return new Set(ends.map(({ fd }) => lstatSync(`/proc/self/fd/${fd}`, { throwIfNoEntry: false })?.mode)).size > 1;
+}
 
 /**
  * The file descriptors above 2 that this process has inherited; none except on Linux. Node marks them close-on-exec, so
@@ -30,7 +35,9 @@ const accessModeOf = (fd: number): number | undefined =>
 export function inheritedDescriptors(): readonly Descriptor[] {
   let numbers: readonly number[];
   try {
-    numbers = readdirSync('/proc/self/fd').map(Number);
+    numbers = readdirSync('/proc/self/fd')
+      .map(Number)
+      .sort((one, other) => one - other);
   } catch {
     return [];
   }
@@ -43,8 +50,7 @@ export function inheritedDescriptors(): readonly Descriptor[] {
     if (target === '') return false;
     if (fd < firstOwn) return true;
     if (target.startsWith('anon_inode:')) return false;
-    const ends = target.startsWith('pipe:') ? open.filter((other) => other.target === target) : [];
-    const isPair = new Set(ends.map((end) => accessModeOf(end.fd))).size > 1;
+    const isPair = target.startsWith('pipe:') && hasBothEnds(open.filter((other) => other.target === target));
     // Both ends of make's job server are inherited, and make has them too.
     return !isPair || standard.includes(target) || targetOf(fd, process.ppid) === target;
   };

@@ -13,8 +13,7 @@ const askAgainMs = 100;
 /**
  * Does what Node can't: it passes bytes that are not UTF-8, leaves SIGHUP ignored, and reads the whole wait status. It
  * loads no module, so it starts in about a millisecond. The command and the environment come through a socket, since
- * every user can read a command line. The script never mentions lic, so that `pkill -f lic` does not look like a signal
- * to the whole group.
+ * every user can read a command line. Its name mentions neither lic nor Perl, so that `pkill` hits it by neither.
  *
  * A signal from before the fork has not reached the program, so it is not reported. Perl runs pending handlers in the
  * order of their numbers, so the report of SIGSYS, which has the highest, follows all others.
@@ -29,6 +28,7 @@ sub on_signal {
   elsif (defined $pid) { $SIG{$_[0]} = 'DEFAULT'; kill $_[0], $$ }
 }
 $SIG{$_} = \\&on_signal for @ARGV, 'SYS';
+$0 = 'job-parent';
 $/ = "\\0";
 chomp(my @ignored = fields);
 chomp(my @command = fields);
