@@ -154,7 +154,7 @@ it.each([
   },
 );
 
-it('releases the seat at once when a job is killed, and stops its program', { timeout }, async () => {
+it('stops the program and releases the seat when a job is killed', { timeout }, async () => {
   await withAgent(async (agent, socket) => {
     await using run = new LicProcess('run', '--feature', 'single', '--', 'sh', '-c', talkative);
     const program = await pidOf(run);

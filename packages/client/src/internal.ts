@@ -1,6 +1,7 @@
 // Code for Node that only the `lic` command uses. It may change in any version.
 
 export { createServerClient } from './client.ts';
+export { deferAcknowledgement } from './grants/grant.ts';
 export { keyVariable, pauseOf } from './node/activation/hosted-key.ts';
 export {
   type HostedChoice,

@@ -353,6 +353,14 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
   }
 }
 
+/**
+ * Keeps the seats of a grant taken after the servers have ended it, until its checkin or the reclaim timeout (guarantee
+ * L5 Ending grants). It is for an owner whose work can't stop within the event `ended`.
+ */
+export function deferAcknowledgement(grant: object): void {
+  if (grant instanceof HeldGrant) HeldGrant.holdingOf(grant).defersAcknowledgement = true;
+}
+
 /** Converts UTC milliseconds to a date. Returns undefined if the time is absent or infinite. */
 export function dateOf(atMs: number | undefined): Date | undefined {
   return atMs !== undefined && Number.isFinite(atMs) ? new Date(atMs) : undefined;

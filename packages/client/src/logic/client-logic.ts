@@ -248,6 +248,7 @@ export class ClientLogic {
     const session = this.#session;
     const holding = session.holdings.get(grant);
     if (holding === undefined) {
+      if (session.stopping.has(grant)) session.acknowledge(grant);
       this.#outputs.push({ kind: 'done', call });
       return;
     }

@@ -310,10 +310,10 @@ function handleResumed(context: HandlerContext, link: ServerLink, message: Messa
 /** Handles a grant that the servers are ending: the client stops holding it, then acknowledges. */
 function stopEnding(context: HandlerContext, grant: string, reason: EndReason, note: string | undefined): void {
   const { session } = context;
+  const holding = session.holdings.get(grant);
+  if (holding?.defersAcknowledgement) session.stopping.set(grant, holding.leaseMs);
   end(context, grant, reason, note);
-  if (session.releasing.has(grant)) return;
-  session.releasing.set(grant, true);
-  session.requests.add({ t: 'acknowledge', grants: [grant] }, null);
+  if (!session.releasing.has(grant) && !session.stopping.has(grant)) session.acknowledge(grant);
 }
 
 function end({ session }: HandlerContext, grant: string, reason: EndReason, note: string | undefined): void {

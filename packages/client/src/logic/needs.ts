@@ -5,7 +5,7 @@ import type { Need } from './servers/silence.ts';
 
 /** Whether a grant or a call needs the session. */
 export function isSessionWanted({ session, checkouts }: HandlerContext): boolean {
-  return session.holdings.size > 0 || checkouts.wantedCount > 0;
+  return session.holdings.size > 0 || session.stopping.size > 0 || checkouts.wantedCount > 0;
 }
 
 /** Whether a call waits that {@link isSessionWanted} does not count. */
@@ -28,6 +28,8 @@ export function needOf(context: HandlerContext, closing: Closing | null): Need {
 export function beatDueMs({ session, checkouts }: HandlerContext, defaultLeaseMs: number): number {
   if (session.bound === null) return Infinity;
   let leaseMs = session.holdings.shortestLeaseMs;
+  // Without heartbeats, the session would be reclaimed before the timeout of its ending grants.
+  if (session.stopping.size > 0) leaseMs = Math.min(leaseMs, ...session.stopping.values());
   if (checkouts.queuedCount > 0) leaseMs = Math.min(leaseMs, session.heartbeats.reportedLeaseMs ?? defaultLeaseMs);
   if (leaseMs === Infinity) return Infinity;
   // A confirmed command replaces a heartbeat, except that it does not report idle times.

@@ -46,6 +46,8 @@ export class Session {
   readonly heartbeats: Heartbeats;
   /** Grants whose checkin or acknowledgement is pending. */
   readonly releasing = new SmallMap<string, true>();
+  /** The lease of each ending grant whose acknowledgement waits for its checkin, ms. */
+  readonly stopping = new SmallMap<string, number>();
   readonly #parts: SessionParts;
   readonly #secret: string;
   /** The send time of each unanswered resume by its message id, monotonic ms. */
@@ -147,6 +149,13 @@ export class Session {
   /** Records that the bound server has no quorum. */
   noteNoQuorum(nowMs: number): void {
     this.#noQuorumSinceMs = Math.min(this.#noQuorumSinceMs, nowMs);
+  }
+
+  /** Tells the servers that an ending grant is no longer used, which frees its seats (guarantee L5 Ending grants). */
+  acknowledge(grant: string): void {
+    this.stopping.delete(grant);
+    this.releasing.set(grant, true);
+    this.requests.add({ t: 'acknowledge', grants: [grant] }, null);
   }
 
   /** Ends the binding. Unanswered requests are repeated after the next binding. */

@@ -23,6 +23,8 @@ export interface CommandLine {
     usage: Usage,
     description: string,
   ) => Command<[...InferCommandArguments<Usage>]>;
+  /** Adds a command that only `lic` itself starts. The help omits it. */
+  readonly addHiddenCommand: (name: string) => Command;
   /**
    * Builds the action of a command from the exported function `name`, which receives the arguments and exactly the
    * declared options, and resolves to the exit code. Its module is loaded only when the command runs, since `lic run`
@@ -44,6 +46,7 @@ export interface CommandLine {
 export function commandLineOf(program: Command, setExitCode: (code: number) => void): CommandLine {
   return {
     addCommand: (usage, description) => program.command(usage).description(description).exitOverride(),
+    addHiddenCommand: (name) => program.command(name, { hidden: true }).exitOverride(),
     runs:
       (load, name) =>
       async (...args) =>

@@ -3,7 +3,11 @@ import { lic } from '../../testing/printed.ts';
 import { commonCommands } from './command-groups.ts';
 import { buildProgram } from './program.ts';
 
-const names = buildProgram(() => {}).commands.map((command) => command.name());
+const program = buildProgram(() => {});
+const names = program
+  .createHelp()
+  .visibleCommands(program)
+  .map((command) => command.name());
 const listed = (help: string): string[] => help.match(/(?<=^ {2})\S+/gm) ?? [];
 
 it('shows the common commands on a screen of 80 by 24, with a line left for the prompt', async () => {

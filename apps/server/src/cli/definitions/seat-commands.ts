@@ -69,7 +69,7 @@ const withBorrowFile = optionSet((command) =>
 );
 
 /** Declares the commands that show, take and return seats. */
-export function addSeatCommands({ addCommand, runs }: CommandLine): void {
+export function addSeatCommands({ addCommand, addHiddenCommand, runs }: CommandLine): void {
   withClientOptions(
     addCommand('status', 'show the servers, seats and seat holders (exit code 1 if no seats can be granted)'),
   )
@@ -137,7 +137,7 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
     .addOption(
       new Option(
         '--on-lost <what>',
-        'what to do if the seat is permanently lost: warn prints a warning, stop sends SIGTERM, and kill sends SIGTERM and then SIGKILL',
+        'what to do if the seat is permanently lost: warn prints a warning, stop sends SIGTERM to the program and then to its surviving descendants, and kill also sends SIGKILL after --grace',
       )
         .choices(['warn', 'stop', 'kill'])
         .default('stop'),
@@ -150,6 +150,9 @@ export function addSeatCommands({ addCommand, runs }: CommandLine): void {
     )
     .option('--verbose', 'also report events that need no action, such as a leader change')
     .action(runs(() => import('../seats/run.ts'), 'run'));
+  addHiddenCommand('stop-job')
+    .argument('[grace]', 'seconds until SIGKILL', seconds)
+    .action(runs(() => import('../seats/stop-job.ts'), 'stopGuardedJob'));
 
   const book = addCommand(
     'book <command...>',

@@ -1,11 +1,13 @@
 import { runtime } from '@lic/runtime';
 import { runCodes } from '../../jobs/run/exit-codes.ts';
-import { guardProgram } from '../../jobs/run/guard.ts';
+import { type Guard, guardProgram } from '../../jobs/run/guard.ts';
+import { processTable } from '../../jobs/run/process-table.ts';
 import type { Program, ProgramEnd } from '../../jobs/run/program.ts';
 import { type ProxyProcess, runAsProxy } from '../../jobs/run/proxy-process.ts';
 import { say, sayInBackground } from '../../jobs/run/say.ts';
 import { SeatSupervisor } from '../../jobs/run/seat-supervisor.ts';
-import { stopBySignal, stopOnWindows } from '../../jobs/run/stop-program.ts';
+import { stopJob } from '../../jobs/run/stop-job.ts';
+import { stopOnWindows } from '../../jobs/run/stop-program.ts';
 import { type HeldSeats, isHeld, type QueuePlace, type Refusal } from '../../jobs/seats/held-seats.ts';
 import { jobRuntime } from '../../jobs/seats/job-runtime.ts';
 import { type QueueOptions, type SeatRequest, seatRequestOf } from '../../jobs/seats/seat-options.ts';
@@ -53,7 +55,7 @@ async function runUnderSeat(command: readonly string[], options: RunOptions, pro
   return await supervise(program, { seats, source, wanted, options });
 }
 
-/** Holds the seats until the program has exited. Stops the program if the seats are permanently lost. */
+/** Holds the seats until the program has exited. If they are permanently lost, it stops the whole job first. */
 async function supervise(
   program: Program,
   parts: {
@@ -64,32 +66,36 @@ async function supervise(
   },
 ): Promise<ProgramEnd> {
   const { onLost, grace, offline, verbose } = parts.options;
-  let isStopped = false;
-  const stop = (): void => {
-    isStopped = true;
+  const warn = (text: string): void => say(plain(text));
+  const guardOptions = { killAfterSeconds: onLost === 'kill' ? grace : undefined, connection: parts.seats.connection };
+  const guard = onLost === 'warn' ? undefined : guardProgram(program.pid, guardOptions);
+  let stopped: Promise<unknown> | undefined;
+  const stop = ({ record }: Guard): Promise<unknown> => {
     const how = { runtime, kills: onLost === 'kill', graceMs: grace * 1_000 };
-    if (process.platform === 'win32') void stopOnWindows(program, how);
-    else stopBySignal(program, how);
+    if (process.platform === 'win32') return Promise.race([program.ended, stopOnWindows(program, how)]);
+    // The program has not been reaped yet, so the id is still its own.
+    return stopJob([{ pid: program.pid, isProgram: true }], { ...how, table: processTable, record, warn });
   };
   const supervisor = new SeatSupervisor(
     {
       ...parts,
       runtime,
       ...(offline === undefined ? {} : { offlineMs: offline * 1_000 }),
-      warn: (text) => say(plain(text)),
+      stopsProgram: guard !== undefined,
+      warn,
       note: (text) => verbose === true && say(plain(text)),
       lost(text) {
         say(`${plain(text)}; ${onLost === 'warn' ? 'the program continues without a seat' : 'stopping the program'}`);
-        if (onLost !== 'warn') stop();
+        if (guard !== undefined) stopped = stop(guard);
       },
     },
     parts.seats,
   );
-  const release = onLost === 'warn' ? undefined : guardProgram(program.pid, onLost === 'kill' ? grace : undefined);
   const end = await program.ended;
-  release?.();
+  if (stopped !== undefined) await stopped;
+  guard?.release();
   await supervisor.giveBack();
-  return isStopped ? ended(runCodes.noSeat) : end;
+  return stopped === undefined ? end : ended(runCodes.noSeat);
 }
 
 /** The environment variables that tell the program what was granted. */

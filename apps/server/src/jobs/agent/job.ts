@@ -108,6 +108,8 @@ export class Job {
 
   #hold(seats: JobSeats): void {
     this.#seats = seats;
+    // The job uses its seats until its connection ends.
+    seats.held.deferAcknowledgement();
     this.#connection.send(grantedLine(seats.held.grants));
     seats.held.listen((event) => {
       if (event.event === 'lost' || event.event === 'ended') this.#isReusable = false;

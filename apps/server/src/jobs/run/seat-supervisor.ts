@@ -23,6 +23,8 @@ export interface SeatSupervisorParts {
   readonly wanted: SeatRequest;
   /** How long the program may continue after its lease has expired while no server answers. Default: no limit. */
   readonly offlineMs?: number;
+  /** Whether the program is stopped after a loss. A revoked seat then stays taken until it is given back. */
+  readonly stopsProgram?: boolean;
   /** Reports something that needs attention. */
   warn(text: string): void;
   /** Reports something that needs no action. */
@@ -52,6 +54,7 @@ export class SeatSupervisor {
 
   #keep(seats: HeldSeats): void {
     this.#held.add(seats);
+    if (this.#parts.stopsProgram) seats.deferAcknowledgement();
     seats.listen((event) => {
       const grant = seats.grants.find(({ id }) => id === event.grant) ?? seats.grants[0];
       if (!this.#over.signal.aborted && grant !== undefined) this.#onEvent(event, grant);

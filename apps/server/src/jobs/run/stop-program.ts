@@ -15,13 +15,6 @@ export interface StopOptions {
   readonly graceMs: number;
 }
 
-/** Sends SIGTERM, also to a suspended program. */
-export function stopBySignal(program: Stoppable, { runtime, kills, graceMs }: StopOptions): void {
-  program.signal('SIGTERM');
-  program.signal('SIGCONT');
-  if (kills) runtime.setTimer(graceMs, () => program.signal('SIGKILL'), { keepAlive: false });
-}
-
 /**
  * Windows has no SIGTERM, but a program with a window can be asked to close it. Any other program is always killed,
  * with its descendants: a batch file leaves the work to them. Their windows are asked to close first.

@@ -85,15 +85,20 @@ export async function askAgentStatus<Report extends object>(path: string): Promi
 
 class AgentSeats implements HeldSeats {
   readonly grants: readonly GrantFacts[];
-  readonly #socket: Socket;
+  readonly connection: Socket;
   readonly #events = new SeatEvents();
   /** The grants that have not ended yet. */
   readonly #active: Set<string>;
+  #defersAcknowledgement = false;
 
   constructor(socket: Socket, grants: readonly GrantFacts[]) {
-    this.#socket = socket;
+    this.connection = socket;
     this.grants = grants;
     this.#active = new Set(grants.map(({ id }) => id));
+  }
+
+  deferAcknowledgement(): void {
+    this.#defersAcknowledgement = true;
   }
 
   listen(listener: (event: SeatEvent) => void): void {
@@ -103,12 +108,15 @@ class AgentSeats implements HeldSeats {
   emit(event: SeatEvent): void {
     if (event.event === 'ended') this.#active.delete(event.grant ?? this.grants[0]?.id ?? '');
     this.#events.emit(event);
+    // The agent acknowledges an end when the connection closes.
+    if (this.#active.size === 0 && !this.#defersAcknowledgement) this.connection.destroy();
   }
 
   /** Ending the connection gives the seats back. */
   async giveBack(): Promise<void> {
     this.#end('checkedIn');
-    this.#socket.destroy();
+    // Unlike a plain close, this also works while the watchdog still has the connection open.
+    this.connection.destroySoon();
   }
 
   /** The agent ended the connection. */

@@ -7,6 +7,7 @@ import {
   isDenialError,
   type Listenable,
 } from '@lic/client';
+import { deferAcknowledgement } from '@lic/client/internal';
 import { isLicError } from '@lic/interfaces';
 import { usageErrorCodes } from '../../system/usage-error.ts';
 import type { GrantFacts, HeldSeats, Refusal, SeatEvent, TakeOptions } from './held-seats.ts';
@@ -87,6 +88,10 @@ class ClientSeats implements HeldSeats {
       leaseMs,
     }));
     for (const grant of grants) this.#watch(grant, grants.length > 1 ? { grant: grant.id } : {});
+  }
+
+  deferAcknowledgement(): void {
+    for (const grant of this.#grants) deferAcknowledgement(grant);
   }
 
   listen(listener: (event: SeatEvent) => void): void {

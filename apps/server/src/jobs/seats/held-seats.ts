@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import type { WireDenial } from '@lic/protocol';
 
 /** A grant in the output of `lic checkout --json` and the agent. */
@@ -27,6 +28,13 @@ export type SeatEvent = { readonly grant?: string } & (
 export interface HeldSeats {
   /** In the order of the requested features. */
   readonly grants: readonly GrantFacts[];
+  /** The connection to the agent, if one holds the seats. They last while any process keeps it open. */
+  readonly connection?: Socket;
+  /**
+   * Keeps seats that the servers end taken until {@link HeldSeats.giveBack} or the reclaim timeout (guarantee L5 Ending
+   * grants). By default they are free immediately.
+   */
+  deferAcknowledgement(): void;
   /** Reports events to `listener`, in place of the previous one. */
   listen(listener: (event: SeatEvent) => void): void;
   /** Gives all seats back. Never rejects, waits at most 2 s, and may be repeated. */

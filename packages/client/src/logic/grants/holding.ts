@@ -47,6 +47,8 @@ export interface Holding {
   validUntilMs: number;
   /** The last reported activity, monotonic ms; null if the product reports none: then the grant is never idle. */
   activeMs: number | null;
+  /** Whether an end that the servers request is acknowledged only at the checkin, because stopping takes time. */
+  defersAcknowledgement: boolean;
   /** Whether `lost` was emitted, and neither `resumed` nor `ended` since. */
   isLost: boolean;
   /** Why the grant has ended, or null. Once set, it never changes. */
@@ -87,6 +89,7 @@ export function newHolding(grant: Omit<WireGrant, 'state' | 'checkoutSeq'>, cove
     licensed: undefined,
     validUntilMs: Infinity,
     activeMs: null,
+    defersAcknowledgement: false,
     isLost: false,
     end: null,
   };

@@ -252,6 +252,23 @@ describe('a grant ending that the client did not request', () => {
     expect(world.triad.ledger.summary().grants).toBe(0);
   });
 
+  test('with a deferred acknowledgement, keeps its seats through heartbeats and a failover until the checkin', () => {
+    const { world, client } = serving();
+    const grant = client.hold();
+    grant.holding.defersAcknowledgement = true;
+    world.triad.apply({ kind: 'revoke', grants: [grant.holding.id], reason: 'maintenance' });
+    world.run(3_000);
+    expect(heartbeats(client)).toBe(1);
+    world.triad.setLeader(2);
+    world.run(3_000);
+    expect(eventTypes(grant)).toEqual(['ended']);
+    expect(world.triad.ledger.summary().grants).toBe(1);
+    client.checkin(grant);
+    world.run(50);
+    expect(world.triad.ledger.summary().grants).toBe(0);
+    expect(client.isKeptAlive).toBe(false);
+  });
+
   test('is learned from the next heartbeat where the notice was lost', () => {
     const { world, client } = serving();
     const [kept, grant] = [client.hold(), client.hold()];

@@ -9,6 +9,25 @@ export interface ProcessCalls {
   kill(pid: number, signal: 0): unknown;
 }
 
+/** Some fields of /proc/PID/stat: see proc(5). */
+interface ProcessStat {
+  readonly state: string;
+  readonly parent: number;
+  readonly startTicks: string | undefined;
+  /** A process whose main thread has exited has the state of a zombie too, but its other threads work on. */
+  readonly isZombie: boolean;
+}
+
+/** Parses /proc/PID/stat. */
+export function parseStat(stat: string): ProcessStat {
+  // The name in parentheses may contain anything. State and the rest follow the last parenthesis.
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  const [state = '', parent] = fields;
+  const threads = Number(fields[17]);
+  const isZombie = (state === 'Z' || state === 'X') && threads <= 1;
+  return { state, parent: Number(parent), startTicks: fields[19], isZombie };
+}
+
 /**
  * Looks up a process. Returns undefined if it has ended, also if it is a zombie, which a container without an init
  * keeps for good. `startTicks` tells a process from a later one with its id, and is known only where `/proc` shows it.
@@ -17,9 +36,8 @@ export function runningProcess(pid: number, calls: ProcessCalls): { readonly sta
   // Wine shows the `/proc` of Linux, whose ids belong to other processes.
   const stat = calls.platform === 'win32' ? undefined : calls.readText(`/proc/${pid}/stat`);
   if (stat !== undefined) {
-    // The name in parentheses may contain anything. State and the rest follow the last parenthesis.
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return fields[0] === 'Z' || fields[0] === 'X' ? undefined : { startTicks: fields[19] };
+    const { state, startTicks } = parseStat(stat);
+    return state === 'Z' || state === 'X' ? undefined : { startTicks };
   }
   try {
     calls.kill(pid, 0);

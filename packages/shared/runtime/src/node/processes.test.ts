@@ -2,7 +2,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { processes, showsZombie } from './processes.ts';
+import { parseStat } from '../internal/running-process.ts';
+import { processes } from './processes.ts';
 
 const stateOf = (id: number) => readFileSync(`/proc/${id}/stat`, 'utf8').split(') ')[1]?.[0];
 
@@ -49,7 +50,7 @@ test.each([
   ['product', 'Z', 3, false],
   ['a) Z 1 (b', 'S', 1, false],
 ])('the process %j in the state %s with %d threads is a zombie: %s', (name, state, threads, isZombie) => {
-  expect(showsZombie(`71 (${name}) ${state} 1 71 71 0 -1 4227084 92 0 0 0 0 0 0 0 20 0 ${threads} 0 5 0`)).toBe(
+  expect(parseStat(`71 (${name}) ${state} 1 71 71 0 -1 4227084 92 0 0 0 0 0 0 0 20 0 ${threads} 0 5 0`).isZombie).toBe(
     isZombie,
   );
 });

@@ -2,10 +2,9 @@ import { createHash } from 'node:crypto';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { errorCode, type Processes } from '@lic/interfaces';
+import { parseStat } from '../internal/running-process.ts';
 
 const processIdMax = 2 ** 31 - 1;
-/** The position of the number of threads in /proc/PID/stat, among the fields after the process's name. */
-const threadsField = 17;
 
 /** The processes of this machine (docs/reference/protocol.md, After a crash). Only Linux tells Node its boot's id. */
 export const processes: Processes = {
@@ -45,16 +44,9 @@ function isMissing(id: number): boolean {
 
 function isZombie(id: number): boolean {
   try {
-    return showsZombie(readFileSync(`/proc/${id}/stat`, 'utf8'));
+    return parseStat(readFileSync(`/proc/${id}/stat`, 'utf8')).isZombie;
   } catch {
     // Its parent may have reaped it just now.
     return isMissing(id);
   }
-}
-
-/** Reads /proc/PID/stat. A process whose main thread has exited shows the same state, but its other threads work on. */
-export function showsZombie(stat: string): boolean {
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  const [state] = fields;
-  return (state === 'Z' || state === 'X') && Number(fields[threadsField]) <= 1;
 }
