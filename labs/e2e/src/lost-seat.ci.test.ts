@@ -2,7 +2,7 @@ import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runtime } from '@lic/runtime';
 import { spawnSync } from '@lic/support/children';
-import { LicProcess } from '@lic/support/lic-process';
+import { LicProcess, licCommand, RunningProcess } from '@lic/support/lic-process';
 import { runLic } from '@lic/support/run-lic';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';
@@ -145,7 +145,7 @@ describe('when lic run is killed', { timeout }, () => {
   });
 
   it('the watchdog completes a stop whose launcher has already exited', async () => {
-    const { run, pid } = await startJob(['--on-lost', 'kill', '--grace', '1.5']);
+    const { run, pid } = await startJob(['--on-lost', 'kill', '--grace', '3']);
     await revoke();
     await run.line('solver got TERM');
     run.signal('SIGKILL');
@@ -165,7 +165,8 @@ it('--on-lost kill kills a launcher and its solver after --grace', { timeout }, 
 
 it('a launcher can checkpoint its solver, which is signalled only after the launcher', { timeout }, async () => {
   const leave = join(triad.directory, 'leave');
-  const rest = `trap 'kill -USR1 $!; until [ -e "${leave}" ]; do sleep 0.05; done; echo leaving; exit' TERM; wait`;
+  const pause = `until [ -e "${leave}" ] || [ -e "$2" ]; do sleep 0.05; done`;
+  const rest = `trap 'kill -USR1 $!; ${pause}; echo leaving; exit' TERM; wait`;
   const { run } = await startJob([], { rest });
   await revoke();
   await run.line('checkpoint');
@@ -192,4 +193,36 @@ it('the reclaim timeout frees the seat of a solver that does not end', { timeout
   await run.line('solver got TERM');
   await seatIsFree();
   expect(hasEnded(pid)).toBe(false);
+});
+
+/** Runs `lic run --on-lost kill` through `wrapper`, and revokes its seat. The script prints the id of a process. */
+async function revokeWrapped([wrapper = '', ...args]: readonly string[], script: string) {
+  const options = ['--feature', 'solver', '--on-lost', 'kill', '--grace', '0.2'];
+  const run = new RunningProcess(wrapper, ...args, ...licCommand, 'run', ...options, '--', 'sh', '-c', script);
+  const pid = Number((await run.line('pid ')).slice('pid '.length));
+  await revoke();
+  return { run, pid };
+}
+
+const works = ([command = '', ...args]: readonly string[]): boolean =>
+  spawnSync(command, [...args, 'true']).status === 0;
+
+it('names a solver of another user, and keeps the seat until it has ended', { timeout }, async ({ skip }) => {
+  const withoutKill = ['setpriv', '--bounding-set=-kill', '--inh-caps=-kill'];
+  skip(process.getuid?.() !== 0 || !works(withoutKill), 'needs root and setpriv');
+  const solver = `setpriv --reuid=65534 sh -c 'echo pid $$; exec sleep 60' & wait`;
+  const { run, pid } = await revokeWrapped(withoutKill, solver);
+  await run.line(`process ${pid} of the job can't be signalled`);
+  expect(await grants()).toHaveLength(1);
+  process.kill(pid, 'SIGKILL');
+  expect(await run.ended()).toBe(124);
+  await seatIsFree();
+});
+
+it('kills the program even without /proc', { timeout }, async ({ skip }) => {
+  const withoutProc = ['unshare', '--mount', 'sh', '-c', 'mount -t tmpfs none /proc && exec "$@"', 'sh'];
+  skip(!works(withoutProc), 'needs a mount namespace');
+  const { run } = await revokeWrapped(withoutProc, 'trap "" TERM; echo pid $$; exec sleep 100');
+  expect(await run.ended()).toBe(124);
+  await seatIsFree();
 });

@@ -70,11 +70,10 @@ async function supervise(
   const guardOptions = { killAfterSeconds: onLost === 'kill' ? grace : undefined, connection: parts.seats.connection };
   const guard = onLost === 'warn' ? undefined : guardProgram(program.pid, guardOptions);
   let stopped: Promise<unknown> | undefined;
-  const stop = ({ record }: Guard): Promise<unknown> => {
+  const stop = ({ program: identified, record }: Guard): Promise<unknown> => {
     const how = { runtime, kills: onLost === 'kill', graceMs: grace * 1_000 };
     if (process.platform === 'win32') return Promise.race([program.ended, stopOnWindows(program, how)]);
-    // The program has not been reaped yet, so the id is still its own.
-    return stopJob([{ pid: program.pid, isProgram: true }], { ...how, table: processTable, record, warn });
+    return stopJob([identified], { ...how, table: processTable, record, warn });
   };
   const supervisor = new SeatSupervisor(
     {

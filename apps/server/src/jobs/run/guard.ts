@@ -29,6 +29,8 @@ const psDelayMs = 1_000;
 
 /** The watchdog of a running program. */
 export interface Guard {
+  /** The program, with its start time if that is known by now. */
+  readonly program: JobProcess;
   /** Replaces the processes that the watchdog would stop. */
   record(processes: readonly JobProcess[]): void;
   /** Ends the watchdog, because the job is over. */
@@ -45,9 +47,10 @@ interface GuardOptions {
 /** Stops the job if this process is killed (`kill -9`, out of memory), since the job would then have no seat. */
 export function guardProgram(pid: number, { killAfterSeconds, connection }: GuardOptions): Guard {
   // On Windows, Node's job object ends the program with this process.
-  if (process.platform === 'win32') return { record() {}, release() {} };
+  if (process.platform === 'win32') return { program: { pid }, record() {}, release() {} };
   const start = processTable === procTable ? procTable.find(pid)?.start : undefined;
-  const job = JSON.stringify([{ pid, start, isProgram: true }] satisfies JobProcess[]);
+  let program: JobProcess = { pid, start, isProgram: true };
+  const job = JSON.stringify([program]);
   const args = ['-c', script, 'lic-run-guard', String(pid), start ?? '', String(killAfterSeconds ?? ''), job];
   const guard = spawn('/bin/sh', args, {
     stdio: ['pipe', 'ignore', 'inherit', connection?.destroyed === false ? connection : 'ignore'],
@@ -63,9 +66,15 @@ export function guardProgram(pid: number, { killAfterSeconds, connection }: Guar
   guard.stdin?.on('error', () => {});
   guard.unref();
   const write = (processes: readonly JobProcess[]): void => void guard.stdin?.write(`${JSON.stringify(processes)}\n`);
-  const identify = (): void => write([{ pid, start: processTable.find(pid)?.start, isProgram: true }]);
+  const identify = (): void => {
+    program = { ...program, start: processTable.find(pid)?.start };
+    write([program]);
+  };
   const timer = start === undefined ? runtime.setTimer(psDelayMs, identify, { keepAlive: false }) : undefined;
   return {
+    get program() {
+      return program;
+    },
     record(processes) {
       timer?.cancel();
       write(processes);

@@ -20,10 +20,11 @@ const [program, solver, helper, stranger] = [10, 11, 12, 99];
 const graceMs = 10_000;
 
 /** A machine with these processes and a stranger. Nothing happens until `start`. */
-function machineWith(initial: Record<number, FakeProcess>) {
+function machineWith(initial: Record<number, FakeProcess>, scanMs = 0) {
   const processes = new Map(Object.entries(initial).map(([pid, fake]) => [Number(pid), fake]));
   processes.set(stranger, { parent: 1 });
   const signals: string[] = [];
+  let scannedMs = 0;
   const exit = (pid: number): void => {
     processes.delete(pid);
     for (const other of processes.values()) if (other.parent === pid) other.parent = 1;
@@ -35,7 +36,10 @@ function machineWith(initial: Record<number, FakeProcess>) {
   };
   const table: ProcessTable = {
     find,
-    list: () => [...processes.keys()].flatMap((pid) => find(pid) ?? []),
+    list() {
+      scannedMs += scanMs;
+      return [...processes.keys()].flatMap((pid) => find(pid) ?? []);
+    },
     signal(pid, signal) {
       const fake = processes.get(pid);
       if (fake === undefined) return 'gone';
@@ -59,8 +63,12 @@ function machineWith(initial: Record<number, FakeProcess>) {
     signalsTo: (pid: number) => signals.filter((text) => text.endsWith(` ${pid}`)).map((text) => text.split(' ')[0]),
     run: (forMs = 1_000) => world.run({ forMs }),
     start(mode: 'stop' | 'kill', recorded: readonly JobProcess[] = [{ pid: program, isProgram: true }]): void {
-      const how = { runtime: world.runtime('run'), kills: mode === 'kill', graceMs, table };
-      const record = (all: readonly JobProcess[]): void => void (stop.recorded = all);
+      const idle = world.runtime('run');
+      const runtime = Object.create(idle, { monotonic: { value: () => idle.monotonic() + scannedMs } }) as typeof idle;
+      const how = { runtime, kills: mode === 'kill', graceMs, table };
+      const record = (all: readonly JobProcess[]): void => {
+        stop.recorded = all;
+      };
       void stopJob(recorded, { ...how, record, warn: (text) => stop.warnings.push(text) }).then(() => {
         stop.isOver = true;
       });
@@ -86,6 +94,13 @@ it('signals the descendants once, after the program has exited, and waits for th
   machine.exit(solver);
   await machine.run();
   expect(machine.stop.isOver).toBe(true);
+});
+
+it('leaves the survivors their grace period on a machine whose scans are slow', async () => {
+  const machine = machineWith({ [program]: { parent: 1 }, [solver]: { parent: program } }, graceMs / 15);
+  machine.start('kill');
+  await machine.run(2 * graceMs);
+  expect(machine.signalsTo(solver)).toEqual(request);
 });
 
 it('kills all processes after the grace period, and not before', async () => {
@@ -181,8 +196,8 @@ it('continues from the record of another stop, without a second SIGTERM', async 
   const first = machineWith({ [program]: { parent: 1 }, [solver]: { parent: program, ignoresTerm: true } });
   first.start('kill');
   await first.run();
-  const second = machineWith({ [solver]: { parent: 1 } });
+  const second = machineWith({ [solver]: { parent: 1, state: 'stopped' } });
   second.start('kill', first.stop.recorded);
   await second.run(2 * graceMs);
-  expect(second.signalsTo(solver)).toEqual(['SIGSTOP', 'SIGKILL']);
+  expect(second.signalsTo(solver)).toEqual(['SIGCONT', 'SIGSTOP', 'SIGKILL']);
 });

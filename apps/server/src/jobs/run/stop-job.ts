@@ -3,8 +3,11 @@ import { type JobProcess, type LiveProcess, liveProcesses, signalProcess } from 
 import type { ProcessTable } from './process-table.ts';
 import type { StopOptions } from './stop-program.ts';
 
-/** A pause is much longer than the scan before it, so that a machine with many processes is not kept busy. */
-const poll = { msMin: 50, perScan: 20 } as const;
+/**
+ * A pause is much longer than the scan before it, so that a machine with many processes is not kept busy. It is also
+ * short compared with the stop so far, so that one slow scan does not use up the grace period.
+ */
+const poll = { msMin: 50, perScan: 20, perElapsed: 0.1 } as const;
 /** A process in uninterruptible sleep does not stop, and one that can't be signalled may fork forever. */
 const freeze = { roundsMax: 20, pauseMs: 5 } as const;
 
@@ -49,12 +52,16 @@ class JobStop {
 
   async run(): Promise<void> {
     const { runtime, kills, graceMs } = this.#parts;
+    const startedMs = runtime.monotonic();
     let killAtMs: number | undefined;
+    // An earlier stop may have been killed while these were suspended.
+    for (const member of this.#live) if (member.isAsked) this.#signal(member, 'SIGCONT');
     for (;;) {
       const scanAtMs = runtime.monotonic();
       this.#scan();
       if (this.#live.length === 0) return;
-      const pauseMs = Math.max(poll.msMin, poll.perScan * (runtime.monotonic() - scanAtMs));
+      const scanMs = runtime.monotonic() - scanAtMs;
+      const pauseMs = Math.max(poll.msMin, Math.min(poll.perScan * scanMs, poll.perElapsed * (scanAtMs - startedMs)));
       if (killAtMs !== undefined && scanAtMs >= killAtMs) await this.#kill();
       else await this.#request();
       if (kills) killAtMs ??= runtime.monotonic() + graceMs;
@@ -66,9 +73,9 @@ class JobStop {
   async #request(): Promise<void> {
     const frozen = await this.#freeze(dueForRequest);
     const asked = new Set(frozen.filter((member) => this.#signal(member, 'SIGTERM')).map(({ pid }) => pid));
+    this.#update(this.#live.map((member) => (asked.has(member.pid) ? { ...member, isAsked: true } : member)));
     // Children go first, so that a shell with job control never finds one stopped.
     for (const member of frozen.toReversed()) this.#signal(member, 'SIGCONT');
-    this.#update(this.#live.map((member) => (asked.has(member.pid) ? { ...member, isAsked: true } : member)));
   }
 
   async #kill(): Promise<void> {
