@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { readdirSync, readlinkSync } from 'node:fs';
 import { errorCode } from '@lic/interfaces';
-import { parseStat } from '@lic/runtime/internal/running-process';
+import { processFacts } from '../../system/process-facts.ts';
 
 /** A process, as the system shows it. */
 export interface ProcessEntry {
@@ -48,10 +48,10 @@ function hasOwnProc(): boolean {
 }
 
 function readEntry(pid: number): ProcessEntry | undefined {
-  const text = unlessUnreadable(() => readFileSync(`/proc/${pid}/stat`, 'utf8'));
-  if (text === undefined) return undefined;
-  const { state, parent, startTicks: start, isZombie } = parseStat(text);
-  return start === undefined ? undefined : { pid, parent, start, state: isZombie ? 'zombie' : stateOfLiving(state) };
+  const facts = processFacts(pid);
+  if (facts?.startTicks === undefined) return undefined;
+  const { state, parent, startTicks: start, isZombie } = facts;
+  return { pid, parent, start, state: isZombie ? 'zombie' : stateOfLiving(state) };
 }
 
 function runPs(...selection: readonly string[]): readonly ProcessEntry[] {

@@ -10,9 +10,14 @@ export interface ProcessCalls {
 }
 
 /** Some fields of /proc/PID/stat: see proc(5). */
-interface ProcessStat {
+export interface ProcessStat {
   readonly state: string;
   readonly parent: number;
+  readonly group: number;
+  readonly session: number;
+  /** 0 if it has no controlling terminal. */
+  readonly terminal: number;
+  readonly foregroundGroup: number;
   readonly startTicks: string | undefined;
   /** A process whose main thread has exited has the state of a zombie too, but its other threads work on. */
   readonly isZombie: boolean;
@@ -22,10 +27,11 @@ interface ProcessStat {
 export function parseStat(stat: string): ProcessStat {
   // The name in parentheses may contain anything. State and the rest follow the last parenthesis.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  const [state = '', parent] = fields;
+  const [state = '', ...numbers] = fields;
+  const [parent = 0, group = 0, session = 0, terminal = 0, foregroundGroup = 0] = numbers.map(Number);
   const threads = Number(fields[17]);
   const isZombie = (state === 'Z' || state === 'X') && threads <= 1;
-  return { state, parent: Number(parent), startTicks: fields[19], isZombie };
+  return { state, parent, group, session, terminal, foregroundGroup, startTicks: fields[19], isZombie };
 }
 
 /**
