@@ -52,12 +52,14 @@ export function guardProgram(pid: number, { killAfterSeconds, connection }: Guar
   let program: JobProcess = { pid, start, isProgram: true };
   const job = JSON.stringify([program]);
   const args = ['-c', script, 'lic-run-guard', String(pid), start ?? '', String(killAfterSeconds ?? ''), job];
+  // The shell needs the executable's real path, which is `process.execPath` even if an upgrade has removed it.
+  const [, ownArguments] = ownCommand('stop-job');
   const guard = spawn('/bin/sh', args, {
     stdio: ['pipe', 'ignore', 'inherit', connection?.destroyed === false ? connection : 'ignore'],
     // In its own session, so that a signal to this process group does not end it.
     detached: true,
     // As an argument, the command would make `pkill -f node` end the watchdog too.
-    env: { ...process.env, LIC_STOP_JOB: ownCommand('stop-job').flat().map(quoted).join(' ') },
+    env: { ...process.env, LIC_STOP_JOB: [process.execPath, ...ownArguments].map(quoted).join(' ') },
   });
   // Node stops reading a socket that it has passed to a child.
   connection?.resume();
