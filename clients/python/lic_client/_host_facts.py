@@ -80,7 +80,7 @@ def _linux_macs() -> list[str]:
     """Of the interfaces that are up and have an IP address."""
     macs, with_ipv6 = [], _text(Path("/proc/net"), "if_inet6").split()
     with suppress(OSError), socket.socket(type=socket.SOCK_DGRAM) as handle:
-        for _, name in socket.if_nameindex():
+        for name in _interface_names():
             request = os.fsencode(name).ljust(40, b"\0")
             with suppress(OSError):
                 flags = int.from_bytes(fcntl.ioctl(handle, _GET_FLAGS, request)[16:18], sys.byteorder)
@@ -88,6 +88,13 @@ def _linux_macs() -> list[str]:
                 if has_address and flags & _UP_AND_RUNNING == _UP_AND_RUNNING:
                     macs.append(fcntl.ioctl(handle, _GET_HARDWARE_ADDRESS, request)[18:24].hex())
     return macs
+
+
+def _interface_names() -> list[str]:
+    try:
+        return [name for _, name in socket.if_nameindex()]
+    except OSError:  # A sandbox forbids netlink sockets.
+        return [one.name for one in _entries(Path("/sys/class/net"))]
 
 
 def _macos_facts() -> Message:

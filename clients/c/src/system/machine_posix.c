@@ -38,6 +38,8 @@ static void add_hardware(struct host_facts *facts) {
   host_facts_add(facts, FACT_MACHINE, text);
 }
 
+static void add_unlisted_macs(struct host_facts *facts) { (void)facts; }
+
 bool machine_is_privileged(void) { return issetugid() != 0; }
 #else
 #define MACHINES_STATE "/var/lib"
@@ -118,6 +120,31 @@ static void add_hardware(struct host_facts *facts) {
   add_each(facts, "/sys/block", add_disk);
 }
 
+enum { TABLE_BYTES_MAX = 1 << 20 };
+
+/** Whether a table of the kernel has this word. */
+static bool is_in_table(const char *path, const char *name) {
+  struct buffer table = {0};
+  char word[NAME_SIZE];
+  bool is_found = false;
+  const char *text = file_read(path, TABLE_BYTES_MAX, &table) == 0 ? buffer_text(&table) : "";
+  while (!is_found && text_next_entry(&text, " \t\n", word, sizeof word)) is_found = text_equal(word, name);
+  buffer_free(&table);
+  return is_found;
+}
+
+/** An IPv4 address shows by the route to its network. */
+static void add_if_connected(struct host_facts *facts, const char *card) {
+  const char *name = card + sizeof "/sys/class/net";
+  struct line state = first_line(card, "operstate");
+  if (!text_equal(state.text, "up") && !text_equal(state.text, "unknown")) return;
+  if (is_in_table("/proc/self/net/route", name) || is_in_table("/proc/self/net/if_inet6", name))
+    host_facts_add(facts, FACT_MACS, first_line(card, "address").text);
+}
+
+/** For a sandbox that forbids netlink sockets, which getifaddrs() needs. */
+static void add_unlisted_macs(struct host_facts *facts) { add_each(facts, "/sys/class/net", add_if_connected); }
+
 bool machine_is_privileged(void) { return getauxval(AT_SECURE) != 0; }
 #endif
 
@@ -134,7 +161,10 @@ struct host_facts machine_facts(void) {
   struct host_facts facts = {0};
   struct ifaddrs *all = NULL;
   add_hardware(&facts);
-  if (getifaddrs(&all) != 0) return facts;
+  if (getifaddrs(&all) != 0) {
+    add_unlisted_macs(&facts);
+    return facts;
+  }
   for (const struct ifaddrs *one = all; one != NULL; one = one->ifa_next) {
     const unsigned char *mac = one->ifa_addr == NULL ? NULL : mac_of(one->ifa_addr);
     if (mac == NULL || !is_connected(all, one->ifa_name)) continue;

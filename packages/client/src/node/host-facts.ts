@@ -149,8 +149,24 @@ export async function readProgramFacts(platform: 'darwin' | 'win32', run = outpu
   return { ...facts, unreadable };
 }
 
+/** The hardware addresses of the interfaces that are up and have an IP address. */
+async function connectedMacs(): Promise<readonly string[]> {
+  try {
+    return Object.values(networkInterfaces()).flatMap((cards) => (cards ?? []).map(({ mac }) => mac));
+  } catch {
+    // A sandbox forbids netlink sockets. An IPv4 address shows by the route to its network.
+    const tables = await Promise.all(['route', 'if_inet6'].map((name) => readText('/proc/self/net', name)));
+    const addressed = new Set(tables.join(' ').split(/\s+/));
+    const found = await devices('/sys/class/net', async (card) => {
+      const isUp = /^(up|unknown)$/.test((await readText(card, 'operstate')) ?? '');
+      return isUp && addressed.has(basename(card)) ? readText(card, 'address') : undefined;
+    });
+    return found.map(({ value }) => value);
+  }
+}
+
 async function gatherHostFacts(): Promise<HostFacts> {
-  const macs = Object.values(networkInterfaces()).flatMap((cards) => (cards ?? []).map(({ mac }) => mac));
+  const macs = await connectedMacs();
   const { platform } = process;
   const facts = await (platform === 'darwin' || platform === 'win32' ? readProgramFacts(platform) : readLinuxFacts());
   return { ...facts, macs };

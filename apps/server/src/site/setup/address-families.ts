@@ -1,8 +1,8 @@
 import { lookup } from 'node:dns/promises';
 import { isIP, isIPv6 } from 'node:net';
-import { networkInterfaces } from 'node:os';
 import { isLoopback } from '@lic/runtime/internal/addresses';
 import { hostIn } from '../../config/address.ts';
+import { ownAddresses } from '../../system/own-addresses.ts';
 import { listenAddress } from './server-addresses.ts';
 
 /** The IP addresses of a host, except link-local ones. Empty if the name does not resolve. */
@@ -12,11 +12,6 @@ export async function addressesOfHost(host: string): Promise<readonly string[]> 
 }
 
 const isRoutable = (address: string): boolean => !/^fe80:/i.test(address);
-
-/** The IP addresses of this machine's interfaces. */
-export function ownAddresses(): readonly string[] {
-  return Object.values(networkInterfaces()).flatMap((cards = []) => cards.map(({ address }) => address));
-}
 
 /** The host to bind for all interfaces in each family that the name has. A socket on `::` accepts IPv4 too. */
 export async function wildcardFor(host: string): Promise<string> {
