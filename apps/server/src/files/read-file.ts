@@ -3,6 +3,7 @@ import { type FileHandle, open, statfs } from 'node:fs/promises';
 import { type DecodedText, decodeText, errorCode, errorMessage, LicError, unicodeText } from '@lic/interfaces';
 import { looksLikeSecret, redactedPath, redactedPathAdvice } from '@lic/runtime/internal/files';
 import { whyNoPem } from '@lic/runtime/internal/pem';
+import { failureCause } from './failure-cause.ts';
 import { type FileKind, fileKinds } from './file-kinds.ts';
 
 /** Codes of files that are refused, whatever their purpose. */
@@ -114,9 +115,11 @@ function unreadable(path: string, kind: FileKind, error: unknown): LicError {
   const code = errorCode(error);
   const shownPath = kind.isSecret === true || looksLikeSecret(path) ? redactedPath(path) : path;
   if (shownPath === path) return refusal(path, kind, reasons[code] ?? errorMessage(error), kind.missing ?? code, error);
-  // The system's error quotes the path, so it gives neither the reason nor the cause.
-  const message = `${subjectOf(shownPath, kind)} can't be read: ${reasons[code] ?? code}. ${redactedPathAdvice}`;
-  return new LicError(kind.missing ?? code, message, { details: { shownPath } });
+  // The system's error quotes the path, so only its code is passed on.
+  const cause = new LicError(code, code);
+  const advice = failureCause(cause) === 'absent' ? ` ${redactedPathAdvice}` : '';
+  const message = `${subjectOf(shownPath, kind)} can't be read: ${reasons[code] ?? code}.${advice}`;
+  return new LicError(kind.missing ?? code, message, { cause, details: { shownPath } });
 }
 
 function tooLarge(path: string, kind: FileKind): LicError {

@@ -5,6 +5,7 @@ import { hostHere } from '@lic/client/node';
 import { ed25519Scheme, type HostFacts, readVendorKeys, rsaPssScheme, schemeForPrivateKey } from '@lic/core';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import { redactedPath } from '@lic/runtime/internal/files';
+import { failureCause } from '../files/failure-cause.ts';
 import { fileKinds } from '../files/file-kinds.ts';
 import { makeDirectory } from '../files/make-directory.ts';
 import { readText } from '../files/read-file.ts';
@@ -100,7 +101,7 @@ export async function loadOrMakeIdentity(directory: string): Promise<IdentityFil
   try {
     return { ...(await readIdentity(path)), isNew: false };
   } catch (error) {
-    if (errorCode(error) !== 'KEY_FILE_MISSING') throw error;
+    if (failureCause(error) !== 'absent') throw error;
   }
   const { privateKeyPem } = await ed25519Scheme.generate();
   await writeNew(path, privateKeyPem, 0o600);
@@ -118,6 +119,7 @@ export async function readVendorKey(keyOrPath: string): Promise<string> {
   }
   if (isKeyText(keyOrPath)) return readVendorKeys(keyOrPath).join('\n');
   const text = await readText(keyOrPath, fileKinds.key).catch((cause: unknown) => {
+    if (failureCause(cause) === 'system') throw cause;
     const shownPath = redactedPath(keyOrPath);
     throw new LicError(
       errorCode(cause),

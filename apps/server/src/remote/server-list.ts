@@ -8,6 +8,7 @@ import { errorCode, errorMessage, type TransportFactory } from '@lic/interfaces'
 import { httpProxy, type TcpOptions, tcp } from '@lic/transport-tcp';
 import { hasHostAndPort, isDialable, requireTransports } from '../config/address.ts';
 import type { ServerConfig } from '../config/server-config.ts';
+import { failureCause } from '../files/failure-cause.ts';
 import { fileKinds } from '../files/file-kinds.ts';
 import { readPem, readText } from '../files/read-file.ts';
 import { readVendorKey } from '../keys/key-files.ts';
@@ -191,6 +192,7 @@ async function triadServers(directory: string): Promise<readonly KnownServer[]> 
 
 async function triadConfigs(directory: string) {
   const text = await readFile(join(directory, 'license.json'), 'utf8').catch((error: unknown) => {
+    if (failureCause(error) === 'system') throw usageError(`${directory} can't be read: ${errorMessage(error)}`);
     throw usageError(
       `${directory} is not a triad or server directory: it has no config.yaml, and its license.json can't be read (${errorCode(error)}). lic setup and lic triad create one with --dir. For other servers, pass --servers HOST and --vendor-key FILE instead.`,
     );

@@ -1,7 +1,7 @@
 import { resolve as resolvePath } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { consoleFiles } from '@lic/console';
-import { errorCode, errorMessage } from '@lic/interfaces';
+import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { SharedWork } from '@lic/server-app';
 import { asConfigError } from '../../config/as-config-error.ts';
@@ -99,7 +99,8 @@ export async function becomeServer(options: ServeOptions, onListening?: () => vo
   } catch (error) {
     const code = errorCode(error);
     // Only the first start needs the license file. After that, the license is in the log.
-    if (code === 'ENOENT' || (fileRefusals as readonly string[]).includes(code))
+    // The license's reader wraps its errors, so a bare ENOENT concerns another file.
+    if (isLicError(error, 'ENOENT') || (fileRefusals as readonly string[]).includes(code))
       await asConfigError('license', config.license.join(', '), 'the signed license file', started);
     const advice = code === 'HOST_ID_MISMATCH' ? await otherMachineAdvice(options.config, config) : undefined;
     const denied = isDenial(error) ? await deniedFiles(config) : undefined;

@@ -9,6 +9,7 @@ import { type BackupHead, backupHeadSchema } from '@lic/protocol/api';
 import { runtime } from '@lic/runtime';
 import { replaceFileWith } from '@lic/runtime/internal/files';
 import * as z from 'zod';
+import { failureCause } from '../../files/failure-cause.ts';
 import { usageError } from '../../system/usage-error.ts';
 
 // A backup is a gzip file of JSON lines: a header, the ledger's snapshot in chunks, and the lines of the usage record.
@@ -37,8 +38,12 @@ export async function writeBackup<Verified>(
 ): Promise<Verified> {
   const found = await stat(path).catch(() => undefined);
   const isFree = found === undefined || (found.isFile() && found.size === 0);
-  if (!isFree && (await backupHeadIn(path)) === undefined)
-    throw usageError(`${path} exists and is not a backup, so it was not overwritten. Specify another file.`);
+  if (!isFree)
+    await readBackupHead(path).catch((error: unknown) => {
+      if (error instanceof Error && failureCause(error) === 'system')
+        throw usageError(`${path} can't be read, so it was not overwritten: ${errorMessage(error.cause)}`);
+      throw usageError(`${path} exists and is not a backup, so it was not overwritten. Specify another file.`);
+    });
   const draft = join(dirname(path), `.${basename(path)}.${process.pid}.new`);
   async function* texts() {
     for await (const lines of pages) if (lines.length > 0) yield `${lines.join('\n')}\n`;
@@ -120,10 +125,14 @@ async function* linesIn(path: string): AsyncGenerator<readonly string[]> {
   } catch (error) {
     if (isLicError(error)) throw error;
     const why = errorMessage(error);
-    throw invalidBackup(path, errorCode(error).startsWith('Z_') ? `it is damaged or not a backup (${why}).` : why);
+    throw invalidBackup(
+      path,
+      errorCode(error).startsWith('Z_') ? `it is damaged or not a backup (${why}).` : why,
+      error,
+    );
   }
 }
 
-export function invalidBackup(path: string, why: string): LicError {
-  return new LicError('BACKUP_INVALID', `The backup ${path} can't be used: ${why}`);
+export function invalidBackup(path: string, why: string, cause?: unknown): LicError {
+  return new LicError('BACKUP_INVALID', `The backup ${path} can't be used: ${why}`, { cause });
 }

@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs';
-import { stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { parseBySchema } from '@lic/core';
 import { errorMessage } from '@lic/interfaces';
@@ -7,6 +6,7 @@ import type { SiteMember } from '@lic/protocol/api';
 import * as z from 'zod';
 import { debianFirstConfig } from '../../config/debian-service.ts';
 import { membersIn, siteFiles, vendorConfigName } from '../../config/site-members.ts';
+import { failureCause } from '../../files/failure-cause.ts';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { readText } from '../../files/read-file.ts';
 import { replaceFile } from '../../files/replace-file.ts';
@@ -76,8 +76,10 @@ const recordPath = (config: string): string => join(dirname(config), 'setup.json
 /** The record beside a configuration, if there is one. A running server calls this, so nothing is synchronous. */
 export async function readRecord(config: string): Promise<SetupRecord | undefined> {
   const path = recordPath(config);
-  if ((await stat(path).catch(() => undefined)) === undefined) return undefined;
-  const text = await readText(path, fileKinds.configuration);
+  const text = await readText(path, fileKinds.configuration).catch((error: unknown) => {
+    if (failureCause(error) !== 'absent') throw error;
+  });
+  if (text === undefined) return undefined;
   try {
     return parseBySchema(recordSchema, JSON.parse(text));
   } catch (error) {

@@ -10,7 +10,7 @@ import {
   type Terms,
   verifyLicenses,
 } from '@lic/core';
-import { errorCode } from '@lic/interfaces';
+import { failureCause } from '../../files/failure-cause.ts';
 import { makeDirectory } from '../../files/make-directory.ts';
 import { replaceFile } from '../../files/replace-file.ts';
 import { loadOrMakeIdentity, makeVendorKey, readIdentity, readVendorKey } from '../../keys/key-files.ts';
@@ -114,7 +114,7 @@ async function checkIdentities(directory: string, license: License): Promise<voi
   for (const { name, key } of license.servers) {
     const path = triadPaths(directory).identity(name);
     const found = await readIdentity(path).catch((error: unknown) => {
-      if (errorCode(error) !== 'KEY_FILE_MISSING') throw error;
+      if (failureCause(error) !== 'absent') throw error;
       return undefined;
     });
     if (found?.publicKey === key) continue;

@@ -1,5 +1,5 @@
 import { keyIdOf, type License, type LicenseSigner, parseLicense, splitLicenses } from '@lic/core';
-import { errorMessage, LicError } from '@lic/interfaces';
+import { LicError } from '@lic/interfaces';
 import { refusal } from '../causes/cause.ts';
 import { dayOf } from '../input/calendar.ts';
 import type { Catalog } from '../input/catalog.ts';
@@ -10,6 +10,7 @@ import { baseFile } from '../issuing/starting-point.ts';
 import { type LicenseEntry, withAuthor } from '../journal/entries.ts';
 import { hasTwin } from '../journal/forks.ts';
 import type { Journal } from '../journal/journal.ts';
+import { unreadableFile } from '../journal/unreadable-file.ts';
 import { reachedNow } from '../store/clocks.ts';
 import type { OfficeChange, OfficeStore } from '../store/office-store.ts';
 import type { IssuedFile, IssueOptions } from './issue-options.ts';
@@ -71,8 +72,7 @@ export async function readIssued(
     const text = await store.readFile(file);
     return { text, licenses: new Map(splitLicenses(text).map((one) => [parseLicense(one), one])) };
   } catch (cause) {
-    const problem = `The journal refers to ${file}, which can't be read. Restore it from version control`;
-    throw new LicError('JOURNAL_INVALID', `${problem}: ${errorMessage(cause)}`, { cause });
+    throw unreadableFile(file, cause);
   }
 }
 

@@ -1,11 +1,12 @@
 import { formatStatement, type License, monthSpan, type Statement, sha256Hex } from '@lic/core';
-import { errorMessage, LicError } from '@lic/interfaces';
+import { LicError } from '@lic/interfaces';
 import { revokedList } from '../customers/revocations.ts';
 import { dayOf } from '../input/calendar.ts';
 import { detoursOf } from '../issuing/detours.ts';
 import { describeFork } from '../issuing/order-text.ts';
 import { type Author, type LicenseEntry, type StatementEntry, withAuthor } from '../journal/entries.ts';
 import { type CustomerHistory, customersWithServerKey, type Journal } from '../journal/journal.ts';
+import { unreadableFile } from '../journal/unreadable-file.ts';
 import type { JournalScope, OfficeStore } from '../store/office-store.ts';
 import { findingsAgainstFiled } from './against-filed.ts';
 import { findingsAgainstIssued } from './against-issued.ts';
@@ -104,7 +105,6 @@ async function readFiled(store: OfficeStore, { file }: StatementEntry): Promise<
   try {
     return await readStatement(await store.readFile(file), 'It');
   } catch (cause) {
-    const problem = `The journal refers to ${file}, which can't be read. Restore it from version control`;
-    throw new LicError('JOURNAL_INVALID', `${problem}: ${errorMessage(cause)}`, { cause });
+    throw unreadableFile(file, cause);
   }
 }
