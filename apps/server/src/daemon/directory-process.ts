@@ -1,13 +1,17 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import type { LdapOptions } from '@lic/directory-ldap';
 import { type Directory, type DirectoryMember, type GroupReading, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import { childFailure } from '../system/child-failure.ts';
 import { ownCommand } from '../system/own-command.ts';
 
 /** How long one reading may take, ms. Then its process is killed. */
 const readingMsMax = 600_000;
+
+const subject = 'The directory sync process';
 
 /** How to reach an LDAP directory. It is plain JSON. */
 export type LdapSettings = Omit<LdapOptions, 'runtime'>;
@@ -29,13 +33,15 @@ export type DirectoryLine =
  * Reads an LDAP directory in a child process, one for each reading. Decoding 50 000 members takes seconds of CPU time,
  * some of it in one piece, which would delay the server's checkouts.
  */
-export function processDirectory(settings: LdapSettings, command = ownCommand('directory', 'read')): Directory {
+export function processDirectory(settings: LdapSettings, command?: ReturnType<typeof ownCommand>): Directory {
   return {
     async read(groups, signal) {
-      const child = spawn(...command, { stdio: ['pipe', 'pipe', 'ignore'], windowsHide: true });
+      const [program, args] = command ?? ownCommand('directory', 'read');
+      const child = spawn(program, args, { stdio: ['pipe', 'pipe', 'ignore'], windowsHide: true });
       const { stdin, stdout } = child.on('error', () => {});
       // If the system has no file descriptors left, there are no pipes.
-      if (!(stdin instanceof Socket && stdout instanceof Socket)) throw failed();
+      if (child.pid === undefined || !(stdin instanceof Socket && stdout instanceof Socket))
+        throw failed(childFailure(subject, (await once(child, 'error'))[0]));
       const kill = (): void => void child.kill('SIGKILL');
       const overdue = runtime.setTimer(readingMsMax, kill);
       signal.addEventListener('abort', kill);
@@ -43,7 +49,7 @@ export function processDirectory(settings: LdapSettings, command = ownCommand('d
         stdin.on('error', kill).write(`${JSON.stringify({ settings, groups } satisfies DirectoryRequest)}\n`);
         return await readingsIn(createInterface({ input: stdout }));
       } catch (error) {
-        throw error instanceof LicError ? error : failed();
+        throw error instanceof LicError ? error : failed(childFailure(subject));
       } finally {
         overdue.cancel();
         signal.removeEventListener('abort', kill);
@@ -66,9 +72,9 @@ async function readingsIn(lines: AsyncIterable<string>): Promise<readonly GroupR
     } else if (line.failure === undefined) return readings;
     else throw failed(line.failure);
   }
-  throw failed();
+  throw failed(childFailure(subject));
 }
 
-function failed(message = `The directory sync process failed or timed out after ${readingMsMax / 1_000} s.`) {
+function failed(message = `${subject} failed or timed out after ${readingMsMax / 1_000} s.`) {
   return new LicError('DIRECTORY_FAILED', message, { retryable: true });
 }

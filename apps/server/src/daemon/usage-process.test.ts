@@ -24,5 +24,8 @@ it('asks one process several things at a time, and starts another after it has f
   await expect(reader.history({ fromMs: 0, stepMs: 1, nowMs: 0 })).rejects.toMatchObject(failure);
   expect(await ask()).not.toEqual(summary);
   await expect(reader.history({ fromMs: 0, stepMs: 1, nowMs: 0 })).rejects.toMatchObject(failure);
-  await expect(processReader('', ['/no/such/program', []]).summary({ nowMs: 0 })).rejects.toMatchObject(failure);
+  await expect(processReader('', ['/no/such/program', []]).summary({ nowMs: 0 })).rejects.toMatchObject({
+    ...failure,
+    message: "The usage report process can't be started (ENOENT).",
+  });
 });

@@ -6,6 +6,7 @@ import type { ReportProcess } from '@lic/hosting/internal';
 import { LicError, type Timer } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import type { UsageReader } from '@lic/usage';
+import { childFailure } from '../system/child-failure.ts';
 import { ownCommand } from '../system/own-command.ts';
 
 /** Limits of the reader process. If it exceeds the time or the memory, it is killed and its requests fail. */
@@ -29,10 +30,11 @@ export type ReaderAnswer<Result> = { readonly result: Result } | { readonly code
  * Reads a usage record in a child process, so that reading neither blocks the server's event loop nor uses its memory.
  * The process answers several requests at a time, and stays for the next ones.
  */
-export function processReader(directory: string, command = ownCommand('report', 'read', directory)): UsageReader {
+export function processReader(directory: string, command?: ReturnType<typeof ownCommand>): UsageReader {
   let running: ReaderProcess | undefined;
   return readerThat((request) => {
-    if (running === undefined || running.isOver) running = new ReaderProcess(command);
+    if (running === undefined || running.isOver)
+      running = new ReaderProcess(command ?? ownCommand('report', 'read', directory));
     return running.ask(request);
   });
 }
@@ -74,20 +76,21 @@ class ReaderProcess {
   readonly #exited: Promise<void>;
   #lastId = 0;
   #idle: Timer | undefined;
+  #failure: string | undefined;
 
   constructor([program, args]: ReturnType<typeof ownCommand>) {
     const env = { ...process.env, NODE_OPTIONS: `--max-old-space-size=${readerLimits.heapMiB}` };
     this.#child = spawn(program, args, { env, stdio: ['pipe', 'pipe', 'ignore'], windowsHide: true });
     const { stdin, stdout } = this.#child;
     this.#exited = new Promise((resolve) => this.#child.on('exit', () => resolve()).on('error', () => resolve()));
-    this.#child.on('error', () => this.#end());
-    this.#child.on('close', () => this.#end());
+    this.#child.on('error', (error) => this.#fail(error));
+    this.#child.on('close', () => this.#fail());
     // If the system has no file descriptors left, there are no pipes, and an error follows.
     if (!(stdin instanceof Socket && stdout instanceof Socket)) return;
-    stdin.on('error', () => this.#end());
+    stdin.on('error', () => this.#fail());
     createInterface({ input: stdout })
       .on('line', (line) => this.#take(line))
-      .on('error', () => this.#end());
+      .on('error', () => this.#fail());
     // It does not keep a stopping server alive, and it ends when its input does.
     for (const handle of [this.#child, stdin, stdout]) handle.unref();
   }
@@ -127,11 +130,19 @@ class ReaderProcess {
     }
   }
 
+  /** The process has ended by itself, or has never started. */
+  #fail(startError?: Error): void {
+    if (!this.isOver) this.#failure = childFailure('The usage report process', startError);
+    this.#end();
+  }
+
   #end(): void {
     this.isOver = true;
     this.#child.kill('SIGKILL');
     const { ms, heapMiB } = readerLimits;
-    const message = `The usage report process failed or exceeded its limits (${ms / 1_000} s, ${heapMiB} MiB of memory). Try again to resume the report, or use \`lic report\`.`;
+    const message =
+      this.#failure ??
+      `The usage report process failed or exceeded its limits (${ms / 1_000} s, ${heapMiB} MiB of memory). Try again to resume the report, or use \`lic report\`.`;
     for (const resolve of this.#pending.values()) resolve({ code: 'USAGE_RECORD_UNREADABLE', message });
   }
 }

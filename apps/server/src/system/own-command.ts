@@ -3,11 +3,16 @@ import { delimiter, join } from 'node:path';
 import { isCustomBuild } from './plug-ins.ts';
 import { quoted } from './shell-words.ts';
 
-const isSingleExecutable = (): boolean => process.getBuiltinModule('node:sea').isSea();
+export const isSingleExecutable = (): boolean => process.getBuiltinModule('node:sea').isSea();
 
 /** The program and arguments that start this `lic` as another process. */
 export function ownCommand(...args: readonly string[]): readonly [program: string, args: readonly string[]] {
-  return [process.execPath, isSingleExecutable() ? args : [...nodeFlags(), ...process.argv.slice(1, 2), ...args]];
+  return [ownExecutable(), isSingleExecutable() ? args : [...nodeFlags(), ...process.argv.slice(1, 2), ...args]];
+}
+
+/** Linux can still start an executable that an upgrade has removed, for as long as this process runs it. */
+function ownExecutable(): string {
+  return process.platform === 'linux' && !existsSync(process.execPath) ? '/proc/self/exe' : process.execPath;
 }
 
 /** A custom build may need Node's flags to load, such as `--import`. Only one process can have the debugger's port. */

@@ -6,6 +6,7 @@ import type { Puller } from '../../daemon/pull-loop.ts';
 import type { SavedOutcome } from '../../daemon/pulled-license.ts';
 import { readOwnFile } from '../../files/read-own-file.ts';
 import { replaceFile } from '../../files/replace-file.ts';
+import { childFailure } from '../../system/child-failure.ts';
 import { ownCommand } from '../../system/own-command.ts';
 import { readRecord } from './local-site.ts';
 
@@ -64,8 +65,9 @@ async function pullInChild(config: string, ...flags: readonly string[]): Promise
       options,
       (error, stdout) => {
         forget?.();
-        if (stdout === '') reject(new Error(error?.message ?? '`lic license pull` produced no output.'));
-        else resolve(stdout);
+        if (stdout !== '') return resolve(stdout);
+        const why = childFailure('`lic license pull`', child.pid === undefined ? error : undefined);
+        reject(new Error(why ?? error?.message ?? '`lic license pull` produced no output.'));
       },
     );
     const forget = runtime.onExit?.(() => child.kill('SIGKILL'));
