@@ -1,6 +1,7 @@
 import { writeSync } from 'node:fs';
 import type { Worker } from 'node:worker_threads';
 import { runtime } from '@lic/runtime';
+import { isWorkingDirectoryGone } from '@lic/runtime/internal/files';
 
 /** Indexes of the counters and flags that both threads share. */
 const slots = { pending: 0, failed: 1, isStarted: 2, isAbandoned: 3 } as const;
@@ -59,6 +60,7 @@ export class WriterThread {
 
   constructor(target: number | string) {
     this.#target = target;
+    if (isWorkingDirectoryGone()) return;
     try {
       // Loaded here, since most commands never need it.
       const threads = process.getBuiltinModule('node:worker_threads');

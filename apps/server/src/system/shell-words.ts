@@ -2,8 +2,13 @@ import { relative } from 'node:path';
 
 /** A path for a shell command: relative if it is inside the working directory, and quoted if necessary. */
 export function typed(path: string): string {
-  const near = relative(process.cwd(), path);
-  return quoted(near.startsWith('..') || near === '' ? path : near);
+  try {
+    const near = relative(process.cwd(), path);
+    return quoted(near.startsWith('..') || near === '' ? path : near);
+  } catch {
+    // The working directory was deleted.
+    return quoted(path);
+  }
 }
 
 /** A word for a shell, quoted if necessary. */

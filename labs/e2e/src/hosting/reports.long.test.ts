@@ -45,3 +45,13 @@ it('a hosting process sums up the usage of each customer, and leaves no temporar
   await vendor.stopHosting();
   expect(await readdir(temporary)).toEqual([]);
 });
+
+it('a hosting process reports although its TMPDIR is missing', async () => {
+  await using vendor = await HostingVendor.withoutHosting([{ name: 'compare', version: '1' }]);
+  vi.stubEnv('TMPDIR', vendor.directory.at('missing'));
+  await vendor.startHosting().finally(() => vi.unstubAllEnvs());
+  await vendor.writeCatalog(vendor.address);
+  const ann = await addCustomer(vendor, 'ann');
+  expect(await ann.ask({ verb: 'usageSummary' })).toMatchObject({ users: [{ user: 'ann', grants: 1 }] });
+  await vendor.stopHosting();
+});

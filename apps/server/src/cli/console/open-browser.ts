@@ -1,7 +1,9 @@
 import { spawn } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { errorMessage } from '@lic/interfaces';
+import { printError } from '../../output/print.ts';
+import { makeTemporaryDirectory } from '../../system/temporary-directories.ts';
 
 const openers: Partial<Record<NodeJS.Platform, string>> = { darwin: 'open', win32: 'explorer' };
 
@@ -9,8 +11,15 @@ const openers: Partial<Record<NodeJS.Platform, string>> = { darwin: 'open', win3
  * Opens a URL in the user's browser, if there is one. Any local user can read the arguments of a process, so the
  * browser gets a private file that redirects to the URL. Disposing of the result deletes that file.
  */
-export async function openBrowser(url: string): Promise<AsyncDisposable> {
-  const directory = await mkdtemp(join(tmpdir(), 'lic-console-'));
+export function openBrowser(url: string): Promise<AsyncDisposable | undefined> {
+  return openThroughFile(url).catch((error: unknown) => {
+    printError(`The browser can't be opened, so open the address yourself. ${errorMessage(error)}`);
+    return undefined;
+  });
+}
+
+async function openThroughFile(url: string): Promise<AsyncDisposable> {
+  const directory = makeTemporaryDirectory('lic-console-');
   const file = join(directory, 'console.html');
   const escaped = url.replaceAll(/[&"<>]/g, (character) => `&#${character.charCodeAt(0)};`);
   await writeFile(file, `<!doctype html><meta http-equiv="refresh" content="0;url=${escaped}">`, { mode: 0o600 });

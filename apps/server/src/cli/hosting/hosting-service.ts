@@ -15,6 +15,7 @@ import type { rangesOf } from '../../config/address-ranges.ts';
 import { sharedReaderProcess } from '../../daemon/usage-process.ts';
 import { type Certificate, loadOrMakeCertificate, makeCertificate } from '../../keys/certificate.ts';
 import { productVersion } from '../../system/product-version.ts';
+import { isWritableDirectory, temporaryRoots } from '../../system/temporary-directories.ts';
 import { monitoringPort } from './monitoring-port.ts';
 import { officePulls } from './office-pulls.ts';
 import { isDatabase, openStorage } from './open-storage.ts';
@@ -63,7 +64,8 @@ export async function openHostingService(settings: HostingSettings): Promise<Hos
     const addressing = { trustedProxies, limitKeyOf: networkOf };
     const sockets = { tls: vendorTls ?? { listen: await ownCertificate(data) }, ...addressing };
     const sendPull = officePulls(officeUrl, secret);
-    const reports = { startProcess: sharedReaderProcess, directory: tmpdir() };
+    const directory = temporaryRoots().find(isWritableDirectory) ?? tmpdir();
+    const reports = { startProcess: sharedReaderProcess, directory };
     const hosting = await startHosting({
       ...context,
       storage,

@@ -1,11 +1,11 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ed25519Scheme } from '@lic/core';
 import { Office } from '@lic/vendor';
 import { type CallContext, consoleCommand, fillDemo, roles, runCall } from '@lic/vendor/internal';
 import { typedCommand } from '../../system/own-command.ts';
+import { makeTemporaryDirectory } from '../../system/temporary-directories.ts';
 
 /** What somebody needs to try a demo's office. */
 export interface DemoAccess {
@@ -20,7 +20,7 @@ export interface DemoAccess {
 
 /** Makes an office with sample customers, and its key, in a directory that is removed when the process exits. */
 export async function makeDemo(): Promise<{ office: string; keyFile: string; access: DemoAccess }> {
-  const directory = mkdtempSync(join(tmpdir(), 'lic-office-demo-'));
+  const directory = makeTemporaryDirectory('lic-office-demo-');
   // The service ends with `process.exit`, which runs no disposer.
   process.once('exit', () => rmSync(directory, { recursive: true, force: true, maxRetries: 3 }));
   const [path, keyFile] = [join(directory, 'office'), join(directory, 'vendor.key')];

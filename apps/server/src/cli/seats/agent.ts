@@ -1,6 +1,5 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import type { Server } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { plural } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
@@ -9,7 +8,13 @@ import { listenForJobs } from '../../jobs/agent/listen.ts';
 import type { AgentReport } from '../../jobs/agent/report.ts';
 import { runAsProxy } from '../../jobs/run/proxy-process.ts';
 import { askAgentStatus } from '../../jobs/seats/agent-seats.ts';
-import { agentAddress, configuredSocketPath, defaultSocketPath } from '../../jobs/seats/agent-socket-path.ts';
+import {
+  agentAddress,
+  configuredSocketPath,
+  defaultSocketPath,
+  socketName,
+  whyNoSocket,
+} from '../../jobs/seats/agent-socket-path.ts';
 import { jobRuntime } from '../../jobs/seats/job-runtime.ts';
 import { withPriority } from '../../output/journal.ts';
 import { print, printError, printInBackground, printTable, style } from '../../output/print.ts';
@@ -18,6 +23,7 @@ import { seatClientOptions, type VendorOption } from '../../remote/seat-client.t
 import type { ConnectOptions } from '../../remote/server-list.ts';
 import { untilInterrupted } from '../../system/interrupted.ts';
 import { notifyReady } from '../../system/readiness.ts';
+import { makeTemporaryDirectory } from '../../system/temporary-directories.ts';
 
 /** Options of `lic agent status`. */
 interface AgentStatusOptions {
@@ -41,8 +47,8 @@ const socketOf = ({ socket }: AgentStatusOptions): string =>
 export async function agent(command: readonly string[], options: AgentOptions): Promise<number> {
   if (command.length === 0) return serve(options);
   return runAsProxy(async (proxy) => {
-    const directory = await mkdtemp(join(tmpdir(), 'lic-agent-'));
-    const path = agentAddress(options.socket ?? join(directory, 'agent.sock'));
+    await using socket = privateSocket(options.socket);
+    const path = agentAddress(socket.path);
     const { seatAgent, server } = await start(options, path);
     try {
       const program = await proxy.start(command, { ...process.env, LIC_AGENT: path });
@@ -51,9 +57,18 @@ export async function agent(command: readonly string[], options: AgentOptions): 
       server.close();
       // Processes that the command left running are told that their seats are gone.
       await seatAgent.stop(AbortSignal.abort());
-      await rm(directory, { recursive: true, force: true });
     }
   });
+}
+
+/** The given path, or else one in a temporary directory, which disposal removes. */
+function privateSocket(given: string | undefined): AsyncDisposable & { readonly path: string } {
+  if (given !== undefined) return { path: given, [Symbol.asyncDispose]: async () => {} };
+  const directory = makeTemporaryDirectory('lic-agent-', (path) => whyNoSocket(join(path, socketName)) === undefined);
+  return {
+    path: join(directory, socketName),
+    [Symbol.asyncDispose]: () => rm(directory, { recursive: true, force: true }),
+  };
 }
 
 async function start(

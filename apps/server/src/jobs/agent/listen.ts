@@ -5,6 +5,7 @@ import { dirname } from 'node:path';
 import { errorCode, LicError } from '@lic/interfaces';
 import { makeDirectory } from '../../files/make-directory.ts';
 import { readLines } from '../seats/agent-lines.ts';
+import { whyNoSocket } from '../seats/agent-socket-path.ts';
 import type { Agent } from './agent.ts';
 
 /** Connections that may wait to be accepted; the system may allow fewer. */
@@ -20,6 +21,8 @@ const privateMask = 0o077;
  * there, and `AGENT_SOCKET` if the path can't be used. Closing the server removes the socket.
  */
 export async function listenForJobs(agent: Agent, path: string): Promise<Server> {
+  const why = whyNoSocket(path);
+  if (why !== undefined) throw cannotListen(path, why);
   // A pipe has no directory, and ends with its process.
   const isFile = process.platform !== 'win32';
   if (isFile) await makeSafeDirectory(dirname(path));
@@ -33,15 +36,16 @@ export async function listenForJobs(agent: Agent, path: string): Promise<Server>
     server.listen({ path, backlog });
     await once(server, 'listening');
   } catch (error) {
-    throw new LicError(
-      'AGENT_SOCKET',
-      `The agent can't listen on ${path} (${errorCode(error)}). Choose another path with --socket or LIC_AGENT.`,
-      { cause: error },
-    );
+    throw cannotListen(path, errorCode(error), error);
   } finally {
     process.umask(before);
   }
   return server;
+}
+
+function cannotListen(path: string, why: string, cause?: unknown): LicError {
+  const message = `The agent can't listen on ${path} (${why}). Choose another path with --socket or LIC_AGENT.`;
+  return new LicError('AGENT_SOCKET', message, { cause });
 }
 
 function serve(agent: Agent, socket: Socket): void {

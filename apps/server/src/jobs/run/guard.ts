@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { runtime } from '@lic/runtime';
+import { isWorkingDirectoryGone } from '@lic/runtime/internal/files';
 import { ownCommand } from '../../system/own-command.ts';
 import { quoted } from '../../system/shell-words.ts';
 import type { JobProcess } from './job-processes.ts';
@@ -55,6 +56,8 @@ export function guardProgram(pid: number, { killAfterSeconds, connection }: Guar
   // The shell needs the executable's real path, which is `process.execPath` even if an upgrade has removed it.
   const [, ownArguments] = ownCommand('stop-job');
   const guard = spawn('/bin/sh', args, {
+    // The shell would complain of a deleted directory.
+    cwd: isWorkingDirectoryGone() ? '/' : undefined,
     stdio: ['pipe', 'ignore', 'inherit', connection?.destroyed === false ? connection : 'ignore'],
     // In its own session, so that a signal to this process group does not end it.
     detached: true,

@@ -5,6 +5,7 @@ import { sleep } from '@lic/runtime/internal/async';
 import { saysCountsIsUnknown } from '../../output/legacy-wording.ts';
 import type { Purpose } from '../../remote/server-list.ts';
 import { readLines } from './agent-lines.ts';
+import { whyNoSocket } from './agent-socket-path.ts';
 import type { GrantFacts, HeldSeats, QueuePlace, Refusal, SeatEvent, TakeOptions } from './held-seats.ts';
 import { SeatEvents } from './seat-events.ts';
 import type { SeatRequest } from './seat-options.ts';
@@ -148,6 +149,8 @@ function readObjects<Line extends object>(socket: Socket, take: (line: Line) => 
 }
 
 async function connectWithRetries(path: string): Promise<Socket> {
+  const why = whyNoSocket(path);
+  if (why !== undefined) throw noAgent(path, why);
   const untilMs = runtime.monotonic() + retryMsMax;
   for (;;) {
     try {

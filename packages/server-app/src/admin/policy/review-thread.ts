@@ -1,6 +1,7 @@
 import type { Worker } from 'node:worker_threads';
 import { errorMessage, LicError, type Runtime, type Timer } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
+import { isWorkingDirectoryGone } from '@lic/runtime/internal/files';
 import { type Review, type ReviewRequest, review } from './review.ts';
 
 /** Limits of a {@link ReviewThread}. */
@@ -45,6 +46,7 @@ export class ReviewThread {
 
   /** Undefined if this process may start no thread, as under Node's permission model. */
   #start(): Worker | undefined {
+    if (isWorkingDirectoryGone()) return undefined;
     const threads = process.getBuiltinModule('node:worker_threads');
     // The thread preloads nothing, and does not open this process's standard streams.
     const options = { eval: true, execArgv: [], env: {}, stdout: true, stderr: true };

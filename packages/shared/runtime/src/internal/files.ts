@@ -3,3 +3,4 @@ export { asideName } from '../files/aside-name.ts';
 export { replaceAtomically } from '../files/atomic-replacement.ts';
 export { moveFile, replaceFileWith, syncDirectory } from '../node/files.ts';
 export { looksLikeSecret, looksUnexpanded, redactedPath, redactedPathAdvice } from '../node/mistaken-paths.ts';
+export { isWorkingDirectoryGone } from '../node/working-directory.ts';
