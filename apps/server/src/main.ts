@@ -4,18 +4,21 @@
  * @packageDocumentation
  */
 
-import { CommanderError } from '@commander-js/extra-typings';
-import { errorCode, errorMessage } from '@lic/interfaces';
+import { CommanderError, type CommandUnknownOpts } from '@commander-js/extra-typings';
+import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import { changeMadeBy, printsLog } from './cli/definitions/command-effects.ts';
 import { argumentsForName, withLongOptions } from './cli/definitions/other-names.ts';
 import { buildProgram } from './cli/definitions/program.ts';
 import { withPriority } from './output/journal.ts';
-import { printError, style } from './output/print.ts';
+import { jsonError } from './output/json-error.ts';
+import { outputFailure, outputWrites, plain, print, printAsLog, printError, style } from './output/print.ts';
+import { isUnderNohup } from './system/hang-up.ts';
 import { startLookupThreads } from './system/lookup-threads.ts';
 import { closeLostStreams } from './system/lost-terminal.ts';
 import { closeUnaskedDebugger } from './system/no-debugger.ts';
 import { installPlugIns, type PlugIns } from './system/plug-ins.ts';
-import { usageErrorCodes } from './system/usage-error.ts';
+import { usageError, usageErrorCodes } from './system/usage-error.ts';
 
 process.once('exit', closeLostStreams);
 
@@ -28,25 +31,56 @@ const jobStartMs = 200;
  */
 export async function run(args: readonly string[], plugIns?: PlugIns): Promise<number> {
   let exitCode = 0;
+  let command: CommandUnknownOpts | undefined;
   const program = buildProgram((code) => {
     exitCode = code;
-  }, args[0]);
+  }, args[0]).hook('preAction', (_program, chosen) => {
+    command = chosen;
+    if (printsLog(chosen)) printAsLog();
+  });
+  const writesBefore = outputWrites();
   try {
     if (plugIns !== undefined) {
       const { checkPlugIns } = await import('./config/check-plug-ins.ts');
       installPlugIns(checkPlugIns(plugIns));
     }
     await program.parseAsync(withLongOptions(args), { from: 'user' });
-    return exitCode;
   } catch (error) {
-    // Commander reports usage errors with exit code 1. `lic run` overrides that with a code of its own.
-    if (error instanceof CommanderError) return error.exitCode === 1 ? 2 : error.exitCode;
-    const code = errorCode(error);
-    const tail = code === 'USAGE' ? '' : ` (${code})`;
-    printError(withPriority(`${style('red', 'lic:', process.stderr)} ${errorMessage(error)}${tail}`, 'error'));
-    if (code === 'INTERNAL' && error instanceof Error) printError(withPriority(error.stack ?? '', 'error'));
-    return usageErrorCodes.has(code) ? 2 : 1;
+    exitCode = report(error);
+    const isJson = command === undefined ? asksForJson(args) : 'json' in command.opts();
+    // A result is one line, so a command that has printed its own gets no second one.
+    if (isJson && outputWrites() === writesBefore)
+      print(jsonError(error instanceof CommanderError ? usageError(error.message.replace(/^error: /, '')) : error));
   }
+  const failure = await outputFailure();
+  if (failure === undefined) return exitCode;
+  const sentences = [
+    `Standard output can't be written: ${failure.reason}.`,
+    command && changeMadeBy(command, exitCode),
+  ];
+  report(new LicError('OUTPUT_FAILED', plain(sentences.join(' ').trimEnd())));
+  return Math.max(exitCode, 1);
+}
+
+/** Prints an error to standard error, and returns its exit code. */
+function report(error: unknown): number {
+  // Commander has printed its usage error, whose exit code is 1. `lic run` overrides that with a code of its own.
+  if (error instanceof CommanderError) return error.exitCode === 1 ? 2 : error.exitCode;
+  const code = errorCode(error);
+  const tail = code === 'USAGE' ? '' : ` (${code})`;
+  printError(withPriority(`${style('red', 'lic:', process.stderr)} ${errorMessage(error)}${tail}`, 'error'));
+  if (code === 'INTERNAL' && error instanceof Error) printError(withPriority(error.stack ?? '', 'error'));
+  return usageErrorCodes.has(code) ? 2 : 1;
+}
+
+/** For a command line that could not be parsed. */
+function asksForJson(args: readonly string[]): boolean {
+  return !runsProgram(args) && args.find((arg) => arg === '--json' || arg === '--') === '--json';
+}
+
+/** Whether the signals, the output and the last arguments belong to another program. */
+function runsProgram([name]: readonly string[]): boolean {
+  return name === 'run' || name === 'book';
 }
 
 /** Runs `lic` as this process, with its arguments and exit code. */
@@ -57,6 +91,7 @@ export async function start(plugIns?: PlugIns): Promise<void> {
     process.exitCode = 2;
     return;
   }
+  if (!runsProgram(args) && isUnderNohup()) process.on('SIGHUP', () => {});
   // A server needs more threads, and sets their number itself.
   if (args[0] !== 'serve' && args[0] !== 'setup') startLookupThreads();
   // A job validates only a few messages, so compiling their schemas costs more than it saves. This global configures

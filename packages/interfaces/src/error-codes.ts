@@ -145,6 +145,7 @@ export const errorCodes = [
   'OTHER_INSTANCE',
   'OTHER_RECORD',
   'OTHER_VENDOR',
+  'OUTPUT_FAILED',
   'PEER_BUSY',
   'PEER_TIMEOUT',
   'PEER_UNREACHABLE',

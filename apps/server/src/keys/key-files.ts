@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { chmod, open, stat } from 'node:fs/promises';
+import { chmod, open, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { hostHere } from '@lic/client/node';
 import { ed25519Scheme, type HostFacts, readVendorKeys, rsaPssScheme, schemeForPrivateKey } from '@lic/core';
@@ -49,8 +49,12 @@ export async function writeNew(path: string, text: string, mode: number): Promis
     await chmod(path, mode);
     await file.writeFile(text);
     await file.sync();
-  } finally {
     await file.close();
+  } catch (cause) {
+    await file.close();
+    // An incomplete file would be taken for a key, and block the next attempt.
+    await rm(path, { force: true });
+    throw new LicError(errorCode(cause), `${path} can't be written: ${errorMessage(cause)}`, { cause });
   }
 }
 
@@ -70,7 +74,10 @@ export async function makeVendorKey(
   const passphrase = await askPassphrase?.();
   const { privateKeyPem, publicKey } = await (alg === 'Ed25519' ? ed25519Scheme : rsaPssScheme).generate();
   await writeNew(path, passphrase === undefined ? privateKeyPem : await protectKey(privateKeyPem, passphrase), 0o600);
-  await writeNew(publicKeyPath, `${publicKey}\n`, 0o644);
+  await writeNew(publicKeyPath, `${publicKey}\n`, 0o644).catch(async (error: unknown) => {
+    await rm(path);
+    throw error;
+  });
   return { path, publicKeyPath, publicKey };
 }
 

@@ -2,12 +2,17 @@
 import { plural } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { LineBuffer, type LineBufferOptions } from './line-buffer.ts';
+import type { WriteFailure } from './write-failure.ts';
 import { WriterThread } from './writer-thread.ts';
 
 /** How long an exiting process waits for the reader of one output. */
 const exitWaitMs = 2_000;
 
+type OnFailure = (failure: WriteFailure) => void;
+
 interface OutputOptions extends Partial<LineBufferOptions> {
+  /** Called for the first write that fails, unless the reader has closed its pipe. */
+  readonly onFailure?: OnFailure;
   /** Called during the exit if the reader has not taken the last lines. It may call {@link writeOnce}. */
   readonly onUnwritten?: () => void;
 }
@@ -17,8 +22,8 @@ const exitSteps: (() => void)[] = [];
 
 /** Opens standard output (1) or standard error (2) for writes that never block. */
 export function backgroundOutput(descriptor: 1 | 2, options: OutputOptions = {}): LineBuffer {
-  const { gapLine = plainGapLine, keepAlive = false, onUnwritten } = options;
-  const thread = startThread(descriptor);
+  const { gapLine = plainGapLine, keepAlive = false, onUnwritten, onFailure } = options;
+  const thread = startThread(descriptor, onFailure);
   const buffer = new LineBuffer(thread, runtime, { gapLine, keepAlive });
   exitSteps.push(() => {
     buffer.flush();
@@ -29,8 +34,8 @@ export function backgroundOutput(descriptor: 1 | 2, options: OutputOptions = {})
 }
 
 /** Writes one text to a descriptor or a new file, and keeps no thread. */
-export function writeOnce(target: number | string, text: string): void {
-  const thread = startThread(target);
+export function writeOnce(target: number | string, text: string, onFailure?: OnFailure): void {
+  const thread = startThread(target, onFailure);
   thread.write(text);
   thread.end();
   exitSteps.push(() => thread.finish(exitWaitMs));
@@ -47,9 +52,9 @@ export function exitWithoutThreads(code: number): void {
 
 const plainGapLine = (dropped: number): string => `lic: ${plural(dropped, 'line')} of output dropped so far\n`;
 
-function startThread(target: number | string): WriterThread {
+function startThread(target: number | string, onFailure?: OnFailure): WriterThread {
   if (threads.length === 0) process.prependOnceListener('exit', finishAll);
-  const thread = new WriterThread(target);
+  const thread = new WriterThread(target, onFailure);
   threads.push(thread);
   return thread;
 }

@@ -1,7 +1,10 @@
+import { writeFileSync } from 'node:fs';
+import { Socket } from 'node:net';
 import { styleText } from 'node:util';
 import { plain, visible } from '@lic/interfaces';
 import { backgroundOutput } from './background-output.ts';
 import type { LineBuffer } from './line-buffer.ts';
+import { isClosedPipe, type WriteFailure, writeFailureOf } from './write-failure.ts';
 
 export { plain, visible };
 
@@ -10,31 +13,78 @@ type Style = 'red' | 'green' | 'yellow' | 'cyan' | 'bold' | 'dim';
 type Outputs = Partial<Record<'stdout' | 'stderr', LineBuffer>>;
 
 let background: Outputs | undefined;
+let isLog = false;
+/** The first failed write to standard output. */
+let failure: WriteFailure | undefined;
+let writes = 0;
 
 /** From now on printing never blocks, and drops lines if a reader stalls. For commands that hold seats. */
 export function printInBackground(): void {
   background ??= {};
 }
 
-/** Ignores errors: a closed reader (`| head`) must not release a seat or stop a server. */
-function write(name: keyof Outputs, text: string): void {
+/** From now on standard output is a log: a failed write causes only a warning, and later lines are tried again. */
+export function printAsLog(): void {
+  isLog = true;
+}
+
+/** The number of writes to standard output so far. */
+export function outputWrites(): number {
+  return writes;
+}
+
+/** Waits for the writes to standard output, and returns why the result is incomplete, if it is. */
+export async function outputFailure(): Promise<WriteFailure | undefined> {
+  if (writes > 0 && background === undefined) {
+    const { stdout } = process;
+    // A stream reports even an immediate error only at the next tick.
+    await new Promise((resolve) => (stdout.writableLength > 0 ? stdout.write('', resolve) : process.nextTick(resolve)));
+  }
+  return isLog ? undefined : failure;
+}
+
+/** Never throws, because a failed write must not release a seat, stop a server, or interrupt a change halfway. */
+function write(name: keyof Outputs, text: string, onFailure: (failure: WriteFailure) => void): void {
+  const descriptor = name === 'stdout' ? 1 : 2;
   if (background !== undefined) {
-    background[name] ??= backgroundOutput(name === 'stdout' ? 1 : 2);
+    background[name] ??= backgroundOutput(descriptor, { onFailure });
     background[name].write(text);
     return;
   }
-  const stream = process[name];
-  if (stream.listenerCount('error') === 0) stream.on('error', () => {});
-  stream.write(text);
+  const onWritten = (error?: Error | null): void => {
+    const failed = error ? writeFailureOf(error as NodeJS.ErrnoException) : undefined;
+    if (failed !== undefined && !isClosedPipe(failed.code)) onFailure(failed);
+  };
+  const stream: NodeJS.WritableStream & { readonly fd?: number } = process[name];
+  // Terminals and pipes are sockets. Node's stream for files ignores short writes, and for block devices all data.
+  if (stream.fd === undefined || stream instanceof Socket) {
+    if (stream.listenerCount('error') === 0) stream.on('error', () => {});
+    stream.write(text, onWritten);
+    return;
+  }
+  try {
+    writeFileSync(descriptor, text);
+  } catch (error) {
+    onWritten(error as Error);
+  }
+}
+
+function noteFailure(failed: WriteFailure): void {
+  if (failure !== undefined) return;
+  failure = failed;
+  if (isLog || background !== undefined)
+    printError(`Warning: Standard output can't be written: ${failed.reason}. The command keeps running.`);
 }
 
 /** Writes to standard output, which Node opens at the first use. */
 export function writeOut(text: string): void {
-  write('stdout', text);
+  writes++;
+  // A result that is cut off is better than one with a gap.
+  if (failure === undefined || isLog || background !== undefined) write('stdout', text, noteFailure);
 }
 
 export function writeError(text: string): void {
-  write('stderr', text);
+  write('stderr', text, () => {});
 }
 
 export function print(line: string): void {

@@ -2,6 +2,7 @@ import { writeSync } from 'node:fs';
 import type { Worker } from 'node:worker_threads';
 import { runtime } from '@lic/runtime';
 import { isWorkingDirectoryGone } from '@lic/runtime/internal/files';
+import { isClosedPipe, type WriteFailure, writeFailureOf } from './write-failure.ts';
 
 /** Indexes of the counters and flags that both threads share. */
 const slots = { pending: 0, failed: 1, isStarted: 2, isAbandoned: 3 } as const;
@@ -19,6 +20,7 @@ const tty = process.platform === 'win32' ? require('node:tty') : undefined;
 const windowsConsole = tty?.isatty(target) ? new tty.WriteStream(target).on('error', () => {}) : undefined;
 let descriptor = typeof target === 'number' ? target : undefined;
 let isInLine = false;
+let hasFailed = false;
 
 function write(text) {
   if (windowsConsole) return windowsConsole.write(text);
@@ -38,8 +40,10 @@ parentPort.on('message', (text) => {
   if (text === null) return parentPort.close();
   try {
     write(text);
-  } catch {
+  } catch ({ errno, code }) {
     Atomics.add(shared, ${slots.failed}, 1);
+    if (!hasFailed) parentPort.postMessage({ errno, code });
+    hasFailed = true;
   }
   if (Atomics.sub(shared, ${slots.pending}, 1) === 1) Atomics.notify(shared, ${slots.pending});
 });
@@ -58,7 +62,8 @@ export class WriterThread {
   /** Undefined if the system has refused a thread. Writes to a descriptor are then synchronous. */
   #worker: Worker | undefined;
 
-  constructor(target: number | string) {
+  /** @param onFailure - Called for the first write that fails, unless the reader has closed its pipe. */
+  constructor(target: number | string, onFailure?: (failure: WriteFailure) => void) {
     this.#target = target;
     if (isWorkingDirectoryGone()) return;
     try {
@@ -73,6 +78,10 @@ export class WriterThread {
         stdout: true,
         stderr: true,
         resourceLimits: { maxYoungGenerationSizeMb: 1, codeRangeSizeMb: 16 },
+      });
+      this.#worker.on('message', (error: NodeJS.ErrnoException) => {
+        const failure = writeFailureOf(error);
+        if (!isClosedPipe(failure.code)) onFailure?.(failure);
       });
       this.#worker.on('error', () => this.#lose()).unref();
     } catch {

@@ -1,6 +1,7 @@
 import { constants } from 'node:os';
 import { LicError, type Runtime } from '@lic/interfaces';
 import { runtime as systemRuntime } from '@lic/runtime';
+import { watchHangUps } from './hang-up.ts';
 
 /** The signals that ask a process to end. SIGHUP also means a closed terminal, and SIGBREAK is Windows' Ctrl-Break. */
 export const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGBREAK'] as const;
@@ -15,8 +16,8 @@ export const graceMs = 1_000;
 export const duplicate = { withinMs: 200, graceMs: 10_000 } as const;
 
 interface StopOptions {
-  /** Default: {@link stopSignals}. */
-  readonly signals?: readonly StopSignal[];
+  /** Called at a SIGHUP that does not come from a closed terminal. Without it, such a signal stops the command too. */
+  readonly reload?: () => void;
   /** Whether signals are forwarded to a program now, which then decides when the command ends. */
   readonly isForwarding?: () => boolean;
   /** Runs just before a second signal ends the process. */
@@ -36,7 +37,7 @@ interface Interruption extends Disposable {
 
 /** Handles a command's stop signals. The first asks it to stop, and a second ends the process even if it hangs. */
 export function untilInterrupted(options: StopOptions = {}): Interruption {
-  const { signals = stopSignals, isForwarding = () => false, runtime = systemRuntime } = options;
+  const { reload, isForwarding = () => false, runtime = systemRuntime } = options;
   const [stopping, second] = [new AbortController(), new AbortController()];
   let firstAtMs: number | undefined;
   let resolveFirst: (signal: StopSignal) => void;
@@ -59,13 +60,18 @@ export function untilInterrupted(options: StopOptions = {}): Interruption {
       second.abort();
     }
   };
+  const signals = stopSignals.filter((signal) => signal !== 'SIGHUP');
   for (const signal of signals) process.on(signal, onSignal);
+  // A closing terminal can send several signals, and none of them is a request to hurry.
+  const stop = (): void => (reload !== undefined && firstAtMs !== undefined ? undefined : onSignal('SIGHUP'));
+  const hangUps = watchHangUps({ stop, reload }, runtime);
   return {
     first: new Promise((resolve) => (resolveFirst = resolve)),
     signal: stopping.signal,
     second: second.signal,
     [Symbol.dispose]() {
       for (const signal of signals) process.off(signal, onSignal);
+      hangUps[Symbol.dispose]();
     },
   };
 }

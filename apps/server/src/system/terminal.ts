@@ -18,13 +18,20 @@ export function hasTerminal(): boolean {
   return facts === undefined ? isAnyStreamTerminal() : facts.terminal !== '0';
 }
 
+/** Whether the first process of this session, such as the login shell, is known to be running. */
+export function isSessionLeaderRunning(): boolean {
+  const session = terminalFacts()?.session;
+  const leader = session === undefined ? undefined : terminalFacts(session);
+  return leader !== undefined && leader.state !== 'Z';
+}
+
 /** Undefined except on Linux. */
-function terminalFacts() {
+function terminalFacts(pid = 'self') {
   try {
     // pid (comm) state ppid pgrp session tty_nr tpgid …: see proc(5). The name may contain spaces and parentheses.
-    const stat = readFileSync('/proc/self/stat', 'utf8');
-    const [, , group, , terminal, foregroundGroup] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return { group, terminal, foregroundGroup };
+    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
+    const [state, , group, session, terminal, foregroundGroup] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+    return { state, group, session, terminal, foregroundGroup };
   } catch {
     return undefined;
   }

@@ -1,7 +1,8 @@
 import type { AdminResult } from '@lic/client';
 import { isLicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
-import { plain, print, printTable, style } from '../../output/print.ts';
+import { jsonError } from '../../output/json-error.ts';
+import { outputFailure, plain, print, printTable, style } from '../../output/print.ts';
 import { askAdmin } from '../../remote/requests.ts';
 import { type KnownServer, resolveAccess, resolveServers, type ServerListOptions } from '../../remote/server-list.ts';
 import { usageError, usageErrorCodes } from '../../system/usage-error.ts';
@@ -68,8 +69,8 @@ export async function reportingRefusals(options: AdminOptions, work: () => Promi
     return await work();
   } catch (error) {
     if (options.json !== true || !isLicError(error) || usageErrorCodes.has(error.code)) throw error;
-    const { code, message, details } = error;
-    print(JSON.stringify({ ok: false, code, message, details }));
+    print(jsonError(error));
+    if ((await outputFailure()) !== undefined) throw error;
     return 1;
   }
 }

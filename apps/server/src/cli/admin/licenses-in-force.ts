@@ -1,4 +1,4 @@
-import { readFile, stat, writeFile } from 'node:fs/promises';
+import { readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   describeTimeline,
@@ -100,7 +100,11 @@ async function save(files: Files, out: string): Promise<readonly string[]> {
     try {
       await writeFile(path, text, { flag: 'wx' });
     } catch (error) {
-      if (errorCode(error) !== 'EEXIST') throw usageError(`${path} can't be written: ${errorMessage(error)}`);
+      if (errorCode(error) !== 'EEXIST') {
+        // An incomplete file would block the next attempt.
+        await rm(path, { force: true }).catch(() => {});
+        throw usageError(`${path} can't be written: ${errorMessage(error)}`);
+      }
       if ((await readFile(path, 'utf8')) !== text)
         throw usageError(`${path} already exists with different content. Choose another path.`);
     }

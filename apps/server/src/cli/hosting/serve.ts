@@ -16,7 +16,6 @@ import { withPriority } from '../../output/journal.ts';
 import { plain, print } from '../../output/print.ts';
 import { untilInterrupted } from '../../system/interrupted.ts';
 import { notifyReady } from '../../system/readiness.ts';
-import { hasTerminal } from '../../system/terminal.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { type HostingService, openHostingService } from './hosting-service.ts';
 import { isDatabase } from './open-storage.ts';
@@ -56,12 +55,8 @@ export async function serve(options: ServeOptions): Promise<number> {
   const log = backgroundOutput(2);
   const logger = createPinoLogger('info', { write: (line) => log.write(withPriority(line)) });
   using certificate = new CertificateWatch(tls, { runtime, logger, read: readTls });
-  using interrupted = untilInterrupted({ signals: ['SIGTERM', 'SIGINT', 'SIGBREAK'] });
-  const hadTerminal = hasTerminal();
-  process.on('SIGHUP', () => {
-    if (hadTerminal && !hasTerminal()) process.emit('SIGTERM', 'SIGTERM');
-    else if (tls.listen !== undefined) void certificate.reread();
-  });
+  const reload = (): void => (tls.listen === undefined ? undefined : void certificate.reread());
+  using interrupted = untilInterrupted({ reload });
   {
     await using service = await openHostingService({
       ...settings,

@@ -1,3 +1,4 @@
+import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import type { IssuedFile, IssuePlan, Order } from '@lic/vendor';
 import { signerOf } from '../../keys/vendor-signer.ts';
 import { print, printError } from '../../output/print.ts';
@@ -163,7 +164,11 @@ async function deliver(issued: IssuedFile, options: IssueOptions, api: StaffApi)
   if (!hasFiles && !isCancelled && out === undefined && entry.sale === undefined && entry.isHosted !== true)
     printError(`Note: The file is in the office. To get the latest one: lic customers ${entry.customer} -o FILE`);
   // After the result is printed, so that a failure here does not look as if nothing was issued.
-  if (out !== undefined && dryRun !== true && entry.sale === undefined) await writeOutput(out, text);
+  if (out !== undefined && dryRun !== true && entry.sale === undefined)
+    await writeOutput(out, text).catch((cause: unknown) => {
+      const remedy = `The order was recorded, so don't repeat it. To get the file, run \`lic customers ${entry.customer} -o FILE\`.`;
+      throw new LicError(errorCode(cause), `${errorMessage(cause)}. ${remedy}`, { cause });
+    });
   return 0;
 }
 

@@ -20,7 +20,6 @@ import { asInvoker } from '../../system/as-owner.ts';
 import { untilInterrupted } from '../../system/interrupted.ts';
 import { productVersion } from '../../system/product-version.ts';
 import { notifyReady } from '../../system/readiness.ts';
-import { hasTerminal } from '../../system/terminal.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { type DemoAccess, demoText, makeDemo } from './demo.ts';
 import { openOffice, type SecretOptions } from './open-office.ts';
@@ -91,12 +90,8 @@ async function serveOffice(
     certificateExpiresAtMs: certificate.expiresAtMs,
   };
   await using service = await OfficeService.open(office, settings);
-  using interrupted = demo?.interrupted ?? untilInterrupted({ signals: ['SIGTERM', 'SIGINT', 'SIGBREAK'] });
-  const hadTerminal = hasTerminal();
-  process.on('SIGHUP', () => {
-    if (hadTerminal && !hasTerminal()) process.emit('SIGTERM', 'SIGTERM');
-    else if (hasTls) void certificate.reread();
-  });
+  const reload = (): void => (hasTls ? void certificate.reread() : undefined);
+  using interrupted = demo?.interrupted ?? untilInterrupted({ reload });
   const listeners: { close(): Promise<void> }[] = [];
   const closeListeners = async (): Promise<void> =>
     void (await Promise.all(listeners.splice(0).map((one) => one.close())));

@@ -1,6 +1,7 @@
+import { LicError } from '@lic/interfaces';
 import type { Estimate } from '@lic/protocol/api';
 import { curveCsv, Zone } from '@lic/usage';
-import { plain, print, printError, style, writeError } from '../../output/print.ts';
+import { plain, print, style, writeError } from '../../output/print.ts';
 import { spanText } from '../../output/readable.ts';
 import { usageError } from '../../system/usage-error.ts';
 import type { AdminOptions } from '../admin/admin.ts';
@@ -69,9 +70,8 @@ export async function reportEstimate(
   return 0;
 }
 
-function refuse(message: string): number {
-  printError(`${plain(message)} Run lic report to list the features.`);
-  return 1;
+function refuse(message: string): never {
+  throw new LicError('NOT_FOUND', `${plain(message)} Run lic report to list the features.`);
 }
 
 /** Replaces the line, on a terminal only. */

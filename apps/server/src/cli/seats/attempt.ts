@@ -2,7 +2,7 @@ import { isDenialError } from '@lic/client';
 import { isLicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { denialLines } from '../../output/denial.ts';
-import { plain, print, printError, style } from '../../output/print.ts';
+import { outputFailure, plain, print, printError, style } from '../../output/print.ts';
 import { usageErrorCodes } from '../../system/usage-error.ts';
 
 /** Options for the output of a command. */
@@ -20,7 +20,7 @@ export async function attempt(options: Output, operation: () => Promise<void>): 
     const denial = isDenialError(error) ? error.denial : undefined;
     if (options.json === true) {
       print(JSON.stringify({ ok: false, ...(denial ?? { code: error.code, message: error.message }) }));
-      return 1;
+      if ((await outputFailure()) === undefined) return 1;
     }
     const word = denial === undefined ? 'Failed' : 'Denied';
     printError(`${style('red', word, process.stderr)} ${error.code}: ${plain(error.message)}`);

@@ -21,6 +21,8 @@ import { processReader } from '../../daemon/usage-process.ts';
 import { warmUpAsStandby } from '../../daemon/warm-up.ts';
 import { fileRefusals } from '../../files/read-file.ts';
 import { writeOnce } from '../../output/background-output.ts';
+import { jsonError } from '../../output/json-error.ts';
+import { visible } from '../../output/print.ts';
 import { otherMachineAdvice } from '../../site/by-key/other-machine.ts';
 import { processPuller } from '../../site/by-key/process-puller.ts';
 import { deniedFiles, isDenial } from '../../site/setup/denied-files.ts';
@@ -28,7 +30,6 @@ import { siteView } from '../../site/vendors/site-view.ts';
 import { untilInterrupted } from '../../system/interrupted.ts';
 import { whenParentIsGone } from '../../system/parent-process.ts';
 import { isReadinessAwaited, notifyReady } from '../../system/readiness.ts';
-import { hasTerminal } from '../../system/terminal.ts';
 
 /** Options of `lic serve`. */
 export interface ServeOptions {
@@ -58,8 +59,8 @@ export async function becomeServer(options: ServeOptions, onListening?: () => vo
   const log = openServerLog(config.data, runtime);
   const logger = createPinoLogger(config.logLevel, log);
   let rereads: SharedWork<RereadOutcome> | undefined;
-  using interrupted = untilInterrupted({ signals: ['SIGTERM', 'SIGINT', 'SIGBREAK'] });
-  const stopped = stopSignal(interrupted.first, options.exitWithParent === true, () => void rereads?.next());
+  using interrupted = untilInterrupted({ reload: () => void rereads?.next() });
+  const stopped = stopSignal(interrupted.first, options.exitWithParent === true);
   process.on('uncaughtException', (error) => {
     logger.error('stopping because of an unhandled error', { err: error });
     exitNow(1);
@@ -105,6 +106,7 @@ export async function becomeServer(options: ServeOptions, onListening?: () => vo
     const advice = code === 'HOST_ID_MISMATCH' ? await otherMachineAdvice(options.config, config) : undefined;
     const denied = isDenial(error) ? await deniedFiles(config) : undefined;
     logger.error('this server could not start', { code, reason: errorMessage(error), advice, ...denied });
+    if (options.json === true) writeOnce(1, `${visible(jsonError(error))}\n`);
     // systemd does not restart the service after exit code 2.
     const needsAdministrator = code === 'ADDRESS_INVALID' || advice !== undefined;
     return await exitSoon(needsAdministrator ? 2 : 1, runtime);
@@ -116,7 +118,8 @@ export async function becomeServer(options: ServeOptions, onListening?: () => vo
     process.removeAllListeners('warning').on('warning', (warning) => logger.warn('Node warns', { err: warning }));
   using _requests = answerRereadRequests(config.data, runtime, () => reread.next());
   if (options.json === true) {
-    writeOnce(1, `${JSON.stringify({ ready: true, pid: process.pid, addresses: server.addresses })}\n`);
+    const ready = `${JSON.stringify({ ready: true, pid: process.pid, addresses: server.addresses })}\n`;
+    writeOnce(1, ready, (failure) => logger.warn("standard output can't be written", { ...failure }));
   }
   notifyReady(logger.warn);
   onListening?.();
@@ -132,19 +135,10 @@ async function logDeniedFiles(config: ServerConfig, logger: LevelledLogger): Pro
     logger.error('this server has no permission to access files in its data directory', { ...denied });
 }
 
-/**
- * Resolves at the first SIGTERM or SIGINT, when the terminal closes, or when the parent process is gone. Any other
- * SIGHUP calls `onHangUp`, which rereads the configuration.
- */
-function stopSignal(first: Promise<StopReason>, exitWithParent: boolean, onHangUp: () => void): Promise<StopReason> {
-  const hadTerminal = hasTerminal();
+/** Resolves at the first request to stop, or when the parent process is gone. */
+function stopSignal(first: Promise<StopReason>, exitWithParent: boolean): Promise<StopReason> {
   return new Promise((resolve) => {
     void first.then(resolve);
-    process.on('SIGHUP', () => {
-      // On Windows it only ever means that the console is being closed.
-      if (process.platform === 'win32' || (hadTerminal && !hasTerminal())) resolve('SIGHUP');
-      else onHangUp();
-    });
     if (exitWithParent) whenParentIsGone(() => resolve('parent'));
   });
 }

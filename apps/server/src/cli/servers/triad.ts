@@ -1,11 +1,12 @@
 import { readFile } from 'node:fs/promises';
 import { featureNames, type LicenseFeature } from '@lic/core';
-import { plural } from '@lic/interfaces';
+import { LicError, plural } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { sleep } from '@lic/runtime/internal/async';
 import type { ServerConfigFile } from '../../config/server-config.ts';
 import { readableLogEnd } from '../../daemon/logging/readable-log.ts';
 import { countText } from '../../output/feature-terms.ts';
+import { jsonError } from '../../output/json-error.ts';
 import { print, printError, style } from '../../output/print.ts';
 import { askStatus, bestReport, StatusWatch } from '../../remote/requests.ts';
 import { type KnownServer, transportsWith } from '../../remote/server-list.ts';
@@ -78,7 +79,8 @@ export async function triad(options: TriadOptions): Promise<number> {
 
   const serving = await untilLeader(prepared, processes, stopping.signal);
   if (serving === undefined && !stopping.signal.aborted) {
-    await showFailure(prepared, processes);
+    const message = await showFailure(prepared, processes);
+    if (options.json === true) print(jsonError(new LicError('NO_QUORUM', message)));
     await stopAll(processes, prepared);
     return 1;
   }
@@ -255,7 +257,8 @@ function seatsText(feature: LicenseFeature): string {
   return count === 'uncounted' || metered !== undefined ? countText(feature) : plural(count, 'seat');
 }
 
-async function showFailure({ directory }: TriadDirectory, processes: readonly TriadProcess[]): Promise<void> {
+/** Returns the headline. */
+async function showFailure({ directory }: TriadDirectory, processes: readonly TriadProcess[]): Promise<string> {
   const isEnded = processes.every(({ isRunning }) => !isRunning);
   const when = isEnded ? 'All servers have exited' : `No leader was elected within ${readyMsMax / 1_000} s`;
   printError(`${style('red', `${when}.`, process.stderr)} The last lines of their logs:`);
@@ -264,4 +267,5 @@ async function showFailure({ directory }: TriadDirectory, processes: readonly Tr
     for (const line of readableLogEnd(await readFile(server.logPath, 'utf8').catch(() => ''))) printError(`  ${line}`);
   }
   printError(`\nKeys, configuration and data are in ${typed(directory)}.`);
+  return `${when}.`;
 }

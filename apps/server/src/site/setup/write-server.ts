@@ -46,8 +46,9 @@ export async function checkAndWrite(
   const findings = await checkServer({ ...parsed, identity: identityFrom ?? parsed.identity }, licenseText);
   if (!json) printFindings(findings);
   if (hasErrors(findings) && !force) {
-    if (json) print(JSON.stringify({ ok: false, findings }));
-    printError(`\nNothing was written. ${advice}`);
+    const message = `Nothing was written. ${advice}`;
+    if (json) print(JSON.stringify({ ok: false, code: 'CONFIG_INVALID', message, findings }));
+    printError(`\n${message}`);
     return undefined;
   }
   await write(license, licenseText);

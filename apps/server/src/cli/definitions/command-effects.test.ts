@@ -1,0 +1,61 @@
+import type { CommandUnknownOpts } from '@commander-js/extra-typings';
+import { expect, it } from 'vitest';
+import { lic } from '../../testing/printed.ts';
+import { changeMadeBy, commandEffects, wordsOf } from './command-effects.ts';
+import { buildProgram } from './program.ts';
+
+const below = (command: CommandUnknownOpts): CommandUnknownOpts[] =>
+  command.commands.flatMap((inner) => [inner, ...below(inner)]);
+const allCommands = () => below(buildProgram(() => {}));
+
+it('says of every command what it changes', () => {
+  // Commander has no public way to tell a group from a command with an action.
+  const withAction = allCommands().filter((command) => Reflect.get(command, '_actionHandler') !== null);
+  expect(Object.keys(commandEffects).sort()).toEqual(withAction.map(wordsOf).sort());
+});
+
+/** Parses a command line without running its action. */
+async function changeOf(line: string, exitCode = 0): Promise<string | undefined> {
+  const program = buildProgram(() => {});
+  let change: string | undefined;
+  for (const command of below(program))
+    command.action(() => {
+      change = changeMadeBy(command, exitCode);
+    });
+  await program.parseAsync(line.split(' '), { from: 'user' });
+  return change;
+}
+
+it.each([
+  ['admin add ana --role viewer -o ana.secret', 'the secret is in ana.secret'],
+  ['user add ana', '--replace -o FILE'],
+  ['office key acme --replace', 'run `lic office key acme`.'],
+  ['license add a.lic', 'The change was made'],
+  ['borrow cad --for 1h', 'were borrowed'],
+  ['time accept', 'was accepted'],
+  ['name cad ana', 'The change was made'],
+  ['report export -o all.csv', 'all.csv was written'],
+])('names the change of lic %s', async (line, words) => {
+  expect(await changeOf(line)).toContain(words);
+  expect((await changeOf(line, 1)) ?? '').not.toContain(words);
+});
+
+it.each([
+  'status',
+  'license add a.lic --dry-run',
+  'borrow',
+  'time',
+  'name cad',
+  'office import a.csv',
+  'office catalog',
+])('claims no change for lic %s', async (line) => expect(await changeOf(line)).toBeUndefined());
+
+it('reports a usage error of every command as JSON, unless the output belongs to a program', async () => {
+  for (const words of allCommands().map(wordsOf)) {
+    if (words === 'help') continue;
+    const { code, stdout, stderr } = await lic(...words.split(' '), '--json', '--no-such-option');
+    expect(stderr, words).toContain('error: ');
+    if (words === 'run' || words === 'book') expect(stdout).toBe('');
+    else expect([code, JSON.parse(stdout)], words).toMatchObject([2, { ok: false, code: 'USAGE' }]);
+  }
+});
