@@ -34,6 +34,7 @@ it.each([
   ['borrow cad --for 1h', 'were borrowed'],
   ['time accept', 'was accepted'],
   ['name cad ana', 'The change was made'],
+  ['name cad --free ana', 'The change was made'],
   ['report export -o all.csv', 'all.csv was written'],
 ])('names the change of lic %s', async (line, words) => {
   expect(await changeOf(line)).toContain(words);

@@ -64,7 +64,7 @@ export const commandEffects: Readonly<Record<string, Effect>> = {
   'office admin-secret': ({ name, options }) =>
     options['replace'] === true &&
     `The secret was replaced. To print the new one, run \`lic office admin-secret ${name}\`.`,
-  'office update': made('The updates were recorded. To see them, run `lic customers`.'),
+  'office update': made('Any updates were recorded. To see them, run `lic customers`.'),
   'office email': officeChanged,
   'office release': officeChanged,
   'office file': ({ options }) => `The license file was issued, and written to ${options['out']}.`,
@@ -114,7 +114,7 @@ export const commandEffects: Readonly<Record<string, Effect>> = {
     options['present'] !== true &&
     `The seats were borrowed, and saved ${options['file'] === undefined ? 'on this machine. To list them, run `lic borrow`' : `to ${options['file']}`}.`,
   return: made('The borrowed seats were returned.'),
-  consume: made("The units were consumed, so don't repeat the command. To see how many are left, run `lic status`."),
+  consume: made("The units were consumed, so don't repeat the command."),
   'slurm loop': 'serves',
   'slurm prolog': made("The job's seats were booked."),
   'slurm task-prolog': 'reads',
@@ -138,7 +138,8 @@ export const commandEffects: Readonly<Record<string, Effect>> = {
   reload: licensesChanged,
   revoke: grantsRevoked,
   remove: grantsRevoked,
-  name: ({ args }) => args[1] !== undefined && 'The change was made. To see the named seats, run `lic name`.',
+  name: ({ args, options }) =>
+    (args[1] ?? options['free']) !== undefined && 'The change was made. To see the named seats, run `lic name`.',
   'admin add': ({ name, options }) =>
     options['out'] === undefined
       ? `The administrator ${name} was added, but the new secret is lost. To replace it, rerun the command with -o FILE. Any earlier secret for ${name} no longer works, so use another administrator's secret or a server's admin token.`
@@ -172,7 +173,7 @@ export const commandEffects: Readonly<Record<string, Effect>> = {
       : `Any new keys were issued, and are in ${options['out']}.`,
   'user list': 'reads',
   'user remove': made('The change was made. To see who still has a key, run `lic user list`.'),
-  'user require': made('The change was made. To see the setting, run `lic user list`.'),
+  'user require': made('The change was made.'),
 };
 
 /** The words that select a command, such as "admin add". */
