@@ -13,7 +13,7 @@ import { buildProgram } from './cli/definitions/program.ts';
 import { withPriority } from './output/journal.ts';
 import { jsonError } from './output/json-error.ts';
 import { outputFailure, outputWrites, plain, print, printAsLog, printError, style } from './output/print.ts';
-import { isUnderNohup } from './system/hang-up.ts';
+import { survivesHangUps } from './system/hang-up.ts';
 import { startLookupThreads } from './system/lookup-threads.ts';
 import { closeLostStreams } from './system/lost-terminal.ts';
 import { closeUnaskedDebugger } from './system/no-debugger.ts';
@@ -91,7 +91,7 @@ export async function start(plugIns?: PlugIns): Promise<void> {
     process.exitCode = 2;
     return;
   }
-  if (!runsProgram(args) && isUnderNohup()) process.on('SIGHUP', () => {});
+  if (!runsProgram(args) && survivesHangUps()) process.on('SIGHUP', () => {});
   // A server needs more threads, and sets their number itself.
   if (args[0] !== 'serve' && args[0] !== 'setup') startLookupThreads();
   // A job validates only a few messages, so compiling their schemas costs more than it saves. This global configures

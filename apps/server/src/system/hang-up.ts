@@ -1,7 +1,8 @@
 // What SIGHUP means to this process: that its terminal has closed, a request to reload, or nothing.
-import { constants, fstatSync, readFileSync } from 'node:fs';
+import { fstatSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import type { Runtime, Timer } from '@lic/interfaces';
+import { isUnderNohup } from './nohup.ts';
 import { hasTerminal, isSessionLeaderRunning } from './terminal.ts';
 
 /** How often a command that can reload checks whether its login has ended. */
@@ -15,38 +16,18 @@ let isIgnored: boolean | undefined;
  * Whether this process was started as `nohup` starts a command. Node resets the ignored SIGHUP that it inherits, so the
  * standard streams have to tell. The first call decides, because a closed terminal is no longer recognizable as one.
  */
-export function isUnderNohup(): boolean {
-  isIgnored ??= process.platform !== 'win32' && looksLikeNohup();
+export function survivesHangUps(): boolean {
+  isIgnored ??= process.platform !== 'win32' && isDetached();
   return isIgnored;
 }
 
-function looksLikeNohup(): boolean {
+function isDetached(): boolean {
   // The nohup of macOS and the BSDs leaves standard input on the terminal.
   const redirected = process.platform === 'linux' ? [0, 1, 2] : [1, 2];
   if (redirected.some((fd) => isatty(fd))) return false;
   const output = fstatSync(1);
-  if (!output.isFIFO() && !output.isSocket()) return true;
   // A pipe usually leads to a program that the hang-up ends, which must not leave a seat or a server behind.
-  return hasUnreadableInput() || doesParentIgnoreHangUps();
-}
-
-/** GNU's nohup replaces a terminal on standard input with the null device, opened for writing. */
-function hasUnreadableInput(): boolean {
-  return (Number.parseInt(procField('self/fdinfo/0', 'flags'), 8) & constants.O_WRONLY) !== 0;
-}
-
-/** SIGHUP is the lowest bit of the mask. */
-function doesParentIgnoreHangUps(): boolean {
-  return Number.parseInt(procField(`${process.ppid}/status`, 'SigIgn').slice(-1), 16) % 2 === 1;
-}
-
-/** Empty except on Linux. */
-function procField(file: string, name: string): string {
-  try {
-    return new RegExp(`^${name}:\\s*(\\w+)`, 'm').exec(readFileSync(`/proc/${file}`, 'utf8'))?.[1] ?? '';
-  } catch {
-    return '';
-  }
+  return (!output.isFIFO() && !output.isSocket()) || isUnderNohup();
 }
 
 /** What a command does at SIGHUP. */
@@ -58,7 +39,7 @@ export interface HangUpActions {
 
 /** Stops a command when its terminal closes. Any other SIGHUP reloads it, or stops it if it can't reload. */
 export function watchHangUps({ stop, reload }: HangUpActions, runtime: Pick<Runtime, 'setTimer'>): Disposable {
-  if (isUnderNohup()) return listen(reload ?? (() => {}));
+  if (survivesHangUps()) return listen(reload ?? (() => {}));
   // On Windows it only ever means that the console is being closed.
   if (reload === undefined || process.platform === 'win32') return listen(stop);
   if (!hasTerminal()) return listen(reload);

@@ -106,6 +106,7 @@ export const commandEffects: Readonly<Record<string, Effect>> = {
   lmstat: 'reads',
   checkout: 'holds',
   run: 'holds',
+  'stop-job': made('The job was stopped.'),
   book: 'holds',
   agent: 'serves',
   'agent status': 'reads',
