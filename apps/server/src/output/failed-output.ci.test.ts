@@ -88,6 +88,16 @@ describe.skipIf(process.platform !== 'linux')('output that is not written (needs
     expect(await command.stop('SIGTERM')).toBe(code);
   });
 
+  it('warns without a thread too, as when the working directory is gone', async () => {
+    const agent = `"$@" agent --socket '${directory.at('other.sock')}' --servers 127.0.0.1:1`;
+    await using command = new RunningProcess(
+      'bash',
+      ...script(`mkdir gone; cd gone; rmdir ../gone; exec ${agent} >/dev/full`),
+    );
+    await command.line('no space left on device. The command keeps running.');
+    expect(await command.stop('SIGTERM')).toBe(0);
+  });
+
   it('a server logs again when space returns', async () => {
     await using own = (await serverDirectory()).directory;
     const log = own.at('server.log');

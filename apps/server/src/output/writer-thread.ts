@@ -1,4 +1,4 @@
-import { writeSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import type { Worker } from 'node:worker_threads';
 import { runtime } from '@lic/runtime';
 import { isWorkingDirectoryGone } from '@lic/runtime/internal/files';
@@ -58,6 +58,7 @@ Atomics.notify(shared, ${slots.isStarted});
  */
 export class WriterThread {
   readonly #target: number | string;
+  #onFailure: ((failure: WriteFailure) => void) | undefined;
   readonly #shared = new Int32Array(new SharedArrayBuffer(Object.keys(slots).length * Int32Array.BYTES_PER_ELEMENT));
   /** Undefined if the system has refused a thread. Writes to a descriptor are then synchronous. */
   #worker: Worker | undefined;
@@ -65,6 +66,7 @@ export class WriterThread {
   /** @param onFailure - Called for the first write that fails, unless the reader has closed its pipe. */
   constructor(target: number | string, onFailure?: (failure: WriteFailure) => void) {
     this.#target = target;
+    this.#onFailure = onFailure;
     if (isWorkingDirectoryGone()) return;
     try {
       // Loaded here, since most commands never need it.
@@ -79,10 +81,7 @@ export class WriterThread {
         stderr: true,
         resourceLimits: { maxYoungGenerationSizeMb: 1, codeRangeSizeMb: 16 },
       });
-      this.#worker.on('message', (error: NodeJS.ErrnoException) => {
-        const failure = writeFailureOf(error);
-        if (!isClosedPipe(failure.code)) onFailure?.(failure);
-      });
+      this.#worker.on('message', (error: NodeJS.ErrnoException) => this.#report(error));
       this.#worker.on('error', () => this.#lose()).unref();
     } catch {
       this.#lose();
@@ -106,9 +105,10 @@ export class WriterThread {
       return;
     }
     try {
-      if (typeof this.#target === 'number') writeSync(this.#target, text);
-    } catch {
+      if (typeof this.#target === 'number') writeFileSync(this.#target, text);
+    } catch (error) {
       Atomics.add(this.#shared, slots.failed, 1);
+      this.#report(error as NodeJS.ErrnoException);
     }
   }
 
@@ -133,6 +133,12 @@ export class WriterThread {
     const untilMs = runtime.monotonic() + limitMs;
     for (let { pending } = this; pending > 0; pending = this.pending)
       if (Atomics.wait(this.#shared, slots.pending, pending, untilMs - runtime.monotonic()) === 'timed-out') return;
+  }
+
+  #report(error: NodeJS.ErrnoException): void {
+    const failure = writeFailureOf(error);
+    if (!isClosedPipe(failure.code)) this.#onFailure?.(failure);
+    this.#onFailure = undefined;
   }
 
   #lose(): void {
