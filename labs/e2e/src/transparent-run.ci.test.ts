@@ -201,6 +201,12 @@ describe.skipIf(!hasTools)(`a program under lic${hasTools ? '' : ' (needs Linux 
     expect(await signalsAfter(() => process.kill(-group, 'SIGUSR1'))).toEqual(['USR1']);
   });
 
+  it('is protected by nohup in a script that runs in a terminal', async () => {
+    const script = `echo 'nohup $RUN grep SigIgn /proc/self/status </dev/null >out 2>&1' >job
+      SHELL=/bin/sh script -qec 'sh job' /dev/null </dev/null; cat out`;
+    expect((await seenWith(run, script)).stdout).toMatch(/^SigIgn:.*1\n/);
+  });
+
   it('does not outlive its seat if its parent is killed', async () => {
     const { child, parent, program } = await startCounter('$RUN perl -e "$COUNTER"');
     process.kill(parent, 'SIGKILL');

@@ -2,7 +2,6 @@ import { constants } from 'node:os';
 import { getSystemErrorName } from 'node:util';
 import { runtime } from '@lic/runtime';
 import { signalCode } from '../../system/interrupted.ts';
-import { isUnderNohup } from '../../system/nohup.ts';
 import { processFacts } from '../../system/process-facts.ts';
 import { originalArguments, originalEnvironment, ownStrings } from './original-bytes.ts';
 import type { PerlParent } from './perl-parent.ts';
@@ -10,11 +9,11 @@ import type { Program, ProgramEnd, ProgramRequest } from './program.ts';
 import { SignalPairs } from './signal-pairs.ts';
 
 /** Starts a program as a child of `parent`. Rejects with the system's error. */
-export function startThrough(parent: PerlParent, { command, env }: ProgramRequest): Promise<Program> {
+export function startThrough(parent: PerlParent, { command, env, ignored }: ProgramRequest): Promise<Program> {
   parent.start({
     command: originalArguments(command, ownStrings('cmdline')),
     variables: originalEnvironment(env, ownStrings('environ')),
-    ignored: isUnderNohup() ? ['SIGHUP'] : [],
+    ignored,
   });
   return new Promise((resolve, reject) => {
     const fail = (code: string): void => reject(Object.assign(new Error(code), { code }));

@@ -23,4 +23,6 @@ export interface ProgramRequest {
   readonly command: readonly string[];
   readonly env: NodeJS.ProcessEnv;
   readonly stdio: Stdio;
+  /** Signals that the program inherits as ignored, where that is possible. */
+  readonly ignored: readonly NodeJS.Signals[];
 }

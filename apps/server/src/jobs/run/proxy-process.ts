@@ -24,7 +24,8 @@ export async function runAsProxy(work: (proxy: ProxyProcess) => Promise<ProgramE
   const inherited = inheritedDescriptors();
   const proxy: ProxyProcess = {
     ended: signals.ended,
-    start: (command, env) => signals.passTo(startProgram({ command, env, stdio: stdioWith(inherited) })),
+    start: (command, env) =>
+      signals.passTo(startProgram({ command, env, stdio: stdioWith(inherited), ignored: signals.ignored })),
   };
   const end = await work(proxy).catch((error: unknown) => failure(error, signals.ended));
   signals[Symbol.dispose]();

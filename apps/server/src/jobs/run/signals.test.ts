@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { runtime } from '@lic/runtime';
-import { beforeEach, expect, it, vi } from 'vitest';
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { setSignalListenersAside } from '../../testing/own-signals.ts';
 import type { ProgramEnd } from './program.ts';
 import { SignalRelay } from './signals.ts';
@@ -25,6 +25,14 @@ it('aborts waiting before the program starts, and loses no signal during its sta
   await started;
   await vi.waitFor(() => expect(program.relay.mock.calls).toEqual([['SIGUSR2']]));
   expect(program.signal.mock.calls).toEqual([['SIGTERM']]);
+});
+
+it('keeps waiting after a hang-up under nohup', () => {
+  vi.stubEnv('_', '/usr/bin/nohup');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  using relay = new SignalRelay();
+  process.emit('SIGHUP', 'SIGHUP');
+  expect(relay.ended.aborted).toBe(false);
 });
 
 it('does not suspend itself if SIGCONT has come before SIGTSTP was relayed', async () => {

@@ -1,4 +1,5 @@
 import { untilInterrupted } from '../../system/interrupted.ts';
+import { isUnderNohup } from '../../system/nohup.ts';
 import { isInForeground } from '../../system/terminal.ts';
 import type { Program } from './program.ts';
 import { relayedSignals, terminatingSignals } from './relayed-signals.ts';
@@ -7,6 +8,8 @@ type Receiver = Pick<Program, 'signal' | 'relay' | 'ended'>;
 
 /** Relays signals of this process to a program. Before and after the program, a second signal ends this process. */
 export class SignalRelay implements Disposable {
+  /** Decided at the start, since the terminal may close during the wait for a seat. */
+  readonly ignored: readonly NodeJS.Signals[] = isUnderNohup() ? ['SIGHUP'] : [];
   readonly #ended = new AbortController();
   /** Resolves to undefined if the program does not start. */
   #receiver: Promise<Receiver | undefined> | undefined;
@@ -47,7 +50,8 @@ export class SignalRelay implements Disposable {
   readonly #onSignal = (signal: NodeJS.Signals): void => {
     if (signal === 'SIGINT' && process.platform !== 'win32' && isInForeground()) this.#wasInterrupted = true;
     if (signal === 'SIGTSTP' || signal === 'SIGCONT') this.#isSuspending = signal === 'SIGTSTP';
-    if (this.#receiver === undefined && terminatingSignals.includes(signal)) this.#ended.abort(signal);
+    const isTerminating = terminatingSignals.includes(signal) && !this.ignored.includes(signal);
+    if (this.#receiver === undefined && isTerminating) this.#ended.abort(signal);
     void this.#relay(signal);
   };
 
