@@ -1,8 +1,9 @@
-import { mkdir, symlink, writeFile } from 'node:fs/promises';
+import fs, { mkdir, symlink, writeFile } from 'node:fs/promises';
+import { syncBuiltinESMExports } from 'node:module';
 import { dirname, join } from 'node:path';
 import { hostBindingOf, isHost } from '@lic/core';
 import { createVirtualWorld } from '@lic/testkit';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { testDirectory } from '../testing/test-directory.ts';
 import { outputOf, readLinuxFacts, readProgramFacts } from './host-facts.ts';
 
@@ -117,4 +118,20 @@ it('stops a silent program, but not for the time of a blocked thread', { tags: '
   expect(await answered).toContain('fact');
   await world.run();
   expect(await silent).toBe('stopped');
+});
+
+it('gives no partial host id to a process that is out of file descriptors', async () => {
+  const directory = await machineWith({
+    'etc/machine-id': 'b08dfa6083e7567a1921a715000001fb',
+    'sys/block/nvme0n1/device/serial': 'S3Z9NB0K123456A',
+  });
+  const spy = vi.spyOn(fs, 'readFile').mockRejectedValueOnce(Object.assign(new Error('EMFILE'), { code: 'EMFILE' }));
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    spy.mockRestore();
+    syncBuiltinESMExports();
+  });
+  const facts = await readLinuxFacts(directory);
+  expect(facts.disks).toEqual(['S3Z9NB0K123456A']);
+  expect(() => hostBindingOf(facts)).toThrow("its identifiers can't be read now (EMFILE)");
 });

@@ -4,17 +4,24 @@ import { networkInterfaces } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { type HostFacts, hostBindingOf } from '@lic/core';
-import { errorMessage, type Runtime } from '@lic/interfaces';
+import { errorCode, errorMessage, type Runtime } from '@lic/interfaces';
 import { runtime as platformRuntime } from '@lic/runtime';
 import { setAnswerTimeout } from '@lic/runtime/internal/blocked-time';
 
-/** Text of a file without the white space around it; undefined if it is empty or can't be read. */
-async function readText(...path: readonly string[]): Promise<string | undefined> {
-  const text = await readFile(join(...path), 'utf8').catch(() => '');
-  return text.trim() || undefined;
+/** The process is short of file descriptors or memory, which says nothing about the machine. */
+const shortages: ReadonlySet<string> = new Set(['EMFILE', 'ENFILE', 'ENOMEM']);
+
+/** Resolves to undefined if the file is missing or can't be read. Rejects only because of a shortage. */
+function ifReadable<Value>(reading: Promise<Value>): Promise<Value | undefined> {
+  return reading.catch((error: unknown) => (shortages.has(errorCode(error)) ? Promise.reject(error) : undefined));
 }
 
-const namesIn = (directory: string): Promise<readonly string[]> => readdir(directory).catch(() => []);
+/** Text of a file without the white space around it; undefined if it is empty or can't be read. */
+async function readText(...path: readonly string[]): Promise<string | undefined> {
+  return (await ifReadable(readFile(join(...path), 'utf8')))?.trim() || undefined;
+}
+
+const namesIn = async (directory: string): Promise<readonly string[]> => (await ifReadable(readdir(directory))) ?? [];
 
 /**
  * The permanent address of a network card; undefined for bridges, containers' links and addresses that
@@ -58,10 +65,15 @@ async function devices(
 
 /** Reads the machine's facts from Linux's files below `root`. */
 export async function readLinuxFacts(root = '/'): Promise<HostFacts> {
-  const machineId = (await readText(root, 'etc/machine-id')) ?? (await readText(root, 'var/lib/dbus/machine-id'));
-  const productUuid = await readText(root, 'sys/class/dmi/id/product_uuid');
-  const cards = await devices(join(root, 'sys/class/net'), cardAddress);
-  const disks = await devices(join(root, 'sys/block'), diskSerial);
+  let unreadable: string | undefined;
+  const noteShortage = (error: unknown): undefined => {
+    unreadable = `its identifiers can't be read now (${errorCode(error)})`;
+  };
+  const textOf = (path: string) => readText(root, path).catch(noteShortage);
+  const machineId = (await textOf('etc/machine-id')) ?? (await textOf('var/lib/dbus/machine-id'));
+  const productUuid = await textOf('sys/class/dmi/id/product_uuid');
+  const cards = (await devices(join(root, 'sys/class/net'), cardAddress).catch(noteShortage)) ?? [];
+  const disks = (await devices(join(root, 'sys/block'), diskSerial).catch(noteShortage)) ?? [];
   const removable = [...cards, ...disks].filter((one) => one.isRemovable).map(({ value }) => value);
   return {
     ...(machineId === undefined ? {} : { machineId }),
@@ -69,6 +81,7 @@ export async function readLinuxFacts(root = '/'): Promise<HostFacts> {
     cards: cards.map(({ value }) => value),
     disks: disks.map(({ value }) => value),
     ...(removable.length === 0 ? {} : { removable }),
+    ...(unreadable === undefined ? {} : { unreadable }),
   };
 }
 
@@ -166,7 +179,7 @@ async function connectedMacs(): Promise<readonly string[]> {
 }
 
 async function gatherHostFacts(): Promise<HostFacts> {
-  const macs = await connectedMacs();
+  const macs = await connectedMacs().catch(() => []);
   const { platform } = process;
   const facts = await (platform === 'darwin' || platform === 'win32' ? readProgramFacts(platform) : readLinuxFacts());
   return { ...facts, macs };

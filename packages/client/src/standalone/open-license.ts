@@ -132,7 +132,9 @@ export async function checkUsableHere({ id, servers, hostId }: License, machine:
   if (!isHost(hostId, facts))
     throw new LicError(
       'HOST_ID_MISMATCH',
-      `License ${id} is for another machine. Use it on that machine, or ask the vendor for a license for this one (${shownHostId(facts)}).`,
+      facts.unreadable === undefined
+        ? `License ${id} is for another machine. Use it on that machine, or ask the vendor for a license for this one (${shownHostId(facts)}).`
+        : `License ${id} is bound to a host, but this machine can't be identified: ${facts.unreadable}.`,
       { details: { licensed: hostId } },
     );
 }
