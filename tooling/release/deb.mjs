@@ -1,4 +1,4 @@
-// `npm run deb`: the single executable with the files of packaging/debian, as a Debian package.
+// `npm run deb`: the single executable with the files of packaging/linux, as a Debian package.
 import { createHash } from 'node:crypto';
 import { chmodSync, cpSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,15 +13,15 @@ import { manualPages, shippedChangelog, writeManual } from './manual.mjs';
 /** Where the files of the repository are installed. */
 const layout = {
   'packaging/debian/scripts': 'DEBIAN',
-  'packaging/debian/config.yaml': 'usr/share/lic/config.yaml',
-  'packaging/debian/lic-agent.default': 'etc/default/lic-agent',
-  'packaging/debian/lic.service': 'lib/systemd/system/lic.service',
-  'packaging/debian/lic@.service': 'lib/systemd/system/lic@.service',
-  'packaging/debian/lic-agent.service': 'lib/systemd/system/lic-agent.service',
-  'packaging/debian/lic-hosting.service': 'lib/systemd/system/lic-hosting.service',
-  'packaging/debian/lic-office.service': 'lib/systemd/system/lic-office.service',
-  'packaging/debian/lic-pull.service': 'lib/systemd/system/lic-pull.service',
-  'packaging/debian/lic-pull.timer': 'lib/systemd/system/lic-pull.timer',
+  'packaging/linux/config.yaml': 'usr/share/lic/config.yaml',
+  'packaging/linux/lic-agent.default': 'etc/default/lic-agent',
+  'packaging/linux/lic.service': 'lib/systemd/system/lic.service',
+  'packaging/linux/lic@.service': 'lib/systemd/system/lic@.service',
+  'packaging/linux/lic-agent.service': 'lib/systemd/system/lic-agent.service',
+  'packaging/linux/lic-hosting.service': 'lib/systemd/system/lic-hosting.service',
+  'packaging/linux/lic-office.service': 'lib/systemd/system/lic-office.service',
+  'packaging/linux/lic-pull.service': 'lib/systemd/system/lic-pull.service',
+  'packaging/linux/lic-pull.timer': 'lib/systemd/system/lic-pull.timer',
   'apps/server/slurm': 'usr/share/lic/slurm',
   monitoring: 'usr/share/lic/monitoring',
 };
@@ -58,7 +58,7 @@ export const makeDeb = (destination, node, binary) =>
 
 /** A unit that a timer starts is no daemon, so it skips the first paragraph. @param {string} unit */
 const sharedSettings = (unit) => {
-  const settings = read('packaging/debian/hardening.conf');
+  const settings = read('packaging/linux/hardening.conf');
   return unit.includes('Type=oneshot') ? settings.slice(settings.indexOf('\n\n') + 2) : settings;
 };
 
