@@ -22,7 +22,7 @@ interface StopOptions {
   readonly isForwarding?: () => boolean;
   /** Runs just before a second signal ends the process. */
   readonly beforeForcedExit?: () => void;
-  readonly runtime?: Runtime;
+  readonly runtime?: Runtime | undefined;
 }
 
 /** The signals that a command has received. */

@@ -66,13 +66,17 @@ it.each([
   ['--zone', 'Berlin'],
   ['--csv', 'costs'],
   ['--csv', 'heat'],
-  ['--csv', 'users', '--json'],
   ['-o', 'report.txt'],
   ['--mask', '--user', 'ana'],
   ['--sort', 'size'],
   ['--target', '0.99'],
 ])('exits with 2 for %s %s', async (...args) => {
   expect(await lic('report', example, ...args)).toMatchObject({ code: 2, stdout: '' });
+});
+
+it('refuses --csv with --json, as a JSON error', async () => {
+  const { code, stdout } = await lic('report', example, '--csv', 'users', '--json');
+  expect([code, JSON.parse(stdout)]).toMatchObject([2, { ok: false, code: 'USAGE' }]);
 });
 
 it.each(['curve', 'estimate'])('lic report %s exits with 1 for a feature that is not licensed', async (command) => {

@@ -36,7 +36,7 @@ describe.for([
     expect([table.find(parent.pid), table.signal(parent.pid, 0)]).toEqual([undefined, 'gone']);
   });
 
-  it('lets no child of a job escape that forks while it is killed', async ({ skip }) => {
+  it('lets no child of a job escape that forks while it is killed', { tags: 'slow' }, async ({ skip }) => {
     skip(!existsSync(needed), `needs ${needed}`);
     const forks = 'i=0; while [ $((i += 1)) -le 40 ]; do sleep 100 & sleep 0.002; done; wait';
     await using job = new RunningProcess('sh', '-c', `trap "" TERM; (${forks}) & echo ready; wait`);

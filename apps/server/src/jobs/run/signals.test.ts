@@ -49,8 +49,8 @@ it('does not suspend itself if SIGCONT has come before SIGTSTP was relayed', asy
 });
 
 it('forwards every signal while the program runs, and forces an exit only after that', async () => {
-  using setTimer = vi.spyOn(runtime, 'setTimer').mockReturnValue({ cancel() {} });
-  using relay = new SignalRelay();
+  const setTimer = vi.fn(() => ({ cancel() {} }));
+  using relay = new SignalRelay({ ...runtime, setTimer });
   let end = (_: ProgramEnd): void => {};
   const program = fakeProgram(new Promise((resolve) => (end = resolve)));
   await relay.passTo(Promise.resolve(program));

@@ -1,3 +1,4 @@
+import type { Runtime } from '@lic/interfaces';
 import { untilInterrupted } from '../../system/interrupted.ts';
 import { isUnderNohup } from '../../system/nohup.ts';
 import { isInForeground } from '../../system/terminal.ts';
@@ -16,9 +17,10 @@ export class SignalRelay implements Disposable {
   #isSuspending = false;
   #wasInterrupted = false;
   #isProgramRunning = false;
-  readonly #interruption = untilInterrupted({ isForwarding: () => this.#isProgramRunning });
+  readonly #interruption: Disposable;
 
-  constructor() {
+  constructor(runtime?: Runtime) {
+    this.#interruption = untilInterrupted({ isForwarding: () => this.#isProgramRunning, runtime });
     for (const signal of relayedSignals) process.on(signal, this.#onSignal);
   }
 
