@@ -13,7 +13,10 @@ const shortages: ReadonlySet<string> = new Set(['EMFILE', 'ENFILE', 'ENOMEM']);
 
 /** Resolves to undefined if the file is missing or can't be read. Rejects only because of a shortage. */
 function ifReadable<Value>(reading: Promise<Value>): Promise<Value | undefined> {
-  return reading.catch((error: unknown) => (shortages.has(errorCode(error)) ? Promise.reject(error) : undefined));
+  return reading.catch((error: unknown) => {
+    if (shortages.has(errorCode(error))) throw error;
+    return undefined;
+  });
 }
 
 /** Text of a file without the white space around it; undefined if it is empty or can't be read. */

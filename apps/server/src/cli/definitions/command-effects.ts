@@ -6,7 +6,8 @@ interface Invocation {
   /** The first argument, quoted for a shell. */
   readonly name: string;
   readonly args: readonly unknown[];
-  readonly options: Readonly<Record<string, unknown>>;
+  /** The options that the sentences name or test. */
+  readonly options: Readonly<Record<string, string | boolean | undefined>>;
 }
 
 /**
@@ -191,7 +192,7 @@ export function printsLog(command: CommandUnknownOpts): boolean {
 export function changeMadeBy(command: CommandUnknownOpts, exitCode: number): string | undefined {
   const effect = commandEffects[wordsOf(command)];
   const { processedArgs: args } = command;
-  const options: Invocation['options'] = command.opts();
+  const options = command.opts() as Invocation['options'];
   if (options['dryRun'] === true) return undefined;
   if (effect === 'reads' && options['out'] !== undefined && exitCode === 0) return `${options['out']} was written.`;
   if (typeof effect !== 'function') return undefined;
