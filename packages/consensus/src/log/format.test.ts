@@ -82,9 +82,12 @@ describe('formats', () => {
       const store = fileLogStore({ directory: dir, segmentBytes: 8_192, runtime });
       await store.open();
       await fillFixture(store);
-      await store.close();
       const fixture = join(fixtures, `format-${formatVersion}`);
-      expect((await readdir(dir)).sort()).toEqual((await readdir(fixture)).sort());
+      const names = (await readdir(fixture)).sort();
+      // The next segment is prepared in the background, and closing the store would abandon it.
+      await expect.poll(async () => (await readdir(dir)).sort(), { timeout: 30_000 }).toEqual(names);
+      await store.close();
+      expect((await readdir(dir)).sort()).toEqual(names);
       for (const file of await readdir(fixture))
         expect((await readFile(join(dir, file))).equals(await readFile(join(fixture, file))), file).toBe(true);
     }));
