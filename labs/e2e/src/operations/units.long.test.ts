@@ -90,3 +90,22 @@ it('reports the start of each unit', { timeout }, async ({ skip }) => {
   await server.sh(`lic keygen -o keys && cd keys && sudo sh -e ../office.sh
     sudo systemctl restart lic-office && : </dev/tcp/127.0.0.1/8080`);
 });
+
+it('starts and stops a unit with the systemd-notify and the filter of systemd 239', { timeout }, async ({ skip }) => {
+  skip(missing !== '', missing);
+  await using site = await Site.make({ isQuick: true });
+  const server = await site.bootMachine('lic1');
+  const imitation = '[ "$1" = --version ] && echo systemd 239 || /usr/bin/systemd-notify --no-block "$@"';
+  await server.put('systemd-notify', `#!/bin/sh\n${imitation}\n`);
+  await server.run('install');
+  await server.sh(`sudo install systemd-notify /usr/local/bin
+    sudo sed -i 's/ @pkey//' /lib/systemd/system/lic.service && sudo systemctl daemon-reload`);
+  const identities = ['/etc/lic', '/tmp/2', '/tmp/3'].map((path) => server.sh(`sudo -u lic lic identity -o ${path}`));
+  await site.sign('acme', await Promise.all(identities), { license: 'acme.lic', key: 'vendor.pub' });
+  await server.run('configure');
+  const status = await server.sh('sudo timeout 120 systemctl start lic && systemctl status lic');
+  expect(status).toMatch(/active \(running\).*\d logger /s);
+  await server.sh('sudo systemctl reload lic && sudo timeout 120 systemctl restart lic && sudo systemctl stop lic');
+  expect(await server.sh('systemctl show -P Result lic')).toBe('success\n');
+  expect(await server.sh(errors)).not.toContain('systemd may not know');
+});
