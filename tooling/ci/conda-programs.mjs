@@ -161,6 +161,15 @@ export const oldestGlibcArm64 = condaProgram({
   directory: 'aarch64-conda-linux-gnu/sysroot/lib64',
 });
 
+/** The executable is run with the versions of glibc and of GCC's libraries that RHEL 8 has. */
+export const rhel8Libraries = forLongRun({
+  title: "glibc 2.28 with GCC 8's libraries",
+  spec: 'sysroot_linux-64=2.28 libstdcxx-ng=8.5.0 libgcc-ng=8.5.0',
+  name: 'rhel8-libraries',
+  command: 'ld-linux-x86-64.so.2',
+  directory: 'x86_64-conda-linux-gnu/sysroot/lib64',
+});
+
 /** The newest PostgreSQL that lic refuses for a new office. */
 export const oldPostgres = condaProgram({
   title: 'PostgreSQL 14',
