@@ -35,6 +35,8 @@ import { doubtAbout, keyToSend } from '../../site/by-key/setup-key.ts';
 import { type Configured, SetupRecorder } from '../../site/by-key/setup-recorder.ts';
 import { checkListApplied } from '../../site/by-key/setup-warnings.ts';
 import { answerIn, laterProxy, namedProxy } from '../../site/by-key/vendor-calls.ts';
+import { checkFirewall } from '../../site/setup/check-firewall.ts';
+import { printFindings } from '../../site/setup/finding.ts';
 import { unitOf } from '../../site/setup/start-command.ts';
 import { asOwner } from '../../system/as-owner.ts';
 import { usageError } from '../../system/usage-error.ts';
@@ -97,6 +99,8 @@ async function setUpServer(run: Run): Promise<number> {
   // The line of a server that replaces another may still list that one.
   const isJoinLine = isReplacing(record) || (record.joinedBy ?? null) === task.servers;
   const isApplied = !isRepeated || isJoinLine || (await checkListApplied(server.path, task));
+  // The first run has checked the firewall with the new configuration.
+  if (isRepeated) printFindings(await checkFirewall(server.config.listen));
   if (!starter.isServing && (await server.status()) === undefined) await starter.start(server.path, outcome);
   const isComplete = await asOwner(task.first, () => finishSetup(server, record, outcome.hasMoved));
   return isApplied && isComplete ? 0 : 1;

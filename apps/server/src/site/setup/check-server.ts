@@ -19,6 +19,7 @@ import { certificatePath } from '../../keys/certificate.ts';
 import { type IdentityFile, readIdentity, readVendorKey } from '../../keys/key-files.ts';
 import { readLicenses } from '../../keys/license-input.ts';
 import { checkData } from './check-data.ts';
+import { checkFirewall } from './check-firewall.ts';
 import { checkListening, checkServers } from './check-network.ts';
 import { type Finding, failed, passed, warning } from './finding.ts';
 
@@ -58,6 +59,7 @@ export async function checkServer(config: ServerConfig, licenseText?: string): P
   await check('tls', checkTls(config));
   findings.push(...(await checkCertificates(config)));
   findings.push(...(await checkListening(config.listen, identity?.publicKey)));
+  findings.push(...(await checkFirewall(config.listen)));
   if (license !== undefined) findings.push(...(await checkServers(config, license, { key: identity?.publicKey })));
   return findings;
 }
