@@ -12,7 +12,7 @@ import { readVendorKey } from '../keys/key-files.ts';
 import { readLicenses } from '../keys/license-input.ts';
 import { configSchema } from './config-keys.ts';
 import { configuredServers } from './configured-servers.ts';
-import { debianFirstConfig, debianService } from './debian-service.ts';
+import { packagedFirstConfig, packagedService } from './packaged-service.ts';
 import type { ServerConfig } from './server-config.ts';
 import { siteTriadsMax } from './site-config.ts';
 
@@ -29,7 +29,7 @@ const licenseSchema = z.object({
 
 /** The absolute path of the first vendor's configuration on the machine of the configuration at `path`. */
 export function firstConfigPath(path: string, { site }: Pick<ServerConfig, 'site'>): string {
-  return site?.first ?? (debianService(resolve(path)) === undefined ? resolve(path) : debianFirstConfig);
+  return site?.first ?? (packagedService(resolve(path)) === undefined ? resolve(path) : packagedFirstConfig);
 }
 
 /** The files that may be configurations of the site, the first vendor's first, each with the time of its last change. */
@@ -65,7 +65,7 @@ export async function membersIn(
   const unreadable = { vendor: basename(dirname(path)), vendorKeys: [], servers: [], isOwn };
   const text = await textOf(path);
   const config = memberConfigOf(text, path);
-  // Other programs' files have no vendor key, and neither has the sample of the Debian package.
+  // Other programs' files have no vendor key, and neither has the packages' sample.
   if (config === undefined) return isOwn || /^[^#\n]*\bvendorKey\b/m.test(text) ? [unreadable] : [];
   if (!isOwn && firstConfigPath(path, config) !== first) return [];
   return [await memberOf(config, isOwn).catch(() => unreadable)];

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import type { Notice } from '@lic/protocol';
-import { debianFirstConfig } from '../config/debian-service.ts';
+import { packagedFirstConfig } from '../config/packaged-service.ts';
 import { quoted } from '../system/shell-words.ts';
 import { asksForLicense } from './license-request.ts';
 import type { PullMode } from './pull-loop.ts';
@@ -49,7 +49,7 @@ export function adviceWithPaths(
   const { config, firstConfig, license, certificate } = paths;
   if (firstConfig !== undefined && byKeyCommand.test(advice))
     return advice.replace(byKeyCommand, (command) =>
-      firstConfig === debianFirstConfig ? `sudo ${command}` : `${command} --dir ${quoted(dirname(firstConfig))}`,
+      firstConfig === packagedFirstConfig ? `sudo ${command}` : `${command} --dir ${quoted(dirname(firstConfig))}`,
     );
   if (code === 'PROXY_REFUSES_CERTIFICATE') return advice.replace('DATA/tls.pem', () => quoted(certificate));
   const [file, ...others] = license;

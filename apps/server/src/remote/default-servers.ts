@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { debianFirstConfig } from '../config/debian-service.ts';
+import { packagedFirstConfig } from '../config/packaged-service.ts';
 import { readIdentity } from '../keys/key-files.ts';
 
 /** The servers of a `lic triad` on this machine. */
@@ -21,8 +21,8 @@ export function configIn(directory: string): string | undefined {
   return ['lic.yaml', 'config.yaml'].map((name) => resolve(directory, name)).find((path) => existsSync(path));
 }
 
-/** Undefined without a license: the Debian package installs a configuration on every machine, not only on servers. */
-export async function configuredTriad(path = debianFirstConfig): Promise<ConfiguredTriad | undefined> {
+/** Undefined without a license: the packages install a configuration on every machine, not only on servers. */
+export async function configuredTriad(path = packagedFirstConfig): Promise<ConfiguredTriad | undefined> {
   if (!existsSync(path)) return undefined;
   // A job on a machine without a server should not wait for these modules to load.
   const { membersIn } = await import('../config/site-members.ts');

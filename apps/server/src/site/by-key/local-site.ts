@@ -4,7 +4,7 @@ import { parseBySchema } from '@lic/core';
 import { errorMessage } from '@lic/interfaces';
 import type { SiteMember } from '@lic/protocol/api';
 import * as z from 'zod';
-import { debianFirstConfig } from '../../config/debian-service.ts';
+import { packagedFirstConfig } from '../../config/packaged-service.ts';
 import { membersIn, siteFiles, vendorConfigName } from '../../config/site-members.ts';
 import { failureCause } from '../../files/failure-cause.ts';
 import { fileKinds } from '../../files/file-kinds.ts';
@@ -47,7 +47,7 @@ export interface LocalServer extends SiteMember {
 
 /** The absolute path of the first vendor's configuration, which need not exist yet. */
 export function firstConfigIn(dir: string | undefined): string {
-  if (dir === undefined && existsSync(debianFirstConfig)) return debianFirstConfig;
+  if (dir === undefined && existsSync(packagedFirstConfig)) return packagedFirstConfig;
   const directory = resolve(dir ?? 'lic-server');
   // `lic init` writes this name by default.
   return join(directory, existsSync(join(directory, 'lic.yaml')) ? 'lic.yaml' : vendorConfigName);

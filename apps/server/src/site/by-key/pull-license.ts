@@ -6,7 +6,7 @@ import { runtime } from '@lic/runtime';
 import type { ServerAnswer, ServerBody } from '@lic/vendor';
 import { withProof } from '@lic/vendor/internal';
 import { pullFailuresPath } from '../../config/data-paths.ts';
-import { debianFirstConfig } from '../../config/debian-service.ts';
+import { packagedFirstConfig } from '../../config/packaged-service.ts';
 import { firstConfigPath } from '../../config/site-members.ts';
 import {
   acceptanceText,
@@ -135,5 +135,5 @@ function notAdmittedError(
 export function admitCommandOn({ path, config }: OwnServer, key: string): string {
   const first = firstConfigPath(path, config);
   const admit = `${typedCommand()} license admit ${key}`;
-  return first === debianFirstConfig ? `sudo ${admit}` : `${admit} --dir ${quoted(dirname(first))}`;
+  return first === packagedFirstConfig ? `sudo ${admit}` : `${admit} --dir ${quoted(dirname(first))}`;
 }

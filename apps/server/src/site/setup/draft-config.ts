@@ -13,7 +13,7 @@ import { redactedPath } from '@lic/runtime/internal/files';
 import { Document, isScalar, visit } from 'yaml';
 import * as z from 'zod';
 import { configuredServers } from '../../config/configured-servers.ts';
-import { debianService } from '../../config/debian-service.ts';
+import { packagedService } from '../../config/packaged-service.ts';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { parseYaml } from '../../files/parse-yaml.ts';
 import { readText } from '../../files/read-file.ts';
@@ -69,7 +69,7 @@ export async function draftConfig(options: DraftOptions, questions: Questions, g
     license: licenseName,
     vendorKey: vendorKey.includes('\n') ? vendorKey.split('\n') : vendorKey,
     identity: identityPath,
-    data: asWritten(options.data) ?? existing.data ?? debianService(path)?.data ?? 'data',
+    data: asWritten(options.data) ?? existing.data ?? packagedService(path)?.data ?? 'data',
     listen: await listenAddresses(servers.find(({ name }) => name === own.name)?.addresses ?? [], options.bind),
     servers,
   };
@@ -77,7 +77,7 @@ export async function draftConfig(options: DraftOptions, questions: Questions, g
   return { name: own.name, servers, licenseText, vendorKey, yaml: yamlOf({ ...written, ...Object.fromEntries(kept) }) };
 }
 
-/** A configuration without a license is a sample, such as that of the Debian package. */
+/** A configuration without a license is a sample, such as the one that the packages install. */
 async function readExisting({ config, force }: DraftOptions): Promise<z.infer<typeof existingSchema>> {
   if (!existsSync(config)) return {};
   const text = await readText(config, fileKinds.configuration);

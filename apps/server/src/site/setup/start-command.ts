@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { debianService } from '../../config/debian-service.ts';
+import { packagedService } from '../../config/packaged-service.ts';
 import { typedCommand } from '../../system/own-command.ts';
 import { isCustomBuild } from '../../system/plug-ins.ts';
 import { quoted } from '../../system/shell-words.ts';
@@ -12,14 +12,14 @@ import { quoted } from '../../system/shell-words.ts';
 export const openingDelayNote =
   'After the first start, checkouts are delayed for slightly longer than one lease (73 s by default), because clients might still hold seats from earlier servers.';
 
-/** The systemd unit of this configuration. A container has the Debian package's paths, but not its units. */
+/** The systemd unit of this configuration. A container has the packages' paths, but not their units. */
 export function unitOf(
   configPath: string,
   hasUnits = existsSync('/lib/systemd/system/lic.service'),
 ): string | undefined {
   // The units start the stock command.
   if (isCustomBuild()) return undefined;
-  return hasUnits ? debianService(resolve(configPath))?.unit : undefined;
+  return hasUnits ? packagedService(resolve(configPath))?.unit : undefined;
 }
 
 /** The command that starts the server with this configuration. */

@@ -154,6 +154,6 @@ describe("lic site add, while the first vendor's servers are stopped", () => {
   });
 });
 
-it("counts the Debian package's instances as one site, also those that were set up by hand", () => {
+it('counts the instances of the packaged unit as one site, also those that were set up by hand', () => {
   expect(firstConfigPath('/etc/lic/globex/config.yaml', {})).toBe('/etc/lic/config.yaml');
 });

@@ -4,7 +4,7 @@ import { checkServerIdentity } from '@lic/core';
 import type { SiteMember } from '@lic/protocol/api';
 import { hostIn, portIn } from '../../config/address.ts';
 import { configuredServers } from '../../config/configured-servers.ts';
-import { debianService } from '../../config/debian-service.ts';
+import { packagedService } from '../../config/packaged-service.ts';
 import { readServerConfig, type ServerConfig } from '../../config/server-config.ts';
 import { siteMembers, vendorConfigName } from '../../config/site-members.ts';
 import { fileKinds } from '../../files/file-kinds.ts';
@@ -65,7 +65,7 @@ export async function draftVendor(first: string, { license, vendorKey }: GivenLi
     license: licenseName,
     vendorKey: vendorKey.includes('\n') ? vendorKey.split('\n') : vendorKey,
     identity: 'identity.key',
-    data: options.data ?? debianService(path)?.data ?? 'data',
+    data: options.data ?? packagedService(path)?.data ?? 'data',
     listen: await listenAddresses(
       addresses,
       bound === '0.0.0.0' ? await wildcardFor(hostIn(addresses[0] ?? '')) : bound,

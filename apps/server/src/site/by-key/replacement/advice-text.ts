@@ -5,7 +5,7 @@ import { pluralForm } from '@lic/interfaces';
 import { isLoopback } from '@lic/runtime/internal/addresses';
 import { hostIn, portIn } from '../../../config/address.ts';
 import { adminTokenPath } from '../../../config/admin-token.ts';
-import { debianFirstConfig, debianService } from '../../../config/debian-service.ts';
+import { packagedFirstConfig, packagedService } from '../../../config/packaged-service.ts';
 import type { IdentityFile } from '../../../keys/key-files.ts';
 import { typedCommand } from '../../../system/own-command.ts';
 import { quoted } from '../../../system/shell-words.ts';
@@ -114,11 +114,11 @@ function stopOwnText({ path, address, isOld }: Extract<Advice, { kind: 'stopOwnS
 }
 
 const withSudo = (command: string, dir: string | undefined): string =>
-  dir === undefined && existsSync(debianFirstConfig) ? `sudo ${command}` : command;
+  dir === undefined && existsSync(packagedFirstConfig) ? `sudo ${command}` : command;
 
 function recoverCommand(address: string, { config, dir }: Layout): string {
   const local = isLoopback(hostIn(address)) ? address : `tls://127.0.0.1:${portIn(address)}`;
-  const token = adminTokenPath(debianService(config)?.data ?? join(dirname(config), 'data'));
+  const token = adminTokenPath(packagedService(config)?.data ?? join(dirname(config), 'data'));
   const words = ['--servers', local, '--vendor-key', vendorKeyPath(config), '--token-file', token];
   return withSudo(`${typedCommand()} recover --yes ${words.map(quoted).join(' ')}`, dir);
 }
