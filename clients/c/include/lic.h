@@ -64,7 +64,8 @@ typedef enum lic_status {
   LIC_INVALID = 4,
   /** lic_cancel() or lic_close() ended the call: `CANCELLED`, `CLOSED`. */
   LIC_CANCELLED = 5,
-  /** Any other failure: `BORROW_OVER` and the other codes of borrows, `REFUSED`, `FORKED`, `SYSTEM`. */
+  /** Any other failure: `BORROW_OVER` and the other codes of borrows, `CRYPTO_UNSUPPORTED`, `REFUSED`, `FORKED`,
+     `SYSTEM`. */
   LIC_FAILED = 6
 } lic_status;
 

@@ -14,14 +14,15 @@ export async function writeTriadLicense(
   directory: string,
   servers: readonly LicensedServer[],
   features: readonly object[],
+  vendorScheme: typeof ed25519Scheme = ed25519Scheme,
 ): Promise<string> {
-  const generateKey = async (owner: string, file: string) => {
-    const pair = await ed25519Scheme.generate();
+  const generateKey = async (owner: string, file: string, scheme = ed25519Scheme) => {
+    const pair = await scheme.generate();
     await mkdir(join(directory, owner), { recursive: true, mode: 0o700 });
     await writeFile(join(directory, owner, file), pair.privateKeyPem, { mode: 0o600 });
     return pair;
   };
-  const { publicKey, privateKeyPem } = await generateKey('vendor', 'vendor.key');
+  const { publicKey, privateKeyPem } = await generateKey('vendor', 'vendor.key', vendorScheme);
   await writeFile(join(directory, 'vendor', 'vendor.pub'), `${publicKey}\n`);
   const withKeys = await Promise.all(
     servers.map(async (server) => ({ ...server, key: (await generateKey(server.name, 'identity.key')).publicKey })),

@@ -5,6 +5,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import type { ed25519Scheme } from '@lic/core';
 import type { StatusReport } from '@lic/protocol';
 import { exitCodeOf, fromChild, programMsMax } from './children.ts';
 import { freeBasePort } from './free-ports.ts';
@@ -50,6 +51,8 @@ export interface ServersOptions extends Placement {
   readonly scheme?: Scheme;
   /** Each server also listens with this scheme, at an address that it tells no client. */
   readonly hiddenScheme?: Scheme;
+  /** The algorithm of the vendor's key. Default: Ed25519. */
+  readonly vendorScheme?: typeof ed25519Scheme;
 }
 
 /** Generous, because servers may run under a tracer on a busy machine. */
@@ -142,12 +145,13 @@ export class TriadUnderTest implements AsyncDisposable {
     settings,
     scheme = 'tcp',
     hiddenScheme,
+    vendorScheme,
     ...placement
   }: ServersOptions): Promise<TriadUnderTest> {
     const triad = await TriadUnderTest.#withTerms(features);
     triad.#placement = placement;
     try {
-      await triad.#configure({ features, settings, scheme, hiddenScheme });
+      await triad.#configure({ vendorScheme, features, settings, scheme, hiddenScheme });
       for (const name of triad.#names) triad.startServer(name, [], ['--new']);
       await triad.until('the triad has formed', ({ open, degraded }) => open && !degraded, formedMsMax);
       return triad;
@@ -375,9 +379,10 @@ export class TriadUnderTest implements AsyncDisposable {
   }
 
   /** Writes the directory that `lic triad` would, with the addresses and data directories of the placement. */
-  async #configure({ features, settings, scheme, hiddenScheme }: ServersOptions & { scheme: Scheme }): Promise<void> {
+  async #configure(options: ServersOptions & { scheme: Scheme }): Promise<void> {
+    const { features, settings, scheme, hiddenScheme, vendorScheme } = options;
     const servers = this.#names.map((name, at) => ({ rank: at + 1, name, address: this.#addressOf(scheme, at + 1) }));
-    this.vendorKey = await writeTriadLicense(this.triadPath, servers, features);
+    this.vendorKey = await writeTriadLicense(this.triadPath, servers, features, vendorScheme);
     const files = { license: 'license.json', vendorKey: '../vendor/vendor.pub', identity: 'identity.key' };
     const defaults = { allowShortLeases: true, logLevel: 'warn', profile: patientProfile };
     for (const { rank, name, address } of servers) {

@@ -3,7 +3,7 @@ import { chmod, open, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { hostHere } from '@lic/client/node';
 import { ed25519Scheme, type HostFacts, readVendorKeys, rsaPssScheme, schemeForPrivateKey } from '@lic/core';
-import { errorCode, errorMessage, LicError } from '@lic/interfaces';
+import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
 import { redactedPath } from '@lic/runtime/internal/files';
 import { failureCause } from '../files/failure-cause.ts';
 import { fileKinds } from '../files/file-kinds.ts';
@@ -89,6 +89,7 @@ export async function readPrivateKey(path: string): Promise<KeyFile> {
 /** The private key in the text of the file at `path`. Throws `KEY_INVALID`. */
 export async function privateKeyIn(path: string, privateKeyPem: string): Promise<KeyFile> {
   const scheme = await schemeForPrivateKey(privateKeyPem).catch((cause: unknown) => {
+    if (isLicError(cause, 'CRYPTO_UNSUPPORTED')) throw cause;
     throw new LicError('KEY_INVALID', `The key file ${path} can't be used: ${errorMessage(cause)}`, { cause });
   });
   return { path, privateKeyPem, publicKey: await scheme.publicKeyOf(privateKeyPem) };

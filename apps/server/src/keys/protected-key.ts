@@ -1,6 +1,7 @@
-import { createCipheriv, createPrivateKey, scrypt } from 'node:crypto';
+import { createCipheriv, createPrivateKey, scrypt, scryptSync } from 'node:crypto';
 import { promisify } from 'node:util';
-import { LicError } from '@lic/interfaces';
+import { ed25519Scheme } from '@lic/core';
+import { errorCode, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import type { asn1 } from 'node-forge';
 
@@ -33,7 +34,11 @@ export async function protectKey(privateKeyPem: string, passphrase: string): Pro
   const integer = (value: number) => create(Class.UNIVERSAL, Type.INTEGER, false, integerToDer(value).getBytes());
 
   const [salt, iv] = [runtime.random(saltBytes), runtime.random(saltBytes)];
-  const key = await promisify<string, Uint8Array, number, typeof cost, Buffer>(scrypt)(passphrase, salt, 32, cost);
+  const derive = promisify<string, Uint8Array, number, typeof cost, Buffer>(scrypt);
+  const key = await derive(passphrase, salt, 32, cost).catch((error: unknown) => {
+    checkScrypt();
+    throw error;
+  });
   const cipher = createCipheriv('aes-256-cbc', key, iv);
   const der = createPrivateKey(privateKeyPem).export({ format: 'der', type: 'pkcs8' });
   const encrypted = Buffer.concat([cipher.update(der), cipher.final()]);
@@ -45,11 +50,31 @@ export async function protectKey(privateKeyPem: string, passphrase: string): Pro
   return forge.pki.encryptedPrivateKeyToPem(sequence(algorithm, octets(encrypted))).replaceAll('\r\n', '\n');
 }
 
-/** The reverse of {@link protectKey}, also for keys that OpenSSL has encrypted. Throws `KEY_PASSPHRASE`. */
-export function openProtectedKey(pem: string, passphrase: string): string {
+/**
+ * The reverse of {@link protectKey}, also for keys that OpenSSL has encrypted. Throws `KEY_PASSPHRASE` or
+ * `CRYPTO_UNSUPPORTED`.
+ */
+export async function openProtectedKey(pem: string, passphrase: string): Promise<string> {
   try {
     return createPrivateKey({ key: pem, passphrase }).export({ format: 'pem', type: 'pkcs8' }).toString();
   } catch (cause) {
+    if (errorCode(cause) !== 'ERR_OSSL_BAD_DECRYPT') {
+      // The passphrase may be correct. Each of these throws if OpenSSL lacks its algorithm.
+      checkScrypt();
+      await ed25519Scheme.generate();
+    }
     throw new LicError('KEY_PASSPHRASE', 'Incorrect passphrase for the private key.', { cause });
+  }
+}
+
+function checkScrypt(): void {
+  try {
+    scryptSync('probe', 'salt', 1, { N: 2, r: 1, p: 1 });
+  } catch (cause) {
+    throw new LicError(
+      'CRYPTO_UNSUPPORTED',
+      "Can't use a key with a passphrase: the OpenSSL of this Node.js refuses scrypt, as it may in FIPS mode. Use the lic executable, which contains its own OpenSSL, without OPENSSL_CONF and FIPS options.",
+      { cause, details: { alg: 'scrypt' } },
+    );
   }
 }

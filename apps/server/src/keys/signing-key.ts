@@ -21,7 +21,7 @@ export async function readSigningKey(path: string): Promise<LicenseSigner> {
   if (/^\s*(ed25519:|rsa:|-----BEGIN PUBLIC KEY)/.test(text))
     throw usageError(`${path} is a public key. Specify the private key (vendor.key), or use --signer.`, 'KEY_INVALID');
   await warnOfReaders(path);
-  const pem = isProtected(text) ? openProtectedKey(text, await passphraseFor(path)) : text;
+  const pem = isProtected(text) ? await openProtectedKey(text, await passphraseFor(path)) : text;
   const { publicKey, privateKeyPem } = await privateKeyIn(path, pem);
   return { publicKey, sign: (message) => schemeFor(publicKey).sign(privateKeyPem, message) };
 }

@@ -198,6 +198,7 @@ static bool clear_token(const struct borrowing *borrowing, const struct borrow_r
 
 /** A token that can't be verified can't be returned. Its seats are free once it is over, as under a retired key. */
 static bool clear_unverified(const struct borrowing *borrowing, const char *text) {
+  if (failure_is(borrowing->error, "CRYPTO_UNSUPPORTED")) return false;
   struct json token;
   json_parse(&token, text, strlen(text), JSON_MESSAGE);
   bool is_over = system_now().wall_ms >= json_whole_or(&token, "untilMs", NEVER_MS);

@@ -86,7 +86,7 @@ void triads_free(struct triad *first) {
 void triad_note_result(struct triad *triad, const lic_error *result) {
   if (result->status == LIC_CANCELLED) return;
   triad->failing_until_ms = LONG_AGO_MS;
-  if (!failure_is(result, "NO_SERVER") && !failure_is(result, "SERVER_NOT_TRUSTED")) return;
+  if (!text_is_among(result->code, "NO_SERVER SERVER_NOT_TRUSTED CRYPTO_UNSUPPORTED")) return;
   triad->failure = *result;
   triad->is_foreign = servers_are_foreign(&triad->engine.servers);
   triad->failing_until_ms = triad->engine.clock->now.monotonic_ms + FAILING_MS;

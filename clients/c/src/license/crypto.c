@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/base64url.h"
+#include "base/failure.h"
 #include "license/primitives.h"
 
 #define ED25519_PREFIX "ed25519:"
@@ -92,6 +93,19 @@ bool crypto_verifies(const char *key, const struct buffer *message, const char *
   struct span content = {(const unsigned char *)message->bytes, message->length};
   return decode_point(key_bytes, key) ? primitive_ed25519_verifies(key_bytes, content, decoded)
                                       : primitive_rsa_verifies(decode_rsa_key(key_bytes, key), content, decoded);
+}
+
+static bool fail_unsupported(lic_error *error, const char *algorithm) {
+  return fail(error, "CRYPTO_UNSUPPORTED",
+              "this machine's OpenSSL refuses %s signatures, as it may in FIPS mode. Ask the vendor for a build with "
+              "lic's released C library, which contains its own OpenSSL",
+              algorithm);
+}
+
+bool crypto_check_offered(const char *keys, lic_error *error) {
+  if (strstr(keys, ED25519_PREFIX) != NULL && !primitive_is_offered("ED25519"))
+    return fail_unsupported(error, "Ed25519");
+  return strstr(keys, RSA_PREFIX) == NULL || primitive_is_offered("RSA") || fail_unsupported(error, "RSA-PSS");
 }
 
 void crypto_random_id(char *id, size_t size) {

@@ -7,6 +7,7 @@
 #include <stdint.h>
 
 #include "base/buffer.h"
+#include "lic.h"
 
 enum {
   /** SHA-256 in hexadecimal, with a zero byte. */
@@ -42,6 +43,12 @@ bool crypto_is_identity_key(const char *key);
 
 /** Verifies a signature in base64url with the algorithm of the key. */
 bool crypto_verifies(const char *key, const struct buffer *message, const char *signature);
+
+/**
+ * Call it only after a key or a signature was refused. Fails with CRYPTO_UNSUPPORTED, whose message is a clause, if
+ * OpenSSL lacks the algorithm of one of these keys.
+ */
+bool crypto_check_offered(const char *keys, lic_error *error);
 
 /** `size` is ID_SIZE or SECRET_SIZE. Without randomness the id is empty, which no server accepts. */
 void crypto_random_id(char *id, size_t size);

@@ -94,6 +94,7 @@ static bool belong_together(const struct json *one, const struct json *other) {
 static bool check_files(const struct json *files, const char *vendor_keys, lic_error *error) {
   for (size_t i = 0; i < files->count; i++) {
     if (!is_signed(&files->items[i], vendor_keys)) {
+      if (!crypto_check_offered(vendor_keys, error)) return false;
       return fail(error, "LICENSE_SIGNATURE", "its license is not signed by this product's vendor");
     }
     if (!json_has_shape(&files->items[i], file_shape)) {

@@ -25,7 +25,8 @@ struct license {
 
 /**
  * Verifies files that follow each other in a text. Free the result with license_free(). Returns NULL with
- * LICENSE_INVALID, LICENSE_SIGNATURE or LICENSE_SET, whose message is a clause such as "its license is malformed".
+ * LICENSE_INVALID, LICENSE_SIGNATURE, LICENSE_SET or CRYPTO_UNSUPPORTED, whose message is a clause such as "its license
+ * is malformed".
  */
 struct license *license_verify(const char *text, const char *vendor_keys, lic_error *error);
 

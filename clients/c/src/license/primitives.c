@@ -143,6 +143,23 @@ bool primitive_ed25519_verifies(const unsigned char point[ED25519_KEY_BYTES], st
   return is_valid;
 }
 
+bool primitive_is_offered(const char *type) {
+#ifdef LIC_BUNDLE_OPENSSL
+  // The private copy reads no configuration, so a fetch could fail only for lack of memory.
+  (void)type;
+  return true;
+#else
+  enter_openssl();
+  EVP_KEYMGMT *keys = EVP_KEYMGMT_fetch(NULL, type, NULL);
+  EVP_SIGNATURE *signatures = EVP_SIGNATURE_fetch(NULL, type, NULL);
+  bool is_offered = keys != NULL && signatures != NULL;
+  EVP_KEYMGMT_free(keys);
+  EVP_SIGNATURE_free(signatures);
+  leave_openssl();
+  return is_offered;
+#endif
+}
+
 bool primitive_random(unsigned char *bytes, size_t length) {
   enter_openssl();
   bool is_filled = RAND_bytes(bytes, (int)length) == 1;

@@ -26,6 +26,9 @@ bool primitive_rsa_verifies(struct span der, struct span message, struct span si
 bool primitive_ed25519_verifies(const unsigned char point[ED25519_KEY_BYTES], struct span message,
                                 struct span signature);
 
+/** Whether OpenSSL offers keys and signatures of the type "ED25519" or "RSA". A FIPS provider may not. */
+bool primitive_is_offered(const char *type);
+
 /** A forked child gets other bytes than its parent. */
 bool primitive_random(unsigned char *bytes, size_t length);
 

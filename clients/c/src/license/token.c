@@ -39,6 +39,12 @@ static bool refuse(lic_error *error, const char *code, const char *why) {
               why);
 }
 
+/** Borrowing again would not help if the algorithm is unavailable. */
+static bool refuse_for(lic_error *error, const lic_error *cause) {
+  if (!failure_is(cause, "CRYPTO_UNSUPPORTED")) return refuse(error, cause->code, cause->message);
+  return fail(error, cause->code, "The borrowed seat cannot be verified: %s.", cause->message);
+}
+
 static struct license *verify_licenses(const struct json *texts, const struct trust *trust, lic_error *error) {
   struct buffer joined = {0};
   for (size_t i = 0; i < texts->count; i++) buffer_add_text(&joined, texts->items[i].text);
@@ -63,11 +69,14 @@ static bool read_token(struct token *token, const struct json *object, const str
   }
   lic_error cause;
   token->license = verify_licenses(json_list(object, "licenses"), trust, &cause);
-  if (token->license == NULL) return refuse(error, cause.code, cause.message);
+  if (token->license == NULL) return refuse_for(error, &cause);
   if (!license_names_server(token->license, json_text(object, "server"))) {
     return refuse(error, "BORROW_SIGNATURE", "its license does not list the server that signed it");
   }
-  if (!is_signed(object)) return refuse(error, "BORROW_SIGNATURE", "it was modified after it was signed");
+  if (!is_signed(object)) {
+    if (!crypto_check_offered(json_text(object, "server"), &cause)) return refuse_for(error, &cause);
+    return refuse(error, "BORROW_SIGNATURE", "it was modified after it was signed");
+  }
   text_copy(token->id, sizeof token->id, json_text(object, "borrow"));
   text_copy(token->host, sizeof token->host, json_text(object, "host"));
   text_copy(token->server_key, sizeof token->server_key, json_text(object, "server"));

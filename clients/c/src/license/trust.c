@@ -29,6 +29,10 @@ bool trust_init(struct trust *trust, const lic_options *options, lic_error *erro
   }
   if (text_consists_of(trust->vendor_keys, KEY_SEPARATORS) ||
       !are_all(trust->vendor_keys, KEY_SEPARATORS, crypto_is_key)) {
+    lic_error cause;
+    if (!crypto_check_offered(trust->vendor_keys, &cause)) {
+      return fail(error, cause.code, "The vendor's key can't be used: %s.", cause.message);
+    }
     return fail_argument(error, "vendor_keys", "must be the text in vendor.pub (ed25519:... or rsa:...), or several");
   }
   if (are_all(trust->revoked_server_keys, KEY_SEPARATORS, crypto_is_identity_key)) return true;
@@ -104,8 +108,9 @@ static const char *flaw_of(const struct json *welcome, const struct license *lic
 static bool check_server(const struct trust *trust, const struct json *welcome, const struct license *license,
                          const struct greeting *greeting, lic_error *error) {
   const char *flaw = flaw_of(welcome, license, greeting);
-  if (flaw != NULL) return fail(error, "SERVER_NOT_TRUSTED", "%s", flaw);
-  return trust_check_revoked(trust, license, json_text(json_member(welcome, "server"), "key"), error);
+  const char *key = json_text(json_member(welcome, "server"), "key");
+  if (flaw == NULL) return trust_check_revoked(trust, license, key, error);
+  return crypto_check_offered(key, error) && fail(error, "SERVER_NOT_TRUSTED", "%s", flaw);
 }
 
 const struct license *trust_check_welcome(struct trust *trust, const struct json *welcome,

@@ -45,7 +45,8 @@ static bool has_key_failed(const struct attempt *attempt) {
 }
 
 bool attempt_is_unreached(const struct attempt *attempt) {
-  return text_is_among(attempt->error.code, "NO_SERVER SERVER_NOT_TRUSTED") || has_key_failed(attempt);
+  return text_is_among(attempt->error.code, "NO_SERVER SERVER_NOT_TRUSTED CRYPTO_UNSUPPORTED") ||
+         has_key_failed(attempt);
 }
 
 bool attempt_is_not_licensed(const struct attempt *attempt) {

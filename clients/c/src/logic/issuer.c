@@ -54,7 +54,7 @@ void issuer_step(struct issuer *issuer) {
   struct link *link = &issuer->fetch_link;
   if (link->stage == LINK_TRUSTED) {
     end_fetch(issuer, link->view.license, "its license does not list its identity key");
-  } else if (text_equal(link->failure.code, "SERVER_NOT_TRUSTED")) {
+  } else if (text_is_among(link->failure.code, "SERVER_NOT_TRUSTED CRYPTO_UNSUPPORTED")) {
     end_fetch(issuer, NULL, link->failure.message);
     clock_step_again(link->clock);
   } else if (!is_connected(issuer)) {

@@ -54,7 +54,7 @@ bool link_is_in_control(const struct link *link) {
 }
 
 bool link_has_failed_permanently(const struct link *link) {
-  return text_equal(link->failure.code, "SERVER_NOT_TRUSTED") || text_equal(link->failure.code, "PROTOCOL_UNSUPPORTED");
+  return text_is_among(link->failure.code, "SERVER_NOT_TRUSTED PROTOCOL_UNSUPPORTED CRYPTO_UNSUPPORTED");
 }
 
 void link_dial(struct link *link) {
@@ -246,7 +246,9 @@ bool link_check_welcome(struct link *link, const struct json *welcome, struct tr
     lic_error error;
     const struct license *license = trust_check_welcome(trust, welcome, &link->greeting, &error);
     if (license != NULL) trust_server(link, welcome, license);
-    if (license == NULL) link_fail(link, "SERVER_NOT_TRUSTED", error.message);
+    if (license == NULL) {
+      link_fail(link, failure_is(&error, "CRYPTO_UNSUPPORTED") ? error.code : "SERVER_NOT_TRUSTED", error.message);
+    }
     link->failure.is_foreign = license == NULL && trust_is_foreign(trust, json_text(welcome, "license"));
   }
   return link->stage == LINK_TRUSTED;

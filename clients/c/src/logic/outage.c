@@ -50,6 +50,7 @@ void outage_explain(const struct servers *servers, const struct access *access, 
   } causes[] = {
       {"TIMEOUT", "The license server did not answer in time."},
       {"NO_QUORUM", "The license servers have no leader."},
+      {"CRYPTO_UNSUPPORTED", "No license server can be verified."},
       {"SERVER_NOT_TRUSTED", "No license server is trusted."},
       {"PROTOCOL_UNSUPPORTED", "No license server speaks this product's protocol."},
       {"NO_SERVER", "No license server could be reached."},

@@ -153,6 +153,7 @@ export class Borrowing {
     if (!('token' in stored)) return () => this.returns.giveBackInTurn(store);
     const isOver = Math.max(stored.markMs, runtime.now()) >= claimedEndMs(stored.token);
     const token = await this.returns.verify(stored.token).catch((error: unknown) => {
+      if (isLicError(error, 'CRYPTO_UNSUPPORTED')) throw error;
       // An expired token may be of a vendor key that was retired since.
       if (!isOver) throw damagedError(error);
     });

@@ -37,7 +37,7 @@ export function vendorTrust(vendorKey: VendorKeys, revoked: Revoked = {}): Trust
     if (found !== undefined) return found;
     if (welcome.license === undefined) throw distrust(welcome, 'it sent no license');
     const { licenses, hash } = await verifyLicenses(welcome.license, vendorKey).catch((cause: unknown) => {
-      if (isLicError(cause, 'CRYPTO_UNSUPPORTED')) throw cause;
+      if (isLicError(cause, 'CRYPTO_UNSUPPORTED')) throw unverifiable(welcome, cause);
       throw distrust(welcome, `its license is not valid for this vendor: ${errorMessage(cause)}`, cause);
     });
     if (hash !== welcome.licenseHash) throw distrust(welcome, 'its license does not match the announced hash');
@@ -115,13 +115,18 @@ async function checkSignature(welcome: WelcomeMessage, raw: object, nonce: strin
   if (welcome.nonce !== nonce) throw distrust(welcome, 'it answered with the nonce of another connection');
   const message = new TextEncoder().encode(welcomeText(raw));
   const signature = fromBase64url(welcome.signature);
-  if (!(await ed25519Scheme.verify(welcome.server.key, message, signature))) {
-    throw distrust(welcome, 'its signature does not match its identity key');
-  }
+  const isValid = await ed25519Scheme.verify(welcome.server.key, message, signature).catch((cause: unknown) => {
+    throw unverifiable(welcome, cause);
+  });
+  if (!isValid) throw distrust(welcome, 'its signature does not match its identity key');
 }
 
 /** The vendor that an unverified license names. It may have terms that this client can't parse. */
 export const claimedVendor = (license = ''): string | undefined => /"vendor"[^"]+"([\w.-]{1,64})"/.exec(license)?.[1];
+
+/** The vendor's name tells the client whether this server rules out a trial. */
+const unverifiable = (welcome: WelcomeMessage, cause: unknown): ClientError =>
+  new ClientError('CRYPTO_UNSUPPORTED', errorMessage(cause), { vendor: claimedVendor(welcome.license) }, cause);
 
 function distrust(welcome: WelcomeMessage, why: string, cause?: unknown): ClientError {
   return new ClientError(

@@ -9,8 +9,9 @@ import {
   sign as signNow,
   verify as verifyNow,
 } from 'node:crypto';
-import type { SignatureScheme } from '@lic/interfaces';
+import { LicError, type SignatureScheme } from '@lic/interfaces';
 import { cached } from './key-cache.ts';
+import { knownSignatures } from './known-signatures.ts';
 import { decodePem, encodePem } from './pem.ts';
 import { ed25519PrivateKeyDer, noSeedForRsa, notAPrivateKey, rsaBitsGenerated } from './private-key.ts';
 import { algOf, isSignatureOf, publicKeyFromDer, publicKeyToDer } from './public-key.ts';
@@ -51,6 +52,13 @@ const variants = {
   },
 } as const;
 
+const unsupported = (alg: SignatureScheme['alg']): LicError =>
+  new LicError(
+    'CRYPTO_UNSUPPORTED',
+    `Can't create or verify ${alg} signatures: the OpenSSL of this Node.js refuses the algorithm, as it may in FIPS mode. Use Node.js from nodejs.org or, for lic commands, the lic executable. Both contain their own OpenSSL; run them without OPENSSL_CONF and FIPS options.`,
+    { details: { alg } },
+  );
+
 const schemeOf = (
   alg: SignatureScheme['alg'],
   generateKey: (seed: Uint8Array | undefined) => KeyObject,
@@ -66,26 +74,55 @@ const schemeOf = (
   const publicKeyTextOf = (key: KeyObject): string =>
     publicKeyFromDer(new Uint8Array(createPublicKey(key).export({ format: 'der', type: 'spki' })));
 
+  const verifies = (publicKey: string, message: Uint8Array, signature: Uint8Array): boolean => {
+    try {
+      if (algOf(publicKey) !== alg || !isSignatureOf(publicKey, signature)) return false;
+      return verifyNow(digest, message, { key: publicKeyObject(publicKey), ...padding }, signature);
+    } catch {
+      return false;
+    }
+  };
+
+  let isAvailable = false;
+
+  /**
+   * Called only after a failure. Depending on its version, an OpenSSL that refuses an algorithm throws one of several
+   * errors or just rejects the signature, so only a signature that is known to be valid reveals the cause.
+   */
+  const checkAvailable = (): void => {
+    const { publicKey, signature } = knownSignatures[alg];
+    isAvailable ||= verifies(publicKey, new Uint8Array(0), Buffer.from(signature, 'base64url'));
+    if (!isAvailable) throw unsupported(alg);
+  };
+
+  const ifAvailable = <Result>(work: () => Result): Result => {
+    try {
+      return work();
+    } catch (error) {
+      checkAvailable();
+      throw error;
+    }
+  };
+
   return {
     alg,
     async generate(seed) {
-      const key = generateKey(seed);
+      const key = ifAvailable(() => generateKey(seed));
       const pem = encodePem('PRIVATE KEY', key.export({ format: 'der', type: 'pkcs8' }));
       return { privateKeyPem: pem, publicKey: publicKeyTextOf(key) };
     },
     async publicKeyOf(privateKeyPem) {
-      return publicKeyTextOf(privateKey(privateKeyPem));
+      return ifAvailable(() => publicKeyTextOf(privateKey(privateKeyPem)));
     },
     async sign(privateKeyPem, message) {
-      return new Uint8Array(signNow(digest, message, { key: privateKey(privateKeyPem), ...padding }));
+      return new Uint8Array(
+        ifAvailable(() => signNow(digest, message, { key: privateKey(privateKeyPem), ...padding })),
+      );
     },
     async verify(publicKey, message, signature) {
-      try {
-        if (algOf(publicKey) !== alg || !isSignatureOf(publicKey, signature)) return false;
-        return verifyNow(digest, message, { key: publicKeyObject(publicKey), ...padding }, signature);
-      } catch {
-        return false;
-      }
+      if (verifies(publicKey, message, signature)) return true;
+      checkAvailable();
+      return false;
     },
   };
 };

@@ -20,16 +20,20 @@ export const schemeFor = (algOrPublicKey: string): SignatureScheme => {
 /**
  * The signature scheme for a private key.
  *
- * @throws `KEY_INVALID` unless it is an Ed25519 or RSA key in PKCS#8 PEM.
+ * @throws `KEY_INVALID` unless it is an Ed25519 or RSA key in PKCS#8 PEM; `CRYPTO_UNSUPPORTED`.
  */
 export const schemeForPrivateKey = async (privateKeyPem: string): Promise<SignatureScheme> => {
-  const isEd25519 = await ed25519Scheme.publicKeyOf(privateKeyPem).then(
-    () => true,
-    () => false,
-  );
-  if (isEd25519) return ed25519Scheme;
-  await rsaPssScheme.publicKeyOf(privateKeyPem);
-  return rsaPssScheme;
+  let failure: unknown;
+  for (const scheme of [ed25519Scheme, rsaPssScheme]) {
+    try {
+      await scheme.publicKeyOf(privateKeyPem);
+      return scheme;
+    } catch (error) {
+      // The key may be a valid one of the algorithm that is unavailable.
+      if (!isLicError(failure, 'CRYPTO_UNSUPPORTED')) failure = error;
+    }
+  }
+  throw failure;
 };
 
 /**
@@ -48,7 +52,7 @@ const keyTextOf = cached(publicKeyFromPem);
  * @param message Bytes, or a string that was signed as UTF-8.
  * @param signature Bytes, or base64url without padding, as in a license.
  * @returns `false` for an invalid signature, an invalid key, or a key of another algorithm. None of these throws.
- * @throws `CRYPTO_UNSUPPORTED` in a browser without support for `alg`. The signature may still be valid.
+ * @throws `CRYPTO_UNSUPPORTED` if the browser or Node's OpenSSL lacks `alg`. The signature may still be valid.
  */
 export const verifySignature = async (
   alg: SignatureAlg,

@@ -123,6 +123,7 @@ export class SignatureCheck {
       await this.license(content.files);
       return undefined;
     } catch (error) {
+      if (isLicError(error, 'CRYPTO_UNSUPPORTED')) throw error;
       return {
         ...place,
         code: 'LICENSE_NOT_VALID',

@@ -64,7 +64,8 @@ export async function inspect(
     else show(found);
     return 0;
   } catch (error) {
-    if (!isLicError(error)) throw error;
+    // Without the algorithm, nothing is known about the license.
+    if (!isLicError(error) || error.code === 'CRYPTO_UNSUPPORTED') throw error;
     return refuse(error, texts.length > 1 ? texts[all.length]?.file : undefined, options);
   }
 }

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { constants, readdir, stat } from 'node:fs/promises';
 import { checkServerIdentity, featureGraceEndMs, type License, needsSharedLog, verifyLicenses } from '@lic/core';
-import { errorMessage, LicError } from '@lic/interfaces';
+import { errorMessage, isLicError, LicError } from '@lic/interfaces';
 import { noticeLine } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
 import { hasSharedLog } from '../../config/consensus-config.ts';
@@ -43,7 +43,7 @@ export async function checkServer(config: ServerConfig, licenseText?: string): P
     if (vendorKeys !== undefined) ({ license } = await verifyLicenses(text, vendorKeys));
   } catch (error) {
     findings.push(
-      (await hasLog(config))
+      !isLicError(error, 'CRYPTO_UNSUPPORTED') && (await hasLog(config))
         ? warning('license', `${errorMessage(error)} The server starts with the license in its log.`)
         : failed('license', error),
     );

@@ -15,14 +15,16 @@ export type TrialUse = 'mayStart' | 'ifBegun' | 'never';
 /** The errors of the vendor's service that keep a client from hosted seats. */
 const keyFailure = /^(?:LICENSE_KEY_.*|SALE_ENDED|ACTIVATION_UNAVAILABLE)$/;
 
+const isUnverified = (code: string): boolean => code === 'SERVER_NOT_TRUSTED' || code === 'CRYPTO_UNSUPPORTED';
+
 /** Whether an error of servers means that no trusted server has answered. */
 export const isOutage = ({ code }: LicError): boolean =>
-  code === 'NO_SERVER' || code === 'SERVER_NOT_TRUSTED' || keyFailure.test(code);
+  code === 'NO_SERVER' || isUnverified(code) || keyFailure.test(code);
 
 /** The servers that sent a welcome, but were not trusted. */
 function distrusted(error: LicError): readonly LinkFailure[] {
   const servers = isOutage(error) ? (error.details['servers'] as readonly LinkFailure[] | undefined) : undefined;
-  return servers?.filter(({ code }) => code === 'SERVER_NOT_TRUSTED') ?? [];
+  return servers?.filter(({ code }) => isUnverified(code)) ?? [];
 }
 
 export function areForeignServers(error: LicError, vendor: string | undefined): boolean {

@@ -14,6 +14,7 @@ import lic.client.internal.json.JsonObject;
 import lic.client.internal.json.JsonWriter;
 import lic.client.internal.license.Claim;
 import lic.client.internal.license.Vendor;
+import lic.client.internal.license.VerifyingKey;
 import lic.client.internal.runtime.Engine;
 import lic.client.internal.time.Clocks;
 
@@ -38,6 +39,7 @@ public final class Borrowing {
           "CLOSED",
           "SYSTEM",
           "SERVER_NOT_TRUSTED",
+          "CRYPTO_UNSUPPORTED",
           "PROTOCOL_UNSUPPORTED");
 
   /** A new borrow. */
@@ -198,7 +200,9 @@ public final class Borrowing {
     try {
       token = BorrowToken.verify(usable.token(), vendor);
     } catch (LicenseException cause) {
-      if (wallMs < BorrowToken.claimedUntilMs(usable.token())) {
+      if (VerifyingKey.isUnsupported(cause)) {
+        throw cause;
+      } else if (wallMs < BorrowToken.claimedUntilMs(usable.token())) {
         throw file.damaged(cause);
       }
       // An old borrow under a vendor key that has been retired.

@@ -124,10 +124,19 @@ public record License(
   private static void checkSignature(JsonObject file, List<VerifyingKey> vendorKeys) {
     JsonObject signature = file.object("signature");
     String signed = JsonWriter.canonical(file.with("signature", signature.without("value")));
+    LicenseException unsupported = null;
     for (VerifyingKey key : vendorKeys) {
-      if (key.verifies(signed, signature.text("value"))) {
-        return;
+      try {
+        if (key.verifies(signed, signature.text("value"))) {
+          return;
+        }
+      } catch (LicenseException cause) {
+        // A key of another algorithm may have signed it.
+        unsupported = cause;
       }
+    }
+    if (unsupported != null) {
+      throw unsupported;
     }
     throw new LicenseException(
         "LICENSE_SIGNATURE", "The license is not signed by this product's vendor, or was changed.");

@@ -107,6 +107,9 @@ public final class Trust {
     try {
       license = License.verify(welcome.text("license", ""), vendor.keys());
     } catch (LicenseException cause) {
+      if (VerifyingKey.isUnsupported(cause)) {
+        throw cause;
+      }
       throw distrust(
           cause.code().equals("LICENSE_SET")
               ? "its license files can't be combined"

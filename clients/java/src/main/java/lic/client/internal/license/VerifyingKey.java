@@ -40,9 +40,7 @@ public record VerifyingKey(PublicKey key, String written) {
       }
       throw new MalformedException("it begins with neither " + ED25519 + " nor " + RSA);
     } catch (NoSuchAlgorithmException cause) {
-      throw new LicenseException(
-          "CRYPTO_UNSUPPORTED",
-          "This Java runtime can't verify signatures. Add the module jdk.crypto.ec to it.");
+      throw unsupported(text);
     } catch (GeneralSecurityException cause) {
       throw new MalformedException("it is not a public key");
     }
@@ -53,7 +51,10 @@ public record VerifyingKey(PublicKey key, String written) {
     return Encodings.shortHash(written, 16);
   }
 
-  /** Whether the signature, in base64url, is by this key over the UTF-8 of the text. */
+  /**
+   * Whether the signature, in base64url, is by this key over the UTF-8 of the text. Throws {@code
+   * CRYPTO_UNSUPPORTED} if the runtime lacks the algorithm.
+   */
   public boolean verifies(String text, String signature) {
     try {
       byte[] bytes = Encodings.fromBase64url(signature);
@@ -72,9 +73,27 @@ public record VerifyingKey(PublicKey key, String written) {
       verifier.update(text.getBytes(StandardCharsets.UTF_8));
       // Some JDKs accept an Ed25519 signature with trailing zeros.
       return (isRsa || bytes.length == ED25519_SIGNATURE_BYTES) && verifier.verify(bytes);
+    } catch (NoSuchAlgorithmException cause) {
+      throw unsupported(written);
     } catch (GeneralSecurityException | MalformedException invalid) {
       return false;
     }
+  }
+
+  /** Whether the error says nothing about a signature, because its algorithm is unavailable. */
+  public static boolean isUnsupported(LicenseException error) {
+    return error.code().equals("CRYPTO_UNSUPPORTED");
+  }
+
+  private static LicenseException unsupported(String key) {
+    String lack =
+        key.startsWith(RSA)
+            ? "RSA-PSS signatures. Use a runtime with the security provider SunRsaSign"
+            : "Ed25519 signatures. Use a runtime with the security provider SunEC (before Java 22,"
+                + " in the module jdk.crypto.ec)";
+    return new LicenseException(
+        "CRYPTO_UNSUPPORTED",
+        "This Java runtime can't verify " + lack + ", and run it outside FIPS mode.");
   }
 
   private static PublicKey ed25519(byte[] bytes) throws GeneralSecurityException {

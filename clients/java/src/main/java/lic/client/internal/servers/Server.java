@@ -82,7 +82,8 @@ final class Server {
   /** Whether the last link has failed in a way that waiting does not change. */
   boolean hasFailedPermanently() {
     return failure != null
-        && Set.of("SERVER_NOT_TRUSTED", "PROTOCOL_UNSUPPORTED").contains(failure.code());
+        && Set.of("SERVER_NOT_TRUSTED", "PROTOCOL_UNSUPPORTED", "CRYPTO_UNSUPPORTED")
+            .contains(failure.code());
   }
 
   /** Forgets the failed link. The pause doubles, unless the link has worked for a long time. */

@@ -77,6 +77,7 @@ record FailedSource(Source name, LicenseException error, TrialUse trialUse)
   boolean isOutage() {
     return error.code().equals("NO_SERVER")
         || error.code().equals("SERVER_NOT_TRUSTED")
+        || error.code().equals("CRYPTO_UNSUPPORTED")
         || isKeyFailure(error);
   }
 
