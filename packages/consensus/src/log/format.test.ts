@@ -85,7 +85,7 @@ describe('formats', () => {
       const fixture = join(fixtures, `format-${formatVersion}`);
       const names = (await readdir(fixture)).sort();
       // The next segment is prepared in the background, and closing the store would abandon it.
-      await expect.poll(async () => (await readdir(dir)).sort(), { timeout: 30_000 }).toEqual(names);
+      await expect.poll(() => readdir(dir), { timeout: 30_000 }).toEqual(expect.arrayContaining(names));
       await store.close();
       expect((await readdir(dir)).sort()).toEqual(names);
       for (const file of await readdir(fixture))
