@@ -150,6 +150,7 @@ const commands = {
       ...args.filter((arg) => arg !== '--windows'),
     ),
   deb: artifact('deb', { needsBuild: false }),
+  rpm: artifact('rpm', { needsBuild: false }),
   // It builds by itself, after it has checked its settings.
   release: artifact('release', { needsBuild: false }),
   bump: artifact('bump', { needsBuild: false }),

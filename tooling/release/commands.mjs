@@ -16,6 +16,7 @@ import { setChartVersion } from './helm-chart.mjs';
 import { setJavaVersion } from './java-client.mjs';
 import { localNode, missingForWindows, nodeForWindows } from './node-builds.mjs';
 import { packSeparately } from './pack.mjs';
+import { makeRpm, missingForRpm, rpmKey } from './rpm.mjs';
 import { assertDescribedSince } from './undescribed-changes.mjs';
 import { lastRelease, missingCommit } from './versions.mjs';
 
@@ -57,6 +58,15 @@ export const windowsBinary = async (directory) => {
 export const deb = async (directory) => {
   const node = await localNode();
   report(await makeDeb(directory, node), node);
+};
+
+/** @param {string} directory */
+export const rpm = async (directory) => {
+  const missing = missingForRpm();
+  if (missing !== '') throw new StepError(`Making the RPM ${missing}`);
+  const key = await rpmKey();
+  const node = await localNode();
+  report(await makeRpm(directory, node, { key }), node);
 };
 
 /** Loaded on demand, since an installation from git needs none of it. @param {string} directory */

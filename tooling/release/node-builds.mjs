@@ -27,7 +27,7 @@ export const fuse = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
 
 const windowsNodeSha256 = 'ae1a50511be58e987483fdbc12125407443926d2d394669ade2352776e920dd3';
 
-/** For `npm run binary` and `npm run deb`. */
+/** For `npm run binary`, `npm run deb` and `npm run rpm`. */
 export const localNode = async () =>
   inspect(supplied('LIC_NODE') ?? { path: process.execPath, origin: 'the Node that ran the build' }, process.platform);
 

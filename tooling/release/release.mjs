@@ -21,6 +21,7 @@ import { unpackedOpenssl } from './openssl.mjs';
 import { packAll, writeAddScript } from './pack.mjs';
 import { makeParts, missingTool } from './parts.mjs';
 import { writeReleaseNotes } from './release-notes.mjs';
+import { makeRpm, missingForRpm, rpmKey } from './rpm.mjs';
 import { writeSbom } from './sbom.mjs';
 import { assertDescribedSince } from './undescribed-changes.mjs';
 import { lastRelease, missingCommit } from './versions.mjs';
@@ -31,6 +32,7 @@ import { lastRelease, missingCommit } from './versions.mjs';
 export const release = async (directory) => {
   // What the releaser supplies is checked before the long build.
   const key = await signingKey();
+  const gpgKey = await rpmKey();
   const node = await releaseNode();
   const noWindows = process.platform === 'win32' ? undefined : missingForWindows();
   const nodes = noWindows === '' ? [node, await nodeForWindows()] : [node];
@@ -49,6 +51,7 @@ export const release = async (directory) => {
     ...nodes.map(executablePart),
     { name: 'lic.exe', missing: noWindows ?? '' },
     debianPart(node),
+    rpmPart(node, gpgKey),
     { name: 'the Helm chart', make: packChart },
     { name: 'the manual', make: packSite },
     ...clientParts(),
@@ -60,6 +63,8 @@ export const release = async (directory) => {
   const { version } = manifestOf(root);
   console.log(`\nlic ${version} is in ${directory}.`);
   console.log(key === undefined ? 'SHA256SUMS is not signed: LIC_RELEASE_KEY names no key.' : 'SHA256SUMS is signed.');
+  if (missingForRpm() === '')
+    console.log(gpgKey === undefined ? 'The RPM is not signed: LIC_RPM_KEY names no key.' : 'The RPM is signed.');
   if (pendingChanges().length > 0)
     console.log(`The release contains changes since ${version}. Before you publish: npm run bump`);
   for (const text of [...nodes.map((one) => endOfLifeWarning(one.version, Date.now())), warning])
@@ -77,6 +82,13 @@ const debianPart = (node) => ({
   name: 'the Debian package',
   missing: process.platform === 'linux' ? missingTool('dpkg-deb') : 'needs Linux',
   make: async (directory) => [await makeDeb(directory, node, join(directory, 'lic'))],
+});
+
+/** @param {NodeBuild} node @param {string | undefined} key @returns {import('./parts.mjs').Part} */
+const rpmPart = (node, key) => ({
+  name: 'the RPM',
+  missing: missingForRpm(),
+  make: async (directory) => [await makeRpm(directory, node, { binary: join(directory, 'lic'), key })],
 });
 
 /** @returns {import('./parts.mjs').Part[]} */

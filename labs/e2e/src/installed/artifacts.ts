@@ -79,15 +79,23 @@ export async function missingInRelease(name: string): Promise<string> {
     : `needs the tools for ${name}: see docs/reference/release-files.md`;
 }
 
-/** The release's Debian package, which has the pinned Node. `LIC_DEB` names another. */
-export async function releasedDeb(): Promise<string> {
-  return process.env.LIC_DEB ?? (await sh('realpath -e lic_*.deb', await releaseDirectory())).trim();
+/** The kinds of package, by their extensions and their npm scripts. */
+export const packageFormats = ['deb', 'rpm'] as const;
+export type PackageFormat = (typeof packageFormats)[number];
+
+/** `LIC_DEB` and `LIC_RPM` name packages that exist already. */
+const suppliedPackage = (format: PackageFormat) => process.env[`LIC_${format.toUpperCase()}`];
+
+/** The release's package, which has the pinned Node. */
+export async function releasedPackage(format: PackageFormat): Promise<string> {
+  return suppliedPackage(format) ?? (await sh(`realpath -e lic*.${format}`, await releaseDirectory())).trim();
 }
 
-/** The package that `npm run deb` makes. `LIC_DEB` names one that exists already. */
-export async function builtDeb(): Promise<string> {
-  if (process.env.LIC_DEB !== undefined) return process.env.LIC_DEB;
-  const directory = await madeOnce('deb', (path) => sh(`npm run deb -- '${path}'`, repository));
+/** The package that `npm run deb` or `npm run rpm` makes. */
+export async function builtPackage(format: PackageFormat): Promise<string> {
+  const supplied = suppliedPackage(format);
+  if (supplied !== undefined) return supplied;
+  const directory = await madeOnce(format, (path) => sh(`npm run ${format} -- '${path}'`, repository));
   return join(directory, ...readdirSync(directory));
 }
 

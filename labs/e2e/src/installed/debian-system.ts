@@ -8,7 +8,7 @@ import { asDaemon } from '@lic/support/daemon';
 import { RunningProcess } from '@lic/support/lic-process';
 import { outputOf, sh } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
-import { madeOnce, releasedDeb } from './artifacts.ts';
+import { madeOnce, releasedPackage } from './artifacts.ts';
 
 /** Why there can be no {@link DebianSystem} here, as the reason of a skipped test. Undefined if there can be one. */
 export const whyNoDebian =
@@ -73,7 +73,7 @@ export class DebianSystem implements AsyncDisposable {
 
   /** With the Debian package installed. Its file stays at `/tmp/lic.deb`. */
   static async withLic(): Promise<DebianSystem> {
-    const deb = await releasedDeb();
+    const deb = await releasedPackage('deb');
     const system = await DebianSystem.make();
     await copyFile(deb, system.at('/tmp/lic.deb'));
     await system.sh('apt-get install -y /tmp/lic.deb');

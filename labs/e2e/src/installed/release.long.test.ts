@@ -5,7 +5,7 @@ import { missingForJava } from '@lic/support/java-build';
 import { sh } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { describe, expect, it } from 'vitest';
-import { buildMsMax, missingInRelease, releaseDirectory, releasedDeb } from './artifacts.ts';
+import { buildMsMax, missingInRelease, releaseDirectory, releasedPackage } from './artifacts.ts';
 
 const read = async (name: string) => readFileSync(join(await releaseDirectory(), name), 'latin1');
 
@@ -63,7 +63,7 @@ describe('a release', { timeout: buildMsMax }, () => {
   });
 
   it('has a changelog without links into the repository in the Debian package', async () => {
-    const script = `dpkg-deb --fsys-tarfile '${await releasedDeb()}' | tar -xO ./usr/share/doc/lic/changelog.gz | gunzip`;
+    const script = `dpkg-deb --fsys-tarfile '${await releasedPackage('deb')}' | tar -xO ./usr/share/doc/lic/changelog.gz | gunzip`;
     const text = await sh(script, await releaseDirectory());
     expect(text).toContain(`\n## ${productVersion}\n`);
     expect(text).not.toContain('](docs/');

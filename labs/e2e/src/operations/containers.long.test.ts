@@ -2,7 +2,7 @@ import { sh } from '@lic/support/shell';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
 import * as z from 'zod';
-import { buildMsMax, builtDeb } from '../installed/artifacts.ts';
+import { buildMsMax, builtPackage } from '../installed/artifacts.ts';
 import { DebianSystem, whyNoDebian } from '../installed/debian-system.ts';
 import { instructions } from '../installed/dockerfile.ts';
 import { machineArchive, missingForMachines } from './machine.ts';
@@ -20,7 +20,7 @@ const serviceSchema = z.object({
 
 /** The last stage of the Dockerfile, with the executable of the package and the init that an engine adds. */
 async function buildImage(image: DebianSystem): Promise<void> {
-  await sh(`dpkg --fsys-tarfile '${await builtDeb()}' | tar -x ./usr/bin/lic`, image.at('/'));
+  await sh(`dpkg --fsys-tarfile '${await builtPackage('deb')}' | tar -x ./usr/bin/lic`, image.at('/'));
   await sh(`tar -xf '${await machineArchive()}' ./usr/bin/tini && touch etc/hosts`, image.at('/'));
   for (const script of instructions('RUN')) await image.sh(script);
 }

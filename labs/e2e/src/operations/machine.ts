@@ -5,9 +5,10 @@ import { spawnSync } from '@lic/support/children';
 import { type LabHost, missingForNetworkLab } from '@lic/support/network-lab';
 import { outputOf, sh } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import type { PackageFormat } from '../installed/artifacts.ts';
 import { debianArchive } from '../installed/debian-system.ts';
 import { Nspawn } from './nspawn.ts';
-import { block } from './page.ts';
+import { block, blocks } from './page.ts';
 
 /** A Debian with `sudo`. The packages that the page installs are in apt's cache, since the machines have no route to a mirror. */
 export const machineArchive = (): Promise<string> =>
@@ -19,9 +20,9 @@ export const machineArchive = (): Promise<string> =>
 
 /** What this machine lacks to boot a {@link Machine}. Empty if it lacks nothing. */
 export const missingForMachines = (): string =>
-  spawnSync('which', ['apt', 'sudo', 'systemd-nspawn', 'openssl']).status === 0
+  spawnSync('which', ['apt', 'sudo', 'systemd-nspawn', 'openssl', 'rpmbuild']).status === 0
     ? missingForNetworkLab()
-    : 'needs Debian with sudo, systemd-container and openssl';
+    : 'needs Debian with sudo, systemd-container, openssl and rpm';
 
 /** How a {@link Machine} is made. */
 export interface MachineOptions {
@@ -29,6 +30,8 @@ export interface MachineOptions {
   readonly image?: string | undefined;
   /** It gets a private view of this machine's Debian, since making a minimal one takes a minute. */
   readonly isQuick?: boolean;
+  /** The package that it installs. `rpm` needs `isQuick`, since a minimal Debian has no rpm. Default: `deb`. */
+  readonly format?: PackageFormat;
 }
 
 const skeleton = `chmod 755 . && mkdir -m 1777 tmp
@@ -51,18 +54,26 @@ const masksOn = (root: string): string =>
 
 const home = '/home/licadmin';
 
+/** What an administrator's commands meet on RHEL: dnf and no apt, a shorter path in sudo, and another profile. */
+const likeRhel = `mv /usr/local/bin/dnf /usr/bin && rm /usr/bin/apt
+  echo 'Defaults secure_path=/sbin:/bin:/usr/sbin:/usr/bin' >/etc/sudoers.d/path
+  install -o licadmin -m 644 /dev/null ${home}/.bash_profile`;
+
 /** A Debian that systemd has booted, with its own host name and address. Disposing of it is the loss of the machine. */
 export class Machine implements AsyncDisposable {
   readonly #root: TemporaryDirectory;
   readonly #container: Nspawn;
+  readonly #format: PackageFormat;
 
-  private constructor(root: TemporaryDirectory, container: Nspawn) {
+  private constructor(root: TemporaryDirectory, container: Nspawn, format: PackageFormat) {
+    this.#format = format;
     this.#root = root;
     this.#container = container;
   }
 
   /** `hosts`: its /etc/hosts. */
-  static async boot(host: LabHost, hosts: string, { image, isQuick = false }: MachineOptions): Promise<Machine> {
+  static async boot(host: LabHost, hosts: string, options: MachineOptions): Promise<Machine> {
+    const { image, isQuick = false, format = 'deb' } = options;
     const root = await TemporaryDirectory.make();
     if (isQuick) await sh(skeleton, root.path);
     else await outputOf(['tar', '--numeric-owner', '-xf', await machineArchive()], root.path);
@@ -76,7 +87,7 @@ export class Machine implements AsyncDisposable {
       prepare: [...(isQuick ? overlaysOn(root.path) : []), masksOn(root.path)].join('\n'),
       options: image === undefined ? '' : `--bind-ro=${image}:/image`,
     });
-    const machine = new Machine(root, container);
+    const machine = new Machine(root, container, format);
     try {
       await container.booted();
       await machine.#inside(
@@ -84,6 +95,7 @@ export class Machine implements AsyncDisposable {
         `useradd --create-home --key HOME_MODE=0700 licadmin
         echo 'licadmin ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/licadmin`,
       );
+      if (format === 'rpm') await machine.#inside('root', likeRhel);
       return machine;
     } catch (error) {
       await machine[Symbol.asyncDispose]();
@@ -98,9 +110,10 @@ export class Machine implements AsyncDisposable {
     await this.#container.booted();
   }
 
-  /** Runs the block of the page that has this name. `key` takes the place of its license key. */
+  /** Runs the block of the page that has this name, or its variant for this machine's package. `key` takes the place of its license key. */
   run(name: string, key = 'KEY'): Promise<string> {
-    return this.sh(block(name).replace(' KEY ', ` ${key} `));
+    const variant = blocks.find((one) => one.name === `${name}-${this.#format}`);
+    return this.sh((variant?.text ?? block(name)).replace(' KEY ', ` ${key} `));
   }
 
   /** Runs a script in the administrator's login shell, and resolves to its standard output. Rejects if one of its lines fails. */

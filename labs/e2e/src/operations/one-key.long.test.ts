@@ -1,6 +1,7 @@
 import { excerptPattern } from '@lic/support/console-blocks';
 import { until } from '@lic/support/waiting';
 import { expect, it } from 'vitest';
+import { packageFormats } from '../installed/artifacts.ts';
 import { Vendor } from '../setup/vendor.ts';
 import { missingForMachines } from './machine.ts';
 import { block } from './page.ts';
@@ -8,11 +9,11 @@ import { eventually, Site } from './site.ts';
 
 const missing = missingForMachines();
 
-it('one key leads to a seat that is held through a renewal and a replaced server', { timeout: 900_000 }, async ({
-  skip,
-}) => {
+const title = 'with the %s, one key leads to a seat that is held through a renewal and a replaced server';
+
+it.for(packageFormats)(title, { timeout: 900_000 }, async (format, { skip }) => {
   skip(missing !== '', missing);
-  await using site = await Site.make({ isQuick: true });
+  await using site = await Site.make({ isQuick: true, format });
   await using acme = await Vendor.make('acme');
   await site.boot();
   const { admin, servers } = site;
@@ -68,18 +69,14 @@ it('one key leads to a seat that is held through a renewal and a replaced server
   await servers[2].sh('sudo systemctl reload lic');
   await eventually('the renewal', () => servers[2].sh('grep -q example-0003 /etc/lic/license.lic'));
 
-  const job = 'lic run --feature compare -- echo granted || echo FAILED';
-  const load = admin.sh(`for user in 1 2; do until [ -e stop ]; do ${job}; done >>jobs & done; wait`);
+  const stopLoad = await site.load();
   await acme.run('issue', 'example', '--add', 'studio=3');
-  await eventually('the load', () => admin.sh('grep granted jobs'));
   // A server's own pull may come first.
   expect(await servers[1].run('pull')).toMatch(/^acme: .*(example-0004.* added|up to date)/);
   expect((await status()).pools).toMatchObject([{ count: 28 }]);
   await acme.run('issue', 'example', '--add', 'studio=2');
   await servers[2].sh('sudo systemctl enable --now lic-pull.timer && sudo systemctl start lic-pull');
-  await admin.sh('touch stop');
-  await load;
-  expect(String(await admin.get('jobs'))).toMatch(/^(granted\n)+$/);
+  expect(await stopLoad()).toMatch(/^(granted\n)+$/);
 
   const successor = await site.replaceServer(2);
   await successor.run('install');

@@ -36,7 +36,8 @@ const quotes = [
 ];
 
 it('every block of commands in docs/operations has a name, by which a test runs it', () => {
-  expect(scripts.filter(({ name }) => !tests.includes(`.run('${name}'`))).toEqual([]);
+  // A machine with the RPM runs a block's variant in its place.
+  expect(scripts.filter(({ name }) => !tests.includes(`.run('${name.replace(/-rpm$/, '')}'`))).toEqual([]);
   expect(new Set(scripts.map(({ name }) => name)).size).toBe(scripts.length);
 });
 

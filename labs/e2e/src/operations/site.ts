@@ -5,9 +5,10 @@ import { sh } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
 import { expect } from 'vitest';
-import { builtDeb } from '../installed/artifacts.ts';
+import { builtPackage } from '../installed/artifacts.ts';
 import type { Vendor } from '../setup/vendor.ts';
 import { Machine, type MachineOptions } from './machine.ts';
+import { packageFiles } from './packages.ts';
 
 const names = ['lic1', 'lic2', 'lic3'] as const;
 type Three<Value> = [Value, Value, Value];
@@ -69,7 +70,8 @@ export class Site implements AsyncDisposable {
     const hosts = ['admin', ...names].map((one) => `${this.lab.host(one).address} ${one}.example.com ${one}\n`);
     const machine = await Machine.boot(this.lab.host(name), `127.0.0.1 localhost\n${hosts.join('')}`, this.#options);
     this.#machines.push(machine);
-    await machine.put('lic_1_all.deb', await readFile(await builtDeb()));
+    const { format = 'deb' } = this.#options;
+    await machine.put(packageFiles[format], await readFile(await builtPackage(format)));
     for (const introduce of this.#published) await introduce(machine);
     return machine;
   }
@@ -121,6 +123,20 @@ export class Site implements AsyncDisposable {
       expect(await this.admin.sh('lic status')).toMatch(/^In sync: .* term \d+\.\n/),
     );
     expect(await this.admin.run('try')).toContain('at work under a seat');
+  }
+
+  /** Lets two users run one job after the other. The result stops them, and resolves to a line for each job. */
+  async load(): Promise<() => Promise<string>> {
+    const job = 'lic run --feature compare -- echo granted || echo FAILED';
+    const users = this.admin.sh(`for user in 1 2; do until [ -e stop ]; do ${job}; done >>jobs & done; wait`);
+    // If the test fails first, the machine is gone.
+    users.catch(() => {});
+    await eventually('the load', () => this.admin.sh('grep granted jobs'));
+    return async () => {
+      await this.admin.sh('touch stop');
+      await users;
+      return String(await this.admin.get('jobs'));
+    };
   }
 
   /** Moves the first secret from lic1 to the admin machine, and writes the profile there. */

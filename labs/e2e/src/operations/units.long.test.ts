@@ -7,6 +7,7 @@ import { whyNoDebian } from '../installed/debian-system.ts';
 import { between } from '../released/releases.ts';
 import { Vendor } from '../setup/vendor.ts';
 import { missingForMachines } from './machine.ts';
+import { laterPackage } from './packages.ts';
 import { eventually, Site } from './site.ts';
 
 const missing = whyNoDebian ?? missingForMachines();
@@ -31,8 +32,7 @@ it.for(between('0.5.0'))('upgrades $version after lic setup', { timeout }, async
   const [configured, oldPid] = [await config(), await pid()];
 
   // Standard input is closed, so a prompt fails the command. A changed template is what would cause one.
-  await server.sh(`dpkg-deb -R lic_1_all.deb next && echo '# changed' | tee -a $(find next -name config.yaml)
-    dpkg-deb --root-owner-group -Znone -b next next.deb`);
+  await server.put('next.deb', await readFile(await laterPackage('deb')));
   const upgrade = await server.sh('sudo dpkg -i next.deb 2>&1');
   expect(upgrade).toContain('Running services use the earlier version');
   expect(upgrade).not.toMatch(/warning|is stopped/);
