@@ -9,6 +9,8 @@ const headBytes = 4_096;
 
 /** Explains why `command` did not start. The system reports a missing interpreter as if the program were missing. */
 export function startError(command: string, path: string | undefined, cause: unknown): LicError {
+  // The checks of a batch file give their own reason.
+  if (cause instanceof LicError) return cause;
   if (errorCode(cause) !== 'ENOENT')
     return new LicError('PROGRAM_NOT_EXECUTABLE', `${command}: it can't be executed (${errorCode(cause)})`, { cause });
   const candidates = command.includes('/') ? [command] : (path ?? '').split(delimiter).map((to) => join(to, command));
