@@ -12,6 +12,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 
 const timeout = 90_000;
 const hasTools = process.platform === 'linux' && existsSync('/usr/bin/perl');
+const hasStrace = spawnSync('strace', ['-o', '/dev/null', 'true']).status === 0;
 let triad: TriadUnderTest;
 
 const licWith = (args: string): string => `${process.execPath} ${lic} ${args} --`;
@@ -212,6 +213,23 @@ describe.skipIf(!hasTools)(`a program under lic${hasTools ? '' : ' (needs Linux 
     process.kill(parent, 'SIGKILL');
     expect(await exitCodeOf(child)).toBe(137);
     await until('the end of the program', async () => !isAlive(program) || undefined);
+  });
+
+  describe.skipIf(!hasStrace)(`whose parent is slow to report its start${hasStrace ? '' : ' (needs strace)'}`, () => {
+    const slowFork = 'strace -DD -f -qq -o /dev/null -e trace=clone -e inject=clone:delay_exit=1s';
+    const start = () => startCounter(`${slowFork} $RUN perl -e "$COUNTER"`);
+
+    it('gets a signal to the group once', async () => {
+      const { signalsAfter, group } = await start();
+      expect(await signalsAfter(() => process.kill(-group, 'SIGUSR1'))).toEqual(['USR1']);
+    });
+
+    it('does not outlive its seat if that parent is killed', async () => {
+      const { child, parent, program } = await start();
+      process.kill(parent, 'SIGKILL');
+      expect(await exitCodeOf(child)).toBe(137);
+      await until('the end of the program', async () => !isAlive(program) || undefined);
+    });
   });
 
   const withOtherLoader = (): Buffer =>

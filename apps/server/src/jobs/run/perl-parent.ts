@@ -15,8 +15,9 @@ const askAgainMs = 100;
  * loads no module, so it starts in about a millisecond. The command and the environment come through a socket, since
  * every user can read a command line. Its name mentions neither lic nor Perl, so that `pkill` hits it by neither.
  *
- * A signal from before the fork has not reached the program, so it is not reported. Perl runs pending handlers in the
- * order of their numbers, so the report of SIGSYS, which has the highest, follows all others.
+ * A signal from before the fork has not reached the program, so it is not reported. Nothing may come between the fork
+ * and the assignment of its result, because Perl runs pending handlers at a condition. It runs them in the order of
+ * their numbers, so the report of SIGSYS, which has the highest, follows all others.
  */
 const script = `
 open my $peer, '+<&=', shift or exit 1;
@@ -35,8 +36,10 @@ chomp(my @command = fields);
 chomp(my @variables = fields);
 readline $peer or exit;
 pipe my $failure, my $failed or tell_peer('failed', $! + 0), exit;
-$pid = fork // (tell_peer('failed', $! + 0), exit);
+$pid = fork;
+defined $pid or tell_peer('failed', $! + 0), exit;
 if (!$pid) {
+  tell_peer 'forked', $$;
   $SIG{$_} = 'DEFAULT' for @ARGV;
   $SIG{$_} = 'IGNORE' for @ignored;
   %ENV = ();
@@ -81,6 +84,8 @@ export class PerlParent extends EventEmitter<ParentEvents> {
   readonly #child: ChildProcess;
   readonly #socket: Duplex;
   #hasStarted = false;
+  /** The program, from its own report until the parent's. On a busy machine it can run long before that. */
+  #unreportedPid: number | undefined;
   #flushed: Promise<void> | undefined;
 
   private constructor(child: ChildProcess, pid: number, socket: Duplex) {
@@ -95,7 +100,15 @@ export class PerlParent extends EventEmitter<ParentEvents> {
       rest = lines.pop() ?? '';
       for (const line of lines) this.#report(line);
     });
-    child.on('close', (_, signal) => this.emit('gone', signal));
+    // SIGSTOP may have gone to the whole group before the parent's report, and SIGCONT only to this process.
+    const wake = (): void => void child.kill('SIGCONT');
+    process.on('SIGCONT', wake);
+    this.once('started', () => process.off('SIGCONT', wake));
+    child.on('close', (_, signal) => {
+      process.off('SIGCONT', wake);
+      if (this.#unreportedPid !== undefined) this.emit('started', this.#unreportedPid);
+      this.emit('gone', signal);
+    });
   }
 
   /** Undefined without Linux and Perl. It gets the descriptors in `stdio`, and reports the `signals` that it receives. */
@@ -143,6 +156,7 @@ export class PerlParent extends EventEmitter<ParentEvents> {
 
   #report(line: string): void {
     const [kind, value] = line.split(' ');
+    if (kind !== 'signal') this.#unreportedPid = kind === 'forked' ? Number(value) : undefined;
     if (value === 'SIGSYS') this.emit('flushed');
     else if (kind === 'started' || kind === 'failed' || kind === 'ended') this.emit(kind, Number(value));
     else if (kind === 'signal') {
