@@ -1,8 +1,9 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { type FirewallHost, firewalldAdvice } from '../../system/services/firewalld.ts';
 import { lic } from '../../testing/printed.ts';
 import { serverDirectory } from '../../testing/server-directory.ts';
-import { checkFirewall, type FirewallHost, firewallAdvice } from './check-firewall.ts';
+import { checkFirewall } from './check-firewall.ts';
 
 /** A machine with the RPM and a running firewalld, whose zone has these entries. */
 const hostWith = (...entries: readonly string[]): FirewallHost => ({
@@ -10,7 +11,7 @@ const hostWith = (...entries: readonly string[]): FirewallHost => ({
   hasServiceFile: true,
   succeeds: (program, option) => program === 'systemctl' || entries.some((entry) => option === `--query-${entry}`),
 });
-const commandFor = (ports: readonly number[], host: FirewallHost) => firewallAdvice(ports, host)?.split('run: ')[1];
+const commandFor = (ports: readonly number[], host: FirewallHost) => firewalldAdvice(ports, host)?.split('run: ')[1];
 
 it('adds the service for the default ports, after the reload that firewalld needs to find it', () => {
   expect(commandFor([7412, 7411], hostWith())).toBe(
@@ -34,11 +35,11 @@ it.each([
   ['the ports are allowed', hostWith('port=7411/tcp', 'port=7412/tcp')],
   ['firewalld is not running', { ...hostWith(), succeeds: () => false }],
 ])('has no advice if %s', (_, host) => {
-  expect(firewallAdvice([7411, 7412], host)).toBeUndefined();
+  expect(firewalldAdvice([7411, 7412], host)).toBeUndefined();
 });
 
 it('does not claim that a port is blocked if it may not ask', () => {
-  expect(firewallAdvice([7411], { ...hostWith(), isRoot: false })).toContain('may block TCP port 7411');
+  expect(firewalldAdvice([7411], { ...hostWith(), isRoot: false })).toContain('may block TCP port 7411');
 });
 
 it.skipIf(process.platform === 'win32')(
