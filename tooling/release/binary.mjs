@@ -6,6 +6,7 @@ import { root, succeed } from '../workspace/process.mjs';
 import { inTemporaryDirectory, write, writeJson } from './files.mjs';
 import { fuse } from './node-builds.mjs';
 import { componentsOf, noticesOf } from './sbom.mjs';
+import { serviceHostNotices } from './service-host.mjs';
 import { withoutSignature } from './windows-target.mjs';
 
 /** @typedef {import('./node-builds.mjs').NodeBuild} NodeBuild */
@@ -72,6 +73,6 @@ export const writeLicenseTexts = (directory, node) => {
   // `lic.exe` may share the directory with this system's executable, which has another Node.
   const notices = join(directory, `THIRD-PARTY-LICENSES${node.platform === process.platform ? '' : '-WINDOWS'}`);
   cpSync(join(root, 'LICENSE'), license);
-  write(notices, binaryNotices(node));
+  write(notices, `${binaryNotices(node)}${node.platform === 'win32' ? `\n${serviceHostNotices()}` : ''}`);
   return [license, notices];
 };

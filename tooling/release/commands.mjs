@@ -17,6 +17,7 @@ import { setJavaVersion } from './java-client.mjs';
 import { localNode, missingForWindows, nodeForWindows } from './node-builds.mjs';
 import { packSeparately } from './pack.mjs';
 import { makeRpm, missingForRpm, rpmKey } from './rpm.mjs';
+import { buildServiceHost, missingForServiceHost } from './service-host.mjs';
 import { assertDescribedSince } from './undescribed-changes.mjs';
 import { lastRelease, missingCommit } from './versions.mjs';
 
@@ -41,6 +42,10 @@ export const pack = async (directory) => {
 const binaryOf = async (directory, node) => {
   report(await makeBinary(directory, node), node);
   writeLicenseTexts(directory, node);
+  if (node.platform !== 'win32') return;
+  const missing = missingForServiceHost();
+  if (missing === '') console.log(`Wrote ${await buildServiceHost(directory)}`);
+  else console.error(`Skipped lic-service-host.exe, without which lic.exe can't install a service: it ${missing}`);
 };
 
 /** @param {string} directory */

@@ -23,6 +23,7 @@ import { makeParts, missingTool } from './parts.mjs';
 import { writeReleaseNotes } from './release-notes.mjs';
 import { makeRpm, missingForRpm, rpmKey } from './rpm.mjs';
 import { writeSbom } from './sbom.mjs';
+import { buildServiceHost, missingForServiceHost } from './service-host.mjs';
 import { assertDescribedSince } from './undescribed-changes.mjs';
 import { lastRelease, missingCommit } from './versions.mjs';
 
@@ -50,6 +51,7 @@ export const release = async (directory) => {
     { name: 'the script that adds them to a project', make: () => [writeAddScript(directory)] },
     ...nodes.map(executablePart),
     { name: 'lic.exe', missing: noWindows ?? '' },
+    serviceHostPart(nodes),
     debianPart(node),
     rpmPart(node, gpgKey),
     { name: 'the Helm chart', make: packChart },
@@ -75,6 +77,13 @@ export const release = async (directory) => {
 const executablePart = (node) => ({
   name: `the executable for ${node.platform}, with Node ${node.version} (${node.origin})`,
   make: async (directory) => [await makeBinary(directory, node), ...writeLicenseTexts(directory, node)],
+});
+
+/** @param {readonly NodeBuild[]} nodes @returns {import('./parts.mjs').Part} */
+const serviceHostPart = (nodes) => ({
+  name: 'lic-service-host.exe',
+  missing: nodes.some(({ platform }) => platform === 'win32') ? missingForServiceHost() : 'needs lic.exe',
+  make: async (directory) => [await buildServiceHost(directory)],
 });
 
 /** @param {NodeBuild} node @returns {import('./parts.mjs').Part} */
