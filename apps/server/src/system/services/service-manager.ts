@@ -28,6 +28,8 @@ export interface ServiceCommands {
 export interface ServiceManager {
   /** The standard place of the first vendor's configuration. Each further one is `NAME/config.yaml` beside it. */
   readonly firstConfig: string;
+  /** Whether a package installs a sample at that path, so that the standard place exists before any server does. */
+  readonly hasSampleConfig: boolean;
   /** Undefined for a configuration outside the standard place. Pure. */
   standardService(config: string): StandardService | undefined;
   /** Whether this installation of lic includes what a service needs. A container and the npm package don't. */
@@ -47,8 +49,15 @@ export interface ServiceManager {
   stop(config: string): void;
   state(config: string): ServiceState;
   readonly commands: ServiceCommands;
-  /** Parts of messages: who may change services, and the sentence opening that says how to become that user. */
-  readonly words: { readonly administrator: string; readonly elevate: string };
+  /** Parts of messages. */
+  readonly words: {
+    /** The system's term for a service. */
+    readonly service: string;
+    /** Who may change services. */
+    readonly administrator: string;
+    /** The sentence opening that says how to become that user. */
+    readonly elevate: string;
+  };
   /** How to open those of the TCP ports that the firewall may block; undefined if there are none. Changes nothing. */
   firewallAdvice(ports: readonly number[]): string | undefined;
 }

@@ -7,6 +7,7 @@ import type { ServiceManager, StandardService } from './service-manager.ts';
 /** The services of the Debian package and the RPM, which install the units and their directories. */
 export const systemd: ServiceManager = {
   firstConfig: '/etc/lic/config.yaml',
+  hasSampleConfig: true,
   standardService,
   get isPackaged() {
     return existsSync('/lib/systemd/system/lic.service');
@@ -35,7 +36,7 @@ export const systemd: ServiceManager = {
     asAdministrator: (command) => `sudo ${command}`,
     asServiceAccount: (command) => `sudo -u lic ${command}`,
   },
-  words: { administrator: 'root', elevate: 'Use sudo' },
+  words: { service: 'unit', administrator: 'root', elevate: 'Use sudo' },
   firewallAdvice: (ports) => firewalldAdvice(ports),
 };
 

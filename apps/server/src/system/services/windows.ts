@@ -11,6 +11,7 @@ export function windowsServices(programData = process.env['ProgramData'] ?? 'C:\
   };
   return {
     firstConfig: configOf('lic'),
+    hasSampleConfig: false,
     standardService: (config) => standardService(root, config),
     isPackaged: false,
     isAvailable: false,
@@ -31,7 +32,7 @@ export function windowsServices(programData = process.env['ProgramData'] ?? 'C:\
       asAdministrator: (command) => command,
       asServiceAccount: (command) => command,
     },
-    words: { administrator: 'an administrator', elevate: 'Use an elevated prompt' },
+    words: { service: 'service', administrator: 'an administrator', elevate: 'Use an elevated prompt' },
     firewallAdvice: () => undefined,
   };
 }
