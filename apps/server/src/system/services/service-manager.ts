@@ -40,6 +40,12 @@ export interface ServiceManager {
   isPrivileged(): boolean;
   /** Makes the directory of a configuration safe for secrets. Called before the first one is written. Idempotent. */
   prepare(config: string): void;
+  /** Throws if other users can access this key or data directory of a configuration, and `prepare` won't change that. */
+  assertPrivate(config: string, path: string): void;
+  /** Lets all users read a service's configuration, license or vendor key that has been replaced. Never rejects. */
+  keepReadable(path: string): Promise<void>;
+  /** Whether `lic service` installs the services. Otherwise a package does. */
+  readonly isSelfInstalled: boolean;
   /** Makes the service start at boot. Idempotent. */
   install(config: string): void;
   /** Stops and removes the service, but keeps its keys and data. */

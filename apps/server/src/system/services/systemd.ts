@@ -18,6 +18,9 @@ export const systemd: ServiceManager = {
   isPrivileged: () => process.geteuid?.() === 0,
   // The package has given /etc/lic to the service's account, and each secret is created with a private mode.
   prepare() {},
+  assertPrivate() {},
+  async keepReadable() {},
+  isSelfInstalled: false,
   install: (config) => change(config, ['enable'], 'did not start'),
   uninstall: (config) => change(config, ['disable', '--now'], 'did not stop'),
   start: (config) => change(config, ['start'], 'did not start'),
