@@ -8,9 +8,10 @@ import { logOptions } from '../daemon/log-options.ts';
 import { listServers } from '../remote/server-list.ts';
 import { planRestore } from '../site/backup/plan-restore.ts';
 import { addressServers } from '../site/setup/server-addresses.ts';
-import { unitOf } from '../site/setup/start-command.ts';
 import { ownCommand } from '../system/own-command.ts';
 import { installPlugIns, type PlugIns } from '../system/plug-ins.ts';
+import { serviceOf } from '../system/services/standard-place.ts';
+import { services } from '../system/services/this-system.ts';
 
 const serving =
   (...schemes: string[]): TransportFactory =>
@@ -83,5 +84,6 @@ it('starts the same program, and never the stock service', () => {
   process.execArgv = ['--inspect', '--inspect-port', '9230', '--import', 'tsx'];
   build({});
   expect(ownCommand('status')).toEqual([process.execPath, ['--import', 'tsx', process.argv[1], 'status']]);
-  expect(unitOf('/etc/lic/config.yaml', true)).toBeUndefined();
+  using _packaged = vi.spyOn(services, 'isPackaged', 'get').mockReturnValue(true);
+  expect(serviceOf(services.firstConfig)).toBeUndefined();
 });

@@ -1,5 +1,6 @@
 // A machine's configurations are the list of its site: the first vendor's, and `NAME/config.yaml` beside it for each
 // further vendor. Nothing is registered anywhere, so no list can be out of date.
+
 import { readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { splitLicenses } from '@lic/core';
@@ -10,9 +11,9 @@ import { parseYaml } from '../files/parse-yaml.ts';
 import { readText } from '../files/read-file.ts';
 import { readVendorKey } from '../keys/key-files.ts';
 import { readLicenses } from '../keys/license-input.ts';
+import { services } from '../system/services/this-system.ts';
 import { configSchema } from './config-keys.ts';
 import { configuredServers } from './configured-servers.ts';
-import { packagedFirstConfig, packagedService } from './packaged-service.ts';
 import type { ServerConfig } from './server-config.ts';
 import { siteTriadsMax } from './site-config.ts';
 
@@ -29,7 +30,9 @@ const licenseSchema = z.object({
 
 /** The absolute path of the first vendor's configuration on the machine of the configuration at `path`. */
 export function firstConfigPath(path: string, { site }: Pick<ServerConfig, 'site'>): string {
-  return site?.first ?? (packagedService(resolve(path)) === undefined ? resolve(path) : packagedFirstConfig);
+  // Without a sample, a configuration in a subdirectory of the standard place may be the only one.
+  const isPackagedSite = services.hasSampleConfig && services.standardService(resolve(path)) !== undefined;
+  return site?.first ?? (isPackagedSite ? services.firstConfig : resolve(path));
 }
 
 /** The files that may be configurations of the site, the first vendor's first, each with the time of its last change. */

@@ -1,6 +1,5 @@
-import { dirname } from 'node:path';
 import type { Notice } from '@lic/protocol';
-import { packagedFirstConfig } from '../config/packaged-service.ts';
+import { siteCommand } from '../system/services/standard-place.ts';
 import { quoted } from '../system/shell-words.ts';
 import { asksForLicense } from './license-request.ts';
 import type { PullMode } from './pull-loop.ts';
@@ -48,9 +47,7 @@ export function adviceWithPaths(
   const advice = (asksForLicense(notice) ? renewalAdvice(code, pulls, dueText) : undefined) ?? notice.advice;
   const { config, firstConfig, license, certificate } = paths;
   if (firstConfig !== undefined && byKeyCommand.test(advice))
-    return advice.replace(byKeyCommand, (command) =>
-      firstConfig === packagedFirstConfig ? `sudo ${command}` : `${command} --dir ${quoted(dirname(firstConfig))}`,
-    );
+    return advice.replace(byKeyCommand, (command) => siteCommand(command, firstConfig));
   if (code === 'PROXY_REFUSES_CERTIFICATE') return advice.replace('DATA/tls.pem', () => quoted(certificate));
   const [file, ...others] = license;
   // Of several files, only the administrator knows which one is new.

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { packagedFirstConfig } from '../config/packaged-service.ts';
 import { readIdentity } from '../keys/key-files.ts';
+import { services } from '../system/services/this-system.ts';
 
 /** The servers of a `lic triad` on this machine. */
 export const triadAddresses = ['tcp://127.0.0.1:7411', 'tcp://127.0.0.1:7421', 'tcp://127.0.0.1:7431'];
@@ -22,7 +22,7 @@ export function configIn(directory: string): string | undefined {
 }
 
 /** Undefined without a license: the packages install a configuration on every machine, not only on servers. */
-export async function configuredTriad(path = packagedFirstConfig): Promise<ConfiguredTriad | undefined> {
+export async function configuredTriad(path = services.firstConfig): Promise<ConfiguredTriad | undefined> {
   if (!existsSync(path)) return undefined;
   // A job on a machine without a server should not wait for these modules to load.
   const { membersIn } = await import('../config/site-members.ts');

@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import { runtime } from '@lic/runtime';
 import { usageDirectory } from '../../config/data-paths.ts';
 import { readServerConfig } from '../../config/server-config.ts';
@@ -7,7 +8,8 @@ import { fillDataDirectory } from '../../site/backup/fill-data-directory.ts';
 import { planRestore } from '../../site/backup/plan-restore.ts';
 import { backupFacts, outcomeOf, printBackup, readBackup, warnOfDamage } from '../../site/backup/read-backup.ts';
 import { withOtherMachineAdvice } from '../../site/by-key/other-machine.ts';
-import { startCommand, unitOf } from '../../site/setup/start-command.ts';
+import { startCommand } from '../../site/setup/start-command.ts';
+import { prepareDirectory, serviceOf } from '../../system/services/standard-place.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { newInstanceAdvice, printWarning } from './stay-stopped.ts';
 
@@ -36,10 +38,11 @@ export async function restore(file: string, options: RestoreOptions): Promise<nu
   });
   const facts = backupFacts(backup);
   const consequences = consequencesOf(backup, plan.license, runtime.now());
+  if (yes) prepareDirectory(dirname(path));
   const { setAside } = yes ? await fillDataDirectory(config.data, { file, backup, plan }) : { setAside: [] };
 
   const next = startCommand(options.config);
-  const advice = newInstanceAdvice({ silent: plan.silent, founder: plan.name, unit: unitOf(options.config) });
+  const advice = newInstanceAdvice({ silent: plan.silent, founder: plan.name, service: serviceOf(options.config) });
   if (json) {
     const outcome = yes ? { ok: true, next, setAside } : { ok: false, code: 'NOT_CONFIRMED' };
     print(JSON.stringify({ ...outcome, server: plan.name, ...facts, consequences, ...advice }));

@@ -11,7 +11,7 @@ it('prints nothing if no server is silent', async () => {
 });
 
 it('says how to keep one server stopped, and how to bring it back', async () => {
-  const text = await printed({ silent: ['birch'], unit: 'lic@acme' });
+  const text = await printed({ silent: ['birch'], service: 'lic@acme' });
   expect(text).toMatch(/^\nWarning: birch .* until it rejoins\.\n {2}No response from birch\./);
   expect(text).toContain('Keep the machine off, or disable its service:\n    sudo systemctl disable --now lic@acme');
   expect(text).toMatch(/1\. Start birch.*\n +2\. On birch, run `lic repair birch --join ash`/);

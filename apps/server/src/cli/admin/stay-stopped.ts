@@ -1,13 +1,15 @@
 import type { NextStep } from '@lic/protocol';
 import { afterNewInstance, type NewInstance, nextSteps, stepLines } from '@lic/protocol/internal';
 import { plain, printError } from '../../output/print.ts';
+import { firstService } from '../../system/services/standard-place.ts';
+import { services } from '../../system/services/this-system.ts';
 
 /** The servers that a new instance of the triad begins without. */
 export interface SilentServers extends NewInstance {
   /** Those of `silent` that have answered this command, although the survivor can't reach them. */
   readonly running?: readonly string[];
-  /** The systemd unit of the servers, if it is known. */
-  readonly unit?: string | undefined;
+  /** The name of the servers' service, if it is known. */
+  readonly service?: string | undefined;
 }
 
 /** What `lic recover`, `lic restore` and `lic form` say about the other servers, as fields of their JSON output. */
@@ -23,19 +25,21 @@ export function newInstanceAdvice(servers: SilentServers): NewInstanceAdvice {
   return { warning: [...stayStoppedWarning(servers), ...stepLines(steps)], nextSteps: steps };
 }
 
-function stayStoppedWarning({ silent, running = [], founder, unit }: SilentServers): readonly string[] {
+function stayStoppedWarning({ silent, running = [], founder, service }: SilentServers): readonly string[] {
   if (silent.length === 0) return [];
   const names = silent.join(' and ');
   const isOne = silent.length === 1;
-  const otherUnit = unit === undefined ? ' (for an additional vendor, the unit is lic@NAME)' : '';
+  const further = services.standardService(services.firstConfig.replace('config.yaml', 'NAME/config.yaml'))?.name;
+  const otherName =
+    service === undefined ? ` (for an additional vendor, the ${services.words.service} is ${further})` : '';
   return [
     `Warning: ${names} must be stopped, and must remain stopped until ${isOne ? 'it rejoins' : 'they rejoin'}.`,
     running.length > 0
       ? `  Still running: ${running.join(' and ')} responded to this command, but can't be reached from ${founder}.`
       : `  No response from ${names}. From here, a network failure looks the same as a stopped server.`,
     `  Servers that are still running with their old data can grant the same seats as ${founder}.`,
-    `  Hint: services start at boot. Keep ${isOne ? 'the' : 'each'} machine off, or disable its service${otherUnit}:`,
-    `    sudo systemctl disable --now ${unit ?? 'lic'}`,
+    `  Hint: services start at boot. Keep ${isOne ? 'the' : 'each'} machine off, or disable its service${otherName}:`,
+    `    ${services.commands.disable(service ?? firstService)}`,
   ];
 }
 

@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import { dirname } from 'node:path';
 import {
   type Command,
   type CommandUnknownOpts,
@@ -9,6 +10,7 @@ import {
 import { doubtAboutNumber, readDate, readNumber } from '@lic/interfaces';
 import type { CountArgument, CountOptions } from '../../jobs/seats/feature-counts.ts';
 import { waitMsMax } from '../../jobs/seats/seat-options.ts';
+import { services } from '../../system/services/this-system.ts';
 
 const numberParser =
   (expected: string, isValid: (value: number) => boolean) =>
@@ -82,7 +84,7 @@ export const withServerOptions = optionSet((command) =>
   command
     .option(
       '--servers <list>',
-      'a comma-separated list of server hosts or addresses (LIC_SERVERS; default: the servers configured in /etc/lic, or the servers of a triad running on this machine)',
+      `a comma-separated list of server hosts or addresses (LIC_SERVERS; default: the servers configured in ${dirname(services.firstConfig)}, or the servers of a triad running on this machine)`,
     )
     .option(
       '--activation <url|id>',

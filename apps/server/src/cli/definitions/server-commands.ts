@@ -1,5 +1,5 @@
 import { Option } from '@commander-js/extra-typings';
-import { packagedFirstConfig } from '../../config/packaged-service.ts';
+import { services } from '../../system/services/this-system.ts';
 import type { CommandLine } from './command-line.ts';
 import { collect, ipAddress, port } from './options.ts';
 
@@ -75,7 +75,7 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     .option(
       '-c, --config <file>',
       'the configuration file of the first server that was set up on this machine',
-      packagedFirstConfig,
+      services.firstConfig,
     )
     .option('--name <name>', 'the name of the new directory and service (default: the vendor name)')
     .option(
@@ -86,7 +86,7 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
       '--data <dir>',
       'the data directory (default: "data" next to the new configuration file, or /var/lib/lic/NAME if that file is under /etc/lic)',
     )
-    .option('--no-start', "don't enable or start the systemd service (Debian package or RPM)")
+    .option('--no-start', "don't enable or start the service (Debian package, RPM or lic.exe)")
     .option('--force', 'overwrite any existing configuration, and continue even if a check fails')
     .option('--json', 'print single-line JSON')
     .action(runs(() => import('../servers/site-add.ts'), 'siteAdd'));

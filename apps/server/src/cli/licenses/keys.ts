@@ -18,6 +18,7 @@ import { type SignerOptions, signerOf } from '../../keys/vendor-signer.ts';
 import { standaloneText } from '../../output/license-kind.ts';
 import { plain, print, printError } from '../../output/print.ts';
 import { requestedAddress } from '../../site/setup/server-addresses.ts';
+import { prepareDirectory } from '../../system/services/standard-place.ts';
 import { explainHost, removableHashes } from './explain-host.ts';
 import { signWarnings } from './sign-warnings.ts';
 
@@ -50,6 +51,7 @@ export async function identity(options: {
   readonly json?: boolean;
 }): Promise<number> {
   const address = requestedAddress(options.address);
+  prepareDirectory(options.out);
   const { path, publicKey, hostId, hostFacts, isNew } = await loadOrMakeIdentity(options.out);
   const { unreadable } = hostFacts;
   if (unreadable !== undefined) printError(`Warning: This machine has no host id: ${unreadable}.`);

@@ -6,6 +6,7 @@ import { plain, print, printError, printTable } from '../../output/print.ts';
 import { askStatus, bestReport, connect, tokenMissing } from '../../remote/requests.ts';
 import { resolveAccess, resolveServers, type ServerListOptions } from '../../remote/server-list.ts';
 import { requestedAddress } from '../../site/setup/server-addresses.ts';
+import { prepareDirectory } from '../../system/services/standard-place.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { checkOutput, writeOutput } from './output-file.ts';
 
@@ -48,6 +49,7 @@ async function requestOfMachine(directory: string, options: RequestOptions): Pro
   const address = requestedAddress(options.address);
   const { shape } = licenseServerSchema;
   if (!shape.name.optional().safeParse(name).success) throw usageError(`--name must be ${shape.name.description}.`);
+  prepareDirectory(directory);
   const { publicKey, hostId } = await loadOrMakeIdentity(directory);
   return { licRequest: 1, servers: [{ name, address, key: publicKey, hostId }] };
 }

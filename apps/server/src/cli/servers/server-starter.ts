@@ -1,11 +1,11 @@
 import { dirname } from 'node:path';
-import { LicError } from '@lic/interfaces';
+import { errorMessage, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { readServerConfig } from '../../config/server-config.ts';
 import { declareFirstStart, takeFirstStart } from '../../daemon/first-start.ts';
 import { plain, print, printError } from '../../output/print.ts';
 import { describeFailure } from '../../remote/requests.ts';
-import { startService, unitOf } from '../../site/setup/start-command.ts';
+import { startService } from '../../site/setup/start-command.ts';
 import { asOwner, becomeOwnerOf } from '../../system/as-owner.ts';
 
 /** Starts the server that `lic setup` has configured: as a service, or else in this process. */
@@ -61,7 +61,10 @@ async function startAsService(path: string, isNew: boolean): Promise<void> {
   const { data } = await asOwner(path, () => readServerConfig(path));
   const withdraw = () => asOwner(path, () => takeFirstStart(data, runtime.now()));
   await (isNew ? asOwner(path, () => declareFirstStart(data, runtime.now())) : withdraw());
-  if (startService(path) === true) return;
-  await withdraw();
-  throw new LicError('NO_SERVER', `The service ${unitOf(path)} did not start. Fix the problem, and rerun the command.`);
+  try {
+    startService(path);
+  } catch (error) {
+    await withdraw();
+    throw new LicError('NO_SERVER', `${errorMessage(error)} Fix the problem, and rerun the command.`);
+  }
 }

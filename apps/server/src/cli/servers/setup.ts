@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { checkedVendorUrl } from '@lic/client/internal';
 import { isLicError, LicError } from '@lic/interfaces';
@@ -37,8 +36,9 @@ import { checkListApplied } from '../../site/by-key/setup-warnings.ts';
 import { answerIn, laterProxy, namedProxy } from '../../site/by-key/vendor-calls.ts';
 import { checkFirewall } from '../../site/setup/check-firewall.ts';
 import { printFindings } from '../../site/setup/finding.ts';
-import { unitOf } from '../../site/setup/start-command.ts';
 import { asOwner } from '../../system/as-owner.ts';
+import { prepareDirectory, refuseForeignService, serviceOf } from '../../system/services/standard-place.ts';
+import { services } from '../../system/services/this-system.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { ServerStarter } from './server-starter.ts';
 
@@ -75,16 +75,26 @@ export async function setup(url: string, typedKey: string, options: SetupOptions
   const key = keyToSend(typedKey);
   const first = firstConfigIn(options.dir);
   if (options.callOff === true) return callOffMove({ ...options, ...laterProxy(options), url, key });
-  const isService = options.dir === undefined && unitOf(first) !== undefined && existsSync('/run/systemd/system');
-  if (isService && process.geteuid?.() !== 0)
-    throw usageError('Only root can set up the service. Use sudo, or run the server in the foreground with --dir DIR.');
+  const isService = options.dir === undefined && serviceOf(first) !== undefined && services.isAvailable;
+  if (isService) checkMayInstall(first);
   const answer = options.answer === undefined ? undefined : await readAnswer(options.answer);
   await using backup = options.backup === undefined ? undefined : await GivenBackup.open(options.backup);
+  if (isService) services.prepare(first);
+  else prepareDirectory(dirname(first));
   await makeDirectory(dirname(first));
   const task = { ...options, url, key, first, site: await localServers(first) };
   const starter = new ServerStarter(isService);
   const run = { task, recorder: new SetupRecorder(task), starter, answer, backup };
   return await starter.exitCodeAfter(() => setUpServer(run));
+}
+
+function checkMayInstall(config: string): void {
+  const { administrator, elevate } = services.words;
+  if (!services.isPrivileged())
+    throw usageError(
+      `Only ${administrator} can set up the service. ${elevate}, or run the server in the foreground with --dir DIR.`,
+    );
+  refuseForeignService(config);
 }
 
 async function setUpServer(run: Run): Promise<number> {

@@ -1,17 +1,20 @@
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { errorMessage } from '@lic/interfaces';
 import { portIn } from '../../config/address.ts';
 import { readServerConfig } from '../../config/server-config.ts';
 import { firstConfigPath } from '../../config/site-members.ts';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { readBytes } from '../../files/read-file.ts';
-import { plain, print } from '../../output/print.ts';
+import { plain, print, printError } from '../../output/print.ts';
 import { askForLicense, type GivenLicense } from '../../site/setup/draft-config.ts';
 import { Questions } from '../../site/setup/questions.ts';
 import { openingDelayNote, startCommand, startService } from '../../site/setup/start-command.ts';
 import { checkAndWrite } from '../../site/setup/write-server.ts';
 import { draftVendor, type VendorOptions } from '../../site/vendors/draft-vendor.ts';
 import { actAsOwnerOf } from '../../system/as-owner.ts';
+import { managedServiceOf } from '../../system/services/standard-place.ts';
+import { services } from '../../system/services/this-system.ts';
 
 /** Options of `lic site add`. */
 export interface SiteAddOptions extends VendorOptions {
@@ -32,12 +35,23 @@ export async function siteAdd(license: string, options: SiteAddOptions): Promise
   const added = await configure(given, { ...options, data: options.data && resolve(options.data) });
   if (added === undefined) return 2;
   const { path, server, servers, takenOver, isAgreed, findings } = added;
-  const isStarted = options.start ? startService(path) : undefined;
-  const next = isStarted === true ? undefined : startCommand(path);
+  const service = options.start ? tryToStart(path) : 'skipped';
+  const next = service === 'started' ? undefined : startCommand(path);
   if (options.json === true)
     print(JSON.stringify({ ok: true, server, config: path, servers, takenOver, isAgreed, next, findings }));
   else for (const line of stepsAfter(added, given.license.vendor, next)) print(plain(line));
-  return isStarted === false ? 1 : 0;
+  return service === 'failed' ? 1 : 0;
+}
+
+function tryToStart(config: string): 'started' | 'failed' | 'skipped' {
+  if (managedServiceOf(config) === undefined || !services.isPrivileged()) return 'skipped';
+  try {
+    startService(config);
+    return 'started';
+  } catch (error) {
+    printError(plain(errorMessage(error)));
+    return 'failed';
+  }
 }
 
 /** Works as the first server's account, so that the checks have its permissions. */

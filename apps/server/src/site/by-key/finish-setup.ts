@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { serversVariable } from '@lic/client/node';
 import { adminKeyOf, adminNamePattern, endpointOf, parseLicense, splitLicenses } from '@lic/core';
-import { errorMessage, isLicError, LicError } from '@lic/interfaces';
+import { errorMessage, isLicError } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
 import { portIn } from '../../config/address.ts';
@@ -17,7 +17,7 @@ import { typedCommand } from '../../system/own-command.ts';
 import { userName } from '../../system/own-user.ts';
 import { productVersion } from '../../system/product-version.ts';
 import { quoted } from '../../system/shell-words.ts';
-import { openingDelayNote } from '../setup/start-command.ts';
+import { notResponding, openingDelayNote } from '../setup/start-command.ts';
 import { isReplacing, type SetupRecord, vendorKeyPath, writeRecord } from './local-site.ts';
 import { loadNewSale } from './new-sale.ts';
 import type { OwnServer } from './own-server.ts';
@@ -113,7 +113,7 @@ function formedTriad(server: OwnServer, joining: string | undefined): Promise<St
     const report = await server.status();
     if (report === undefined) {
       if (runtime.monotonic() - answeredAtMs < startMsMax) return starting;
-      throw new LicError('NO_SERVER', 'This server is not responding. Check its log: journalctl -t lic');
+      throw notResponding(server.path);
     }
     answeredAtMs = runtime.monotonic();
     if (report.servers.some(({ name, member = 'voter' }) => name === joining && member !== 'voter'))

@@ -4,12 +4,13 @@ import { parseBySchema } from '@lic/core';
 import { errorMessage } from '@lic/interfaces';
 import type { SiteMember } from '@lic/protocol/api';
 import * as z from 'zod';
-import { packagedFirstConfig } from '../../config/packaged-service.ts';
 import { membersIn, siteFiles, vendorConfigName } from '../../config/site-members.ts';
 import { failureCause } from '../../files/failure-cause.ts';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { readText } from '../../files/read-file.ts';
 import { replaceFile } from '../../files/replace-file.ts';
+import { serviceOf } from '../../system/services/standard-place.ts';
+import { services } from '../../system/services/this-system.ts';
 import { usageError } from '../../system/usage-error.ts';
 
 const recordSchema = z.object({
@@ -45,12 +46,21 @@ export interface LocalServer extends SiteMember {
   readonly record: SetupRecord | undefined;
 }
 
+const defaultDirectory = 'lic-server';
+
 /** The absolute path of the first vendor's configuration, which need not exist yet. */
 export function firstConfigIn(dir: string | undefined): string {
-  if (dir === undefined && existsSync(packagedFirstConfig)) return packagedFirstConfig;
-  const directory = resolve(dir ?? 'lic-server');
+  if (dir === undefined && usesStandardPlace()) return services.firstConfig;
+  const directory = resolve(dir ?? defaultDirectory);
   // `lic init` writes this name by default.
   return join(directory, existsSync(join(directory, 'lic.yaml')) ? 'lic.yaml' : vendorConfigName);
+}
+
+function usesStandardPlace(): boolean {
+  const { firstConfig, hasSampleConfig } = services;
+  if (hasSampleConfig) return existsSync(firstConfig);
+  // A server that was set up in the working directory keeps its keys and data.
+  return !existsSync(defaultDirectory) && (existsSync(firstConfig) || serviceOf(firstConfig) !== undefined);
 }
 
 /** The servers of this machine, the first vendor's first. */

@@ -1,10 +1,10 @@
-import { dirname, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { endpointOf } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
-import { packagedFirstConfig } from '../../config/packaged-service.ts';
 import type { ServerConfig } from '../../config/server-config.ts';
 import { firstConfigPath } from '../../config/site-members.ts';
 import { typedCommand } from '../../system/own-command.ts';
+import { siteCommand } from '../../system/services/standard-place.ts';
 import { quoted } from '../../system/shell-words.ts';
 import { readRecord } from './local-site.ts';
 
@@ -19,9 +19,7 @@ export async function otherMachineAdvice(path: string, config: ServerConfig): Pr
   const list = config.servers?.flatMap(({ addresses }) => addresses.slice(0, 1).map(endpointOf)).join();
   // The record has only the hash of the license key.
   const setup = `${typedCommand()} setup ${quoted(record.url)} KEY --servers ${quoted(list ?? 'HOSTS')}`;
-  const isService = first === packagedFirstConfig;
-  const line = isService ? `sudo ${setup}` : `${setup} --dir ${quoted(dirname(first))}`;
-  return `To register this machine, run the following command with your license key, and include the machine's address in the list: ${line}`;
+  return `To register this machine, run the following command with your license key, and include the machine's address in the list: ${siteCommand(setup, first)}`;
 }
 
 /** Adds that advice to an error with the code `HOST_ID_MISMATCH`. Any other error is returned as it is. */

@@ -1,12 +1,10 @@
 import { rm } from 'node:fs/promises';
-import { dirname } from 'node:path';
 import { joinLicenses, type LicenseServer, parseLicense, splitLicenses, verifyLoggedLicenses } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import type { ServerAnswer, ServerBody } from '@lic/vendor';
 import { withProof } from '@lic/vendor/internal';
 import { pullFailuresPath } from '../../config/data-paths.ts';
-import { packagedFirstConfig } from '../../config/packaged-service.ts';
 import { firstConfigPath } from '../../config/site-members.ts';
 import {
   acceptanceText,
@@ -19,7 +17,7 @@ import {
 import { replaceFile } from '../../files/replace-file.ts';
 import { readLicenses } from '../../keys/license-input.ts';
 import { typedCommand } from '../../system/own-command.ts';
-import { quoted } from '../../system/shell-words.ts';
+import { siteCommand } from '../../system/services/standard-place.ts';
 import { type Loaded, loadUnattended } from './load-unattended.ts';
 import type { SetupRecord } from './local-site.ts';
 import type { OwnServer } from './own-server.ts';
@@ -133,7 +131,5 @@ function notAdmittedError(
 
 /** The command that admits a key on the machine of this server. */
 export function admitCommandOn({ path, config }: OwnServer, key: string): string {
-  const first = firstConfigPath(path, config);
-  const admit = `${typedCommand()} license admit ${key}`;
-  return first === packagedFirstConfig ? `sudo ${admit}` : `${admit} --dir ${quoted(dirname(first))}`;
+  return siteCommand(`${typedCommand()} license admit ${key}`, firstConfigPath(path, config));
 }

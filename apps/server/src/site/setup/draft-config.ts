@@ -13,12 +13,12 @@ import { redactedPath } from '@lic/runtime/internal/files';
 import { Document, isScalar, visit } from 'yaml';
 import * as z from 'zod';
 import { configuredServers } from '../../config/configured-servers.ts';
-import { packagedService } from '../../config/packaged-service.ts';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { parseYaml } from '../../files/parse-yaml.ts';
 import { readText } from '../../files/read-file.ts';
 import { readIdentity, readVendorKey } from '../../keys/key-files.ts';
 import { readLicenseFile } from '../../keys/license-input.ts';
+import { services } from '../../system/services/this-system.ts';
 import { quoted } from '../../system/shell-words.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { backupHeadIn } from '../backup/backup-file.ts';
@@ -69,7 +69,7 @@ export async function draftConfig(options: DraftOptions, questions: Questions, g
     license: licenseName,
     vendorKey: vendorKey.includes('\n') ? vendorKey.split('\n') : vendorKey,
     identity: identityPath,
-    data: asWritten(options.data) ?? existing.data ?? packagedService(path)?.data ?? 'data',
+    data: asWritten(options.data) ?? existing.data ?? services.standardService(path)?.data ?? 'data',
     listen: await listenAddresses(servers.find(({ name }) => name === own.name)?.addresses ?? [], options.bind),
     servers,
   };

@@ -7,6 +7,7 @@ import { modeOf } from '@lic/support/temporary-directory';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { readServerConfig } from '../../config/server-config.ts';
 import { loadOrMakeIdentity, makeVendorKey } from '../../keys/key-files.ts';
+import { services } from '../../system/services/this-system.ts';
 import { fakeMachine } from '../../testing/fake-machine.ts';
 import { compare, InProcessTriad } from '../../testing/in-process-triad.ts';
 import { lic, printedBy } from '../../testing/printed.ts';
@@ -146,9 +147,12 @@ describe('lic init', () => {
   });
 
   it("names the package's services", () => {
-    expect(startCommand('/etc/lic/config.yaml', true)).toBe('sudo systemctl enable --now lic');
-    expect(startCommand('/etc/lic/globex/config.yaml', true)).toBe('sudo systemctl enable --now lic@globex');
-    expect(startCommand('/etc/lic/config.yaml', false)).toMatch(/ serve -c \/etc\/lic\/config.yaml$/);
+    using isPackaged = vi.spyOn(services, 'isPackaged', 'get').mockReturnValue(true);
+    using _state = vi.spyOn(services, 'state').mockReturnValue('stopped');
+    expect(startCommand('/etc/lic/config.yaml')).toBe('sudo systemctl enable --now lic');
+    expect(startCommand('/etc/lic/globex/config.yaml')).toBe('sudo systemctl enable --now lic@globex');
+    isPackaged.mockReturnValue(false);
+    expect(startCommand('/etc/lic/config.yaml')).toMatch(/ serve -c \/etc\/lic\/config.yaml$/);
   });
 });
 

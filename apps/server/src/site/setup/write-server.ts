@@ -7,6 +7,7 @@ import { replaceFile } from '../../files/replace-file.ts';
 import { readPrivateKey } from '../../keys/key-files.ts';
 import { readLicenses } from '../../keys/license-input.ts';
 import { print, printError } from '../../output/print.ts';
+import { prepareDirectory } from '../../system/services/standard-place.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { checkServer } from './check-server.ts';
 import { licenseName } from './draft-config.ts';
@@ -51,6 +52,7 @@ export async function checkAndWrite(
     printError(`\n${message}`);
     return undefined;
   }
+  prepareDirectory(dirname(config));
   await write(license, licenseText);
   if (identityFrom !== undefined)
     await write(parsed.identity, (await readPrivateKey(identityFrom)).privateKeyPem, 0o600);

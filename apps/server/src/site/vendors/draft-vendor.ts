@@ -4,7 +4,6 @@ import { checkServerIdentity } from '@lic/core';
 import type { SiteMember } from '@lic/protocol/api';
 import { hostIn, portIn } from '../../config/address.ts';
 import { configuredServers } from '../../config/configured-servers.ts';
-import { packagedService } from '../../config/packaged-service.ts';
 import { readServerConfig, type ServerConfig } from '../../config/server-config.ts';
 import { siteMembers, vendorConfigName } from '../../config/site-members.ts';
 import { fileKinds } from '../../files/file-kinds.ts';
@@ -12,6 +11,7 @@ import { readText } from '../../files/read-file.ts';
 import { readIdentity } from '../../keys/key-files.ts';
 import { transportsWith } from '../../remote/server-list.ts';
 import { askSite, reachOf, triadsIn } from '../../remote/site-survey.ts';
+import { services } from '../../system/services/this-system.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { listenAddresses, wildcardFor } from '../setup/address-families.ts';
 import { isTaken } from '../setup/check-network.ts';
@@ -65,7 +65,7 @@ export async function draftVendor(first: string, { license, vendorKey }: GivenLi
     license: licenseName,
     vendorKey: vendorKey.includes('\n') ? vendorKey.split('\n') : vendorKey,
     identity: 'identity.key',
-    data: options.data ?? packagedService(path)?.data ?? 'data',
+    data: options.data ?? services.standardService(path)?.data ?? 'data',
     listen: await listenAddresses(
       addresses,
       bound === '0.0.0.0' ? await wildcardFor(hostIn(addresses[0] ?? '')) : bound,
@@ -80,7 +80,7 @@ export async function draftVendor(first: string, { license, vendorKey }: GivenLi
 /** The first vendor's server has directories of these names where those of a further vendor are. */
 const reservedNames: ReadonlySet<string> = new Set(['data', 'log', 'usage']);
 
-/** The directory of a further vendor. Its name is also that of a systemd instance. */
+/** The directory of a further vendor. Its name is also that of its service. */
 export function directoryOf(first: string, vendor: string, name = vendor.replaceAll(/[^\w-]+/g, '-')): string {
   if (/^\w[\w-]{0,63}$/.test(name) && !reservedNames.has(name)) return join(dirname(first), name);
   throw usageError(

@@ -10,6 +10,7 @@ import { readServerConfig } from '../../../config/server-config.ts';
 import { movingDirectory } from '../../../daemon/unfinished-move.ts';
 import { makeDirectory } from '../../../files/make-directory.ts';
 import { plain, print } from '../../../output/print.ts';
+import { prepareDirectory } from '../../../system/services/standard-place.ts';
 import { invalidBackup } from '../../backup/backup-file.ts';
 import { fillDataDirectory } from '../../backup/fill-data-directory.ts';
 import { planRestore } from '../../backup/plan-restore.ts';
@@ -46,6 +47,7 @@ export class HostedBackup {
     if (backup === undefined || !isOwn(backup)) {
       // The directory may have a part of a backup, or that of a move which was called off.
       await this.discard();
+      prepareDirectory(dirname(this.#directory));
       await makeDirectory(this.#directory);
       await nodeFileSystem(runtime).syncFolder(dirname(this.#directory));
       backup = await server.backUpTo(this.#file);

@@ -5,12 +5,12 @@ import { pluralForm } from '@lic/interfaces';
 import { isLoopback } from '@lic/runtime/internal/addresses';
 import { hostIn, portIn } from '../../../config/address.ts';
 import { adminTokenPath } from '../../../config/admin-token.ts';
-import { packagedFirstConfig, packagedService } from '../../../config/packaged-service.ts';
 import type { IdentityFile } from '../../../keys/key-files.ts';
 import { typedCommand } from '../../../system/own-command.ts';
+import { firstService, managedServiceOf, serviceOf } from '../../../system/services/standard-place.ts';
+import { services } from '../../../system/services/this-system.ts';
 import { quoted } from '../../../system/shell-words.ts';
 import { addressServers } from '../../setup/server-addresses.ts';
-import { unitOf } from '../../setup/start-command.ts';
 import { vendorKeyPath } from '../local-site.ts';
 import type { OwnRank } from '../own-rank.ts';
 import type { Advice } from './steps.ts';
@@ -74,7 +74,7 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
       return [stopOwnText(advice)];
     case 'keepStopped':
       return [
-        `${listed(advice.addresses)} must stay stopped, even after a reboot. Run there: sudo systemctl disable --now ${unitOf(layout.config) ?? 'lic'}`,
+        `${listed(advice.addresses)} must stay stopped, even after a reboot. Run there: ${services.commands.disable(serviceOf(layout.config) ?? firstService)}`,
       ];
     case 'repeatSetup':
       return [
@@ -108,24 +108,27 @@ function newLedgerText({ after, hasBackup }: Extract<Advice, { kind: 'newLedger'
 function stopOwnText({ path, address, isOld }: Extract<Advice, { kind: 'stopOwnServer' }>): string {
   if (!isOld)
     return `The server at ${endpointOf(address)} must be restarted before it can load the latest license file or restore the backup. Stop the server (press Ctrl-C if it is running in this terminal), and then rerun this command.`;
-  const unit = unitOf(path);
-  const how = unit === undefined ? '' : `: sudo systemctl stop ${unit}`;
+  const service = managedServiceOf(path);
+  const how = service === undefined ? '' : `: ${services.commands.stop(service)}`;
   return `The vendor has accepted the request. Waiting for you to stop the old server at ${endpointOf(address)}${how}`;
 }
 
-const withSudo = (command: string, dir: string | undefined): string =>
-  dir === undefined && existsSync(packagedFirstConfig) ? `sudo ${command}` : command;
+const withPrivileges = (command: string, dir: string | undefined): string =>
+  dir === undefined && existsSync(services.firstConfig) ? services.commands.asAdministrator(command) : command;
 
 function recoverCommand(address: string, { config, dir }: Layout): string {
   const local = isLoopback(hostIn(address)) ? address : `tls://127.0.0.1:${portIn(address)}`;
-  const token = adminTokenPath(packagedService(config)?.data ?? join(dirname(config), 'data'));
+  const token = adminTokenPath(services.standardService(config)?.data ?? join(dirname(config), 'data'));
   const words = ['--servers', local, '--vendor-key', vendorKeyPath(config), '--token-file', token];
-  return withSudo(`${typedCommand()} recover --yes ${words.map(quoted).join(' ')}`, dir);
+  return withPrivileges(`${typedCommand()} recover --yes ${words.map(quoted).join(' ')}`, dir);
 }
 
 /** The command that confirms a new server on another one. */
 export function admitCommand(key: string, dir: string | undefined): string {
-  return withSudo(`${typedCommand()} license admit ${key}${dir === undefined ? '' : ` --dir ${quoted(dir)}`}`, dir);
+  return withPrivileges(
+    `${typedCommand()} license admit ${key}${dir === undefined ? '' : ` --dir ${quoted(dir)}`}`,
+    dir,
+  );
 }
 
 /** The edit that a surviving server needs, since the addresses of its configuration override the license's. */
@@ -146,12 +149,13 @@ export function adviceByMail(
 ): string {
   const directory = dirname(identity.path);
   const words = ['--identity', directory, '--address', servers[rank - 1] ?? '', '-o', join(directory, 'request.json')];
-  const account = dir === undefined && unitOf(config) !== undefined ? 'sudo -u lic ' : '';
+  const request = `${typedCommand()} request ${words.map(quoted).join(' ')}`;
+  const isService = dir === undefined && serviceOf(config) !== undefined;
   const isGrowth = servers.length > licensed.length;
   const wish = isGrowth ? `is server ${rank} of a new triad` : `replaces ${endpointOf(licensed[rank - 1] ?? '')}`;
   return [
     "The vendor's service is too old to accept this request. Write it to a file:",
-    `  ${account}${typedCommand()} request ${words.map(quoted).join(' ')}`,
+    `  ${isService ? services.commands.asServiceAccount(request) : request}`,
     `Send that file, and tell the vendor that this machine ${wish}. Once the vendor has issued the license,`,
     ...(licensed.length === 1
       ? ['stop the single server. If it runs on this machine, move all its files except identity.key elsewhere,']

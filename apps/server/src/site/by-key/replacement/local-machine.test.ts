@@ -1,10 +1,10 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { services } from '../../../system/services/this-system.ts';
 import { compare, InProcessTriad } from '../../../testing/in-process-triad.ts';
-import * as systemd from '../../setup/start-command.ts';
 import { LocalMachine } from './local-machine.ts';
 
 it('gives up on a silent server that it has started, unless it has stopped it since', { tags: 'slow' }, async () => {
-  const stopService = vi.spyOn(systemd, 'stopService').mockReturnValue(true);
+  const stopService = vi.spyOn(services, 'stop').mockReturnValue();
   onTestFinished(() => stopService.mockRestore());
   await using site = await InProcessTriad.configured([compare], {}, { isSingle: true });
   const path = site.at(1, 'config.yaml');
@@ -25,6 +25,6 @@ it('gives up on a silent server that it has started, unless it has stopped it si
   expect(stopService).toHaveBeenCalledWith(path);
   expect((await machine.inspect()).servers).toMatchObject([{ path, isRunning: false }]);
 
-  stopService.mockReturnValue(false);
-  await expect(machine.stopService(path)).rejects.toThrow('did not stop');
+  stopService.mockRestore();
+  await expect(machine.stopService(path)).rejects.toThrow('Stop it manually');
 });

@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
 import { endpointOf, verifyLicenses } from '@lic/core';
-import { LicError } from '@lic/interfaces';
+import { errorMessage, LicError } from '@lic/interfaces';
 import type { ServerAnswer } from '@lic/vendor';
 import { configuredServers } from '../../../config/configured-servers.ts';
 import { vendorConfigName } from '../../../config/site-members.ts';
@@ -8,9 +8,11 @@ import { makeDirectory } from '../../../files/make-directory.ts';
 import type { IdentityFile } from '../../../keys/key-files.ts';
 import { plain, print } from '../../../output/print.ts';
 import { asOwner } from '../../../system/as-owner.ts';
+import { prepareDirectory } from '../../../system/services/standard-place.ts';
+import { services } from '../../../system/services/this-system.ts';
 import { draftConfig } from '../../setup/draft-config.ts';
 import { Questions } from '../../setup/questions.ts';
-import { stopService, unitOf } from '../../setup/start-command.ts';
+import { notResponding } from '../../setup/start-command.ts';
 import { checkAndWrite } from '../../setup/write-server.ts';
 import { directoryOf } from '../../vendors/draft-vendor.ts';
 import { configureServer } from '../configure-server.ts';
@@ -96,8 +98,8 @@ export class LocalMachine implements Machine {
         }
       }
     });
-    if (servers.some(({ path, isRunning }) => path === this.#started && !isRunning))
-      throw new LicError('NO_SERVER', 'This server is not responding. Check its log: journalctl -t lic');
+    const silent = servers.find(({ path, isRunning }) => path === this.#started && !isRunning);
+    if (silent !== undefined) throw notResponding(silent.path);
     return { identity: await this.identity(), servers, isService, hasBackup: backup !== undefined };
   }
 
@@ -120,11 +122,11 @@ export class LocalMachine implements Machine {
 
   async stopService(path: string): Promise<void> {
     this.#started = undefined;
-    if (!stopService(path))
-      throw new LicError(
-        'NO_SERVER',
-        `The service ${unitOf(path)} did not stop. Stop it manually, and rerun the command.`,
-      );
+    try {
+      services.stop(path);
+    } catch (error) {
+      throw new LicError('NO_SERVER', `${errorMessage(error)} Stop it manually, and rerun the command.`);
+    }
   }
 
   moveDataAside(path: string): Promise<void> {
@@ -138,6 +140,7 @@ export class LocalMachine implements Machine {
     const config = path ?? this.#newConfigPath();
     return this.#asOwner(async () => {
       // The record comes first, because it makes a repeated command go on with the replacement.
+      prepareDirectory(dirname(config));
       await makeDirectory(dirname(config));
       await this.#options.remember(config, customer);
       if (path !== undefined) {
