@@ -290,7 +290,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
         .enum(['debug', 'info', 'warn', 'error'])
         .default('info')
         .describe(
-          'The minimum level of logged messages. The log is written to standard error, one JSON object per line. Under systemd, you can filter by level, for example with `journalctl -p warning`.',
+          'The minimum level of logged messages. The log is written to standard error, one JSON object per line. Under systemd, each line also has the priority of its level, so you can filter the journal with `-p warning`.',
         ),
     })
     .superRefine(({ listen }, context) => {

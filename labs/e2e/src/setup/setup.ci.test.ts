@@ -160,7 +160,7 @@ it('lets a running server pull a renewal by itself once a repeated set-up has tu
   expect(server.lines.join()).toContain('does not pull renewals automatically');
   expect((await ask('status')).stdout).toMatch(/run `lic license pull --dir \S+` on a server.*FEATURE_ENDING/);
   const office = ['--office', vendor.directory.path, '-k', vendor.directory.at('vendor.key')];
-  expect((await runLic(['issue', 'example', '--renew', '1y', ...office])).stdout).toContain('sudo lic license pull');
+  expect((await runLic(['issue', 'example', '--renew', '1y', ...office])).stdout).toContain(': lic license pull');
 
   expect((await runLic(single(key))).stdout).toContain('does not pull renewals automatically');
   expect((await runLic([...single(key), '--pull'])).stdout).toContain('pulls renewals from the vendor automatically');

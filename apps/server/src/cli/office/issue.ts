@@ -156,7 +156,9 @@ async function deliver(issued: IssuedFile, options: IssueOptions, api: StaffApi)
       print(
         "If the new license reduces the customer's entitlements or is signed with a different key, the servers load it only after the customer's administrator approves the change.",
       );
-      print(`To get it now, the customer can run this on a server: sudo lic license pull (offline: ${next} FILE)`);
+      print(
+        `To get it now, the customer can run this on a server, as root or an administrator: lic license pull (offline: ${next} FILE)`,
+      );
     }
   }
   if (out !== options.out)

@@ -60,7 +60,7 @@ function nextStepAfter({ hosted, machines }: CallInput<'plan'>): string {
   if (hosted === true)
     return 'The customer enters the key in your product, on any number of machines. Those machines share the seats that you host with `lic hosting serve`.';
   return machines === undefined
-    ? 'Send the key with the URL of your service (lic office serve).\nThe customer runs this command on a single server, or on each of three: sudo lic setup URL KEY --servers HOST[,HOST,HOST]'
+    ? 'Send the key with the URL of your service (lic office serve).\nThe customer runs this command on a single server, or on each of three, as root or an administrator: lic setup URL KEY --servers HOST[,HOST,HOST]'
     : 'The customer enters the key in your product, which then downloads its license from your service (`lic office serve`).';
 }
 

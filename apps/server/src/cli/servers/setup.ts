@@ -37,7 +37,7 @@ import { answerIn, laterProxy, namedProxy } from '../../site/by-key/vendor-calls
 import { checkFirewall } from '../../site/setup/check-firewall.ts';
 import { printFindings } from '../../site/setup/finding.ts';
 import { asOwner } from '../../system/as-owner.ts';
-import { prepareDirectory, refuseForeignService, serviceOf } from '../../system/services/standard-place.ts';
+import { prepareDirectory, prepareFirstService, serviceOf } from '../../system/services/standard-place.ts';
 import { services } from '../../system/services/this-system.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { ServerStarter } from './server-starter.ts';
@@ -76,10 +76,10 @@ export async function setup(url: string, typedKey: string, options: SetupOptions
   const first = firstConfigIn(options.dir);
   if (options.callOff === true) return callOffMove({ ...options, ...laterProxy(options), url, key });
   const isService = options.dir === undefined && serviceOf(first) !== undefined && services.isAvailable;
-  if (isService) checkMayInstall(first);
+  if (isService) checkPrivileges();
   const answer = options.answer === undefined ? undefined : await readAnswer(options.answer);
   await using backup = options.backup === undefined ? undefined : await GivenBackup.open(options.backup);
-  if (isService) services.prepare(first);
+  if (isService) prepareFirstService();
   else prepareDirectory(dirname(first));
   await makeDirectory(dirname(first));
   const task = { ...options, url, key, first, site: await localServers(first) };
@@ -88,13 +88,12 @@ export async function setup(url: string, typedKey: string, options: SetupOptions
   return await starter.exitCodeAfter(() => setUpServer(run));
 }
 
-function checkMayInstall(config: string): void {
+function checkPrivileges(): void {
   const { administrator, elevate } = services.words;
   if (!services.isPrivileged())
     throw usageError(
       `Only ${administrator} can set up the service. ${elevate}, or run the server in the foreground with --dir DIR.`,
     );
-  refuseForeignService(config);
 }
 
 async function setUpServer(run: Run): Promise<number> {

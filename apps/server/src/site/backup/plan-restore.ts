@@ -9,6 +9,7 @@ import { nearestExisting } from '../../files/nearest-existing.ts';
 import { readIdentity, readVendorKey } from '../../keys/key-files.ts';
 import { connect } from '../../remote/requests.ts';
 import { transportsWith } from '../../remote/server-list.ts';
+import { services } from '../../system/services/this-system.ts';
 import type { Backup } from './read-backup.ts';
 
 /** The server that a backup is restored as, and the license that it will have. */
@@ -71,7 +72,7 @@ async function checkOwner(data: string): Promise<void> {
   const { uid } = await stat(directory);
   if (process.geteuid?.() === 0 && uid !== 0)
     throw notPossible(
-      `${directory} belongs to the user with id ${uid}. Run this command as that user, for example with sudo -u lic.`,
+      `${directory} belongs to the user with id ${uid}. Run this command as that user, for example: ${services.commands.asServiceAccount('lic restore ...')}`,
     );
 }
 

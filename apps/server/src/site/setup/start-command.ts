@@ -20,7 +20,6 @@ export function startCommand(config: string): string {
 /** Starts the service of this configuration, now and at every boot. Throws the reason of a failure. */
 export function startService(config: string): void {
   const path = resolve(config);
-  services.prepare(path);
   services.install(path);
   services.start(path);
 }

@@ -18,13 +18,21 @@ export function serviceOf(config: string): string | undefined {
 /** Like {@link serviceOf}, but undefined if the administrator runs the server in another way, such as with a wrapper. */
 export function managedServiceOf(config: string): string | undefined {
   const name = serviceOf(config);
-  return name === undefined || obstacleTo(config) !== undefined ? undefined : name;
+  if (name === undefined || isForeignSite()) return undefined;
+  return services.state(resolve(config)) === 'foreign' ? undefined : name;
 }
 
-/** Throws `USAGE` if a service for this configuration would collide with a server that is run in another way. */
-export function refuseForeignService(config: string): void {
-  const obstacle = obstacleTo(config);
-  if (obstacle !== undefined) throw new LicError('USAGE', obstacle);
+/** Prepares the standard place for a service. Throws, and changes nothing, if a server is run there in another way. */
+export function prepareFirstService(): void {
+  const { firstConfig } = services;
+  const other = otherFirstConfig();
+  // A second configuration would share its identity key and data. `prepare` explains how to replace a foreign service.
+  if (other !== undefined && services.state(firstConfig) !== 'foreign')
+    throw new LicError(
+      'USAGE',
+      `${other} already configures a server. To keep it as it is, pass --dir ${quoted(dirname(other))}. To run it as a service, stop it and rename the file to config.yaml.`,
+    );
+  services.prepare(firstConfig);
 }
 
 /**
@@ -33,10 +41,9 @@ export function refuseForeignService(config: string): void {
  */
 export function prepareDirectory(directory: string): void {
   const config = resolve(directory, 'config.yaml');
-  if (serviceOf(config) === undefined || obstacleTo(services.firstConfig) !== undefined) return;
+  if (serviceOf(config) === undefined || isForeignSite()) return;
   const isConfigured = existsSync(config) || existsSync(join(directory, 'lic.yaml'));
   if (isConfigured && ['absent', 'foreign'].includes(services.state(config))) return;
-  refuseForeignService(config);
   services.prepare(config);
 }
 
@@ -48,14 +55,12 @@ export function siteCommand(command: string, first: string): string {
 }
 
 /** All vendors' directories are inside the first one's, so its server matters to each of them. */
-function obstacleTo(config: string): string | undefined {
-  const { firstConfig } = services;
-  const foreign = [...new Set([firstConfig, resolve(config)])].find((path) => services.state(path) === 'foreign');
-  if (foreign !== undefined)
-    return `The service ${serviceOf(foreign)} already exists and was not installed by lic. To keep it, pass --dir ${quoted(dirname(firstConfig))}. To replace it, stop and remove it, make sure that its configuration is ${foreign}, and run: ${services.commands.enable(serviceOf(foreign) ?? firstService)}`;
-  // A new configuration beside it would share its identity key and its data directory.
-  const other = join(dirname(firstConfig), 'lic.yaml');
-  if (existsSync(other) && !existsSync(firstConfig))
-    return `${other} already configures a server. To keep it as it is, pass --dir ${quoted(dirname(firstConfig))}. To run it as a service, stop it and rename the file to ${firstConfig}`;
-  return undefined;
+function isForeignSite(): boolean {
+  return services.state(services.firstConfig) === 'foreign' || otherFirstConfig() !== undefined;
+}
+
+/** A first configuration with the default name of `lic init`, which no service of lic uses. */
+function otherFirstConfig(): string | undefined {
+  const path = join(dirname(services.firstConfig), 'lic.yaml');
+  return existsSync(path) && !existsSync(services.firstConfig) ? path : undefined;
 }
