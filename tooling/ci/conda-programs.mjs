@@ -1,6 +1,6 @@
 // Programs from conda-forge that some tests need. This module runs before anything is installed, so it imports only
 // Node's built-in modules.
-import { copyFileSync, existsSync, readdirSync, readFileSync, rmdirSync } from 'node:fs';
+import { existsSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { pinnedTool, run } from './installer.mjs';
 
@@ -12,35 +12,22 @@ import { pinnedTool, run } from './installer.mjs';
  * @property {string} [name] The tool's name, if it is not that of the command.
  * @property {string} [directory] Where the package puts the command.
  * @property {'win-64'} [platform]
- * @property {string} [licenseOf] The package whose license text is kept, as `LICENSE`.
  */
 
 /** @param {CondaProgram} program */
-const condaProgram = ({ title, spec, command, name = command, platform, licenseOf, directory = 'bin' }) => {
+const condaProgram = ({ title, spec, command, name = command, platform, directory = 'bin' }) => {
   const args = ['create', '--yes', '--override-channels', '--channel', 'conda-forge', ...spec.split(' ')];
   if (platform !== undefined) args.push('--platform', platform);
-  const inputs = licenseOf === undefined ? args : [...args, licenseOf];
-  const tool = pinnedTool({ title, name, inputs }, async (prefix) => {
+  const tool = pinnedTool({ title, name, inputs: args }, async (prefix) => {
     // micromamba wants to make the directory itself.
     rmdirSync(prefix);
     await run('micromamba', [...args, '--prefix', prefix]);
-    if (licenseOf !== undefined) keepLicense(prefix, licenseOf);
   });
   const path = join(tool.prefix, directory, command);
   /** The reason for skipping the program's tests. Empty if it is installed. */
   const missing = () =>
     existsSync(path) ? '' : `needs ${title}: node tooling/ci/tools.mjs ${name}, with micromamba on the PATH`;
   return { ...tool, path, missing };
-};
-
-/** micromamba leaves the text in its own cache, which may be gone later. @param {string} prefix @param {string} name */
-const keepLicense = (prefix, name) => {
-  const records = join(prefix, 'conda-meta');
-  const record = readdirSync(records).find((file) => file.startsWith(`${name}-`));
-  if (record === undefined) throw new Error(`${records} has no record of ${name}.`);
-  /** @type {{ extracted_package_dir: string }} */
-  const { extracted_package_dir: extracted } = JSON.parse(readFileSync(join(records, record), 'utf8'));
-  copyFileSync(join(extracted, 'info/licenses/LICENSE'), join(prefix, 'LICENSE'));
 };
 
 /** A program that only `npm run test:long` needs. @type {typeof condaProgram} */
@@ -56,16 +43,6 @@ export const earlierNode26 = forLongRun({
   spec: 'nodejs=26.10.0',
   name: 'node26.10',
   command: 'node',
-});
-
-/** Node for Windows, with npm: for `lic.exe` and the tests under Wine. Node 26 crashes under Debian 12's Wine. */
-export const windowsNode = condaProgram({
-  title: 'Node 22 for Windows',
-  spec: 'nodejs=22.22.2',
-  command: 'node.exe',
-  platform: 'win-64',
-  directory: '.',
-  licenseOf: 'nodejs',
 });
 
 /** OpenSSL for Windows, with its headers: for the C client. */

@@ -68,7 +68,6 @@ const debianPackages = {
   'systemd-cat': 'systemd',
   'systemd-nspawn': 'systemd-container',
   buildah: 'buildah',
-  wine: 'wine',
   slapd: 'slapd',
   ldapmodify: 'ldap-utils',
   ldbadd: 'ldb-tools',

@@ -12,6 +12,7 @@ import { verdaccio } from './local-registry.mjs';
 import { pinnedNode } from './newest-node.mjs';
 import { otherRuntimes } from './other-runtimes.mjs';
 import * as packageManagers from './package-managers.mjs';
+import { windowsNode } from './windows-node.mjs';
 
 /** @param {string} command @param {readonly string[]} args */
 const succeeds = (command, ...args) =>
@@ -66,6 +67,7 @@ const pinnedInstalled = installEach([
   ...Object.values(otherCondaPrograms),
   ...Object.values(packageManagers),
   pinnedNode,
+  windowsNode,
   otherRuntimes,
   verdaccio,
 ]);

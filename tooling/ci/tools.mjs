@@ -6,12 +6,14 @@ import { verdaccio } from './local-registry.mjs';
 import { pinnedNode } from './newest-node.mjs';
 import { otherRuntimes } from './other-runtimes.mjs';
 import * as packageManagers from './package-managers.mjs';
+import { windowsNode } from './windows-node.mjs';
 
 const tools = Object.values({
   ...condaPrograms,
   ...debianPrograms,
   ...packageManagers,
   pinnedNode,
+  windowsNode,
   otherRuntimes,
   verdaccio,
   opensslArchive,

@@ -55,19 +55,26 @@ const withPrivateApt = async (release, type, work) => {
 /**
  * Packages that are unpacked without being installed. Each `install` asks Debian for their current versions.
  *
- * @param {{ name: string; release: string; packages: readonly string[]; isForLongRun?: boolean }} tool
+ * @param {object} tool
+ * @param {string} tool.name
+ * @param {string} tool.release
+ * @param {readonly string[]} tool.packages
+ * @param {string} [tool.setup] A shell script that runs among the unpacked files.
+ * @param {boolean} [tool.isForLongRun]
  */
-export const unpackedDebian = ({ name, release, packages, isForLongRun = false }) => {
-  const prefix = entryPath(`newest-${name}`, [release, ...packages]);
+export const unpackedDebian = ({ name, release, packages, setup = '', isForLongRun = false }) => {
+  const prefix = entryPath(`newest-${name}`, [release + setup, ...packages]);
   const title = `Installing ${name} of Debian ${release}`;
   /** @param {PrivateApt} commands */
   const unpack = async ({ apt, sh }) => {
     // Each line has a file's address, name, size and checksum.
     const files = await apt('apt-get', '-qq', 'download', '--print-uris', ...packages);
-    const unpacked = await ensureEntry(entryPath(name, [files.replaceAll(/^\S+ /gm, '')]), async (directory) => {
+    const entry = entryPath(name, [files.replaceAll(/^\S+ /gm, '') + setup]);
+    const unpacked = await ensureEntry(entry, async (directory) => {
       console.error(title);
       await apt('apt-get', 'download', ...packages);
       await sh('for file in *.deb; do dpkg-deb --extract "$file" "$1"; done', directory);
+      await run('sh', ['-ec', setup], directory);
     });
     setAlias(prefix, unpacked);
   };

@@ -1,12 +1,11 @@
 // Chooses the build of Node that becomes an executable: the releaser's, a pinned one, or the one that runs this.
-import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { windowsNode } from '../ci/conda-programs.mjs';
 import { pinnedNode, whyNotAsPinned } from '../ci/newest-node.mjs';
+import { windowsNode } from '../ci/windows-node.mjs';
 import { StepError, succeed } from '../workspace/process.mjs';
 import { fileNamedBy, sha256Of } from './files.mjs';
-import { missingTool } from './parts.mjs';
-import { runInWine } from './windows-target.mjs';
+import { runInWine, wineVersion } from './windows-target.mjs';
 
 /**
  * @typedef {object} NodeBuild
@@ -25,8 +24,6 @@ import { runInWine } from './windows-target.mjs';
 /** The marker in Node's binary that postject switches on when it injects an application. */
 export const fuse = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
 
-const windowsNodeSha256 = 'ae1a50511be58e987483fdbc12125407443926d2d394669ade2352776e920dd3';
-
 /** For `npm run binary`, `npm run deb` and `npm run rpm`. */
 export const localNode = async () =>
   inspect(supplied('LIC_NODE') ?? { path: process.execPath, origin: 'the Node that ran the build' }, process.platform);
@@ -41,11 +38,10 @@ export const releaseNode = async () => {
 
 /** Why `lic.exe` can't be made on a system other than Windows. Empty if it can. */
 export const missingForWindows = () => {
-  const hasNode = supplied('LIC_WINDOWS_NODE') !== undefined || windowsNode.missing() === '';
-  return (
-    missingTool('wine', 'Wine: apt install wine') ||
-    (hasNode ? '' : missingTool('micromamba', 'micromamba, or a node.exe in LIC_WINDOWS_NODE'))
-  );
+  const version = wineVersion();
+  // The releaser's Node may be one that runs under an older Wine.
+  const isUsable = version !== undefined && (version >= 10 || supplied('LIC_WINDOWS_NODE') !== undefined);
+  return isUsable ? '' : 'needs Wine 10 or later. On Debian 12: node tooling/ci/tools.mjs wine';
 };
 
 /** For `lic.exe`, on a system other than Windows. */
@@ -63,10 +59,8 @@ const supplied = (variable) => {
 /** @returns {Promise<Source>} */
 const pinnedForWindows = async () => {
   await windowsNode.install();
-  assertAsPinned({ ...windowsNode, sha256: windowsNodeSha256 });
-  const records = join(windowsNode.prefix, 'conda-meta');
-  const record = readdirSync(records).find((name) => name.startsWith('nodejs-')) ?? '';
-  return { path: windowsNode.path, origin: `conda-forge package win-64/${basename(record, '.json')}` };
+  assertAsPinned(windowsNode);
+  return windowsNode;
 };
 
 /** @param {Parameters<typeof whyNotAsPinned>[0]} pin */

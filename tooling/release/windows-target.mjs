@@ -1,9 +1,20 @@
 // What `lic.exe` needs beyond the executables of other systems.
 import { spawnSync } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
+import { newerWine } from '../ci/debian-programs.mjs';
 import { root, StepError } from '../workspace/process.mjs';
 import { inTemporaryDirectory } from './files.mjs';
+
+/** The Wine in the cache comes before the system's. */
+const pathWithWine = () => [join(newerWine.prefix, 'bin'), process.env.PATH].join(delimiter);
+
+/** The major version of Wine, if it is installed. */
+export const wineVersion = () => {
+  const { stdout } = spawnSync('wine', ['--version'], { env: { ...process.env, PATH: pathWithWine() } });
+  const [, major] = /^wine-(\d+)/.exec(String(stdout)) ?? [];
+  return major === undefined ? undefined : Number(major);
+};
 
 /**
  * Runs Node for Windows, and resolves to its output. Only the same build of Node can prepare an application and its
@@ -16,8 +27,9 @@ export const runInWine = (node, args) =>
   inTemporaryDirectory(async (directory) => {
     const env = {
       ...process.env,
+      PATH: pathWithWine(),
       NODE_OPTIONS: '',
-      // A new prefix claims to be Windows 7, and would offer to download .NET and a browser engine.
+      // A prefix may claim to be Windows 7, and a new one would offer to download .NET and a browser engine.
       NODE_SKIP_PLATFORM_CHECK: '1',
       WINEDLLOVERRIDES: 'mscoree,mshtml=',
       WINEDEBUG: '-all',

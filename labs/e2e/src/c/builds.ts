@@ -4,13 +4,15 @@ import { builtOnce } from '@lic/support/built-once';
 import { builtC, missingForC } from '@lic/support/c-build';
 import { inTool } from '@lic/support/cache';
 import { outputOf } from '@lic/support/shell';
+import { missingForWine } from '../windows/wine.ts';
 
 /** OpenSSL for Windows, where tooling/ci/conda-programs.mjs installs it. */
 export const windowsOpenssl = inTool('openssl.exe', 'Library');
 
 /** The reason for skipping the tests of the Windows build. Empty if they can run. */
 export const missingForWindows = (): string =>
-  missingForC('x86_64-w64-mingw32-gcc', 'wine') ||
+  missingForC('x86_64-w64-mingw32-gcc') ||
+  missingForWine() ||
   (existsSync(windowsOpenssl) ? '' : "needs conda-forge's openssl for win-64");
 
 /** With AddressSanitizer, UndefinedBehaviorSanitizer and libFuzzer. */

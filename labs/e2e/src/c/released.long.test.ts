@@ -7,7 +7,7 @@ import { inRepository } from '@lic/support/repository';
 import { outputOf, sh } from '@lic/support/shell';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Wine } from '../windows/wine.ts';
+import { missingForWine, Wine } from '../windows/wine.ts';
 import { titled } from './builds.ts';
 import { expectSurvivalOfFailedAllocations } from './failed-allocations.ts';
 import {
@@ -22,14 +22,9 @@ import {
   zig,
 } from './released.ts';
 
-const missing = missingForReleased(
-  'clang',
-  'openssl',
-  'pkg-config',
-  'qemu-aarch64-static',
-  'wine',
-  'x86_64-w64-mingw32-gcc',
-);
+const missing =
+  missingForReleased('clang', 'openssl', 'pkg-config', 'qemu-aarch64-static', 'x86_64-w64-mingw32-gcc') ||
+  missingForWine();
 const timeout = 1_200_000;
 const hold = join(cSources, 'examples/hold.c');
 

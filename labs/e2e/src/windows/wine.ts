@@ -3,17 +3,20 @@ import { randomUUID } from 'node:crypto';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { inTool } from '@lic/support/cache';
-import { execFileAsync, exitCodeOf, programMsMax, spawnSync } from '@lic/support/children';
+import { execFileAsync, exitCodeOf, programMsMax } from '@lic/support/children';
 import { until } from '@lic/support/waiting';
 
-/** Node for Windows, where tooling/ci/conda-programs.mjs installs it. npm is beside it. */
+/** Node for Windows, where tooling/ci/windows-node.mjs installs it. npm is beside it. */
 export const nodeExe = inTool('node.exe', 'node.exe');
+
+/** The directory of `wine` and `wineserver`, where tooling/ci/debian-programs.mjs installs them. */
+const wineCommands = inTool('wine', 'bin');
 
 /** The reason for skipping the tests. Empty if they can run. */
 export const missingForWine = (): string =>
-  spawnSync('wine', ['--version'], { stdio: 'ignore' }).status === 0 && existsSync(nodeExe)
+  existsSync(wineCommands) && existsSync(nodeExe)
     ? ''
-    : 'needs Wine and Node for Windows: apt install wine && npm run binary -- --windows';
+    : 'needs Wine and Node for Windows: node tooling/ci/tools.mjs wine node.exe';
 
 /** A path of this machine as Windows programs see it. */
 export const windowsPath = (path: string): string => `Z:${path.replaceAll('/', '\\')}`;
@@ -63,7 +66,7 @@ export class Wine {
   constructor(directory: string) {
     this.#directory = directory;
     this.env = {
-      PATH: process.env.PATH,
+      PATH: `${wineCommands}:${process.env.PATH}`,
       HOME: directory,
       LC_ALL: 'C.UTF-8',
       WINEPREFIX: directory,
