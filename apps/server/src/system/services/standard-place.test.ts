@@ -61,7 +61,7 @@ async function setUpOffline(): Promise<string> {
   return (await lic('setup', 'https://vendor.invalid', 'KEY', '--offline', '--servers', address)).stderr;
 }
 
-describe('lic setup', () => {
+describe('lic setup', { tags: 'slow' }, () => {
   it('prepares the directory before it writes the identity key', async () => {
     await setUpOffline();
     expect(prepared).toEqual([[root, []]]);
@@ -106,7 +106,7 @@ describe('lic setup', () => {
   });
 });
 
-it('lic request prepares the directory before it writes the identity key', async () => {
+it('lic request prepares the directory before it writes the identity key', { tags: 'slow' }, async () => {
   expect(await lic('request', '--identity', root, '--address', '127.0.0.1', '-o', 'request.json')).toMatchObject({
     code: 0,
   });
