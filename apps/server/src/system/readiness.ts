@@ -46,7 +46,7 @@ async function sendAndStay(socket: string): Promise<void> {
   sender.unref();
   // Without file descriptors there is no pipe. The process reports that failure, and every other one.
   sender.stdin?.on('error', () => {}).write('lic\n');
-  const [code] = await once(sender, 'exit');
+  const [code] = (await once(sender, 'exit')) as [number | null];
   // A signal means that systemd is stopping the unit.
   if (code !== null) throw new Error(`logger exited with code ${code}`);
 }

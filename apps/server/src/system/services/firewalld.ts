@@ -30,7 +30,7 @@ export function firewalldAdvice(ports: readonly number[], host = thisHost()): st
 }
 
 function openingCommand(ports: readonly number[], { hasServiceFile }: FirewallHost): string {
-  const isService = hasServiceFile && ports.toSorted().join() === servicePorts.join();
+  const isService = hasServiceFile && ports.toSorted((a, b) => a - b).join() === servicePorts.join();
   const added = ports.map((port) => `--add-port=${port}/tcp`).join(' ');
   // firewalld learns of a newly installed service only by a reload.
   const steps = isService
