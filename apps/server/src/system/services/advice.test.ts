@@ -1,28 +1,23 @@
-import { describe, expect, it, vi } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { newInstanceAdvice } from '../../cli/admin/stay-stopped.ts';
 import { adviceText } from '../../site/by-key/replacement/advice-text.ts';
 import { notResponding, startCommand } from '../../site/setup/start-command.ts';
+import { fakeServices } from '../../testing/fake-services.ts';
 import { siteCommand } from './standard-place.ts';
-import { services } from './this-system.ts';
-
-vi.mock('node:path', async (original) => {
-  const path = await original<typeof import('node:path')>();
-  return { ...path, resolve: path.win32.resolve, dirname: path.win32.dirname };
-});
-vi.mock('./this-system.ts', async () => {
-  const { windowsServices } = await import('./windows.ts');
-  return { services: { ...windowsServices('C:\\ProgramData'), isPackaged: true, state: () => 'stopped' } };
-});
+import { windowsServices } from './windows.ts';
 
 describe('advice on Windows', () => {
-  const config = 'C:\\ProgramData\\lic\\acme\\config.yaml';
+  // Without a drive, these paths are absolute on every system.
+  const windows = windowsServices('/ProgramData');
+  const config = '/ProgramData/lic/acme/config.yaml';
   const layout = { config, dir: undefined };
   const address = 'tls://lic2:7411';
-  const { commands } = services;
+  const { commands } = windows;
+  beforeEach(() => fakeServices({ ...windows, isPackaged: true, state: () => 'stopped' }));
 
   it("starts, stops and inspects the vendor's own service", () => {
-    expect(startCommand(config)).toBe(`lic service install -c "${config}"`);
-    expect(notResponding(config).message).toContain('C:\\ProgramData\\lic\\acme\\logs\\lic-acme.log');
+    expect(startCommand(config)).toBe('lic service install -c "\\ProgramData\\lic\\acme\\config.yaml"');
+    expect(notResponding(config).message).toContain('\\ProgramData\\lic\\acme\\logs\\lic-acme.log');
     const stop = adviceText({ kind: 'stopOwnServer', path: config, address, isOld: true }, layout);
     expect(stop.join()).toContain(commands.stop('lic-acme'));
   });
@@ -35,7 +30,7 @@ describe('advice on Windows', () => {
   });
 
   it('needs neither sudo nor --dir for the standard place, however its path is spelled', () => {
-    expect(siteCommand('lic license pull', 'c:/programdata/LIC/config.yaml')).toBe('lic license pull');
+    expect(siteCommand('lic license pull', '/programdata/LIC/config.yaml')).toBe('lic license pull');
     expect(siteCommand('lic license pull', 'D:\\lic\\config.yaml')).toContain(' --dir ');
   });
 });

@@ -3,16 +3,15 @@ import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { freeBasePort } from '@lic/support/free-ports';
-import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { firstConfigPath } from '../../config/site-members.ts';
 import { firstConfigIn } from '../../site/by-key/local-site.ts';
 import { startCommand } from '../../site/setup/start-command.ts';
+import { fakeServices } from '../../testing/fake-services.ts';
 import { lic } from '../../testing/printed.ts';
-import type { ServiceManager, ServiceState } from './service-manager.ts';
+import type { ServiceState } from './service-manager.ts';
 import { prepareDirectory } from './standard-place.ts';
 import { services } from './this-system.ts';
-
-vi.mock('./this-system.ts', async () => ({ services: { ...(await import('./systemd.ts')).systemd } }));
 
 let root: string;
 let states: Record<string, ServiceState>;
@@ -35,7 +34,7 @@ beforeEach(async () => {
     const found = /^(?:(\w+)[/\\])?config\.yaml$/.exec(relative(root, config));
     return found === null ? undefined : { name: found[1] ? `lic-${found[1]}` : 'lic', data: 'data' };
   };
-  Object.assign(services, {
+  fakeServices({
     firstConfig: join(root, 'config.yaml'),
     hasSampleConfig: false,
     standardService,
@@ -48,7 +47,7 @@ beforeEach(async () => {
       const directory = dirname(config);
       prepared.push([directory, existsSync(directory) ? readdirSync(directory) : []]);
     },
-  } satisfies Partial<ServiceManager>);
+  });
 });
 
 async function create(path: string): Promise<void> {
@@ -69,7 +68,7 @@ describe('lic setup', { tags: 'slow' }, () => {
   });
 
   it('changes nothing without privileges', async () => {
-    services.isPrivileged = () => false;
+    fakeServices({ isPrivileged: () => false });
     expect(await setUpOffline()).toContain('can set up the service');
     expect(prepared).toEqual([]);
     expect(existsSync(root)).toBe(false);
@@ -96,7 +95,7 @@ describe('lic setup', { tags: 'slow' }, () => {
   });
 
   it('uses the working directory if the installation has no services', () => {
-    Object.assign(services, { isPackaged: false });
+    fakeServices({ isPackaged: false });
     expect(firstConfigIn(undefined)).toBe(join(process.cwd(), 'lic-server', 'config.yaml'));
   });
 
