@@ -14,7 +14,7 @@ export async function retryStartup<Value>(
     readonly runtime: Pick<Runtime, 'setTimer'>;
     readonly logger: Logger;
     readonly stopped: Promise<unknown>;
-    /** If false, a transient error is thrown too, with a code after which systemd restarts the process. */
+    /** If false, a transient error is thrown too, with a code after which a service manager restarts the process. */
     readonly retriesStart?: boolean;
   },
 ): Promise<Value> {

@@ -48,3 +48,13 @@ describe.skipIf(!hasTools)('readiness (needs python3, systemd-notify and logger)
     expect(systemd.lines.join('\n')).not.toContain('systemd may not know');
   });
 });
+
+it('leaves retrying a failed start to the Windows service host', { timeout: 60_000 }, async () => {
+  const { directory } = await serverDirectory();
+  const onFullDisk = ['-c', 'ulimit -f 0; LIC_SERVICE_HOST=1 exec "$@"', 'sh'];
+  const serve = [...licCommand, 'serve', '-c', directory.at('lic.json'), '--json'];
+  await using server = new RunningProcess('sh', ...onFullDisk, ...serve);
+  expect(await server.line('EFBIG')).not.toContain('retrying');
+  expect(await server.ended()).toBe(1);
+  expect(server.lines.join('\n')).toMatch(/^\{"ok":false,.*"message":".*EFBIG/m);
+});

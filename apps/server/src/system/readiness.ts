@@ -8,8 +8,12 @@ const retryMs = 10_000;
 /** From this version on, `systemd-notify` waits until systemd has read its message. */
 const firstWaitingVersion = 246;
 
-/** Whether systemd waits for {@link notifyReady}, as it does for a unit with `Type=notify`. */
-export const isReadinessAwaited = (): boolean => process.env['NOTIFY_SOCKET'] !== undefined;
+/**
+ * Whether a service manager waits until this process is ready: systemd for {@link notifyReady}, in a unit with
+ * `Type=notify`, or the Windows service host for the ready line.
+ */
+export const isReadinessAwaited = (): boolean =>
+  process.env['NOTIFY_SOCKET'] !== undefined || process.env['LIC_SERVICE_HOST'] !== undefined;
 
 /**
  * Lets `systemctl start` return. Node can't send a datagram to a Unix socket, so a child process does, for which the

@@ -67,7 +67,7 @@ export async function becomeServer(options: ServeOptions, onListening?: () => vo
   });
   if (config.allowShortLeases) logger.warn('leases under 10 s are honoured (allowShortLeases): for tests only');
   const isNew = (await takeFirstStart(config.data, runtime.now())) || options.new === true;
-  // systemd repeats a failed start itself, and `systemctl start` would hang for as long as this process retried.
+  // A service manager retries a failed start itself, and its start command would hang while this process retried.
   const retriesStart = !isReadinessAwaited();
   const compose = async () => {
     const live = await LiveSettings.read(config);
@@ -107,7 +107,7 @@ export async function becomeServer(options: ServeOptions, onListening?: () => vo
     const denied = isDenial(error) ? await deniedFiles(config) : undefined;
     logger.error('this server could not start', { code, reason: errorMessage(error), advice, ...denied });
     if (options.json === true) writeOnce(1, `${visible(jsonError(error))}\n`);
-    // systemd does not restart the service after exit code 2.
+    // A service manager does not restart the server after exit code 2.
     const needsAdministrator = code === 'ADDRESS_INVALID' || advice !== undefined;
     return await exitSoon(needsAdministrator ? 2 : 1, runtime);
   }
