@@ -2,13 +2,15 @@
 #ifndef LIC_SERVICE_HOST_H
 #define LIC_SERVICE_HOST_H
 
+#define WIN32_LEAN_AND_MEAN
 #include <windows.h>
 
 #include <stdbool.h>
 #include <stdio.h>
 #include <wchar.h>
 
-enum { PATH_CHARS_MAX = 1024, TEXT_MAX = 4096, POLL_MS = 100, STOP_MS = 30000, STOP_WAIT_MS = STOP_MS + 10000 };
+enum { PATH_CHARS_MAX = 1024, TEXT_MAX = 4096, POLL_MS = 100 };
+enum { STOP_SECONDS = 30, STOP_WAIT_MS = (STOP_SECONDS + 10) * 1000 };
 
 /** Formats into an array of wchar_t. The limits on arguments ensure that the result fits. */
 #define FORMAT(array, ...) _snwprintf_s(array, ARRAYSIZE(array), _TRUNCATE, __VA_ARGS__)
@@ -52,8 +54,10 @@ void end_server(struct server *server);
 void locate_logs(const wchar_t *name, const wchar_t *config);
 /** Appends whole lines, or drops them if the file can't be written. Thread-safe. */
 void write_log(const char *lines, DWORD bytes);
-/** Writes `reason` to the event log, the log and the failure file. */
-void record_failure(const wchar_t *name);
+/** Writes `reason` to the failure file, and with `outcome` to the event log and the log. */
+void record_failure(const wchar_t *name, const char *outcome);
+/** Makes `read_failure` ignore the file until it is written again. */
+void ignore_earlier_failure(void);
 /** Reads the failure file into `reason`, and returns whether there is one. */
 bool read_failure(void);
 void clear_failure(void);

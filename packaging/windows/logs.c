@@ -49,27 +49,38 @@ void write_log(const char *lines, DWORD bytes) {
   ReleaseSRWLockExclusive(&lock);
 }
 
-void record_failure(const wchar_t *name) {
-  wchar_t text[TEXT_MAX] = L"";
-  MultiByteToWideChar(CP_UTF8, 0, reason, -1, text, TEXT_MAX);
-  wchar_t event[2 * TEXT_MAX];
-  FORMAT(event, L"%ls\r\nLog: %ls", text, log_path);
+void record_failure(const wchar_t *name, const char *outcome) {
+  char text[2 * TEXT_MAX];
+  wchar_t wide[2 * TEXT_MAX] = L"";
+  snprintf(text, sizeof text, "%s\r\n%s", reason, outcome);
+  MultiByteToWideChar(CP_UTF8, 0, text, -1, wide, ARRAYSIZE(wide));
+  wchar_t event[3 * TEXT_MAX];
+  FORMAT(event, L"%ls\r\nLog: %ls", wide, log_path);
   HANDLE source = RegisterEventSourceW(NULL, name);
   ReportEventW(source, EVENTLOG_ERROR_TYPE, 0, FAILURE_EVENT, NULL, 1, 0, (const wchar_t *[]){event}, NULL);
   DeregisterEventSource(source);
   SYSTEMTIME now;
   GetSystemTime(&now);
-  char line[2 * TEXT_MAX];
-  write_log(line, snprintf(line, sizeof line, "%d-%02d-%02dT%02d:%02d:%02d.%03dZ lic-service-host: %s\n", now.wYear,
-                           now.wMonth, now.wDay, now.wHour, now.wMinute, now.wSecond, now.wMilliseconds, reason));
+  write_log(text,
+            snprintf(text, sizeof text, "%d-%02d-%02dT%02d:%02d:%02d.%03dZ lic-service-host: %s\n  %s\n", now.wYear,
+                     now.wMonth, now.wDay, now.wHour, now.wMinute, now.wSecond, now.wMilliseconds, reason, outcome));
   write_file(failure_path, GENERIC_WRITE, CREATE_ALWAYS, reason, strlen(reason));
 }
 
+/** `start` doesn't delete the file: it runs as an administrator, and the service could replace `logs` with a link. */
+static WIN32_FILE_ATTRIBUTE_DATA earlier_failure;
+
+void ignore_earlier_failure(void) { GetFileAttributesExW(failure_path, GetFileExInfoStandard, &earlier_failure); }
+
 bool read_failure(void) {
-  FILE *file = _wfopen(failure_path, L"rb");
-  if (file == NULL) return *reason != 0;
-  fgets(reason, sizeof reason, file);
-  fclose(file);
+  WIN32_FILE_ATTRIBUTE_DATA about;
+  bool is_new = GetFileAttributesExW(failure_path, GetFileExInfoStandard, &about) &&
+                CompareFileTime(&about.ftLastWriteTime, &earlier_failure.ftLastWriteTime) != 0;
+  FILE *file = is_new ? _wfopen(failure_path, L"rb") : NULL;
+  if (file != NULL) {
+    fgets(reason, sizeof reason, file);
+    fclose(file);
+  }
   return *reason != 0;
 }
 

@@ -1,6 +1,8 @@
 // The commands that call the Service Control Manager. Each runs once in a process, whose exit releases the handles.
 #include "host.h"
 
+#include <shellapi.h>
+
 enum { START_WAIT_MS = 600000, HOST_RESTART_MS = 5000, FAILURES_RESET_SECONDS = 3600 };
 
 #define EVENT_SOURCE L"SYSTEM\\CurrentControlSet\\Services\\EventLog\\Application\\%ls"
@@ -79,7 +81,7 @@ DWORD start_service(const wchar_t *name) {
   wchar_t **args = CommandLineToArgvW(settings.fields.lpBinaryPathName, &count);
   if (count == 4) locate_logs(name, args[3]);
   // The cause of an earlier failure may have been fixed since.
-  clear_failure();
+  ignore_earlier_failure();
   if (!StartServiceW(service, 0, NULL) && GetLastError() != ERROR_SERVICE_ALREADY_RUNNING) error = GetLastError();
   if (error == NO_ERROR) error = wait_while(SERVICE_START_PENDING, START_WAIT_MS);
   if (error == NO_ERROR && status.dwCurrentState == SERVICE_RUNNING) return NO_ERROR;

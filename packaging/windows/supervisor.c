@@ -2,18 +2,12 @@
 #include "host.h"
 
 // The tests shorten the times.
-#ifndef TIME_DIVISOR
-#define TIME_DIVISOR 1
+#ifndef SECOND_MS
+#define SECOND_MS 1000
 #endif
 
-enum {
-  BACKOFF_MS_MIN = 1000 / TIME_DIVISOR,
-  BACKOFF_MS_MAX = 30000 / TIME_DIVISOR,
-  STABLE_MS = 60000 / TIME_DIVISOR,
-  CHECKPOINT_MS = 1000 / TIME_DIVISOR,
-  KILL_AFTER_MS = STOP_MS / TIME_DIVISOR,
-  EXIT_INVALID_CONFIG = 2,
-};
+enum { BACKOFF_SECONDS_MAX = 30, STABLE_MS = 60 * SECOND_MS, KILL_AFTER_MS = STOP_SECONDS * SECOND_MS };
+enum { EXIT_INVALID_CONFIG = 2 };
 
 static const wchar_t *service_name, *config_path;
 static SERVICE_STATUS_HANDLE manager;
@@ -30,7 +24,7 @@ static void report(DWORD state) {
   SetServiceStatus(manager, &status);
 }
 
-static DWORD WINAPI on_control(DWORD control, DWORD, void *, void *) {
+static DWORD WINAPI on_control(DWORD control, DWORD /*type*/, void * /*data*/, void * /*context*/) {
   if (control == SERVICE_CONTROL_STOP || control == SERVICE_CONTROL_PRESHUTDOWN)
     return error_unless(SetEvent(stop_requested));
   return control == SERVICE_CONTROL_INTERROGATE ? NO_ERROR : ERROR_CALL_NOT_IMPLEMENTED;
@@ -42,8 +36,7 @@ static bool is_set(HANDLE event) { return WaitForSingleObject(event, 0) == WAIT_
 static ULONGLONG watch(struct server *server) {
   HANDLE events[] = {stop_requested, server->process, ready};
   DWORD event;
-  while ((event = WaitForMultipleObjects(3, events, FALSE, CHECKPOINT_MS)) == WAIT_TIMEOUT)
-    report(status.dwCurrentState);
+  while ((event = WaitForMultipleObjects(3, events, FALSE, SECOND_MS)) == WAIT_TIMEOUT) report(status.dwCurrentState);
   if (event != WAIT_OBJECT_0 + 2) return 0;
   ULONGLONG since = GetTickCount64();
   clear_failure();
@@ -70,31 +63,34 @@ static DWORD run_server(ULONGLONG *ready_ms) {
     snprintf(reason, sizeof reason, "The lic.exe beside the service host can't be started (Windows error %lu).", error);
   } else if (!has_exited) {
     snprintf(reason, sizeof reason, "The server did not stop in time, and was killed.");
-    record_failure(service_name);
+    record_failure(service_name, "The service has stopped.");
   } else if (*reason == 0) {
     snprintf(reason, sizeof reason, "The server exited with code %lu.", code);
   }
   return code;
 }
 
-static void WINAPI service_main(DWORD, wchar_t **) {
+static void WINAPI service_main(DWORD /*count*/, wchar_t ** /*args*/) {
   manager = RegisterServiceCtrlHandlerExW(service_name, on_control, NULL);
   report(SERVICE_START_PENDING);
-  for (DWORD backoff_ms = BACKOFF_MS_MIN; !is_set(stop_requested); backoff_ms = min(2 * backoff_ms, BACKOFF_MS_MAX)) {
+  for (DWORD backoff_seconds = 1;; backoff_seconds = min(2 * backoff_seconds, BACKOFF_SECONDS_MAX)) {
     ULONGLONG ready_ms;
     DWORD code = run_server(&ready_ms);
     if (is_set(stop_requested)) break;
-    // Any other exit is a failure, even with code 0, which a killed process can have.
-    record_failure(service_name);
     if (code == EXIT_INVALID_CONFIG) {
+      record_failure(service_name, "The service has stopped. Fix the cause, then start it again.");
       status.dwWin32ExitCode = ERROR_SERVICE_SPECIFIC_ERROR;
       status.dwServiceSpecificExitCode = code;
       break;
     }
-    if (ready_ms >= STABLE_MS) backoff_ms = BACKOFF_MS_MIN;
+    // Any other exit is a failure too, even with code 0, which a killed process can have.
+    if (ready_ms >= STABLE_MS) backoff_seconds = 1;
+    char outcome[32];
+    snprintf(outcome, sizeof outcome, "Retrying in %lu s.", backoff_seconds);
+    record_failure(service_name, outcome);
     // This checkpoint's wait hint covers the longest backoff.
     report(status.dwCurrentState);
-    WaitForSingleObject(stop_requested, backoff_ms);
+    if (WaitForSingleObject(stop_requested, backoff_seconds * SECOND_MS) == WAIT_OBJECT_0) break;
   }
   report(SERVICE_STOPPED);
 }
@@ -103,6 +99,8 @@ DWORD run_service(const wchar_t *name, const wchar_t *config) {
   service_name = name;
   config_path = config;
   locate_logs(name, config);
+  // Without this, the server retries a failed start itself, and the reason never reaches the event log.
+  SetEnvironmentVariableW(L"LIC_SERVICE_HOST", L"1");
   stop_requested = CreateEventW(NULL, TRUE, FALSE, NULL);
   ready = CreateEventW(NULL, TRUE, FALSE, NULL);
   SERVICE_TABLE_ENTRYW table[] = {{L"", service_main}, {NULL, NULL}};

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { manifestOf, packageDirectories, publishedDirectories, withDependencies } from '../workspace/packages.mjs';
 import { root } from '../workspace/process.mjs';
 import { missingCSources, opensslSource, windowsRuntime } from './c-dependencies.mjs';
+import { missingForServiceHost, serviceHostRuntime } from './service-host.mjs';
 
 /** @typedef {{ name: string; version: string; license?: string; directory: string }} Component */
 
@@ -48,6 +49,7 @@ const compilerRuntimes = [
 export const writeSbom = (file = 'lic.cdx.json', nodes = []) => {
   const noOpenssl = missingCSources();
   if (noOpenssl !== '') console.error(`The bill lacks the OpenSSL of the C libraries: that ${noOpenssl}`);
+  const hasServiceHost = nodes.some(({ platform }) => platform === 'win32') && missingForServiceHost() === '';
   const components = [
     ...componentsOf(publishedDirectories()).map((component) =>
       entryOf('library', `pkg:npm/${component.name.replace('@', '%40')}@${component.version}`, component),
@@ -59,6 +61,11 @@ export const writeSbom = (file = 'lic.cdx.json', nodes = []) => {
     ...compilerRuntimes.map(({ container, ...runtime }) => ({
       ...entryOf('library', `pkg:generic/${runtime.name}@${runtime.version}`, runtime),
       ...provenanceOf({ origin: 'conda-forge package zig' }, container),
+    })),
+    // The qualifier keeps the reference unique if zig has the same version.
+    ...(hasServiceHost ? [serviceHostRuntime()] : []).map((runtime) => ({
+      ...entryOf('library', `pkg:generic/${runtime.name}@${runtime.version}?compiler=gcc`, runtime),
+      ...provenanceOf({ origin: 'the MinGW-w64 of the build machine' }, 'lic-service-host.exe'),
     })),
     ...nodes.map(({ version, arch, platform, ...node }) => ({
       ...entryOf('platform', `pkg:generic/node@${version}?arch=${arch}&os=${platform}`, {

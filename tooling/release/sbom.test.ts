@@ -4,6 +4,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { publishedDirectories } from '../workspace/packages.mjs';
 import { sha256Of } from './files.mjs';
 import { componentsOf, noticesOf, writeSbom } from './sbom.mjs';
+import { missingForServiceHost } from './service-host.mjs';
 
 /** The first version of each package without a known vulnerability, and the latest advisory for older ones. */
 const fixedIn = {
@@ -72,5 +73,8 @@ it('the bill of materials names every package with its license, and the origin o
     });
   const pins = readFileSync(new URL('../ci/conda-programs.mjs', import.meta.url), 'utf8');
   expect(components.find(({ name }) => name === 'zig-compiler-rt')?.version).toBe(/'zig=([\d.]+)/.exec(pins)?.[1]);
+  const inServiceHost = components.filter((one) => JSON.stringify(one).includes('lic-service-host.exe'));
+  const runtime = { name: 'mingw-w64', version: expect.stringMatching(/^\d+\.\d+\.\d+$/) };
+  expect(inServiceHost).toMatchObject(missingForServiceHost() === '' ? [runtime] : []);
   expect(new Set(components.map((one) => one['bom-ref'])).size).toBe(components.length);
 });

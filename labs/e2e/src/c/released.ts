@@ -3,15 +3,8 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { cSources, missingForC } from '@lic/support/c-build';
 import { inTool } from '@lic/support/cache';
-import { inRepository } from '@lic/support/repository';
 import { outputOf, sh } from '@lic/support/shell';
-
-/** Calls a function of tooling/release, which an app may not import. */
-async function call<Result>(module: string, name: string, ...args: readonly unknown[]): Promise<Result> {
-  const script = `const { ${name} } = await import('./tooling/release/${module}.mjs');
-    console.log(JSON.stringify(await ${name}(...${JSON.stringify(args)})))`;
-  return JSON.parse(await outputOf([process.execPath, '--input-type=module', '-e', script], inRepository('.')));
-}
+import { callReleaseTool } from '../release-tool.ts';
 
 export const zig = inTool('zig', 'bin/zig');
 export const oldestGlibc = {
@@ -30,11 +23,11 @@ export function missingForReleased(...commands: readonly string[]): string {
 
 /** Resolves to a build directory whose `tests` has these programs, made of the same objects as the libraries. */
 export const releasedBuild = (platform: string, programs: readonly string[]): Promise<string> =>
-  call('c-libraries', 'buildCLibraries', platform, programs);
+  callReleaseTool('c-libraries', 'buildCLibraries', platform, programs);
 
 /** Packs a platform's archive and unpacks it below `parent`. Resolves to the directory with `include` and `lib`. */
 export async function unpackedRelease(platform: string, parent: string): Promise<string> {
-  const [, archive] = await call<readonly string[]>('c-client', 'packCClient', parent, [platform]);
+  const [, archive] = await callReleaseTool<readonly string[]>('c-client', 'packCClient', parent, [platform]);
   const prefix = join(parent, platform);
   mkdirSync(prefix);
   await sh(`tar -xf '${archive}' --strip-components=1`, prefix);

@@ -20,7 +20,8 @@ describe('a release', { timeout: buildMsMax }, () => {
   it('has the changelog, and a README whose tables name files that exist', async ({ skip }) => {
     expect(await read('CHANGELOG.md')).toContain(`\n## ${productVersion}\n`);
     const missing =
-      (await missingInRelease('lic.exe')) || (await missingInRelease(`Lic.Client.${productVersion}.nupkg`));
+      (await missingInRelease('lic-service-host.exe')) ||
+      (await missingInRelease(`Lic.Client.${productVersion}.nupkg`));
     skip(missing !== '', missing);
     const patterns = (await read('README.md')).match(/(?<=^\| `)[^`]+/gm) ?? [];
     expect(await sh(`ls ${patterns.join(' ')} README.md`, await releaseDirectory())).toContain(
@@ -41,6 +42,13 @@ describe('a release', { timeout: buildMsMax }, () => {
       expect(await read(notices)).toContain(`== Node.js ${version}\n\nNode.js is licensed`);
     },
   );
+
+  it('has the runtime of the Windows service host in the bill of materials, and its license text', async ({ skip }) => {
+    const missing = await missingInRelease('lic-service-host.exe');
+    skip(missing !== '', missing);
+    expect(await read('lic.cdx.json')).toContain('"value": "lic-service-host.exe"');
+    expect(await read('THIRD-PARTY-LICENSES-WINDOWS')).toContain('== mingw-w64 (ZPL-2.1), in lic-service-host.exe');
+  });
 
   it('has the Java client with its sources, its Javadoc and its pom', async ({ skip }) => {
     skip(missingForJava() !== '', missingForJava());
