@@ -132,3 +132,21 @@ jobs:
       - run: cmake --install build --config Release --prefix prefix
       - run: cmake -S clients/cpp/tests -B build-cpp -A x64 "-DCMAKE_PREFIX_PATH=$PWD/prefix"
       - run: cmake --build build-cpp --config Release
+
+  # The test that Linux runs under Wine, with real accounts and ACLs. The runner is elevated, and has MinGW-w64's gcc.
+  windows-service:
+    runs-on: windows-2025
+    timeout-minutes: 30
+    env:
+      LIC_DISPOSABLE_WINDOWS: 1
+      LIC_ALL_FILES: 1
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
+      # This installs the dependencies, and shows a failure of the build separately.
+      - run: npm run binary
+      - run: npx --no vitest run labs/e2e/src/windows/service.ci.test.ts

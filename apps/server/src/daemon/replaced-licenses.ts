@@ -4,6 +4,7 @@ import { type LicenseServer, parseLicense, splitLicenses } from '@lic/core';
 import { errorCode } from '@lic/interfaces';
 import { readOwnFile } from '../files/read-own-file.ts';
 import { replaceFile } from '../files/replace-file.ts';
+import { services } from '../system/services/this-system.ts';
 
 /** How many earlier versions of each license file are kept. Older ones are deleted. */
 export const replacedLicensesMax = 20;
@@ -16,6 +17,7 @@ export async function replaceLicenseFile(path: string, text: string): Promise<vo
   const former = await readIfPresent(path);
   if (former.trim() !== '' && former !== text) await keep(path, former);
   await replaceFile(path, text);
+  await services.keepReadable(path);
 }
 
 /** The servers that a license file and its earlier versions name. Files that can't be read are left out. */

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { freeBasePort } from '@lic/support/free-ports';
 import { patientOptions } from '@lic/support/patient-profile';
 import { inRepository } from '@lic/support/repository';
-import { outputOf } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { triadStatus } from '@lic/support/triad-status';
 import type { ReadyServer } from '@lic/support/triad-under-test';
@@ -13,6 +12,7 @@ import { until } from '@lic/support/waiting';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { buildMsMax } from '../installed/artifacts.ts';
+import { copyPrograms } from './windows-machine.ts';
 import { missingForWine, nodeExe, Wine, type WineProcess, windowsPath } from './wine.ts';
 
 const missing = missingForWine();
@@ -60,8 +60,7 @@ beforeAll(async () => {
   directory = await TemporaryDirectory.make();
   wine = new Wine(directory.path);
   await wine.boot();
-  const binary = ['npm', 'run', 'binary', '--', '--windows', directory.path];
-  await outputOf(['env', `WINEPREFIX=${directory.path}`, ...binary], inRepository('.'));
+  await copyPrograms(directory.path, directory.path);
   const settings = [...patientOptions, '--set', 'failback=sticky', '--base-port', String(await freeBasePort())];
   triad = start('triad', '--dir', 'triad', '--json', ...settings);
   const ready = JSON.parse(await triad.line('"ready"')) as { servers: ReadyServer[]; vendorKey: string };

@@ -100,6 +100,8 @@ export const commandEffects: Readonly<Record<string, Effect>> = {
   init: ({ options }) =>
     `The configuration was written. To check it, run \`lic serve --check -c ${quoted(String(options['config']))}\`.`,
   'site add': made("The vendor's server was configured. To see its state, run `lic status --all`."),
+  'service install': made('The service is installed and running.'),
+  'service uninstall': made('The service is no longer installed.'),
   serve: madeWith(['reread'], 'The server reloaded its configuration.'),
   triad: 'serves',
   'test-server': 'serves',

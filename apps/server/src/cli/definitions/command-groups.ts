@@ -20,6 +20,7 @@ export const commandGroups = {
     identity: "generate or show this server's key and host id",
     init: "create and validate a server's configuration file",
     serve: 'run one license server from its configuration file',
+    service: 'install and remove the Windows service',
     form: 'form a triad without waiting for the third server',
     site: "run several vendors' license servers on the same machines",
     drain: 'prevent a server from being the leader during maintenance',

@@ -90,6 +90,20 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     .option('--force', 'overwrite any existing configuration, and continue even if a check fails')
     .option('--json', 'print single-line JSON')
     .action(runs(() => import('../servers/site-add.ts'), 'siteAdd'));
+  const service = addCommand('service', 'install and remove the Windows service (preview)');
+  const serviceConfig = "the service's configuration (default: %ProgramData%\\lic\\config.yaml)";
+  service
+    .command('install')
+    .description("protect a configuration's directory, then install its Windows service and start it")
+    .option('-c, --config <file>', serviceConfig)
+    .option('--json', 'print single-line JSON')
+    .action(runs(() => import('../servers/service.ts'), 'installService'));
+  service
+    .command('uninstall')
+    .description('stop and remove a Windows service, but keep its keys and data')
+    .option('-c, --config <file>', serviceConfig)
+    .option('--json', 'print single-line JSON')
+    .action(runs(() => import('../servers/service.ts'), 'uninstallService'));
   addCommand('serve', 'run one server')
     .option('-c, --config <file>', 'the configuration, in YAML or JSON', 'lic.yaml')
     .option(

@@ -58,11 +58,11 @@ export class ServerStarter {
 }
 
 async function startAsService(path: string, isNew: boolean): Promise<void> {
-  const { data } = await asOwner(path, () => readServerConfig(path));
+  const { identity, data } = await asOwner(path, () => readServerConfig(path));
   const withdraw = () => asOwner(path, () => takeFirstStart(data, runtime.now()));
   await (isNew ? asOwner(path, () => declareFirstStart(data, runtime.now())) : withdraw());
   try {
-    startService(path);
+    startService(path, { identity, data });
   } catch (error) {
     await withdraw();
     throw new LicError('NO_SERVER', `${errorMessage(error)} Fix the problem, and rerun the command.`);

@@ -12,7 +12,7 @@ import { Questions } from '../../site/setup/questions.ts';
 import { openingDelayNote, startCommand, startService } from '../../site/setup/start-command.ts';
 import { checkAndWrite } from '../../site/setup/write-server.ts';
 import { draftVendor, type VendorOptions } from '../../site/vendors/draft-vendor.ts';
-import { actAsOwnerOf } from '../../system/as-owner.ts';
+import { actAsOwnerOf, asOwner } from '../../system/as-owner.ts';
 import { managedServiceOf } from '../../system/services/standard-place.ts';
 import { services } from '../../system/services/this-system.ts';
 
@@ -35,7 +35,7 @@ export async function siteAdd(license: string, options: SiteAddOptions): Promise
   const added = await configure(given, { ...options, data: options.data && resolve(options.data) });
   if (added === undefined) return 2;
   const { path, server, servers, takenOver, isAgreed, findings } = added;
-  const service = options.start ? tryToStart(path) : 'skipped';
+  const service = options.start ? await tryToStart(path) : 'skipped';
   const next = service === 'started' ? undefined : startCommand(path);
   if (options.json === true)
     print(JSON.stringify({ ok: true, server, config: path, servers, takenOver, isAgreed, next, findings }));
@@ -43,10 +43,10 @@ export async function siteAdd(license: string, options: SiteAddOptions): Promise
   return service === 'failed' ? 1 : 0;
 }
 
-function tryToStart(config: string): 'started' | 'failed' | 'skipped' {
+async function tryToStart(config: string): Promise<'started' | 'failed' | 'skipped'> {
   if (managedServiceOf(config) === undefined || !services.isPrivileged()) return 'skipped';
   try {
-    startService(config);
+    startService(config, await asOwner(config, () => readServerConfig(config)));
     return 'started';
   } catch (error) {
     printError(plain(errorMessage(error)));

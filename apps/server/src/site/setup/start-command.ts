@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { LicError } from '@lic/interfaces';
+import type { ServerConfig } from '../../config/server-config.ts';
 import { typedCommand } from '../../system/own-command.ts';
 import { managedServiceOf } from '../../system/services/standard-place.ts';
 import { services } from '../../system/services/this-system.ts';
@@ -18,8 +19,9 @@ export function startCommand(config: string): string {
 }
 
 /** Starts the service of this configuration, now and at every boot. Throws the reason of a failure. */
-export function startService(config: string): void {
+export function startService(config: string, { identity, data }: Pick<ServerConfig, 'identity' | 'data'>): void {
   const path = resolve(config);
+  for (const secret of [identity, data]) services.assertPrivate(path, secret);
   services.install(path);
   services.start(path);
 }

@@ -8,6 +8,7 @@ import { readPrivateKey } from '../../keys/key-files.ts';
 import { readLicenses } from '../../keys/license-input.ts';
 import { print, printError } from '../../output/print.ts';
 import { prepareDirectory } from '../../system/services/standard-place.ts';
+import { services } from '../../system/services/this-system.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { checkServer } from './check-server.ts';
 import { licenseName } from './draft-config.ts';
@@ -65,6 +66,7 @@ async function write(path: string, text: string, mode?: number): Promise<void> {
   try {
     await makeDirectory(dirname(path));
     await replaceFile(path, text, statSync(path, { throwIfNoEntry: false })?.mode ?? mode);
+    await services.keepReadable(path);
   } catch (error) {
     throw usageError(`${path} can't be written: ${errorMessage(error)}`);
   }
