@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { newInstanceAdvice } from '../../cli/admin/stay-stopped.ts';
 import { adviceText } from '../../site/by-key/replacement/advice-text.ts';
 import { notResponding, startCommand } from '../../site/setup/start-command.ts';
-import { fakeServices } from '../../testing/fake-services.ts';
+import { fakeServiceManager } from '../../testing/fake-service-manager.ts';
 import { siteCommand } from './standard-place.ts';
 import { windowsServices } from './windows.ts';
 
@@ -13,7 +13,7 @@ describe('advice on Windows', () => {
   const layout = { config, dir: undefined };
   const address = 'tls://lic2:7411';
   const { commands } = windows;
-  beforeEach(() => fakeServices({ ...windows, isPackaged: true, state: () => 'stopped' }));
+  beforeEach(() => fakeServiceManager({ ...windows, isPackaged: true, state: () => 'stopped' }));
 
   it("starts, stops and inspects the vendor's own service", () => {
     expect(startCommand(config)).toBe('lic service install -c "\\ProgramData\\lic\\acme\\config.yaml"');

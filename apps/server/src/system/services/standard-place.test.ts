@@ -7,7 +7,7 @@ import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { firstConfigPath } from '../../config/site-members.ts';
 import { firstConfigIn } from '../../site/by-key/local-site.ts';
 import { startCommand } from '../../site/setup/start-command.ts';
-import { fakeServices } from '../../testing/fake-services.ts';
+import { fakeServiceManager } from '../../testing/fake-service-manager.ts';
 import { lic } from '../../testing/printed.ts';
 import type { ServiceState } from './service-manager.ts';
 import { prepareDirectory } from './standard-place.ts';
@@ -34,7 +34,7 @@ beforeEach(async () => {
     const found = /^(?:(\w+)[/\\])?config\.yaml$/.exec(relative(root, config));
     return found === null ? undefined : { name: found[1] ? `lic-${found[1]}` : 'lic', data: 'data' };
   };
-  fakeServices({
+  fakeServiceManager({
     firstConfig: join(root, 'config.yaml'),
     hasSampleConfig: false,
     standardService,
@@ -68,7 +68,7 @@ describe('lic setup', { tags: 'slow' }, () => {
   });
 
   it('changes nothing without privileges', async () => {
-    fakeServices({ isPrivileged: () => false });
+    fakeServiceManager({ isPrivileged: () => false });
     expect(await setUpOffline()).toContain('can set up the service');
     expect(prepared).toEqual([]);
     expect(existsSync(root)).toBe(false);
@@ -95,7 +95,7 @@ describe('lic setup', { tags: 'slow' }, () => {
   });
 
   it('uses the working directory if the installation has no services', () => {
-    fakeServices({ isPackaged: false });
+    fakeServiceManager({ isPackaged: false });
     expect(firstConfigIn(undefined)).toBe(join(process.cwd(), 'lic-server', 'config.yaml'));
   });
 
