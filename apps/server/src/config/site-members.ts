@@ -30,8 +30,8 @@ const licenseSchema = z.object({
 
 /** The absolute path of the first vendor's configuration on the machine of the configuration at `path`. */
 export function firstConfigPath(path: string, { site }: Pick<ServerConfig, 'site'>): string {
-  // Without a sample, a configuration in a subdirectory of the standard place may be the only one.
-  const isPackagedSite = services.hasSampleConfig && services.standardService(resolve(path)) !== undefined;
+  // Without a package's sample, a configuration in a subdirectory of the standard place may be the only one.
+  const isPackagedSite = !services.isSelfInstalled && services.standardService(resolve(path)) !== undefined;
   return site?.first ?? (isPackagedSite ? services.firstConfig : resolve(path));
 }
 

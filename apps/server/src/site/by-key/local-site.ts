@@ -57,8 +57,8 @@ export function firstConfigIn(dir: string | undefined): string {
 }
 
 function usesStandardPlace(): boolean {
-  const { firstConfig, hasSampleConfig } = services;
-  if (hasSampleConfig) return existsSync(firstConfig);
+  const { firstConfig, isSelfInstalled } = services;
+  if (!isSelfInstalled) return existsSync(firstConfig);
   // A server that was set up in the working directory keeps its keys and data.
   return !existsSync(defaultDirectory) && (existsSync(firstConfig) || serviceOf(firstConfig) !== undefined);
 }

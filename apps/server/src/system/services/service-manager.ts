@@ -28,8 +28,11 @@ export interface ServiceCommands {
 export interface ServiceManager {
   /** The standard place of the first vendor's configuration. Each further one is `NAME/config.yaml` beside it. */
   readonly firstConfig: string;
-  /** Whether a package installs a sample at that path, so that the standard place exists before any server does. */
-  readonly hasSampleConfig: boolean;
+  /**
+   * Whether `lic service` installs the services. Otherwise a package does, with a sample configuration, so that the
+   * standard place exists before any server does.
+   */
+  readonly isSelfInstalled: boolean;
   /** Undefined for a configuration outside the standard place. Pure. */
   standardService(config: string): StandardService | undefined;
   /** Whether this installation of lic includes what a service needs. A container and the npm package don't. */
@@ -44,8 +47,6 @@ export interface ServiceManager {
   assertPrivate(config: string, path: string): void;
   /** Lets all users read a service's configuration, license or vendor key that has been replaced. Never rejects. */
   keepReadable(path: string): Promise<void>;
-  /** Whether `lic service` installs the services. Otherwise a package does. */
-  readonly isSelfInstalled: boolean;
   /** Makes the service start at boot. Idempotent. */
   install(config: string): void;
   /** Stops and removes the service, but keeps its keys and data. */

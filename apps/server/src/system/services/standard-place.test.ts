@@ -36,7 +36,7 @@ beforeEach(async () => {
   };
   fakeServiceManager({
     firstConfig: join(root, 'config.yaml'),
-    hasSampleConfig: false,
+    isSelfInstalled: true,
     standardService,
     isPackaged: true,
     isAvailable: true,

@@ -7,7 +7,7 @@ import type { ServiceManager, StandardService } from './service-manager.ts';
 /** The services of the Debian package and the RPM, which install the units and their directories. */
 export const systemd: ServiceManager = {
   firstConfig: '/etc/lic/config.yaml',
-  hasSampleConfig: true,
+  isSelfInstalled: false,
   standardService,
   get isPackaged() {
     return existsSync('/lib/systemd/system/lic.service');
@@ -20,7 +20,6 @@ export const systemd: ServiceManager = {
   prepare() {},
   assertPrivate() {},
   async keepReadable() {},
-  isSelfInstalled: false,
   install: (config) => change(config, ['enable'], 'did not start'),
   uninstall: (config) => change(config, ['disable', '--now'], 'did not stop'),
   start: (config) => change(config, ['start'], 'did not start'),

@@ -41,7 +41,6 @@ export function windowsServices(programData = process.env['ProgramData'] ?? 'C:\
     get isAvailable() {
       return isPackaged();
     },
-    hasSampleConfig: false,
     isSelfInstalled: true,
     isPrivileged: () => isPackaged() && callHost(['elevated'], "This prompt's rights can't be read").trim() === 'yes',
     prepare,
