@@ -26,6 +26,8 @@ const debianPackages = {
   mypy: 'mypy',
   flake8: 'flake8',
   black: 'black',
+  shellcheck: 'shellcheck',
+  perlcritic: 'libperl-critic-perl',
   gunicorn: 'gunicorn',
   javac: 'openjdk-17-jdk-headless',
   promtool: 'prometheus',

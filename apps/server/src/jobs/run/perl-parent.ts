@@ -19,7 +19,7 @@ const askAgainMs = 100;
  * and the assignment of its result, because Perl runs pending handlers at a condition. It runs them in the order of
  * their numbers, so the report of SIGSYS, which has the highest, follows all others.
  */
-const script = `
+export const parentScript = `
 open my $peer, '+<&=', shift or exit 1;
 my $pid;
 sub tell_peer { syswrite $peer, "@_\\n" }
@@ -116,7 +116,7 @@ export class PerlParent extends EventEmitter<ParentEvents> {
     if (process.platform !== 'linux' || !existsSync(perl) || processFacts(process.pid)?.parent !== process.ppid)
       return undefined;
     const socketFd = [...stdio, 'ignore'].indexOf('ignore');
-    const args = ['-e', script, String(socketFd), ...signals.map(perlName)];
+    const args = ['-e', parentScript, String(socketFd), ...signals.map(perlName)];
     try {
       const child = spawn(perl, args, { stdio: stdio.toSpliced(socketFd, 1, 'pipe'), env: {} });
       child.on('error', () => {});
