@@ -59,6 +59,7 @@ const debianPackages = {
   faketime: 'faketime',
   chromium: 'chromium',
   'chromium-headless-shell': 'chromium-headless-shell',
+  'firefox-esr': 'firefox-esr',
   glewlwyd: 'glewlwyd',
   sqlite3: 'sqlite3',
   mmdebstrap: 'mmdebstrap',
