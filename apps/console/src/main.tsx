@@ -1,6 +1,7 @@
 import { render } from 'preact';
 import { keepConnected } from './page/connection.ts';
 import { acceptDroppedFiles } from './page/dropped-files.ts';
+import { keepFocus } from './page/focus.ts';
 import { followPrinting } from './page/printing.ts';
 import { followAddress } from './page/route.ts';
 import { continueSignIn } from './page/sign-in.ts';
@@ -13,4 +14,5 @@ continueSignIn();
 followAddress();
 followPrinting();
 acceptDroppedFiles();
+keepFocus();
 render(<Shell />, document.body);

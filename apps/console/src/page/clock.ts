@@ -1,5 +1,6 @@
 import type { Runtime } from '@lic/interfaces';
 import { signal } from '@preact/signals';
+import { isPaused } from './pause.ts';
 
 const tickMs = 10_000;
 
@@ -18,5 +19,5 @@ export const random: Runtime['random'] = (bytes) => crypto.getRandomValues(new U
 /** The time, for texts such as "for 5 min". */
 export const nowMs = signal(clock.now());
 setInterval(() => {
-  nowMs.value = clock.now();
+  if (!isPaused.value) nowMs.value = clock.now();
 }, tickMs);

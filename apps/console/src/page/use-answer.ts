@@ -3,6 +3,7 @@ import { useEffect, useState } from 'preact/hooks';
 import type { Answers, Endpoint, Query } from '../api/endpoint.ts';
 import { clock } from './clock.ts';
 import { connection } from './connection.ts';
+import { isPaused } from './pause.ts';
 
 /** The pause after a retryable error. */
 const retryMs = 2_000;
@@ -54,19 +55,25 @@ export function useAnswer<Value>(
       }
       if (isLive && asked !== connection.revision.peek()) return runIn(0);
       isBusy = false;
-      if (refreshMs !== undefined) runIn(refreshMs);
+      if (refreshMs !== undefined) timer = clock.setTimer(refreshMs, reload);
     };
     const runIn = (delayMs: number): void => {
       timer = clock.setTimer(delayMs, () => void run());
     };
+    let isStale = false;
+    const reload = (): void => {
+      isStale = isPaused.peek();
+      if (!isStale && !isBusy) void run();
+    };
     runIn(state.key === undefined ? 0 : typingMs);
-    const unsubscribe = connection.revision.subscribe(() => {
-      if (isLive && !isBusy) void run();
-    });
+    const subscriptions = [
+      connection.revision.subscribe(() => isLive && reload()),
+      isPaused.subscribe(() => isStale && reload()),
+    ];
     return () => {
       unmounted.abort();
       timer.cancel();
-      unsubscribe();
+      for (const unsubscribe of subscriptions) unsubscribe();
     };
   }, [key, session, isLive, refreshMs]);
 

@@ -24,7 +24,9 @@ export function Card({ title, note, aside, isMarked, children }: CardProps) {
     <section class={isMarked ? 'card marked' : 'card'} aria-labelledby={id}>
       <div class="spread">
         <div class="card-title">
-          <h2 id={id}>{title}</h2>
+          <h2 id={id} tabIndex={-1}>
+            {title}
+          </h2>
           {note && <p class="muted">{note}</p>}
         </div>
         {aside}

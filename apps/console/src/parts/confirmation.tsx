@@ -4,6 +4,7 @@ import { signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { connection } from '../page/connection.ts';
+import { resumeUpdates } from '../page/pause.ts';
 import { route } from '../page/route.ts';
 import { useTask } from '../page/use-task.ts';
 import { Icon } from './icon.tsx';
@@ -51,6 +52,7 @@ export const send = async (request: ControlRequest): Promise<string> => (await c
 /** Opens the confirmation of an action, in place of one that is open. */
 export function askToConfirm(action: Action): void {
   dismiss();
+  resumeUpdates();
   pending.value = { action, id: (pending.value?.id ?? 0) + 1 };
 }
 
@@ -80,6 +82,12 @@ export function ActionButton({
 /** The open confirmation, and the outcome of the last one. */
 export function Confirmations() {
   useLayoutEffect(() => route.subscribe(dismiss), []);
+  // On a small screen, the outcome may cover the control that has the focus.
+  useLayoutEffect(() => {
+    const dismissOnEscape = ({ key }: KeyboardEvent) => key === 'Escape' && dismiss();
+    addEventListener('keydown', dismissOnEscape);
+    return () => removeEventListener('keydown', dismissOnEscape);
+  }, []);
   // Administrators who remove themselves are signed out, perhaps before the dialog has closed.
   useLayoutEffect(
     () => () => {

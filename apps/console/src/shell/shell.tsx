@@ -1,17 +1,21 @@
+import type { StatusEvent } from '@lic/http-api';
 import { plain } from '@lic/interfaces';
-import { useEffect, useErrorBoundary, useRef, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { connection, isHosted, isThroughCommand, rest } from '../page/connection.ts';
+import { isPaused, resumeUpdates } from '../page/pause.ts';
 import { linkTo, route } from '../page/route.ts';
 import { isSigningIn, signInFailure, usesSignIn } from '../page/sign-in.ts';
 import { useLicenses } from '../page/use-answer.ts';
-import { Callout, type Parent } from '../parts/blocks.tsx';
+import { Callout } from '../parts/blocks.tsx';
 import { Confirmations } from '../parts/confirmation.tsx';
+import { Contained } from '../parts/contained.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Receipts } from '../parts/receipt.tsx';
 import { Message, Moment, Name } from '../parts/texts.tsx';
 import { userZone } from '../text/times.ts';
 import { withHostedNotices } from '../views/overview/hosted-health.ts';
 import { HostedSignIn } from './hosted-sign-in.tsx';
+import { Preferences } from './preferences.tsx';
 import { Tools } from './tools.tsx';
 import { menu, type View, viewNamed } from './views.ts';
 
@@ -31,6 +35,7 @@ function Console() {
   const view = viewNamed(route.value.view);
   const report = connection.status.value;
   const status = report && isHosted() ? withHostedNotices(report) : report;
+  const shown = useShownReport(status);
   const subject = view.heading === undefined ? route.value.parameters['name'] : undefined;
   const heading = useRef<HTMLHeadingElement>(null);
   const [isMenuOpen, setMenuOpen] = useState(false);
@@ -41,15 +46,19 @@ function Console() {
       scrollTo(0, 0);
     };
     const closeMenu = (event: Event) => {
-      const isOwnButton = event.target instanceof Element && event.target.closest('.menu-button') !== null;
-      if (event instanceof KeyboardEvent ? event.key === 'Escape' : !isOwnButton) setMenuOpen(false);
+      if (closesMenu(event)) setMenuOpen(false);
     };
     const listening = new AbortController();
     addEventListener('hashchange', begin, listening);
-    for (const type of ['click', 'keydown']) addEventListener(type, closeMenu, listening);
+    for (const type of ['click', 'keydown', 'focusin']) addEventListener(type, closeMenu, listening);
     return () => listening.abort();
   }, []);
   const page = plain(subject ?? view.label);
+  // A change of role drops the data that was loaded with the earlier one.
+  const contentKey = `${view.name} ${subject} ${connection.session.value?.me.role}`;
+  useEffect(resumeUpdates, [contentKey]);
+  // A page may stay open while the servers are upgraded, and then can't read all their answers.
+  const failure = `This page can't be displayed. ${isHosted() ? 'The service' : 'The servers'} may have been upgraded, so try reloading it.`;
 
   return (
     <div class={isMenuOpen ? 'shell menu-open' : 'shell'}>
@@ -70,6 +79,7 @@ function Console() {
           <div class="brand">{status ? <Vendor page={page} /> : <b>lic console</b>}</div>
           <div class="drawer">
             <Menu current={view} />
+            {status && <Preferences />}
             {status && <Source />}
           </div>
         </div>
@@ -85,16 +95,23 @@ function Console() {
         </h1>
         <ConnectionTrouble />
         <SignInProgress />
-        {status && (
-          // A change of role drops the data that was loaded with the earlier one.
-          <Contained key={`${view.name} ${subject} ${connection.current.me.role}`}>
-            <view.Content status={status} />
+        <PauseNotice />
+        {shown && (
+          <Contained key={contentKey} failure={failure}>
+            <view.Content status={shown} />
           </Contained>
         )}
         <Confirmations />
       </main>
     </div>
   );
+}
+
+/** On a narrow screen, the open menu covers the view, so it closes before the focus can move behind it. */
+function closesMenu(event: Event): boolean {
+  if (event instanceof KeyboardEvent) return event.key === 'Escape';
+  const isIn = (selector: string) => event.target instanceof Element && event.target.closest(selector) !== null;
+  return event.type === 'focusin' ? isIn('main') : !isIn('.menu-button, .preferences');
 }
 
 function Menu({ current }: { readonly current: View }) {
@@ -145,7 +162,7 @@ function Source() {
 }
 
 function sourceText(): string {
-  if (rest.isResting.value) return 'Paused';
+  if (rest.isResting.value || isPaused.value) return 'Paused';
   if (connection.outage.value) return 'Not connected';
   if (isThroughCommand()) return 'Live through lic console';
   return isHosted() ? 'Live' : `Live from ${connection.current.me.server}`;
@@ -205,15 +222,23 @@ function SignInProgress() {
   );
 }
 
-/**
- * A page may stay open while the servers are upgraded. A view that can't read their answers leaves the others working.
- */
-function Contained({ children }: Parent) {
-  if (useErrorBoundary(reportError)[0] === undefined) return <>{children}</>;
+function PauseNotice() {
+  if (!isPaused.value) return null;
   return (
-    <Callout tone="critical" isAlert>
-      This page can't be displayed. {isHosted() ? 'The service' : 'The servers'} may have been upgraded, so try
-      reloading it.
+    <Callout tone="info" isAlert>
+      <div class="spread">
+        Live updates are off until you open another view or start an action.
+        <button type="button" class="small" onClick={resumeUpdates}>
+          Resume
+        </button>
+      </div>
     </Callout>
   );
+}
+
+/** The latest report, or the one that was on the page when the user paused the updates. */
+function useShownReport(latest: StatusEvent | undefined): StatusEvent | undefined {
+  const shown = useRef(latest);
+  if (!isPaused.value || latest === undefined) shown.current = latest;
+  return shown.current;
 }

@@ -2,6 +2,7 @@ import type { StatusEvent } from '@lic/http-api';
 import { useEffect, useRef } from 'preact/hooks';
 import { connection, isThroughCommand, rest } from '../page/connection.ts';
 import { goTo, linkTo, route, setParameters } from '../page/route.ts';
+import { hasShortcut } from '../page/shortcut.ts';
 import { maySignIn, signOut, usesSignIn } from '../page/sign-in.ts';
 import { switchTheme } from '../page/theme.ts';
 import { Badge } from '../parts/blocks.tsx';
@@ -40,7 +41,8 @@ function Search() {
   const input = useRef<HTMLInputElement>(null);
   useEffect(() => {
     const focusOnSlash = (event: KeyboardEvent) => {
-      if (event.key !== '/' || document.activeElement?.matches('input, textarea, select')) return;
+      if (event.key !== '/' || event.metaKey || !hasShortcut.value) return;
+      if (document.activeElement?.matches('input:not([type=checkbox]), textarea, select')) return;
       event.preventDefault();
       input.current?.focus();
     };
@@ -55,7 +57,7 @@ function Search() {
         ref={input}
         type="search"
         aria-label="Find a feature, user or host"
-        aria-keyshortcuts="/"
+        aria-keyshortcuts={hasShortcut.value ? '/' : undefined}
         placeholder="Find a feature, user or host"
         maxLength={256}
         value={route.value.parameters['q'] ?? ''}

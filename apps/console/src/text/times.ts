@@ -1,7 +1,18 @@
 import { dayMs, minuteMs } from '@lic/interfaces';
 import { countText, numberText } from './numbers.ts';
 
-export const userZone = new Intl.DateTimeFormat().resolvedOptions().timeZone;
+export const userZone = browserZone();
+
+/** A browser that doesn't know the system's zone reports none, or `Etc/Unknown`, which it then rejects. */
+function browserZone(): string {
+  try {
+    const { timeZone = 'UTC' } = new Intl.DateTimeFormat('en').resolvedOptions();
+    new Intl.DateTimeFormat('en', { timeZone }).format();
+    return timeZone;
+  } catch {
+    return 'UTC';
+  }
+}
 
 const styles = {
   time: ['en-GB', { hour: '2-digit', minute: '2-digit' }],

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { serverNames } from '@lic/support/triad-under-test';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { faintFields, focusFlaw, tabFlaws } from '../browser/accessibility.ts';
 import { needsChromium } from '../browser/chromium.ts';
 import { textOf, views } from './console-tab.ts';
 import { Site } from './site.ts';
@@ -44,6 +45,92 @@ describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
       expect(await tab.flaws(), view).toEqual([]);
       expect(await textOf(tab.page.getByRole('main')), view).not.toMatch(dateWithMonthName);
     }
+  });
+
+  it.each(['light', 'dark'] as const)('has fields with clear borders in the %s theme', async (colorScheme) => {
+    await using tab = await site.open(`${site.urlOf(1)}#/holders`, { colorScheme });
+    await tab.loaded();
+    expect(await faintFields(tab.page)).toEqual([]);
+  });
+
+  it('keeps the focus in sight at 200 % zoom, in and after the menu', async () => {
+    await using tab = await site.open(`${site.urlOf(1)}#/license`, { viewport: { width: 640, height: 360 } });
+    await tab.loaded();
+    await tab.button('Menu').press('Enter');
+    await tab.page.getByRole('link', { name: 'Seats', exact: true }).press('Escape');
+    await expect.poll(() => focusFlaw(tab.page)).toBeUndefined();
+    await tab.button('Menu').press('Enter');
+    expect(await tabFlaws(tab.page)).toEqual([]);
+  });
+
+  it('keeps the focus when a dialog removes the button that opened it', async () => {
+    await site.client('tess').checkout('render');
+    await using tab = await site.open(`${site.urlOf(1)}#/search?q=tess`);
+    await tab.signIn(token);
+    const focused = tab.page.locator(':focus');
+    expect(await focused.allTextContents()).toEqual(['Search']);
+    await tab.confirm('Revoke render from tess');
+    await tab.card('Holders').getByText('No matches.').waitFor();
+    expect(await focused.allTextContents()).toEqual([expect.stringMatching(/^Holders/)]);
+  });
+
+  it('has search results that are large enough to touch, and covers no link with the search field', async () => {
+    await using tab = await site.open(`${site.urlOf(1)}#/search?q=me`, { viewport: { width: 390, height: 844 } });
+    await tab.loaded();
+    expect([...(await tab.flaws()), ...(await tabFlaws(tab.page))]).toEqual([]);
+  });
+
+  it('remembers that the shortcut for the search is turned off', async () => {
+    await using tab = await site.open();
+    const hasShortcut = async () => {
+      await tab.loaded();
+      await tab.button('Toggle dark mode').press('/');
+      return (await tab.page.locator('[type=search]:focus').count()) === 1;
+    };
+    expect(await hasShortcut()).toBe(true);
+    await tab.page.getByLabel('Press / to search').uncheck();
+    await tab.page.reload();
+    expect(await hasShortcut()).toBe(false);
+  });
+
+  it('pauses the updates of a view', async () => {
+    const url = `${site.urlOf(1)}#/search?q=uwe`;
+    await using paused = await site.open(url);
+    await paused.signIn(token);
+    await paused.loaded();
+    await paused.page.getByLabel('Live updates').uncheck();
+    await paused.shows('Live updates are off');
+    const grant = await site.client('uwe').checkout('render');
+    await using live = await site.open(url);
+    await live.signIn(token);
+    await live.row('Holders', 'uwe').waitFor();
+    expect(await paused.row('Holders', 'uwe').count()).toBe(0);
+    await paused.page.getByLabel('Live updates').check();
+    await paused.row('Holders', 'uwe').waitFor();
+    await grant.checkin();
+  });
+
+  it('draws charts in a browser whose language and time zone are invalid', async () => {
+    await using tab = await site.open('about:blank');
+    await tab.page.addInitScript(`Object.defineProperty(Navigator.prototype, 'language', { get: () => 'C' });
+      Intl.DateTimeFormat.prototype.resolvedOptions = () => ({ timeZone: 'Etc/Unknown' });`);
+    await tab.page.goto(`${site.urlOf(1)}#/feature?name=render`);
+    await tab.signIn(token);
+    await tab.page.locator('.plot canvas').first().waitFor();
+  });
+
+  it.each([
+    ['loaded', 'Object.defineProperty(window, "devicePixelRatio", { get() { throw new Error("broken"); } })'],
+    ['drawn', 'HTMLCanvasElement.prototype.getContext = () => { throw new Error("broken"); }'],
+  ])("shows the rest of a view whose charts can't be %s", async (_step, script) => {
+    await using tab = await site.open('about:blank');
+    await tab.page.addInitScript(script);
+    await tab.page.goto(`${site.urlOf(1)}#/feature?name=render`);
+    await tab.signIn(token);
+    await tab.shows("This chart can't be displayed.");
+    await tab.page.getByText('Show as a table').click();
+    await tab.row('Chart values', /\d/).waitFor();
+    expect(new Set(tab.faults.splice(0))).toEqual(new Set(['broken']));
   });
 
   it('adds an administrator whose secret works, and removes her', async () => {

@@ -2,6 +2,7 @@ import { plain } from '@lic/interfaces';
 import type { UsageCurve } from '@lic/protocol/api';
 import { useId, useMemo, useState } from 'preact/hooks';
 import { poolKey } from '../../api/pools.ts';
+import { Contained } from '../../parts/contained.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { numberText } from '../../text/numbers.ts';
 import { durationText, timeText, userZone } from '../../text/times.ts';
@@ -53,11 +54,13 @@ export function CurvePanels({ result, curve, pool, onZoom }: CurvePanelsProps) {
               ))}
             </p>
           </div>
-          <TimeChart
-            label={`${title}. ${series.map(rangeText).join(' ')}`}
-            {...{ edgesMs, series, heightPx, group, onZoom }}
-            onPoint={setPointed}
-          />
+          <Contained failure="This chart can't be displayed. Its values are in the table below.">
+            <TimeChart
+              label={`${title}. ${series.map(rangeText).join(' ')}`}
+              {...{ edgesMs, series, heightPx, group, onZoom }}
+              onPoint={setPointed}
+            />
+          </Contained>
         </div>
       ))}
       <Values edgesMs={edgesMs} series={panels.flatMap(({ series }) => series)} />

@@ -1,8 +1,9 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import UPlot from 'uplot';
+import type UPlot from 'uplot';
 import { isPrinting } from '../../page/printing.ts';
 import { numberText } from '../../text/numbers.ts';
 import { timeText, userZone } from '../../text/times.ts';
+import { chartLibrary } from './chart-library.ts';
 import type { Range } from './zoom.ts';
 
 /** The values of one figure, one for each step. */
@@ -39,12 +40,14 @@ export function TimeChart(props: TimeChartProps) {
   const latest = useRef(props);
   latest.current = props;
   const isOnPaper = isPrinting.value;
+  const Plot = chartLibrary();
   useLayoutEffect(() => {
+    if (Plot === undefined) return;
     const host = element.current!;
     const { edgesMs, series, heightPx } = latest.current;
     const size = () => ({ width: isOnPaper ? printedWidthPx : host.clientWidth, height: heightPx });
     const data: UPlot.AlignedData = [[...edgesMs], ...series.map(pointsOf)];
-    const plot = new UPlot({ ...size(), ...optionsOf(host, () => latest.current) }, data, host);
+    const plot = new Plot({ ...size(), ...optionsOf(Plot, host, () => latest.current) }, data, host);
 
     const resizes = new ResizeObserver(() => size().width === plot.width || plot.setSize(size()));
     resizes.observe(host);
@@ -59,7 +62,7 @@ export function TimeChart(props: TimeChartProps) {
       resizes.disconnect();
       plot.destroy();
     };
-  }, [props.series, isOnPaper]);
+  }, [Plot, props.series, isOnPaper]);
   return (
     <div
       ref={element}
@@ -76,7 +79,11 @@ function pointsOf({ shape, values }: Series): (number | null)[] {
   return shape === 'dots' ? [...values.map((value) => value || null), null] : [...values, values.at(-1) ?? null];
 }
 
-function optionsOf(host: HTMLElement, props: () => TimeChartProps): Omit<UPlot.Options, 'width' | 'height'> {
+function optionsOf(
+  { paths }: typeof UPlot,
+  host: HTMLElement,
+  props: () => TimeChartProps,
+): Omit<UPlot.Options, 'width' | 'height'> {
   const colour = (name: string, percent?: number) => () => colourIn(host, name, percent);
   const axis = {
     stroke: colour('--muted'),
@@ -88,7 +95,7 @@ function optionsOf(host: HTMLElement, props: () => TimeChartProps): Omit<UPlot.O
   const drawn = ({ colour: name, shape }: Series): UPlot.Series => ({
     stroke: colour(name),
     width: shape === 'dashes' ? 1.5 : 1,
-    paths: shape === 'dots' ? () => null : UPlot.paths.stepped?.({ align: 1 }),
+    paths: shape === 'dots' ? () => null : paths.stepped?.({ align: 1 }),
     points: { show: shape === 'dots', size: 5, fill: colour(name) },
     ...(shape === 'area' && { fill: colour(name, 25) }),
     ...(shape === 'dashes' && { dash: [6, 4] }),
