@@ -105,6 +105,14 @@ export const mono = condaProgram({ title: 'Mono', spec: 'mono=6.12.0.199', comma
 export const oldestPython = forLongRun({ title: 'Python 3.9', spec: 'python=3.9.23', command: 'python3.9' });
 export const newestPython = forLongRun({ title: 'Python 3.14', spec: 'python=3.14.8', command: 'python3.14' });
 
+/** It replaces more of the standard library than Debian's gevent. */
+export const newestGevent = condaProgram({
+  title: 'gevent 26.4',
+  spec: 'gevent=26.4.0 python=3.11.17',
+  name: 'gevent',
+  command: 'python',
+});
+
 /** Checks the workflow for GitHub Actions. */
 export const actionlint = condaProgram({ title: 'actionlint', spec: 'actionlint=1.7.12', command: 'actionlint' });
 

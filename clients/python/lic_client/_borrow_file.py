@@ -12,6 +12,7 @@ from weakref import WeakValueDictionary
 
 from . import _arguments as checked
 from ._encoding import Message, random_id
+from ._gevent import close_descriptor
 from ._messages import is_stored_borrow
 from ._token import unusable
 from .errors import LicenseError
@@ -139,4 +140,4 @@ def sync_directory(directory: str) -> None:
         try:
             os.fsync(descriptor)
         finally:
-            os.close(descriptor)
+            close_descriptor(descriptor)

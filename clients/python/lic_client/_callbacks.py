@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import queue
 from contextlib import suppress
 from functools import partial
 from typing import Callable
 
 from ._log import log, may_log
+from ._mailbox import Mailbox
 from ._threads import blocked_signals, run_callback, start_thread
 
 # While a callback blocks, further lines of the log are dropped.
@@ -18,7 +18,7 @@ class Callbacks:
     """They run one after the other in a thread of their own, so a slow one delays no heartbeat."""
 
     def __init__(self) -> None:
-        self._due: queue.SimpleQueue[Callable[[], object] | None] = queue.SimpleQueue()
+        self._due: Mailbox[Callable[[], object] | None] = Mailbox()
         self._blocked_signals = blocked_signals()
         # Set ahead of the first callback, because no thread may be available when a seat is lost.
         self.is_needed = False

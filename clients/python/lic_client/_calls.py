@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import itertools
 import math
-import queue
 from collections import deque
 from typing import TYPE_CHECKING, Callable, Sequence
 
@@ -17,6 +16,7 @@ from ._holdings import Holdings
 from ._issuer import Issuer, Origin
 from ._lease import Clock
 from ._link import LOOKUP_S_MAX
+from ._mailbox import Mailbox
 from ._seat import Holding
 from ._trust import distrust
 from .errors import Denied, LicenseError, SeatLost
@@ -49,8 +49,7 @@ class Call:
         self.sent_at = self.order = math.inf
         self.began_at = self.deadline = math.inf
         # For the caller's thread: positions in the queue, then the result.
-        # The class is looked up now, because gevent may have replaced it since the import.
-        self.updates: queue.SimpleQueue[int | Message | LicenseError] = queue.SimpleQueue()
+        self.updates: Mailbox[int | Message | LicenseError] = Mailbox()
         # Wakes a caller that can't block on `updates`. It must neither block nor raise.
         self.on_update: Callable[[], None] = lambda: None
         self.position: int | None = None

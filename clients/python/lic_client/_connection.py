@@ -6,6 +6,7 @@ import socket
 import ssl
 import struct
 import sys
+import threading
 from contextlib import suppress
 from functools import lru_cache
 from hashlib import sha256
@@ -65,8 +66,24 @@ class SocketConnection:
         except Exception as error:
             self._post_failure(error)
         else:
-            if not self._loop.post(lambda: self._accepted(connected)):
-                connected.close()
+            self._hand_over(connected)
+
+    def _hand_over(self, connected: socket.socket) -> None:
+        """The loop makes its own socket for the descriptor, since gevent ties a socket to the thread that made it."""
+        is_taken = threading.Event()
+
+        def take() -> None:
+            try:
+                own = socket.socket(connected.family, connected.type, connected.proto, connected.detach())
+            finally:
+                is_taken.set()
+            self._loop.guard.sockets.add(own)
+            self._accepted(own)
+
+        if self._loop.post(take):
+            is_taken.wait()
+        else:
+            connected.close()
 
     def _dial(self, address: Address) -> socket.socket:
         targets = self._names.targets_of(address, lambda: self._loop.post(self._link.looking_up))

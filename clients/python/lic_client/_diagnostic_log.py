@@ -7,6 +7,7 @@ import time
 from contextlib import suppress
 
 from ._callbacks import BACKLOG_MAX
+from ._gevent import close_descriptor
 from ._worker import Worker
 
 _STDERR = 2
@@ -36,4 +37,4 @@ class DiagnosticLog:
             try:
                 os.write(descriptor, line)
             finally:
-                os.close(descriptor)
+                close_descriptor(descriptor)

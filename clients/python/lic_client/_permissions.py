@@ -8,6 +8,8 @@ import stat
 import sys
 from contextlib import suppress
 
+from ._gevent import close_descriptor
+
 
 def is_in_foreign_home(directory: str) -> bool:
     """Whether this process is root, and would have to create the directory inside another user's."""
@@ -56,7 +58,7 @@ def _make(directory: str, mode: int | None) -> None:
                 # Another user may have replaced the new directory by a link.
                 descriptor = os.open(path, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW)
                 set_mode(descriptor, mode)
-                os.close(descriptor)
+                close_descriptor(descriptor)
 
 
 def _missing(directory: str) -> list[str]:

@@ -186,13 +186,9 @@ class Runner:
 
     def wait_for(self, calls: Iterable[Call], deadline: float) -> None:
         for call in calls:
-            # In older Pythons, the first wait on a SimpleQueue never ends if its timeout passes before it blocks.
-            with suppress(Empty):
-                call.updates.get_nowait()
-                continue
             left_s = deadline - time.monotonic()
             try:
-                call.updates.get(timeout=max(0, left_s))
+                call.updates.get(timeout=left_s)
             except Empty:
                 if left_s > 0:
                     self.note_overdue(call)

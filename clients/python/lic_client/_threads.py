@@ -9,6 +9,7 @@ import threading
 from contextlib import contextmanager, nullcontext
 from typing import Callable, Iterable, Iterator
 
+from ._gevent import destroy_own_hub
 from ._log import log_exception
 from .errors import Unavailable
 
@@ -17,6 +18,7 @@ _FAULTS = {getattr(signal, name, None) for name in ("SIGABRT", "SIGBUS", "SIGFPE
 # gevent replaces `get_ident`, but not `get_native_id`, which a few systems lack.
 _os_thread_id: Callable[[], int] = getattr(threading, "get_native_id", threading.get_ident)
 # Has `blocks_signals` in the package's OS threads. A greenlet shares its mask with the program, and never changes it.
+# Has `has_run_callback` once the program's code has run in the thread.
 _current = threading.local()
 
 
@@ -29,14 +31,20 @@ def start_thread(name: str, target: Callable[[], object]) -> threading.Thread:
     starter, is_ready = _os_thread_id(), threading.Event()
 
     def run() -> None:
+        is_os_thread = _os_thread_id() != starter
         # Not inherited from the starter: under gevent, `start` yields, and other greenlets would run with that mask.
         try:
-            if _os_thread_id() != starter:
+            if is_os_thread:
                 _current.blocks_signals = True
                 _set_mask(one for one in signal.valid_signals() if one not in _FAULTS)
         finally:
             is_ready.set()
-        target()
+        try:
+            target()
+        finally:
+            # The program may still use sockets that its callbacks have made.
+            if is_os_thread and not hasattr(_current, "has_run_callback"):
+                destroy_own_hub()
 
     thread = threading.Thread(target=run, name=name, daemon=True)
     try:
@@ -56,6 +64,7 @@ def blocked_signals() -> Iterable[int]:
 
 def run_callback(callback: Callable[[], object], blocked: Iterable[int]) -> None:
     """Runs the program's code with the program's signal mask, which the processes that it starts inherit."""
+    _current.has_run_callback = True
     try:
         with _blocking(blocked) if hasattr(_current, "blocks_signals") else nullcontext():
             callback()

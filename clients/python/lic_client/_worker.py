@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import queue
 import threading
 from typing import Callable
 
 from ._log import log_exception
+from ._mailbox import Mailbox
 from ._threads import start_thread
 
 
@@ -15,7 +15,7 @@ class Worker:
 
     def __init__(self, name: str) -> None:
         self._name = name
-        self._jobs: queue.SimpleQueue[Callable[[], object] | None] = queue.SimpleQueue()
+        self._jobs: Mailbox[Callable[[], object] | None] = Mailbox()
         self._thread: threading.Thread | None = None
 
     @property

@@ -17,7 +17,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import ExitStack, closing, contextmanager, suppress
 from datetime import datetime, timedelta, timezone
 from http.client import HTTPConnection
-from itertools import takewhile
+from itertools import product, takewhile
 from pathlib import Path
 from queue import SimpleQueue
 from typing import Callable, Iterator
@@ -184,19 +184,40 @@ class Gevent(GeventCase):
         Path("patching.py").write_text("from gevent import monkey; monkey.patch_all()")
         self.serves("--config=patching.py", "--preload", "--env=SEAT_ON_IMPORT=1")
 
+
+class Greenlets(TriadCase):
+    """`python` in LIC_TRIAD is an interpreter that has gevent."""
+
     def test_a_callback_that_yields_leaves_the_signal_mask_alone(self) -> None:
         self.passes_with_gevent("with_a_callback_that_yields")
 
     def test_threads_that_are_not_patched_block_signals(self) -> None:
-        self.passes_with_gevent("with_real_threads")
+        self.passes_with_gevent("with_real_threads", real_threads=True)
 
     def test_the_greenlets_of_a_client_do_nothing_in_a_forked_child(self) -> None:
         self.passes_with_gevent("with_a_fork")
 
-    def passes_with_gevent(self, host: str) -> None:
-        # Debian's own Python has gevent.
-        variables = {"python": "/usr/bin/python3", "PYTHONPATH": PACKAGES}
-        with started(f"greenlets.{host}", SERVERS, TRIAD["vendorKey"], **variables) as process:
+    def test_any_thread_may_check_out_and_callbacks_run(self) -> None:
+        for real_threads, patches_first in product((False, True), repeat=2):
+            with self.subTest(real_threads=real_threads, patches_first=patches_first):
+                self.passes_with_gevent("with_a_second_thread", real_threads=real_threads, patches_first=patches_first)
+
+    def test_threads_that_are_not_patched_leave_no_descriptor_open(self) -> None:
+        for patches_first in (False, True):
+            with self.subTest(patches_first=patches_first):
+                self.passes_with_gevent("with_many_clients", real_threads=True, patches_first=patches_first)
+
+    def passes_with_gevent(self, host: str, *, real_threads: bool = False, patches_first: bool = False) -> None:
+        prelude = f"from gevent import monkey; monkey.patch_all(thread={not real_threads})"
+        with started(
+            f"greenlets.{host}",
+            SERVERS,
+            TRIAD["vendorKey"],
+            python=TRIAD["python"],
+            prelude=prelude if patches_first else "pass",
+            PYTHONPATH=PACKAGES,
+            REAL_THREADS=str(real_threads),
+        ) as process:
             self.assertEqual(outcome(process), ("", 0))
 
 

@@ -67,7 +67,7 @@ class Conversations(SessionCase):
         denied, waiting = self.checkout(), self.checkout(wait=30)
         self.play()
         self.assertEqual(self.updates(denied), ["NO_SEATS"])
-        self.assertEqual(waiting.updates.get_nowait(), 1)
+        self.assertEqual(waiting.updates.get(timeout=0), 1)
         self.release(self.held(waiting))
         self.play_to_the_end()
 

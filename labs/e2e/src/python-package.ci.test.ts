@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { inTool } from '@lic/support/cache';
 import { execFileAsync, spawnSync } from '@lic/support/children';
 import { HostingVendor } from '@lic/support/hosting-vendor';
 import { slowProfileSetting } from '@lic/support/patient-profile';
@@ -118,9 +119,20 @@ describe.skipIf(!hasVenv)(
         return passes('Gunicorn');
       });
 
-      it('works in gevent, with late or partial patching', ({ skip }) => {
+      it("works in gunicorn's gevent worker, with early or late patching", ({ skip }) => {
         skip(!hasGevent, 'needs gunicorn and python3-gevent');
         return passes('Gevent');
+      });
+
+      it("works in Debian's gevent, with or without real threads", ({ skip }) => {
+        skip(!hasGevent, 'needs gunicorn and python3-gevent');
+        return passes('Greenlets', { python: '/usr/bin/python3' });
+      });
+
+      it('works in the newest gevent, with or without real threads', ({ skip }) => {
+        const newest = inTool('gevent', 'bin/python');
+        skip(!existsSync(newest), 'needs gevent 26.4: node tooling/ci/tools.mjs gevent');
+        return passes('Greenlets', { python: newest });
       });
 
       it('works in a gevent worker through a failover and a shutdown', async ({ skip }) => {

@@ -23,12 +23,12 @@ def new_client(**options: Any) -> Client:
 
 @contextmanager
 def started(
-    host: str, servers: str, vendor_key: str, python: str = sys.executable, **variables: str
+    host: str, servers: str, vendor_key: str, python: str = sys.executable, prelude: str = "pass", **variables: str
 ) -> Iterator[subprocess.Popen[str]]:
     """Runs the function `module.name` of this package as a program. Its warnings and errors are part of its output."""
     module, name = host.split(".")
     watchdog = f"import signal; signal.alarm({2 * BOUND_S})"
-    program = f"{watchdog}; from tests.hosts.{module} import {name}; {name}()"
+    program = f"{watchdog}; {prelude}; from tests.hosts.{module} import {name}; {name}()"
     # From 3.12 on, Python warns of a fork in any process that has threads.
     command = [python, "-u", "-Wdefault", "-Wignore:This process", "-c", program]
     env, pipe = {**os.environ, "LIC_SERVERS": servers, "LIC_VENDOR_KEY": vendor_key, **variables}, subprocess.PIPE

@@ -1,15 +1,20 @@
-"""Hosts that use gevent. They have imported the package before they patch the standard library."""
+"""Hosts that use gevent. They have imported the package before they patch, unless a prelude has patched already."""
 
 from __future__ import annotations
 
+import gc
 import logging
 import os
 import signal
+import tempfile
 import threading
 import warnings
 from importlib import import_module
 
-from . import new_client
+from lic_client._borrow_file import sync_directory
+from lic_client._permissions import _make
+
+from . import BOUND_S, new_client
 
 
 def with_a_callback_that_yields() -> None:
@@ -35,7 +40,7 @@ def with_a_callback_that_yields() -> None:
 
 def with_real_threads() -> None:
     """A signal that any thread accepted would kill it."""
-    _patch(thread=False)
+    _patch()
     with new_client() as client, client.seat("many", on_change=lambda _: None):
         assert _blocked() == set()
         signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM])
@@ -54,11 +59,60 @@ def with_a_fork() -> None:
         assert seat.holds and client.seat("many").holds
 
 
-def _patch(**modules: bool) -> None:
+def with_a_second_thread() -> None:
+    _patch()
+    is_called = threading.Event()
+
+    def note_call(_record: logging.LogRecord) -> bool:
+        is_called.set()
+        return False
+
+    logger = logging.getLogger("lic_client")
+    logger.setLevel(logging.DEBUG)
+    # Log filters run in the thread of the callbacks.
+    logger.addFilter(note_call)
+
+    def work() -> None:
+        with client.seat("one", wait=BOUND_S) as seat:
+            states.append(seat.state)
+
+    states: list[str] = []
+    with new_client() as client:
+        threads = [threading.Thread(target=work) for _ in range(4)]
+        for thread in threads:
+            thread.start()
+        for thread in threads:
+            thread.join()
+        assert states == ["holding"] * 4, states
+        assert is_called.wait(BOUND_S)
+
+
+def with_many_clients() -> None:
+    _patch()
+    # The log opens its file for each line. gevent's `os.close` treats regular files differently.
+    os.environ["LIC_LOG"] = os.devnull
+    before = _descriptors_after_a_client()
+    assert _descriptors_after_a_client() == before
+
+
+def _descriptors_after_a_client() -> int:
+    with new_client() as client:
+        client.seat("many")
+    # In the test's own directory. `TemporaryDirectory` would use `os.close`.
+    _make(os.path.join(tempfile.mkdtemp(dir="."), "new"), 0o700)
+    sync_directory(".")
+    for thread in threading.enumerate():
+        if thread.name.startswith("lic-"):
+            thread.join()
+    gc.collect()
+    return len(os.listdir("/proc/self/fd"))
+
+
+def _patch() -> None:
     # gevent warns that `ssl` was imported first.
     with warnings.catch_warnings():
         warnings.simplefilter("ignore")
-        import_module("gevent.monkey").patch_all(**modules)
+        import_module("gevent.monkey").patch_all(thread=os.environ["REAL_THREADS"] == "False")
 
 
 def _blocked() -> set[int]:
