@@ -37,7 +37,7 @@ export async function measureRecipes(triad: TriadUnderTest, plan: ClientsPlan, r
 async function javaScriptPrograms(directory: string, port: string, env: NodeJS.ProcessEnv): Promise<Programs> {
   const product = (file: string): CommandLine => [process.execPath, join(directory, file), clientFeature.name];
   const bare = (file: string): CommandLine => [process.execPath, inRepository(`labs/bench/bare/${file}`), port];
-  await installJavaScript(directory);
+  await installJavaScript(directory, 'labs/bench/start-up/product.mjs');
   await runOnce(product('launch.cjs'), env);
   return {
     'a bare handshake': bare('handshake.mjs'),

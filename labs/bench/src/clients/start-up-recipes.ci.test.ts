@@ -8,6 +8,9 @@ import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { installJava, installJavaScript, packJava } from './start-up-recipes.ts';
 
+const schemes = ['tls', 'wss'] as const;
+type Scheme = (typeof schemes)[number];
+
 const granted = { stdout: 'granted\n', stderr: '' };
 const changed = { stdout: 'GRANTED\n', stderr: '' };
 let triad: TriadUnderTest;
@@ -16,7 +19,7 @@ let root: TemporaryDirectory;
 beforeAll(async () => {
   root = await TemporaryDirectory.make();
   await chmod(root.path, 0o755);
-  triad = await TriadUnderTest.start([{ name: 'compare', version: '12.0', count: 100 }], [], 'tls');
+  triad = await TriadUnderTest.startWithTls([{ name: 'compare', version: '12.0', count: 100 }], []);
   await triad.healthyLeader();
 });
 afterAll(async () => {
@@ -31,6 +34,8 @@ function run([command = '', ...args]: readonly string[], options: { env?: NodeJS
   running.child.stdin?.end();
   return running;
 }
+
+const over = (scheme: Scheme) => ({ env: { LIC_SERVERS: triad.addresses(scheme).join(',') } });
 
 /** Root may write anywhere, so it runs the command as `nobody`. */
 async function runReadOnly(directory: string, argv: readonly string[]) {
@@ -54,12 +59,15 @@ async function changeOutput(file: string): Promise<void> {
 }
 
 describe('the recipes for JavaScript', () => {
-  beforeAll(() => installJavaScript(root.at('javascript')));
+  beforeAll(async () => {
+    await installJavaScript(root.at('tls'), 'labs/bench/start-up/product.mjs');
+    await installJavaScript(root.at('wss'), 'labs/bench/start-up/product-wss.mjs');
+  });
 
   /** A fresh installation, without `node_modules`. */
-  async function installed(name: string) {
+  async function installed(name: string, scheme: Scheme = 'tls') {
     const directory = root.at(name);
-    for (const file of ['launch.cjs', 'product.cjs']) await cp(root.at('javascript', file), join(directory, file));
+    for (const file of ['launch.cjs', 'product.cjs']) await cp(root.at(scheme, file), join(directory, file));
     return {
       directory,
       source: join(directory, 'product.cjs'),
@@ -69,9 +77,12 @@ describe('the recipes for JavaScript', () => {
   }
 
   /** The launcher replaces a cache that it or V8 has rejected. */
-  async function usesCache({ cache, argv }: { cache: string; argv: readonly string[] }): Promise<boolean> {
+  async function usesCache(
+    { cache, argv }: { cache: string; argv: readonly string[] },
+    scheme: Scheme = 'tls',
+  ): Promise<boolean> {
     const before = await stat(cache);
-    expect(await run(argv)).toEqual(granted);
+    expect(await run(argv, over(scheme))).toEqual(granted);
     return (await stat(cache)).ino === before.ino;
   }
 
@@ -80,9 +91,16 @@ describe('the recipes for JavaScript', () => {
     await writeFile(cache, Buffer.concat([hash.update(data).digest(), data]));
   }
 
-  it('takes a seat from the bundle alone', async () => {
-    await cp(root.at('javascript', 'bundle'), root.at('bundle'), { recursive: true });
-    expect(await run([process.execPath, root.at('bundle', 'product.mjs'), 'compare'])).toEqual(granted);
+  it.each(schemes)('takes a seat over %s from the bundle alone', async (scheme) => {
+    const bundle = root.at(`bundle-${scheme}`);
+    await cp(root.at(scheme, 'bundle'), bundle, { recursive: true });
+    expect(await run([process.execPath, join(bundle, 'product.mjs'), 'compare'], over(scheme))).toEqual(granted);
+  });
+
+  it.each(schemes)('takes a seat over %s before and after it has a code cache', async (scheme) => {
+    const product = await installed(`cache-${scheme}`, scheme);
+    expect(await run(product.argv, over(scheme))).toEqual(granted);
+    expect(await usesCache(product, scheme)).toBe(true);
   });
 
   it('leaves one usable cache after parallel first runs', async () => {

@@ -14,10 +14,13 @@ async function recipe(name: string): Promise<string> {
   return text;
 }
 
-/** Follows the page in a new directory, which then has `product.mjs`, `bundle`, `product.cjs` and `launch.cjs`. */
-export async function installJavaScript(directory: string): Promise<void> {
+/**
+ * Follows the page in a new directory, for a module of the repository. The directory then has `product.mjs`, `bundle`,
+ * `product.cjs` and `launch.cjs`.
+ */
+export async function installJavaScript(directory: string, source: string): Promise<void> {
   await mkdir(directory);
-  await copyFile(inRepository('labs/bench/start-up/product.mjs'), join(directory, 'product.mjs'));
+  await copyFile(inRepository(source), join(directory, 'product.mjs'));
   await symlink(inRepository('labs/bench/node_modules'), join(directory, 'node_modules'));
   const path = `PATH="${inRepository('labs/support/node_modules/.bin')}:$PATH"`;
   await sh([path, await recipe('bundle'), await recipe('commonjs')].join('\n'), directory);
