@@ -97,6 +97,7 @@ const installDebianPackages = () => {
     wanted.push('samba', 'samba-ad-provision', 'samba-dsdb-modules', 'samba-vfs-modules');
   if (!existsSync('/usr/share/java/junit-platform-console.jar')) wanted.push('junit5');
   if (!existsSync('/usr/share/java/tomcat10-catalina.jar')) wanted.push('libtomcat10-java');
+  if (!existsSync('/usr/share/java/jul-to-slf4j.jar')) wanted.push('libslf4j-java');
   const lacksPostgres = !existsSync('/usr/lib/postgresql/15/bin/initdb');
   if (lacksPostgres) wanted.push('postgresql-15');
   if (wanted.length === 0) return;

@@ -1,15 +1,15 @@
 import java.nio.file.Path;
+import java.util.Scanner;
 import java.util.logging.Level;
 import java.util.logging.Logger;
-import org.apache.catalina.Context;
 import org.apache.catalina.LifecycleException;
 import org.apache.catalina.core.StandardContext;
 import org.apache.catalina.core.StandardHost;
 import org.apache.catalina.startup.Tomcat;
 
 /**
- * Deploys the directory "web" three times in a Tomcat without a port. Tomcat warns of each thread
- * and thread-local value that an application leaves behind.
+ * Deploys a directory three times in a Tomcat without a port, each time until it reads a line.
+ * Tomcat warns of each thread and thread-local value that an application leaves behind.
  */
 final class Container {
   private Container() {}
@@ -21,8 +21,9 @@ final class Container {
     // Tomcat would take its own background thread for a leak, if that ran during an undeployment.
     tomcat.getEngine().setBackgroundProcessorDelay(-1);
     tomcat.start();
+    var input = new Scanner(System.in);
     for (int count = 0; count < 3; count++) {
-      host.removeChild(deploy(host));
+      deployUntilLine(host, Path.of(args[0]), input);
     }
     // This collects garbage. A class loader may be freed only after the cleaners of its objects.
     String[] leaks;
@@ -35,13 +36,14 @@ final class Container {
     tomcat.destroy();
   }
 
-  private static Context deploy(StandardHost host) {
+  private static void deployUntilLine(StandardHost host, Path directory, Scanner input) {
     var context = new StandardContext();
     context.setPath("/portal");
-    context.setDocBase(Path.of("web").toAbsolutePath().toString());
+    context.setDocBase(directory.toAbsolutePath().toString());
     context.addLifecycleListener(new Tomcat.FixContextListener());
     context.addApplicationListener("WebApplication");
     host.addChild(context);
-    return context;
+    input.nextLine();
+    host.removeChild(context);
   }
 }

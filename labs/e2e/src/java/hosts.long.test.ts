@@ -1,5 +1,5 @@
 import { chmodSync, cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { delimiter } from 'node:path';
+import { basename, delimiter } from 'node:path';
 import { needs } from '@lic/support/built-once';
 import { builtJar, compileJava } from '@lic/support/java-build';
 import { inRepository } from '@lic/support/repository';
@@ -21,6 +21,7 @@ const tomcat = [
   'util',
   'util-scan',
 ].map((name) => `/usr/share/java/tomcat10-${name}.jar`);
+const slf4j = ['slf4j-api', 'slf4j-simple', 'jul-to-slf4j'].map((name) => `/usr/share/java/${name}.jar`);
 const missing = needs('java', 'javac', 'prlimit', 'setpriv');
 const units = 1_000_000;
 const features = [
@@ -146,22 +147,54 @@ describe.skipIf(missing !== '')(`the Java client in a host${missing && ` (${miss
     await seatsAreFree('full');
   });
 
-  it('leaves no seat, thread or class loader behind when Tomcat redeploys it', async ({ skip }) => {
-    skip(!tomcat.every(existsSync), "needs Debian's libtomcat10-java");
-    await compile('WebApplication', tomcat, 'web/WEB-INF/classes');
-    await compile('Container', tomcat, '.');
-    // Tomcat looks into these packages for leaks.
-    const opened = ['java.base/java.lang', 'java.base/java.io', 'java.rmi/sun.rmi.transport'];
-    await using host = start(
-      ...opened.map((name) => `--add-opens=${name}=ALL-UNNAMED`),
-      '-cp',
-      ['.', ...tomcat].join(delimiter),
-      'Container',
-    );
-    for (let count = 0; count < 3; count++)
-      expect([await host.line(), await host.line()]).toEqual(['HOLDING', 'ENDED']);
-    expect(await host.line()).toBe('leaked class loaders: 0');
-    expect([await host.exitCode(), host.errors]).toEqual([0, '']);
+  describe.skipIf(![...tomcat, ...slf4j].every(existsSync))("in Debian's libtomcat10-java, with libslf4j-java", () => {
+    beforeAll(async () => {
+      await compile('WebApplication', tomcat, 'web/WEB-INF/classes');
+      await compile('Container', tomcat, '.');
+    }, 300_000);
+
+    function deploy(name: string): JavaHost {
+      // Tomcat looks into these packages for leaks.
+      const opened = ['java.base/java.lang', 'java.base/java.io', 'java.rmi/sun.rmi.transport'];
+      return start(
+        ...opened.map((one) => `--add-opens=${one}=ALL-UNNAMED`),
+        // As in catalina.sh.
+        '-Djava.util.logging.manager=org.apache.juli.ClassLoaderLogManager',
+        '-cp',
+        ['.', ...tomcat].join(delimiter),
+        'Container',
+        name,
+      );
+    }
+
+    it('leaves no seat, thread or class loader behind when Tomcat redeploys it', async () => {
+      await using host = deploy('web');
+      for (let count = 0; count < 3; count++)
+        expect([await host.line(), await host.ask('undeploy')]).toEqual(['HOLDING', 'ENDED']);
+      expect(await host.line()).toBe('leaked class loaders: 0');
+      expect([await host.exitCode(), host.errors]).toEqual([0, '']);
+    });
+
+    it("logs to the SLF4J of each deployment with the README's settings, and leaves no class loader behind", async () => {
+      const at = (...names: readonly string[]) => directory.at('bridged/WEB-INF', ...names);
+      const readme = readFileSync(inRepository('clients/java/README.md'), 'utf8');
+      cpSync(directory.at('web/WEB-INF'), at(), { recursive: true });
+      for (const library of slf4j) cpSync(library, at('lib', basename(library)), { dereference: true });
+      writeFileSync(
+        at('classes/logging.properties'),
+        /(?<=```properties\n)handlers.*?(?=```)/s.exec(readme)?.[0] ?? '',
+      );
+      writeFileSync(at('classes/simplelogger.properties'), 'org.slf4j.simpleLogger.log.lic.client=debug');
+      await outputOf(['chmod', '-R', 'a+rX', directory.at('bridged')]);
+      await using host = deploy('bridged');
+      for (let count = 0; count < 3; count++) {
+        expect(await host.line()).toBe('HOLDING');
+        await until('SLF4J has the message', () => host.errors.includes('DEBUG lic.client - connected'));
+        host.errors = '';
+        expect(await host.ask('undeploy')).toBe('ENDED');
+      }
+      expect(await host.line()).toBe('leaked class loaders: 0');
+    });
   });
 
   it.for([
