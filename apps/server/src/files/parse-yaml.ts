@@ -5,12 +5,13 @@ const lineWithSecret = /^[^#\n]*(?:webhook|password|secret|tokenFile|PRIVATE KEY
 
 /** Parses hand-edited YAML that may contain secrets. Throws `YAML_INVALID` or `NUMBER_AMBIGUOUS`. */
 export function parseYaml(text: string): unknown {
+  const hasSecrets = lineWithSecret.test(text);
   try {
-    return parse(text);
+    return parse(text, { hasSecrets });
   } catch (error) {
-    if (!isLicError(error, 'YAML_INVALID') || !lineWithSecret.test(text)) throw error;
-    // The parser quotes the lines around the fault, which may have a secret, such as a webhook's URL.
-    throw new LicError('YAML_INVALID', withoutUrlSecrets(error.message.replace(/:?\n.*/s, '')));
+    if (!isLicError(error, 'YAML_INVALID') || !hasSecrets) throw error;
+    // Some messages of the parser include a value, such as a webhook's URL.
+    throw new LicError('YAML_INVALID', withoutUrlSecrets(error.message));
   }
 }
 

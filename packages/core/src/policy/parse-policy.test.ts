@@ -21,7 +21,7 @@ describe('a policy file', () => {
   it('lists the first of thousands of errors, and counts the others', () => {
     const lines = wrongLines('a: 1\n'.repeat(3_001));
     expect(lines).toHaveLength(issueLimits.listedMax);
-    expect(lines[0]).toBe('2 invalid YAML: Map keys must be unique at line 2, column 1:');
+    expect(lines[0]).toBe('2 invalid YAML: Map keys must be unique. See column 1 of "a: 1".');
     expect(lines.at(-1)).toBe('1001 and 2001 more after this point.');
   });
 

@@ -3,6 +3,7 @@ import { isAlias, isMap, isPair, isScalar, isSeq, LineCounter, type Node, parseD
 import { versionPattern } from '../license/license.ts';
 import { commaInNumber } from '../yaml/comma-in-number.ts';
 import { duplicateKeys } from '../yaml/duplicate-keys.ts';
+import { yamlErrorText, yamlPlaceText } from '../yaml/yaml-error-text.ts';
 import { readRange } from './addresses.ts';
 import { isDirectoryName, isDomains, isPolicyName } from './check-document.ts';
 import {
@@ -171,13 +172,12 @@ class PolicyReader {
 
   #contents(): Node | null {
     const { contents, errors } = parseYaml(this.#text, this.#lines);
-    const fail = (offset: number, message: string, advice = ''): void => {
+    const fail = (offset: number, what: string): void => {
       const { line, col } = this.#lines.linePos(offset);
-      this.#fail(line, `invalid YAML: ${message.split('\n')[0]} at line ${line}, column ${col}:${advice}`);
+      this.#fail(line, `invalid YAML: ${what} ${yamlPlaceText(this.#text, offset, col)}`);
     };
-    for (const { pos, message, code } of errors)
-      fail(pos[0], message, code === 'BAD_DQ_ESCAPE' ? ' put a name with a backslash in single quotes.' : '');
-    for (const { range } of duplicateKeys(contents)) fail(range?.[0] ?? 0, 'Map keys must be unique');
+    for (const error of errors) fail(error.pos[0], yamlErrorText(error));
+    for (const { range } of duplicateKeys(contents)) fail(range?.[0] ?? 0, 'Map keys must be unique.');
     return contents;
   }
 

@@ -7,8 +7,9 @@ import {
   readNumber,
   withLineFeeds,
 } from '@lic/interfaces';
-import { type Document, parseDocument, visit } from 'yaml';
+import { type Document, LineCounter, parseDocument, visit } from 'yaml';
 import { commaInNumber } from './comma-in-number.ts';
+import { yamlErrorText, yamlPlaceText } from './yaml-error-text.ts';
 
 /** Normalizes hand-edited YAML: converts all line ends to line feeds, and no-break spaces to spaces. */
 export function plainYaml(text: string): string {
@@ -18,22 +19,27 @@ export function plainYaml(text: string): string {
 /**
  * Parses YAML that a person wrote, and so JSON.
  *
+ * @param options.hasSecrets Errors then don't quote their line.
  * @throws `YAML_INVALID`, also if aliases or nesting would exhaust the memory; `NUMBER_AMBIGUOUS` for a number such as
  * `5.000`.
  */
-export function parseYaml(written: string): unknown {
+export function parseYaml(written: string, { hasSecrets = false } = {}): unknown {
   const text = plainYaml(written);
   try {
-    const document = parseDocument(text, { logLevel: 'error', merge: true });
+    const lineCounter = new LineCounter();
+    const document = parseDocument(text, { lineCounter, logLevel: 'error', merge: true, prettyErrors: false });
     // Numbers come first, since `{ count: 1,000,000 }` also has a duplicate key.
     checkNumbers(document, text);
-    if (document.errors[0] !== undefined) throw document.errors[0];
-    return document.toJS();
+    const [error] = document.errors;
+    if (error === undefined) return document.toJS();
+    const { line, col } = lineCounter.linePos(error.pos[0]);
+    const place = hasSecrets ? `See column ${col}.` : yamlPlaceText(text, error.pos[0], col);
+    throw new LicError('YAML_INVALID', `line ${line}: ${yamlErrorText(error)} ${place}`, { cause: error });
   } catch (cause) {
     if (isLicError(cause)) throw cause;
     // Deep nesting exhausts the stack, and too many aliases are a ReferenceError.
     const why = cause instanceof RangeError ? 'it is nested too deeply' : errorMessage(cause).trimEnd();
-    throw new LicError('YAML_INVALID', why, { cause });
+    throw new LicError('YAML_INVALID', `${why}.`, { cause });
   }
 }
 
