@@ -46,3 +46,15 @@ it('has the same rows from summaries', async () => {
   await story.write(pathOf);
   expect((await directoryReader(pathOf()).summary({ nowMs: 0 })).longHolds).toEqual(longHolds());
 });
+
+it('suggests one borrow limit for a feature, which would have ended all its long borrows in time', () => {
+  const kinds = ['borrowed', 'borrowEnded'] as const;
+  const { records } = new Story()
+    .license(0, { name: 'cad', count: 2 })
+    .hold([1, 120], 'ann', 'cad', { kinds })
+    .hold([50, 120], 'bob', 'cad', { kinds })
+    .deny(100, 'cy', 'cad');
+  const rule = 'cad: { borrow: { longest: 2d } }';
+  expect(longHolds({}, records)).toMatchObject([{ rule }, { rule }]);
+  expect(longHolds({ user: 'ann' }, records)).toMatchObject([{ rule }]);
+});

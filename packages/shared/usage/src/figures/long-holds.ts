@@ -13,6 +13,7 @@ const nightMs = 3 * hourMs;
 /** Who kept seats for long while others got none: a row for each user, feature and kind, the most requests first. */
 export function longHoldsOf(rows: readonly Row[], whose: Whose, zone: string): NonNullable<Usage['longHolds']> {
   const nightOf = nightsIn(new Zone(zone));
+  const borrowLimits = borrowLimitsOf(rows);
   return rows
     .flatMap((row) =>
       holdsByUser(row, whose).map((holds) => {
@@ -27,7 +28,7 @@ export function longHoldsOf(rows: readonly Row[], whose: Whose, zone: string): N
           blocked: blockedBy(holds),
           lastAt: instant(holds.reduce((ms, { lastMs }) => Math.max(ms, lastMs), 0)),
           rule: isBorrow
-            ? `${(pool ?? row.id).feature}: { borrow: { longest: ${limitFor(holds)} } }`
+            ? `${lenderOf(row)}: { borrow: { longest: ${roundedDown(borrowLimits.get(lenderOf(row))!)} } }`
             : `${feature}: { idle: 1h }`,
         };
       }),
@@ -63,11 +64,21 @@ function blockedBy(holds: readonly LongHold[]): number {
   return sum + most;
 }
 
-/** The longest round duration that would have ended each borrow before the first of its requests. */
-function limitFor(holds: readonly LongHold[]): string {
-  const ms = holds.reduce(
-    (least, { sinceMs, firstMs }) => Math.min(least, firstMs - sinceMs),
-    Number.POSITIVE_INFINITY,
-  );
+/** The feature whose `borrow` rule limits the borrows of a row. */
+const lenderOf = ({ id }: Row): string => (id.pool ?? id).feature;
+
+/**
+ * For each feature, the longest duration that would have ended all its long borrows before they blocked a request, ms.
+ * A policy has one limit for all users and versions.
+ */
+function borrowLimitsOf(rows: readonly Row[]): ReadonlyMap<string, number> {
+  const limits = new Map<string, number>();
+  for (const row of rows)
+    for (const { isBorrow, sinceMs, firstMs } of row.totals.longHolds.values())
+      if (isBorrow) limits.set(lenderOf(row), Math.min(limits.get(lenderOf(row)) ?? Infinity, firstMs - sinceMs));
+  return limits;
+}
+
+function roundedDown(ms: number): string {
   return ms < dayMs ? `${Math.floor(ms / hourMs)}h` : `${Math.floor(ms / dayMs)}d`;
 }
