@@ -39,7 +39,7 @@ export {
 export { storedExplanation } from './ledger/contract/denial-wording.ts';
 export { frozenWaitVersion } from './ledger/contract/ledger-versions.ts';
 export { blamesQueue, wordedText } from './ledger/contract/legacy-wording.ts';
-export type { SurplusView } from './ledger/contract/views.ts';
+export type { SeatsAtEnd, SurplusView } from './ledger/contract/views.ts';
 export type { Holding, HoldingViews, Shortage } from './ledger/queries/holdings.ts';
 export { describeOpeningTimes, durationText } from './ledger/queries/opening-text.ts';
 export type { OpeningTimes, OpeningViews } from './ledger/queries/opening-times.ts';

@@ -165,6 +165,10 @@ export const policyPreview = () =>
       .array(z.object({ ...holder(), feature: z.string(), code: z.string(), rule: rule(), has: z.number().optional() }))
       .describe('current holders and waiting users who would be denied'),
     deniedCount: z.int(),
+    cautions: z
+      .array(z.string())
+      .optional()
+      .describe('sentences about rules that may end checkouts that `denied` does not list'),
     remarks: z
       .array(z.object({ line: z.int(), message: z.string(), cause: causeSchema.optional() }))
       .describe('rules that have no effect'),

@@ -48,6 +48,7 @@ import { explainPolicy } from './queries/policy-explanation.ts';
 import { previewPolicy } from './queries/policy-report.ts';
 import { replyWithoutEffect } from './queries/reply-without-effect.ts';
 import { viewOverReserved, viewReserved } from './queries/reserved-seats.ts';
+import { seatsAtEnd } from './queries/seats-at-end.ts';
 import { shownDenial } from './queries/shown-denial.ts';
 import { surpluses, surplusGrants } from './queries/surplus.ts';
 import { grantsOf, queuedCheckoutsOf } from './sessions/sessions.ts';
@@ -196,6 +197,7 @@ export function createLedger(
     walkPools: () => viewPools(state),
     surpluses: () => surpluses(state),
     surplusGrants: (feature, version) => surplusGrants(state, feature, version),
+    seatsAtEnd: (ids) => seatsAtEnd(state, ids),
     session(id) {
       const session = state.sessionsById.get(id);
       return session === undefined ? undefined : viewSession(session, state.leases);

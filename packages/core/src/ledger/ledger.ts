@@ -18,6 +18,7 @@ import type {
   OverReservedView,
   PoolView,
   QueueView,
+  SeatsAtEnd,
   SessionView,
   SignIn,
   SupersededLicense,
@@ -75,6 +76,8 @@ export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyV
   surpluses?(): readonly SurplusView[];
   /** The ids of a pool's active grants for which its older grants and borrows leave too few seats. Sorts the pool's grants. */
   surplusGrants?(feature: string, version: string): readonly string[];
+  /** What would become of the seats if these grants were revoked, or this borrow returned. O(ids). */
+  seatsAtEnd?(ids: readonly string[]): SeatsAtEnd;
   session(id: string): SessionView | undefined;
   /** The ids of all sessions, oldest first; O(n) to iterate. */
   sessionIds(): IterableIterator<string>;

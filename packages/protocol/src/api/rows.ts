@@ -84,6 +84,12 @@ export const grantPageSchema = pageOf(
       .optional()
       .describe('how long its client has been silent; absent unless a heartbeat is overdue'),
     idleMs: z.number().optional().describe('how long its user has been inactive; absent below five minutes'),
+    kept: z
+      .object({ shared: z.int(), lingering: z.int(), assigned: z.int() })
+      .optional()
+      .describe(
+        'the seats that revoking or returning it would not free, because other grants share them, they linger, or they are assigned to a named user; absent if it has no `share`',
+      ),
   }),
 ).extend({
   counts: z

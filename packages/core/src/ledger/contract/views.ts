@@ -71,6 +71,17 @@ export interface GrantView {
   readonly checkoutSeq: number;
 }
 
+/** What becomes of the seats, suite seats or tokens of grants that an administrator ends. Each seat counts once. */
+export interface SeatsAtEnd {
+  readonly freed: number;
+  /** Seats that other grants or borrows still use. */
+  readonly shared: number;
+  /** Seats of a borrow that linger, because a checkout that shared them was checked in. */
+  readonly lingering: number;
+  /** Seats that stay assigned to their named user. */
+  readonly assigned: number;
+}
+
 /** A queued checkout, as the ledger shows it. */
 export interface QueueView {
   readonly id: string;

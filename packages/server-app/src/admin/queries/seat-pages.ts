@@ -11,7 +11,7 @@ const parts = { active: 0, ending: 0, lingering: 1, borrowed: 2 } as const;
 const numberOf = ({ id }: GrantView): number => Number(id.slice(1));
 
 export interface GrantSources {
-  readonly ledger: Pick<Ledger, 'grants' | 'groupsOf'>;
+  readonly ledger: Pick<Ledger, 'grants' | 'groupsOf' | 'seatsAtEnd'>;
   readonly activity: KnownActivity | undefined;
 }
 
@@ -48,7 +48,7 @@ export function* grantPage(
   const shown = yield* mapInSteps(rows, (grant) => {
     const { state: _state, ...durations } = conditionOf(grant, activity);
     const endingUntilMs = activity?.endingUntil?.get(grant.id);
-    return { ...grantInReport(grant, { endingUntilMs }), ...groupsIn(grant), ...durations };
+    return { ...grantInReport(grant, { endingUntilMs }), ...groupsIn(grant), ...durations, ...keptOf(ledger, grant) };
   });
   return {
     rows: shown,
@@ -57,6 +57,13 @@ export function* grantPage(
     ...(counts.all > 0 && { counts }),
     ...(counts.all > 0 && activity === undefined && { isActivityUnknown: true }),
   };
+}
+
+/** The field `kept` of a row. */
+function keptOf(ledger: GrantSources['ledger'], { id, share }: GrantView): Pick<GrantPage['rows'][number], 'kept'> {
+  if (share === undefined || ledger.seatsAtEnd === undefined) return {};
+  const { freed: _, ...kept } = ledger.seatsAtEnd([id]);
+  return { kept };
 }
 
 /** In the order in which they need an administrator. */

@@ -1,5 +1,6 @@
 import type { LedgerCommand } from '@lic/core';
-import { hourMs, isLicError, LicError, minuteMs, pluralForm } from '@lic/interfaces';
+import type { SeatsAtEnd } from '@lic/core/internal';
+import { hourMs, isLicError, LicError, minuteMs, plural, pluralForm } from '@lic/interfaces';
 import { inQuerySlices } from '../../options/query-slices.ts';
 import { grantsOf, holderText } from './holder.ts';
 import type { Verb, VerbContext } from './verbs.ts';
@@ -16,9 +17,10 @@ export const revoke: Verb<'revoke'> = async (context, { grants, reason }) => {
     const message = `No such grant: ${unknown.join(', ')}. \`lic status\` lists the current grants.`;
     throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_GRANT', grants: unknown } });
   }
+  const seats = ledger.seatsAtEnd?.(grants);
   await endGrants(context, { grants, reason });
   return {
-    message: `${pluralForm(grants.length, 'The grant is', `${grants.length} grants are`)} ending. ${whenFree(context, grants)}`,
+    message: `${pluralForm(grants.length, 'The grant is', `${grants.length} grants are`)} ending. ${seatsText(seats, freeIn(context, grants))}`,
     result: { grants },
   };
 };
@@ -32,9 +34,10 @@ export const remove: Verb<'remove'> = async (context, { holder, reason }) => {
     const message = `${holderText(holder)} holds no grant that can be removed. To list the holders, run \`lic status\` as an administrator.`;
     throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_HOLDER', ...holder } });
   }
+  const seats = ledger.seatsAtEnd?.(grants);
   await endGrants(context, { grants, reason, as: 'removed' });
   return {
-    message: `${holderText(holder)} is removed: ${pluralForm(grants.length, 'its grant is', `its ${grants.length} grants are`)} ending. ${whenFree(context, grants)}`,
+    message: `${holderText(holder)} is removed: ${pluralForm(grants.length, 'its grant is', `its ${grants.length} grants are`)} ending. ${seatsText(seats, freeIn(context, grants))}`,
     result: { grants },
   };
 };
@@ -50,11 +53,28 @@ async function endGrants({ commit }: VerbContext, { grants, ...why }: Revocation
   }
 }
 
-function whenFree({ ledger, freeInMs }: VerbContext, ids: readonly string[]): string {
+function freeIn({ ledger, freeInMs }: VerbContext, ids: readonly string[]): number {
   const grants = ids.flatMap((id) => ledger.grant(id) ?? []);
-  const waitMs = grants.reduce((longestMs, grant) => Math.max(longestMs, freeInMs(grant)), 0);
-  if (waitMs === 0) return 'The seats are now available.';
-  return `The seats will be freed when the client stops or its lease expires (within about ${roundedUpText(waitMs)}).`;
+  return grants.reduce((longestMs, grant) => Math.max(longestMs, freeInMs(grant)), 0);
+}
+
+/** Says which seats are freed and when, and why the others are not. */
+function seatsText(seats: SeatsAtEnd | undefined, waitMs: number): string {
+  const { freed = 0, shared = 0, lingering = 0, assigned = 0 } = seats ?? {};
+  const staying = (count: number, how: string) =>
+    count === 0 ? [] : `${plural(count, 'seat')} ${pluralForm(count, 'stays', 'stay')} ${how}.`;
+  const kept = [
+    staying(shared, 'in use by other checkouts or borrows'),
+    staying(lingering, 'in use until the linger time is over'),
+    staying(assigned, `assigned to ${pluralForm(assigned, 'its named user', 'their named users')}`),
+  ].flat();
+  if (kept.length > 0 && freed === 0) return kept.join(' ');
+  const which = kept.length === 0 ? 'The seats' : 'The other seats';
+  const when =
+    waitMs === 0
+      ? 'are now free'
+      : `will be freed when the client stops or its lease expires (within about ${roundedUpText(waitMs)})`;
+  return [...kept, `${which} ${when}.`].join(' ');
 }
 
 /** A time in the largest unit of which it has at least two. */
@@ -70,12 +90,12 @@ const returnBorrow: Verb<'return'> = async ({ ledger, borrows }, { borrow }) => 
     const message = `No borrowed seat has the id ${borrow}. \`lic status\` lists the borrowed seats.`;
     throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_BORROW', borrow } });
   }
+  const seats = ledger.seatsAtEnd?.([view.id]);
   await borrows.giveBack(borrow);
-  const { id, user, host, feature, count, untilMs, share } = view;
+  const { id, user, host, feature, count, untilMs } = view;
   const until = new Date(untilMs ?? 0).toISOString();
-  const seats = share === undefined ? 'its seats are free' : 'its seats are free unless a checkout shares them';
   return {
-    message: `${id} was returned: ${seats}. ${user}@${host} can't be notified, and may keep using them until ${until}.`,
+    message: `${id} was returned. ${seatsText(seats, 0)} ${user}@${host} can't be notified, and may keep working until ${until}.`,
     result: { borrow: id, user, host, feature, count, until },
   };
 };

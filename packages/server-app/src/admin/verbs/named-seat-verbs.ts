@@ -48,9 +48,14 @@ export const name: Verb<'name'> = async ({ ledger, commit }, { feature, version,
     free === undefined
       ? ''
       : `${free} no longer has a seat of "${feature}", and the user's programs will be told to stop using it.`;
+  const left = pools.find((pool) => pool.version === version)?.named?.changesLeft ?? changesLeft;
+  const vacant =
+    left > 0
+      ? 'The seat is available to the next user who requests it.'
+      : 'The license allows no more reassignments in this period, so no other user can get the seat until the next one.';
   const given =
     user === undefined
-      ? 'The seat is available to the next user who requests it.'
+      ? vacant
       : `${user} has a seat of "${feature}"${free === undefined ? '' : ", available at the latest after the previous user's reclaim timeout"}.`;
   return { message: [taken, given].filter((text) => text !== '').join(' '), result: { ...asked, changesLeft } };
 };

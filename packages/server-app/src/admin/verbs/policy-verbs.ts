@@ -6,6 +6,7 @@ import { LicError, plural, pluralForm } from '@lic/interfaces';
 import { inQuerySlices } from '../../options/query-slices.ts';
 import { revisionOf } from '../audit/policy-revision.ts';
 import type { GroupUpdate } from '../directory/group-update.ts';
+import { cautionsOf } from '../policy/policy-cautions.ts';
 import type { ReviewedPolicy, ReviewRequest } from '../policy/review.ts';
 import { licenseTimeMs } from './change-licenses.ts';
 import { directoryChanges, directoryWarnings } from './policy-groups.ts';
@@ -83,6 +84,7 @@ type Preview = PolicyPreview & {
   readonly matching: Preview['prices'];
   readonly reordered: readonly string[];
   readonly revision: string;
+  readonly cautions: readonly string[];
 };
 
 async function previewOf(
@@ -107,7 +109,9 @@ async function previewOf(
   const groups = await inQuerySlices({ runtime, adminHooks }, groupChangesInSteps(inForce?.document, document));
   const directoryGroups = directoryChanges(ledger, document, newGroups);
   const reordered = reorderedReservations(inForce?.document, document);
-  return { ...preview, prices, matching, reordered, groups, directoryGroups, revision: revisionOf(inForce?.text) };
+  const revision = revisionOf(inForce?.text);
+  const cautions = cautionsOf(ledger, document);
+  return { ...preview, prices, matching, reordered, groups, directoryGroups, revision, cautions };
 }
 
 /** The keys that change whom the same rules match. */
@@ -165,12 +169,13 @@ function summaryOf(preview: Preview, tense: string): readonly string[] {
     ...[...links.added, ...matching.added, ...prices.added].map((text) => `  + ${text}`),
     ...[...links.removed, ...matching.removed, ...prices.removed].map((text) => `  - ${text}`),
     deniedCount === 0
-      ? 'The new policy would not deny any current checkout or queued request.'
-      : `${deniedCount} of the current holders and queued requests would be denied. They keep their seats, but can't get more:`,
+      ? 'No current checkout or queued request is excluded or above a limit.'
+      : `${deniedCount} of the current holders and queued requests would be denied. Holders keep their seats, but can't get more. Requests that could never be granted leave the queue:`,
     ...denied.map(({ user, host, feature, code, rule, has }) => {
       const how = has === undefined ? '' : `, ${has} held or queued`;
       return `  ${user}@${host} ${feature}: ${code}, line ${rule.line} (${rule.text})${how}`;
     }),
+    ...preview.cautions,
   ];
 }
 

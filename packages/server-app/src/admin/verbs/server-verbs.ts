@@ -14,7 +14,7 @@ async function setDrained(
   await commit({ kind: 'drain', server: id, on });
   return {
     message: on
-      ? `${name} is drained. It gives up leadership, and will not become the leader again until it is undrained. It still votes in elections.`
+      ? `${name} is drained. It still votes in elections. Until it is undrained, it leads only while no other server can take over.`
       : `${name} is no longer drained.`,
     result: { server: name, drained: on },
   };
