@@ -21,6 +21,14 @@ export const connectionLimits = {
 
 const tokenRefusals = ['UNAUTHORIZED', 'TLS_REQUIRED', 'ORIGIN_REFUSED'];
 
+/** The time during which the page gets no reports. */
+interface Outage {
+  readonly reason: string;
+  readonly lastMessageMs: number | undefined;
+  /** `lic console` answers, but has refused the tab. Unlike a server, it shows nothing without its secret. */
+  readonly isRefused: boolean;
+}
+
 /** The page's connection to one server. */
 export interface Session {
   readonly endpoint: Endpoint;
@@ -51,9 +59,7 @@ export class TriadConnection {
   readonly revision = computed(() => this.status.value?.servers.map(({ lastApplied }) => lastApplied).join());
   readonly session = signal<Session | undefined>(undefined);
   /** Set once all servers have failed in a row, or two have timed out: the reason, and the time of the last message. */
-  readonly outage = signal<{ readonly reason: string; readonly lastMessageMs: number | undefined } | undefined>(
-    undefined,
-  );
+  readonly outage = signal<Outage | undefined>(undefined);
   readonly token = signal<string | undefined>(undefined);
   /** Whether any server has answered, so that {@link hosted} is known. */
   readonly hasAnswer = signal(false);
@@ -81,8 +87,9 @@ export class TriadConnection {
     const attempt = new AbortController();
     this.#attempt = attempt;
     void this.#follow(attempt).then(
-      (end) => end === 'closed' && this.#tryNext(attempt, 'The server closed the connection.'),
-      (error: unknown) => this.#tryNext(attempt, errorMessage(error)),
+      (end) =>
+        end === 'closed' && this.#tryNext(attempt, new LicError('NO_ANSWER', 'The server closed the connection.')),
+      (error: unknown) => this.#tryNext(attempt, error),
     );
   }
 
@@ -202,7 +209,10 @@ export class TriadConnection {
       return { endpoint, me, signal, isTokenUnused: this.token.value !== undefined && !endpoint.hasToken };
     } catch (error) {
       if (token === undefined || !tokenRefusals.includes(errorCode(error))) throw error;
-      const session = await this.#open(address, undefined, signal);
+      const session = await this.#open(address, undefined, signal).catch((second: unknown) => {
+        // The first refusal says what is wrong with the token.
+        throw errorCode(second) === 'UNAUTHORIZED' ? error : second;
+      });
       this.#refusing.add(address);
       const isClosed = isLicError(error) && error.details['reason'] === 'SEATS_CLOSED';
       return isClosed ? { ...session, whyClosed: error.message } : session;
@@ -222,7 +232,7 @@ export class TriadConnection {
     if (isQuorumBack && this.#refusing.size > 0) this.setToken(this.token.value);
   }
 
-  #tryNext(attempt: AbortController, reason: string): void {
+  #tryNext(attempt: AbortController, error: unknown): void {
     if (attempt !== this.#attempt) return;
     attempt.abort();
     const { clock } = this.#options;
@@ -230,9 +240,17 @@ export class TriadConnection {
     // The end of a stream counts as a failure too, so its server has been retried by then.
     const haveAllFailed = ++this.#failures > this.#addresses.length;
     const isLongAgo = clock.now() - (this.#lastMessageMs ?? Infinity) > 2 * silenceMs;
-    if (haveAllFailed || isLongAgo) this.outage.value = { reason, lastMessageMs: this.#lastMessageMs };
+    if (haveAllFailed || isLongAgo) this.#beginOutage(error);
     this.#addresses = rotated(this.#addresses, 1);
     this.#pause = clock.setTimer(haveAllFailed ? retryMs : nextServerMs, () => this.start());
+  }
+
+  #beginOutage(error: unknown): void {
+    const isRefused = errorCode(error) === 'UNAUTHORIZED' && this.#addresses.length === 1;
+    batch(() => {
+      if (isRefused) this.#forget();
+      this.outage.value = { reason: errorMessage(error), lastMessageMs: this.#lastMessageMs, isRefused };
+    });
   }
 }
 

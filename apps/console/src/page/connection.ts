@@ -56,7 +56,23 @@ export function keepConnected(): void {
     const token = takeTokenFromAddress();
     if (token !== undefined) connection.setToken(token);
   });
+  shareSecretOfCommand();
   restWhileUnused();
+}
+
+/** A new tab has no `sessionStorage`, so it asks the open tabs of the same `lic console` for the secret. */
+function shareSecretOfCommand(): void {
+  const tabs = new BroadcastChannel('lic.console');
+  tabs.addEventListener('message', ({ data }: MessageEvent<{ readonly secret?: string }>) => {
+    const token = connection.token.value;
+    if (data.secret === undefined) {
+      if (connection.session.value !== undefined && isThroughCommand()) tabs.postMessage({ secret: token });
+    } else if (connection.outage.value?.isRefused && data.secret !== token) {
+      tokenSource.write('address');
+      connection.setToken(data.secret);
+    }
+  });
+  connection.outage.subscribe((outage) => outage?.isRefused && tabs.postMessage({}));
 }
 
 function restWhileUnused(): void {

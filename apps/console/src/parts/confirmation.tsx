@@ -28,7 +28,6 @@ export interface Action {
   /** A text input that the action needs. */
   readonly input?: {
     readonly label: string;
-    readonly initial?: string;
     readonly isSecret?: boolean;
     readonly isOptional?: boolean;
   };
@@ -117,7 +116,7 @@ export function Confirmations() {
 function Dialog({ action, id }: { readonly action: Action; readonly id: number }) {
   const { buttonText, submitText = buttonText, title, effect, isHarmful, input, details } = action;
   const dialog = useRef<HTMLDialogElement>(null);
-  const [text, setText] = useState(input?.initial ?? '');
+  const [text, setText] = useState('');
   const task = useTask();
   useLayoutEffect(() => dialog.current?.showModal(), []);
 

@@ -177,6 +177,12 @@ function ConnectionTrouble() {
         Updates are paused. Move the pointer or press a key to resume.
       </p>
     );
+  if (outage?.isRefused)
+    return (
+      <Callout tone="warning" isAlert>
+        <b>This tab is not signed in.</b> <Message text={outage.reason} />
+      </Callout>
+    );
   if (outage !== undefined)
     return (
       <Callout tone="critical" isAlert>

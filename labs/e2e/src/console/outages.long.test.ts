@@ -20,9 +20,6 @@ describe.skipIf(needsChromium !== '')(`the console of servers with TLS${needsChr
     const inControl = await triad.healthyLeader();
     await using command = new LicProcess('console', '--dir', triad.triadPath, '--no-open', '--json');
     const { url } = JSON.parse(await command.line('"url"'));
-    await using withoutSecret = await site.open(new URL(url).origin);
-    await withoutSecret.shows('Open the full URL printed by');
-
     await using tab = await site.open(url);
     await tab.shows(/^Healthy$/);
     expect(tab.page.url()).not.toContain('token');

@@ -1,12 +1,14 @@
 import { readFile } from 'node:fs/promises';
+import { LicProcess } from '@lic/support/lic-process';
 import { serverNames } from '@lic/support/triad-under-test';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { needsChromium } from '../browser/chromium.ts';
-import { textOf } from './console-tab.ts';
+import { ConsoleTab, textOf } from './console-tab.ts';
 import { Site } from './site.ts';
 
 const features = [
   { name: 'cad', version: '2.0', count: 5, overdraft: 1, borrow: { longestSeconds: 7 * 86_400, countMax: 2 } },
+  { name: 'view', version: '1.0', count: 2, sharedBy: ['user'] },
   { name: 'units', version: '1.0', count: 100, tokens: [{ name: 'mesh', version: '4.0', tokens: 30 }] },
   { name: 'legacy', version: '1.0', count: 2, expiresAt: new Date(Date.now() - 3 * 86_400_000).toISOString() },
 ] as const;
@@ -55,20 +57,66 @@ describe.skipIf(needsChromium !== '')(`overview, license, groups and audit${need
     await editor.fill(policyOf('ann, cy'));
     await tab.button('Check policy').click();
     expect(await textOf(tab.row('Who joins and leaves', 'design'))).toMatch(/cy\s+bob/);
+    await tab.button('Apply the policy').click();
+    await tab.dialog.waitFor();
     await site.admin({ verb: 'policyApply', text: policyOf('ann, bob, eve') });
-    await expect(tab.confirm('Apply the policy')).rejects.toThrow('changed while you were editing it');
+    await tab.submit();
+    await tab.shows('changed while you were editing it');
     await tab.button('Cancel').click();
     await tab.shows('line 3: design: [ann, bob, eve]');
     expect(await editor.inputValue()).toBe(policyOf('ann, cy'));
     expect(await tab.flaws()).toEqual([]);
 
     await editor.fill(policyOf('ann, cy, eve'));
+    expect(await tab.button('Apply the policy').isDisabled()).toBe(true);
     await tab.button('I have merged them').click();
-    await tab.button('Check policy').click();
     await tab.confirm('Apply the policy');
     expect(await site.admin({ verb: 'policyShow' })).toMatchObject({ text: policyOf('ann, cy, eve') });
     await tab.go('Audit');
     expect(await textOf(tab.row('Administrative actions', 'refused: POLICY_CHANGED'))).toContain('olga');
+  });
+
+  it('ask before a reload loses the draft of a policy, also on another view', async () => {
+    await using tab = await signedIn('policy');
+    const wouldAsk = () => tab.page.evaluate("!dispatchEvent(new Event('beforeunload', { cancelable: true }))");
+    expect(await wouldAsk()).toBe(false);
+    await tab.page.getByRole('textbox', { name: 'Policy' }).fill('policy: 1\nfeatures:\n  cad: max: 3\n');
+    await tab.button('Apply the policy').click();
+    await tab.shows(/Line 3: invalid YAML: .* of " *cad: max: 3"\.$/);
+    await tab.go('Seats');
+    expect(await textOf(tab.row('Features', 'legacy'))).toMatch(/0 of 0\s+2 expired/);
+    expect(await wouldAsk()).toBe(true);
+    await tab.go('Policy');
+    await tab.button('Discard changes').click();
+    expect(await wouldAsk()).toBe(false);
+  });
+
+  it('say that a shared seat stays in use, and record only the reason that was typed', async () => {
+    const grants = [await site.client('cy').checkout('view'), await site.client('cy').checkout('view')];
+    const ended = Promise.race(grants.map((grant) => new Promise((resolve) => grant.on('ended', resolve))));
+    await using tab = await signedIn('holders');
+    await tab.button('Revoke view from cy').click();
+    expect(await textOf(tab.dialog)).toContain('No seat will be freed. 1 seat is shared');
+    await tab.dialog.getByLabel('Reason').pressSequentially('left the company');
+    await tab.submit();
+    expect(await ended).toMatchObject({ note: 'left the company' });
+    await tab.page.getByRole('button', { name: 'Revoke view from cy' }).nth(1).waitFor({ state: 'detached' });
+    await Promise.all(grants.map((grant) => grant.checkin()));
+  });
+
+  it('sign in a new tab of `lic console` through an open one, or else say how to sign in', async () => {
+    await using command = new LicProcess('console', '--dir', site.triad.triadPath, '--no-open', '--json');
+    const { url } = JSON.parse(await command.line('"url"'));
+    const link = new URL('#/groups', url).href;
+    await using alone = await site.open(link);
+    await alone.shows(/This tab is not signed in\. Open the full URL/);
+
+    await using first = await site.open(url);
+    await first.loaded();
+    const second = new ConsoleTab(await first.page.context().newPage());
+    await second.page.goto(link);
+    await second.row('Groups of the policy', 'design').waitFor();
+    expect(await second.button('Sign out').count()).toBe(0);
   });
 
   it('lead from the notice about stale rules to the policy', async () => {
@@ -105,7 +153,7 @@ describe.skipIf(needsChromium !== '')(`overview, license, groups and audit${need
     await using tab = await signedIn('overview');
     const badges = tab.card('Tools');
     await badges.getByText('Service is healthy').waitFor();
-    await tab.shows('2 of 3 features in use');
+    await tab.shows('2 of 4 features in use');
     const rank = await site.triad.healthyLeader();
     site.triad.killServer(rank);
     await badges.getByText('Degraded').waitFor();

@@ -15,7 +15,7 @@ it.skipIf(needsChromium !== '')(`the address that the demo prints opens its over
   await tab.card('Tools').getByText('olga').waitFor();
   await tab.row('Features', 'compare').getByRole('img').waitFor();
   await tab.shows('Example Industries (demo)');
-  await tab.shows(/^Healthy$/);
+  await tab.shows('Service is healthy');
   await tab.loaded();
   if (isGenerating)
     await tab.page.screenshot({ path: join(import.meta.dirname, '../../../../docs/guides/administrator/console.png') });

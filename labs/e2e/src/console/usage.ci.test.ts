@@ -73,7 +73,8 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
     await openUsage();
     await tab.page.getByRole('button', { name: /^To buy/ }).click();
     await tab.shows(/^\d+ of \d+ features/);
-    const scarce = (await summary()).features?.filter(({ advice }) => advice?.action === 'buy') ?? [];
+    const scarce =
+      (await summary()).features?.filter(({ advice, licensed }) => advice?.action === 'buy' && licensed !== 0) ?? [];
     expect(scarce.map((row) => row.feature)).toContain('merge');
     expect(await names('Use of all features')).toEqual(scarce.map((row) => row.feature));
     const { change, recommended, range, due } = scarce.find((row) => row.feature === 'merge')!.advice!;
@@ -88,6 +89,8 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
   it('begins with what to renew, says what the advice rests on, and takes a target', async () => {
     await openUsage();
     expect(await feature('mesher')).toContain('Renew');
+    expect(await feature('cam')).toMatch(/0\s+no longer licensed/);
+    expect(await textOf(tab.page.getByRole('button', { name: /^To buy/ }))).not.toMatch(/\bcam\b/);
     expect((await names('Use of all features')).slice(0, 2)).toEqual(['cam', 'mesher']);
     await tab.button('12 months').click();
     await tab.shows(/days of records out of the \d+ days selected/);

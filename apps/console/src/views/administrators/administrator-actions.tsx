@@ -1,6 +1,5 @@
 import { adminKeyOf, adminNamePattern, adminRoles, encodeBase64url } from '@lic/core';
 import { errorMessage, LicError, plain } from '@lic/interfaces';
-import type { VerbResult } from '@lic/protocol/api';
 import { isOutcomeUnknown } from '../../api/admin-results.ts';
 import { random } from '../../page/clock.ts';
 import { connection, isHosted, isThroughCommand, type Role } from '../../page/connection.ts';
@@ -10,8 +9,7 @@ import { type Action, send } from '../../parts/confirmation.tsx';
 import { ValidityField, validityMsIn } from '../../parts/expiry.tsx';
 import { Secret, showReceipt } from '../../parts/receipt.tsx';
 import { Message } from '../../parts/texts.tsx';
-
-export type Administrator = VerbResult<'admins'>['administrators'][number];
+import { type Administrator, type Roster, removalText, replacementText, signOutText } from './administrator-effects.ts';
 
 const secretBytes = 32;
 
@@ -46,37 +44,31 @@ export const addAdministrator: Action = {
   },
 };
 
-export const replaceSecret = (present: Administrator): Action => ({
+export const replaceSecret = (present: Administrator, roster: Roster): Action => ({
   buttonText: 'Replace',
   title: `Replace the secret of ${present.name}`,
   hint: 'Issue a new secret, and optionally change the role or expiry',
-  effect: plain(
-    `${present.name} will get a new secret with this role and expiry. The current secret will stop working immediately.`,
-  ),
+  effect: plain(replacementText(present, roster)),
   isHarmful: true,
   details: <RoleFields present={present} />,
   run: (_input, form) => issueSecret(present.name, form),
 });
 
-export const removeAdministrator = (name: string): Action => ({
+export const removeAdministrator = (one: Administrator, roster: Roster): Action => ({
   buttonText: 'Remove',
-  title: `Remove the administrator ${name}`,
-  effect: isMe(name)
-    ? 'Your own secret will stop working immediately, and you will be signed out.'
-    : plain(`The secret for ${name} will stop working immediately.`),
+  title: `Remove the administrator ${one.name}`,
+  effect: plain(removalText(one, roster, connection.current.me.name)),
   isHarmful: true,
   async run() {
-    await connection.adminBeyondSession({ verb: 'adminRemove', name });
-    return `${name} is no longer an administrator.`;
+    await connection.adminBeyondSession({ verb: 'adminRemove', name: one.name });
+    return `${one.name} is no longer an administrator.`;
   },
 });
 
-export const endSignIns = (name: string): Action => ({
+export const endSignIns = (name: string, roster: Roster): Action => ({
   buttonText: 'Sign out',
   title: `Sign out ${name}`,
-  effect: plain(
-    `${name} will be signed out everywhere, but can sign in again as long as the identity provider grants them a role.`,
-  ),
+  effect: plain(signOutText(name, roster)),
   isHarmful: true,
   run: () => send({ verb: 'adminSignOut', name }),
 });

@@ -7,14 +7,8 @@ import { Loaded } from '../../parts/loaded.tsx';
 import { Restricted } from '../../parts/permissions.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { Moment, Name } from '../../parts/texts.tsx';
-import {
-  type Administrator,
-  addAdministrator,
-  endSignIns,
-  isMe,
-  removeAdministrator,
-  replaceSecret,
-} from './administrator-actions.tsx';
+import { addAdministrator, endSignIns, isMe, removeAdministrator, replaceSecret } from './administrator-actions.tsx';
+import type { Administrator } from './administrator-effects.ts';
 
 const personColumns: readonly Column<{ readonly name: string; readonly role: string }>[] = [
   {
@@ -51,7 +45,8 @@ function Administrators() {
     'admins',
     async (endpoint, signal) => (await endpoint.admin({ verb: 'admins' }, signal)).result,
   );
-  const signIns = answer.value?.signIns;
+  const current = answer.value;
+  const signIns = current?.signIns;
   const note = isHosted()
     ? "The vendor's support can replace the secret of the first administrator, admin."
     : "Roles apply on all servers. A server's admin.token also grants full access.";
@@ -63,14 +58,17 @@ function Administrators() {
         aside={hasRole('admin') && <ActionButton action={addAdministrator} look="primary" />}
       >
         <Loaded answer={answer}>
-          {({ administrators }) => (
+          {(roster) => (
             <Table<Administrator>
               label="Administrators"
-              rows={administrators}
+              rows={roster.administrators}
               columns={[
                 ...personColumns,
                 expiryColumn,
-                ...actionColumns((one: Administrator) => [replaceSecret(one), removeAdministrator(one.name)]),
+                ...actionColumns((one: Administrator) => [
+                  replaceSecret(one, roster),
+                  removeAdministrator(one, roster),
+                ]),
               ]}
               initialSort="name"
               keyOf={({ name }) => name}
@@ -79,7 +77,7 @@ function Administrators() {
           )}
         </Loaded>
       </Card>
-      {signIns && (
+      {current && signIns && (
         <Card title="Signed in" note="These users get their role from the identity provider.">
           <Table<(typeof signIns)[number]>
             label="Sign-ins"
@@ -87,7 +85,7 @@ function Administrators() {
             columns={[
               ...personColumns,
               { title: 'Until', cell: ({ until }) => <Moment at={until} length="local" /> },
-              ...actionColumns(({ name }: { readonly name: string }) => [endSignIns(name)]),
+              ...actionColumns(({ name }: { readonly name: string }) => [endSignIns(name, current)]),
             ]}
             initialSort="name"
             keyOf={({ subject, until }) => `${subject} ${until}`}

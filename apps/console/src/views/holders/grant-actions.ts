@@ -1,12 +1,10 @@
-import type { GrantPage } from '@lic/http-api';
 import { plain } from '@lic/interfaces';
-import { hasRole } from '../../page/connection.ts';
+import { connection, hasRole } from '../../page/connection.ts';
 import { type Action, send } from '../../parts/confirmation.tsx';
-import { countText } from '../../text/numbers.ts';
+import { licenseTimeMs } from '../seats/pool-table.tsx';
+import { type Grant, poolOf, removalText, returnText, revocationText } from './grant-effects.ts';
 
-export type Grant = GrantPage['rows'][number];
-
-const reasonLabel = 'Reason, shown to the user';
+const reasonInput = { label: 'Reason, shown to the user (optional)', isOptional: true };
 
 /** The actions that the user has for a grant in its state. */
 export function actionsOn(grant: Grant): readonly Action[] {
@@ -14,37 +12,41 @@ export function actionsOn(grant: Grant): readonly Action[] {
   return grant.state === 'active' ? [revoke(grant), remove(grant)] : [];
 }
 
-const revoke = ({ id, feature, count, user, host }: Grant): Action => ({
+/** It searches all pools, so the effects that need it are getters, which only an open dialog reads. */
+const currentPoolOf = (grant: Grant) => poolOf(grant, connection.status.peek()?.pools ?? []);
+
+const revoke = (grant: Grant): Action => ({
   buttonText: 'Revoke',
   hint: 'Revoke only this checkout',
-  title: `Revoke ${feature} from ${user}`,
-  effect: plain(
-    `The application that ${user} is running on ${host} will be told to stop using ${feature}. ${countText(count, 'seat')} will be freed when it stops, or shortly after its lease expires.`,
-  ),
+  title: `Revoke ${grant.feature} from ${grant.user}`,
+  get effect() {
+    return plain(revocationText(grant, currentPoolOf(grant)));
+  },
   isHarmful: true,
-  input: { label: reasonLabel, initial: 'Revoked by an administrator' },
-  run: (reason) => send({ verb: 'revoke', grants: [id], reason }),
+  input: reasonInput,
+  run: (reason) => send({ verb: 'revoke', grants: [grant.id], reason: reason || 'revoked by an administrator' }),
 });
 
-const remove = ({ user, host }: Grant): Action => ({
+const remove = (grant: Grant): Action => ({
   buttonText: 'Remove',
   icon: 'remove',
   hint: 'Revoke all checkouts by this user on this host',
-  title: `Remove ${user} on ${host}`,
-  effect: plain(
-    `Use this if an application has crashed or hung. All checkouts by ${user} on ${host} will be revoked, for every feature. The seats stay in use until the application stops or its lease expires. The list shows the time remaining.`,
-  ),
+  title: `Remove ${grant.user} on ${grant.host}`,
+  effect: plain(removalText(grant)),
   isHarmful: true,
-  input: { label: reasonLabel, initial: 'Removed by an administrator' },
-  run: (reason) => send({ verb: 'remove', holder: { user, host }, reason }),
+  input: reasonInput,
+  run(reason) {
+    const { user, host } = grant;
+    return send({ verb: 'remove', holder: { user, host }, reason: reason || 'removed by an administrator' });
+  },
 });
 
-const giveBack = ({ id, feature, count, user, host }: Grant): Action => ({
+const giveBack = (grant: Grant): Action => ({
   buttonText: 'Return',
-  title: `Return ${feature} for ${user}`,
-  effect: plain(
-    `${countText(count, 'seat')} will be freed immediately. The application on ${host} can't be notified and may keep working until the borrow expires. Use this for a lost machine.`,
-  ),
+  title: `Return ${grant.feature} for ${grant.user}`,
+  get effect() {
+    return plain(returnText(grant, currentPoolOf(grant), licenseTimeMs()));
+  },
   isHarmful: true,
-  run: () => send({ verb: 'return', borrow: id }),
+  run: () => send({ verb: 'return', borrow: grant.id }),
 });

@@ -9,6 +9,7 @@ import { isHelpdesk, Restricted } from '../../parts/permissions.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { Moment, User } from '../../parts/texts.tsx';
 import { numberText } from '../../text/numbers.ts';
+import { assignmentText, freeingText } from './named-seat-effects.ts';
 
 type SeatColumn = Column<{ readonly user: string; readonly since: string }>;
 
@@ -73,21 +74,18 @@ function Owners({ pool }: { readonly pool: Pool }) {
   );
 }
 
-const nameUser = ({ feature, version }: Pool): Action => ({
+const nameUser = (pool: Pool): Action => ({
   buttonText: 'Assign a seat',
-  title: `Assign a seat of ${feature}`,
-  effect:
-    'The user will get a seat that no one else can use. If the seat previously belonged to someone else, this counts as one of the reassignments that the license allows.',
+  title: `Assign a seat of ${pool.feature}`,
+  effect: assignmentText(pool),
   input: { label: 'User' },
-  run: (user) => send({ verb: 'name', feature, version, user }),
+  run: (user) => send({ verb: 'name', feature: pool.feature, version: pool.version, user }),
 });
 
-const freeSeat = ({ feature, version }: Pool, user: string): Action => ({
+const freeSeat = (pool: Pool, user: string): Action => ({
   buttonText: 'Free the seat',
   title: `Free the seat of ${user}`,
-  effect: plain(
-    `${user} will lose their seat of ${feature}, and the application will be told to stop. The seat goes to the next user who is assigned one or checks one out, if the license allows another reassignment.`,
-  ),
+  effect: plain(freeingText(pool, user)),
   isHarmful: true,
-  run: () => send({ verb: 'name', feature, version, free: user }),
+  run: () => send({ verb: 'name', feature: pool.feature, version: pool.version, free: user }),
 });

@@ -30,7 +30,7 @@ export const replaceKey = (owner: KeyOwner): Action => ({
   title: `Replace the key of ${owner.name}`,
   hint: 'Replace a lost or expiring key',
   effect: plain(
-    `${owner.name} will get a new key. The current key will stop working for new checkouts, but existing checkouts are not affected.`,
+    `${owner.name} will get a new key. The current key will stop working for new checkouts, and its queued checkouts will be denied. Existing checkouts are not affected.`,
   ),
   details: <TermFields present={owner} />,
   run: (_input, form) => issueOne(owner.name, { ...termsIn(form), isJob: form.has('job'), replace: true }),
@@ -75,7 +75,7 @@ export const issueFromList: Action = {
     }
     const replaced = keys.filter(({ isReplaced }) => isReplaced).length;
     const losses =
-      replaced === 0 ? [] : [`${countText(replaced, 'existing key')} will stop working for new checkouts.`];
+      replaced === 0 ? [] : [`${countText(replaced, 'existing key')} will stop working for new and queued checkouts.`];
     askToConfirm({
       buttonText: 'Issue and save',
       title: `Issue ${countText(keys.length, 'key')}`,

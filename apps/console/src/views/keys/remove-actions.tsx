@@ -19,7 +19,8 @@ type Remainder = { readonly user: string; readonly feature: string } & (
   | { readonly kind: 'borrow'; readonly until: string }
 );
 
-const consequences = 'Running applications will be told to stop, and queued checkouts will be denied.';
+const consequences =
+  'Applications that use these keys will be told to stop, and their queued checkouts will be denied. Borrows, named seats and checkouts made with the license key are not affected.';
 
 const remainderColumns: readonly Column<Remainder>[] = [
   { title: 'User', cell: ({ user }) => <Name text={user} /> },

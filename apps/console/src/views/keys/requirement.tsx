@@ -35,7 +35,7 @@ function requireKeys(validKeys: number): Action {
   return {
     buttonText: 'Require personal keys',
     title: 'Require personal keys',
-    effect: `The license key will stop working for new checkouts, but existing checkouts are not affected. ${who}`,
+    effect: `The license key will stop working for new checkouts, and its queued checkouts will be denied. Existing checkouts are not affected. ${who}`,
     isHarmful: true,
     run: () => change({ isRequired: true }),
   };

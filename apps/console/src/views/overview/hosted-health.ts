@@ -1,5 +1,5 @@
 import type { Notice } from '@lic/protocol';
-import { closedVerdictOn, type Health, type Verdict } from './verdict.ts';
+import { closedVerdictOn, type Health, healthyVerdictOn, type Verdict } from './verdict.ts';
 
 const renew = 'Renew the license. The renewal is applied automatically within ten minutes.';
 
@@ -53,5 +53,5 @@ export function hostedVerdictOn(health: Health, isCurrent: boolean): Verdict {
       text: 'New checkouts are not possible. Existing checkouts stay valid until their leases expire.',
     };
   if (!open) return closedVerdictOn(health);
-  return { tone: 'good', title: 'Healthy', text: 'The vendor hosts these seats for you.' };
+  return healthyVerdictOn(noticeDetails ?? [], 'The vendor hosts these seats for you.');
 }

@@ -25,7 +25,7 @@ export function Notices({ label, notices }: { readonly label: string; readonly n
         const isOffered = acknowledged !== undefined || (severity !== 'info' && mayBeAcknowledged(notice));
         return (
           <li key={id} data-tone={acknowledged ? 'neutral' : severity}>
-            <Icon name={acknowledged ? 'info' : severity} />
+            <Icon name={acknowledged && severity !== 'critical' ? 'info' : severity} />
             <div>
               <span class="spoken">{severity}: </span>
               <b>
@@ -68,9 +68,10 @@ const acknowledge = (notice: Notice): Action => ({
   title: `Acknowledge ${notice.code}`,
   effect: (
     <>
-      <Message text={noticeText(notice)} /> Once acknowledged, this notice no longer affects the status that anyone sees
-      in the console{!isHosted() && ' or triggers alerts'}, unless it changes or gets worse. The audit trail records who
-      acknowledged it.
+      <Message text={noticeText(notice)} /> Once acknowledged, this notice stays listed, but no longer asks anyone for
+      attention{!isHosted() && ' or triggers alerts'}, unless it changes or gets worse.
+      {connection.status.value?.degraded && ' The status stays "Degraded" until all servers are in service.'} The audit
+      trail records who acknowledged it.
     </>
   ),
   input: { label: 'Note (optional)', isOptional: true },
@@ -80,6 +81,6 @@ const acknowledge = (notice: Notice): Action => ({
 const withdraw = ({ id, code }: Notice): Action => ({
   buttonText: 'Undo',
   title: `Undo the acknowledgement of ${code}`,
-  effect: `This notice will again affect the status that everyone sees in the console${isHosted() ? '' : ' and trigger alerts'}.`,
+  effect: `This notice will again ask everyone for attention${isHosted() ? '' : ' and trigger alerts'}.`,
   run: () => send({ verb: 'acknowledge', notice: id, undo: true }),
 });

@@ -16,7 +16,7 @@ import { NextSteps } from './next-steps.tsx';
 import { Notices } from './notices.tsx';
 import { serviceVerdictOn } from './service-verdict.ts';
 import { SiteTriads } from './site-triads.tsx';
-import { licenseVerdictOn } from './verdict.ts';
+import { acknowledgedCritical, licenseVerdictOn } from './verdict.ts';
 
 const busiestShown = 5;
 
@@ -30,6 +30,7 @@ export function OverviewView({ status }: { readonly status: StatusEvent }) {
   const busiest = useSorted(pools, poolOrders.demand).slice(0, busiestShown);
   const verdict = serviceVerdictOn(status);
   const license = licenseVerdictOn(status);
+  const isLicenseUrgent = license?.tone !== 'info' || acknowledgedCritical(notices).length > 0;
   // Features count different things, such as cores, tokens and seats, so their counts have no sum.
   const used = pools.filter(({ inUse }) => inUse > 0).length;
   const waiting = sumOf(pools, ({ queued }) => queued);
@@ -55,7 +56,7 @@ export function OverviewView({ status }: { readonly status: StatusEvent }) {
           ))}
         </div>
       )}
-      {license?.tone !== 'info' && licenseBanner}
+      {isLicenseUrgent && licenseBanner}
       {forming === undefined && (
         <>
           <Card
@@ -66,7 +67,7 @@ export function OverviewView({ status }: { readonly status: StatusEvent }) {
             <PoolTable pools={busiest} />
           </Card>
           {hasServers && <UserSetting servers={servers} noticeDetails={status.noticeDetails} />}
-          {license?.tone === 'info' && licenseBanner}
+          {!isLicenseUrgent && licenseBanner}
           {hasServers && <ControlChanges changes={controlChanges} />}
         </>
       )}

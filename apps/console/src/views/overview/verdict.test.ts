@@ -45,3 +45,11 @@ it.each([verdictOn, hostedVerdictOn])('says whether some features are open alrea
     title: 'Partly open',
   });
 });
+
+it.each([verdictOn, hostedVerdictOn])('mentions critical notices that were acknowledged: case %#', (judge) => {
+  const noticeDetails = [{ ...notice('FEATURE_ENDED', ''), acknowledged }];
+  expect(judge({ ...healthy, noticeDetails }, true)).toMatchObject({
+    title: 'Service is healthy',
+    text: expect.stringContaining('1 acknowledged critical notice'),
+  });
+});

@@ -46,8 +46,22 @@ export function verdictOn(health: Health, isCurrent: boolean): Verdict {
     return { tone: 'warning', title: 'Degraded', text: 'Checkouts still work, but will stop if another server fails.' };
   if (pressing.length > 0)
     return { tone: 'warning', title: 'Needs attention', text: `All servers are in service. ${text}` };
-  const title = noticeDetails.some(isPressing) ? 'Service is healthy' : 'Healthy';
-  return { tone: 'good', title, text: 'All servers are in service.' };
+  return healthyVerdictOn(noticeDetails, 'All servers are in service.');
+}
+
+/** The verdict on a service that works. It is a plain "Healthy" only if the license is in order too. */
+export function healthyVerdictOn(notices: readonly Notice[], text: string): Verdict {
+  const critical = acknowledgedCritical(notices);
+  if (critical.length > 0) {
+    const count = countText(critical.length, 'acknowledged critical notice');
+    return { tone: 'good', title: 'Service is healthy', text: `${text} The license has ${count}, listed below.` };
+  }
+  return { tone: 'good', title: notices.some(isPressing) ? 'Service is healthy' : 'Healthy', text };
+}
+
+/** Only notices about the license can be both. An acknowledgement does not bring back the seats that they are about. */
+export function acknowledgedCritical(notices: readonly Notice[]): readonly Notice[] {
+  return notices.filter((one) => isCritical(one) && one.acknowledged !== undefined);
 }
 
 /** The verdict while features wait after forming or a recovery. */

@@ -1,12 +1,15 @@
-import { signal } from '@preact/signals';
+import { effect, signal } from '@preact/signals';
 import { useMemo, useRef } from 'preact/hooks';
 import { type ActivePolicy, type PolicyPreview, policyIssuesOf } from '../../api/admin-results.ts';
 import { connection, hasRole, isHosted } from '../../page/connection.ts';
 import { useAnswer } from '../../page/use-answer.ts';
+import { warnBeforeLeaving } from '../../page/use-leave-warning.ts';
 import { useTask } from '../../page/use-task.ts';
-import { type Action, ActionButton, send } from '../../parts/confirmation.tsx';
+import { type Action, askToConfirm, send } from '../../parts/confirmation.tsx';
 import { Failure, Loaded } from '../../parts/loaded.tsx';
+import { countText } from '../../text/numbers.ts';
 import { PolicyConflict } from './policy-conflict.tsx';
+import { PolicySyntax } from './policy-syntax.tsx';
 import { deniedText, Issues, PolicyTrial } from './policy-trial.tsx';
 
 const firstLines = `policy: 1
@@ -20,6 +23,9 @@ const firstLines = `policy: 1
  * The edited text, and the policy that was active when editing began. It is kept while the user looks at other views.
  */
 const draft = signal<{ readonly text: string; readonly base: ActivePolicy } | undefined>(undefined);
+
+// A reload would lose the draft on any view, not only while the editor is shown.
+effect(() => (draft.value && draft.value.text !== draft.value.base.text ? warnBeforeLeaving() : undefined));
 
 /** The policy in force, to be edited, tried and applied. */
 export function PolicyEditor() {
@@ -45,24 +51,41 @@ function PolicyForm({ current }: { readonly current: ActivePolicy }) {
     draft.value = { text, base: current };
     trial.reset();
   };
-  const check = () =>
-    trial.run(async () => ({
-      text,
-      preview: (await connection.admin({ verb: 'policyCheck', text })).result,
-    }));
+  const tryOut = async () => ({ text, preview: (await connection.admin({ verb: 'policyCheck', text })).result });
+  // Holders come and go, so an earlier check is not good enough for the confirmation.
+  const checkAndApply = () =>
+    trial.run(async () => {
+      const checked = await tryOut();
+      const isStillShown = (draft.peek()?.text ?? text) === text;
+      if (isStillShown) askToConfirm(apply({ text, ifRevision: base.revision }, checked.preview, edit));
+      return checked;
+    });
+  const hasConflict = base.text !== activeText;
+  const canApply = text !== activeText && !hasConflict && !trial.isRunning;
   const preview = trial.value?.text === text ? trial.value.preview : undefined;
   const issues = policyIssuesOf(trial.error);
   return (
     <div class="halves policy">
-      {' '}
-      <Editor text={text} onEdit={edit} />
+      <div>
+        <Editor text={text} onEdit={edit} />
+        <small>{countText(text.trimEnd().split('\n').length, 'line')}</small>
+      </div>
       <div class="stack trial">
         <div class="row">
-          <button type="button" aria-disabled={trial.isRunning} onClick={check}>
+          <button type="button" aria-disabled={trial.isRunning} onClick={() => trial.run(tryOut)}>
             Check policy
           </button>
-          {preview && text !== activeText && hasRole('admin') && (
-            <ActionButton look="primary" action={apply({ text, ifRevision: base.revision }, preview, edit)} />
+          {hasRole('admin') && (
+            <button
+              type="button"
+              class="primary"
+              aria-label="Apply the policy"
+              aria-haspopup="dialog"
+              aria-disabled={!canApply}
+              onClick={() => canApply && checkAndApply()}
+            >
+              Apply
+            </button>
           )}
           {draft.value && (
             <button type="button" class="quiet" onClick={() => edit()}>
@@ -70,9 +93,7 @@ function PolicyForm({ current }: { readonly current: ActivePolicy }) {
             </button>
           )}
         </div>
-        {base.text !== activeText && (
-          <PolicyConflict before={base.text ?? ''} after={activeText ?? ''} onMerged={rebase} />
-        )}
+        {hasConflict && <PolicyConflict before={base.text ?? ''} after={activeText ?? ''} onMerged={rebase} />}
         {issues ? (
           <Issues tone="critical" title="This policy would be rejected." issues={issues} />
         ) : (
@@ -82,10 +103,17 @@ function PolicyForm({ current }: { readonly current: ActivePolicy }) {
         {preview === undefined && trial.error === undefined && (
           <p class="muted">
             {activeText === null && 'There is no active policy, so only the license limits checkouts. '}
-            Edit the policy, then check it for errors and see which current holders and waiting users it would deny.
-            Changes take effect only when an admin applies them.
+            <b>Check policy</b> finds errors, and shows which current holders and waiting users your changes would deny.{' '}
+            {hasRole('admin') ? (
+              <>
+                <b>Apply</b> runs the same check, and asks you before anything changes.
+              </>
+            ) : (
+              'Only an admin can apply them.'
+            )}
           </p>
         )}
+        <PolicySyntax />
       </div>
     </div>
   );

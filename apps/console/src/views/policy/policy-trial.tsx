@@ -87,7 +87,11 @@ export function Issues({
   );
 }
 
-export function deniedText({ deniedCount }: PolicyPreview): string {
-  if (deniedCount === 0) return 'No current holder or waiting user would be denied.';
-  return `${countText(deniedCount, 'holder or waiting user', 'holders or waiting users')} would be denied. Holders keep their current seats but can't check out more.`;
+/** What a policy does to current holders and waiting users. */
+export function deniedText({ deniedCount, cautions = [] }: PolicyPreview): string {
+  const denied =
+    deniedCount === 0
+      ? 'No current holder or waiting user is excluded or above a limit.'
+      : `${countText(deniedCount, 'holder or waiting user', 'holders or waiting users')} would be denied. Holders keep their current seats but can't check out more. Checkouts that could never be granted leave the queue.`;
+  return [denied, ...cautions].join(' ');
 }

@@ -21,7 +21,7 @@ export function availabilityOf(
 ): Rating {
   const { count, free, queued, metered, named, overdraft = 0, overdrawn = 0, reserved = 0 } = pool;
   if (pool.startsAt !== undefined) return { tone: 'neutral', text: 'Not started' };
-  if (leftMsOf(pool, timeMs) <= 0 && !pool.inGrace) return { tone: 'critical', text: 'Expired' };
+  if (hasExpired(pool, timeMs)) return { tone: 'critical', text: 'Expired' };
   if (!quorum) return { tone: 'neutral', text: 'No quorum' };
   if (!open && pool.open !== true) return { tone: 'neutral', text: 'Not open yet' };
   if (free === null) return { tone: 'good', text: 'No limit' };
@@ -62,6 +62,7 @@ export function timeLeftOf(pool: Pool, timeMs: number): Rating {
   return { tone, text: `${countText(Math.floor(leftMs / dayMs), 'day')}${then}` };
 }
 
-function leftMsOf({ expiresAt }: Pool, timeMs: number): number {
-  return expiresAt === undefined ? Infinity : Date.parse(expiresAt) - timeMs;
+/** Whether a pool and its grace period are over. Its `count` is then the one that it had. */
+export function hasExpired({ expiresAt, inGrace, startsAt }: Pool, timeMs: number): boolean {
+  return expiresAt !== undefined && Date.parse(expiresAt) <= timeMs && !inGrace && startsAt === undefined;
 }

@@ -10,7 +10,7 @@ import { Meter, Sparkline } from '../../parts/gauges.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { Feature } from '../../parts/texts.tsx';
 import { numberText } from '../../text/numbers.ts';
-import { availabilityOf, timeLeftOf } from './availability.ts';
+import { availabilityOf, hasExpired, timeLeftOf } from './availability.ts';
 
 const coveredShown = 3;
 /** The sparklines advance one step in this interval, even if nothing happens. */
@@ -119,8 +119,16 @@ function availability(pool: Pool) {
   return <Badge tone={tone}>{text}</Badge>;
 }
 
-function inUse({ inUse, count }: Pool) {
+function inUse(pool: Pool) {
+  const { inUse, count } = pool;
   if (count === 'uncounted') return <b>{numberText(inUse)}</b>;
+  if (hasExpired(pool, licenseTimeMs()))
+    return (
+      <>
+        <b>{numberText(inUse)}</b> <span class="muted">of 0</span>{' '}
+        <small class="below">{numberText(count)} expired</small>
+      </>
+    );
   return (
     <>
       <b>{numberText(inUse)}</b> <span class="muted">of {numberText(count)}</span>

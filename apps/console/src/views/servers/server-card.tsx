@@ -88,7 +88,7 @@ export function RoleDescription({
   const isPassive = server.drained && server.state === 'standby';
   return (
     <p class="muted">
-      {isPassive ? 'Votes in elections, but will not become the leader.' : lookOf(server.state).description}
+      {isPassive ? 'Votes in elections, but leads only if no other server can.' : lookOf(server.state).description}
     </p>
   );
 }

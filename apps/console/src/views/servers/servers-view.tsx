@@ -6,6 +6,7 @@ import { Callout } from '../../parts/blocks.tsx';
 import { type Action, ActionButton, send } from '../../parts/confirmation.tsx';
 import { Message } from '../../parts/texts.tsx';
 import { bytesText, numberText } from '../../text/numbers.ts';
+import { drainText } from './drain-effect.ts';
 import { LastContact, OutageCause } from './outage.tsx';
 import { type Server, ServerCard } from './server-card.tsx';
 import { UserSetting } from './user-setting.tsx';
@@ -31,7 +32,7 @@ export function ServersView({ status }: { readonly status: StatusEvent }) {
             )}
             {quorum && hasRole('operator') && (
               <div class="row">
-                <ActionButton action={server.drained ? undrain(server) : drain(server)} />
+                <ActionButton action={server.drained ? undrain(server) : drain(server, servers)} />
                 {server.state === 'standby' && !server.drained && <ActionButton action={transferTo(server)} />}
               </div>
             )}
@@ -79,17 +80,17 @@ function Facts({ server }: { readonly server: Server }) {
   );
 }
 
-const drain = ({ name, state }: Server): Action => ({
+const drain = (server: Server, servers: readonly Server[]): Action => ({
   buttonText: 'Drain',
-  title: `Drain ${name}`,
-  effect: `${state === 'in-control' ? 'Another server will take over, and clients will keep their seats. ' : ''}${name} will still vote, but will not become the leader until it is undrained.`,
-  run: () => send({ verb: 'drain', server: name }),
+  title: `Drain ${server.name}`,
+  effect: drainText(server, servers),
+  run: () => send({ verb: 'drain', server: server.name }),
 });
 
 const undrain = ({ name }: Server): Action => ({
   buttonText: 'Undrain',
   title: `Undrain ${name}`,
-  effect: `${name} will be able to become the leader again.`,
+  effect: `${name} will be able to become the leader again. It may take over soon, if it outranks the leader or the leader is drained.`,
   run: () => send({ verb: 'undrain', server: name }),
 });
 

@@ -15,7 +15,7 @@ import { CsvButton } from './csv-button.tsx';
 import { pastShortageText } from './past-shortage.ts';
 import { linkToReport, type Period } from './period.ts';
 import { PurchaseLink } from './purchase-link.tsx';
-import { actionOf, hoursText, kindText, namesText, yearlyText } from './wording.ts';
+import { actionOf, hoursText, isAdvised, kindText, namesText, yearlyText } from './wording.ts';
 
 const actions = [
   ['renew', 'To renew'],
@@ -23,10 +23,6 @@ const actions = [
   ['buy', 'To buy'],
   ['reduce', 'To reduce'],
 ] as const;
-
-/** A renewal with another count is also listed as a purchase or a reduction. */
-const isAdvised = ({ advice }: FeatureUse, action: string): boolean =>
-  advice?.action === action || advice?.decision === action;
 
 const none = <span class="muted zero">–</span>;
 
@@ -42,6 +38,17 @@ function figure(
     return value === 0 ? <span class="muted zero">0</span> : text(value);
   };
   return { title, hint, kind: 'number', sortBy: valueIn, cell };
+}
+
+function licensedCell({ kind, licensed, advice }: FeatureUse) {
+  if (kind === 'covered') return none;
+  if (licensed === null) return 'no limit';
+  const hasLapsed = advice?.reason === 'LAPSED' || advice?.reason === 'LAPSED_WANTED';
+  return (
+    <>
+      {numberText(licensed)} {hasLapsed && <small class="below">no longer licensed</small>}
+    </>
+  );
 }
 
 function columnsFor(currency: string | undefined): readonly Column<FeatureUse>[] {
@@ -61,7 +68,7 @@ function columnsFor(currency: string | undefined): readonly Column<FeatureUse>[]
       hint: 'Seats, tokens or units at the end of the period',
       kind: 'number',
       sortBy: ({ kind, licensed }) => (kind === 'covered' ? undefined : (licensed ?? Number.POSITIVE_INFINITY)),
-      cell: ({ kind, licensed }) => (kind === 'covered' ? none : licensed === null ? 'no limit' : numberText(licensed)),
+      cell: licensedCell,
     },
     figure(
       'Peak',
@@ -185,8 +192,8 @@ interface SummaryProps {
 }
 
 function Summary({ label, rows, currency }: SummaryProps) {
-  const names = rows.map(({ feature, advice }) => {
-    const change = advice === undefined || advice.action === 'cancel' ? 0 : advice.change;
+  const names = rows.map(({ feature, advice, licensed }) => {
+    const change = advice === undefined || advice.action === 'cancel' || licensed === 0 ? 0 : advice.change;
     return change === 0 ? feature : `${feature} ${change > 0 ? '+' : '−'}${numberText(Math.abs(change))}`;
   });
   const cents = sumOf(rows, ({ advice }) => advice?.centsPerYear ?? 0);

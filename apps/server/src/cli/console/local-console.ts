@@ -69,7 +69,7 @@ function backendOf(triad: TriadLink, secret: string): ApiBackend {
     async access(_address, sent = '') {
       // Hashes are compared so that the timing reveals nothing about the secret.
       if (sha256Hex(sent) !== sha256Hex(secret))
-        throw new LicError('UNAUTHORIZED', 'Open the full URL printed by `lic console`.');
+        throw new LicError('UNAUTHORIZED', 'Open the full URL printed by `lic console`, including its #token part.');
       return {
         caller: await callerAt(triad),
         // The servers check the caller's role with each request.
