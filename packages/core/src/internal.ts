@@ -44,6 +44,7 @@ export type { Holding, HoldingViews, Shortage } from './ledger/queries/holdings.
 export { describeOpeningTimes, durationText } from './ledger/queries/opening-text.ts';
 export type { OpeningTimes, OpeningViews } from './ledger/queries/opening-times.ts';
 export { holdOf } from './ledger/terms/lease-bounds.ts';
+export { cancellationMark, isCancellationMark } from './license/cancellation-mark.ts';
 export { builtInFacts } from './license/servers/host-id.ts';
 export { timelineLossesInSteps } from './license/timeline/timeline-losses.ts';
 export { startText } from './license/validity.ts';

@@ -15,7 +15,6 @@ export {
   type CustomerFilter,
   customersCsv,
   describeProducts,
-  type ProductPeriod,
 } from './customers/customer-list.ts';
 export type { CustomerRecord, HistoryItem } from './customers/customer-record.ts';
 export type { Revocation, RevokedList } from './customers/revocations.ts';
@@ -26,6 +25,7 @@ export { formatRequest, hostIdSchema, type LicenseRequest, parseRequest, request
 export type { Concern } from './issuing/concern.ts';
 export type { PlannedLicense } from './issuing/next-licenses.ts';
 export type { IssuePlan } from './issuing/plan-issue.ts';
+export type { ProductPeriod } from './issuing/product-periods.ts';
 export type { Holding, JournalEntry, LicenseEntry, RevocationEntry, StatementEntry, Stock } from './journal/entries.ts';
 export { type CustomerHistory, customersWithServerKey, type Journal } from './journal/journal.ts';
 export type { Problem, Problems } from './lifecycle/problems.ts';

@@ -143,7 +143,7 @@ function lossesToday({ pools }: Preview): readonly { readonly feature: string; r
     .filter(({ before, after }) => after !== 'uncounted' && (before === 'uncounted' || after < before))
     .map(({ feature, version, before, after }) => ({
       feature,
-      text: `"${feature}" ${version} has ${after} instead of ${before} from now on`,
+      text: `"${feature}" ${version} ${before === 'uncounted' ? `is limited to ${after}` : `has ${after} instead of ${before}`} from now on`,
     }));
 }
 

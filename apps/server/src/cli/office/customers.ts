@@ -134,6 +134,10 @@ function printSeatUse(use: CallResult<'customer'>['seatUse']): void {
     print('The hosted server has not reported any usage yet.\n');
     return;
   }
+  if (use.features.length === 0) {
+    print('The hosted server has no seats.\n');
+    return;
+  }
   printTable(
     ['FEATURE', 'IN USE', 'PEAK IN 30 DAYS', 'DENIALS IN 30 DAYS'],
     use.features.map(({ feature, licensed, inUse, peak, denials }) => [

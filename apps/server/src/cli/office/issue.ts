@@ -83,16 +83,16 @@ export async function carryOut<Result extends Pick<IssuedFile, 'plan'>>(
   if (mustAsk && (json === true || !process.stdin.isTTY)) return showUnissued(plan, options, 2);
   if (mustAsk) {
     showPlan(plan);
-    if (!(await isConfirmed())) return 2;
+    if (!(await isConfirmed(options))) return 2;
   }
   const result = await record(mustAsk ? digest : yes);
   if (!mustAsk && json !== true && result.plan !== undefined) showPlan(result.plan);
   return result;
 }
 
-async function isConfirmed(): Promise<boolean> {
+async function isConfirmed({ cancel }: IssueOptions): Promise<boolean> {
   using questions = new Questions(process.stdin);
-  return await questions.confirm('Issue it anyway?');
+  return await questions.confirm(cancel === true ? 'Cancel the license?' : 'Issue it anyway?');
 }
 
 function showUnissued(plan: IssuePlan, { json }: IssueOptions, exitCode: 0 | 2): number {
@@ -118,6 +118,8 @@ async function deliver(issued: IssuedFile, options: IssueOptions, api: StaffApi)
     print(
       `An order with this reference was already issued at ${entry.at}, as ${path || entry.file}. Nothing new was issued.`,
     );
+  else if (entry.isHosted === true && isCancelled)
+    print('Cancelled. The hosted server will disconnect its clients within ten minutes.');
   else if (entry.isHosted === true)
     print(
       `Recorded ${entry.file}. You don't need to send anything: the hosted server receives the license within ten minutes.`,

@@ -14,7 +14,7 @@ it('a clerk sells, renews, releases and refunds without the signing key', async 
   await clerk('office init --vendor acme');
   await lic('keygen', '-o', directory.path);
   const sell = 'sell solo --product studio=1 --for 1y --machines 2 --reference PO-1';
-  expect(await clerk(`${sell} --dry-run`)).toContain('Seats on each of 2 desktops');
+  expect(await clerk(`${sell} --dry-run`)).toMatch(/Seats on each of 2 desktops\s+Products\s+\w+=1 until /);
   expect(await clerk('customers')).toBe('No customers yet.\n');
   const sold = await clerk(sell);
   const key = (await clerk('office key solo')).trim();
@@ -111,5 +111,5 @@ it('a clerk writes the hosting secret, and sells hosted seats', async () => {
   expect(replaced).not.toContain(adminSecret);
   expect(await clerk('issue team --renew 1y')).toContain('the hosted server receives the license');
   expect(await clerk('customers team')).toMatch(/Runs on +a server that you host\nLabel +\w{20}\n/);
-  expect(await clerk('office key team --replace')).toContain('Every machine needs the new key');
+  expect(await clerk('office key team --replace')).toContain('needs the new key, except those who have a personal key');
 });

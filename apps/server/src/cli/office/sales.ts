@@ -80,7 +80,7 @@ export async function key(customer: string, { office, secret, replace, yes, json
   const { record } = await api.call('customer', { customer });
   printError(
     record.isHosted === true
-      ? 'The old key no longer works, and connections that use it will be closed within ten minutes. Every machine needs the new key.'
+      ? 'The old key no longer works, and connections that use it will be closed within ten minutes. Every user needs the new key, except those who have a personal key.'
       : `The old key no longer works. Machines that are already activated keep working. To list them, run \`lic customers ${customer}\`.`,
   );
   return 0;

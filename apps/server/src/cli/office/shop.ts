@@ -1,4 +1,11 @@
-import { type CallResult, causeInWords, doubtLines, importReportWords, isKnownCause } from '@lic/vendor/internal';
+import {
+  type CallResult,
+  causeInWords,
+  doubtLines,
+  importReportWords,
+  isKnownCause,
+  isRecordedPeriod,
+} from '@lic/vendor/internal';
 import { signerOf } from '../../keys/vendor-signer.ts';
 import { plain, print, printError } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
@@ -87,7 +94,9 @@ export async function orders(customer: string | undefined, options: OrdersOption
   const answer = await (accept === undefined
     ? api.call('dismissOrder', { customer, reference })
     : api.call('acceptOrder', { customer, reference, digest, as }, signer));
+  const isReduction = listed.waiting.some((one) => one.order.reference === reference && isRecordedPeriod(one));
   if (json) print(JSON.stringify({ ok: true, ...answer }));
+  else if (isReduction && accept === undefined) print('The reduction is ignored. The period stays recorded.');
   else print(`The order is ${answer.state}.${answer.key === undefined ? '' : ` Its key is ${answer.key}`}`);
   if (!json) printAdminAccess(answer);
   if (!json && answer.continues !== undefined) {

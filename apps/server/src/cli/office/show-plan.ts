@@ -2,9 +2,9 @@ import type { IssuePlan } from '@lic/vendor';
 import { describePlan } from '@lic/vendor/internal';
 import { plain, print, printError, printTable, style } from '../../output/print.ts';
 
-/** Prints a plan: the servers, and the desktops and timelines before and after. Equal timelines share a block. */
+/** Prints a plan: the servers, and the products, desktops and timelines before and after. Equal timelines share a block. */
 export function showPlan(plan: IssuePlan): void {
-  const text = describePlan(plan);
+  const text = describePlan(plan, 'command');
   if (text === undefined) return;
   for (const line of [text.title, ...text.relations, '']) print(plain(line));
   const [headings = [], ...rows] = text.servers;

@@ -1,3 +1,4 @@
+import { isCancellationMark } from '../cancellation-mark.ts';
 import { parseVersion } from '../feature-versions.ts';
 import type { License, LicenseFeature } from '../license.ts';
 import { licensesInForce } from '../license-set.ts';
@@ -41,6 +42,7 @@ export function seatTimelines(
 ): SeatTimeline[] {
   const pools = new Map<string, [SuppliedFeature, ...SuppliedFeature[]]>();
   for (const entry of licensesInForce(licenses).flatMap(({ features }) => unpackFeatures(features))) {
+    if (isCancellationMark(entry.name, entry.version)) continue;
     const key = poolKey(entry.name, entry.version);
     const entries = pools.get(key);
     if (entries === undefined) pools.set(key, [entry]);

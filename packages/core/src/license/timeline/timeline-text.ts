@@ -45,8 +45,10 @@ export function describeLoss(
   const after = amountText(loss.after, loss.metered, loss.isOfTokens === true);
   const fromText = withZone ? startText : firstDayText;
   const when = loss.atMs <= nowMs ? 'now on' : fromText(loss.atMs);
+  const pool = `"${loss.feature}" ${loss.version}`;
+  if (loss.before === 'uncounted') return `${pool} ${loss.after === 0 ? 'has' : 'is limited to'} ${after} from ${when}`;
   const overdraft = loss.withOverdraft ? ' (overdraft included)' : '';
-  return `"${loss.feature}" ${loss.version} has ${after} instead of ${loss.before}${overdraft} from ${when}`;
+  return `${pool} has ${after} instead of ${loss.before}${overdraft} from ${when}`;
 }
 
 /** When something begins: "2027-01-11", with the time if it is not midnight in UTC. */

@@ -1,4 +1,5 @@
 import type { GrantView } from '@lic/core';
+import { isCancellationMark } from '@lic/core/internal';
 import type { ConsensusTiming, PeerId } from '@lic/interfaces';
 import { SharedWork } from '@lic/overload';
 import {
@@ -271,7 +272,9 @@ export class StatusService {
     // The public report finds the details of a sentence by its words.
     const adviceById = new Map(details.map(({ id, advice }) => [id, advice]));
     const openFeatures = new Set(this.#parts.openFeatures?.());
-    const pools = hasSeats ? ledger.pools(timeMs).map((pool) => poolInReport(pool, license, timeMs)) : [];
+    const pools = (hasSeats ? ledger.pools(timeMs) : [])
+      .filter(({ feature, version }) => !isCancellationMark(feature, version))
+      .map((pool) => poolInReport(pool, license, timeMs));
     return {
       quorum: isFresh,
       stale: !isFresh,

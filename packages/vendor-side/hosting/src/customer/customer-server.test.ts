@@ -28,6 +28,17 @@ describe('what a customer may ask', () => {
     expect([...customerVerbs, ...Object.values(withheldVerbs).flat()].sort()).toEqual(all.sort());
   });
 
+  it("shows no feature for a cancellation's file", async () => {
+    const customer = await awake(seats(5));
+    await customer.administrator();
+    const file = await customer.sell([{ name: 'cancelled', version: '0', count: 1, expiresAt: '2020-01-01' }]);
+    await customer.until(customer.server.installLicense(file));
+    const client = await customer.connect();
+    const status = await customer.until(client.send({ t: 'status', token: 'the-secret-of-the-administrator' }));
+    expect(status).toMatchObject({ report: { pools: [] } });
+    expect(JSON.stringify(status)).not.toContain('cancelled 0');
+  });
+
   it("refuses an administrator's old file after a reduction", async () => {
     const customer = await awake(seats(5));
     const old = customer.license;

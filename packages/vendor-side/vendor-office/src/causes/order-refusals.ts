@@ -125,7 +125,7 @@ export const orderRefusals = {
   undoOfPlace: {
     text: "That order can't be undone, because it determined which machines can use the license.",
     command: 'Use --cancel or --rehost.',
-    page: 'Use “Cancel”.',
+    page: 'Use “Cancel the license”.',
   },
   undoOfCancelled: ({ order, name }: { order: RecordedOrder; name: string }, reader: Reader) =>
     `${orderText(order, reader)} was cancelled by ${name}. Undo ${name} first.`,
@@ -134,7 +134,7 @@ export const orderRefusals = {
   undoOfBase: ({ order }: { order: RecordedOrder }, reader: Reader) => ({
     text: `A later order depends on ${orderText(order, reader)}. Undo the later order first,`,
     command: 'or use --reduce or --cancel.',
-    page: 'or use “Reduce” or “Cancel”.',
+    page: 'or use “Reduce” or “Cancel the license”.',
   }),
   undoOfSeveral: ({ name, keyed }: { name: string; keyed: readonly { key: string; order: RecordedOrder }[] }) => ({
     text: `Several orders have the name "${plain(name)}".`,

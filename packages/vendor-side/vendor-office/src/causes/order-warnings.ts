@@ -75,7 +75,7 @@ export const orderWarnings = {
     text: `The current license was revoked on ${day}, and the new file grants the revoked seats again${quantities.length > 0 ? `: ${quantitiesText(quantities, reader)}` : ''}.`,
     command:
       'To grant the seats again, add --reissue. If the seats were refunded, either use --cancel first, or use --start-over.',
-    page: 'If the seats were refunded, use “Cancel” first.',
+    page: 'If the seats were refunded, use “Cancel the license” first.',
   }),
   idleSeats: ({ names }: { names: readonly string[] }) => idleText(names),
   hostedCorrected:
@@ -93,7 +93,7 @@ export const orderWarnings = {
     page: `use “Give a key”, and then ${field('addMachines')} under “Add”.`,
   }),
   placesLost: ({ count, places }: { count: number; places: number }, reader: Reader) =>
-    `${count} machines are active, and only ${places} can stay. The newest machines lose their activations, unless you release others first${reader === 'command' ? ' with `lic office release`' : ''}. Their license files remain valid until they expire.`,
+    `${count} machines are active, and only ${places} can stay. The newest machines lose their activations, offline machines last, unless you release others first${reader === 'command' ? ' with `lic office release`' : ''}. Their license files remain valid until they expire.`,
 
   saleCancelled:
     'No products remain, so the license key can no longer activate machines or refresh their licenses. Existing license files remain valid until they expire.',

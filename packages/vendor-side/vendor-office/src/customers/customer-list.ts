@@ -13,7 +13,7 @@ import {
 } from '../issuing/holdings/holding.ts';
 import { expanded } from '../issuing/holdings/recorded.ts';
 import { describeFork } from '../issuing/order-text.ts';
-import { sumPeriods } from '../issuing/periods.ts';
+import { type ProductPeriod, periodLines, productPeriodsOf } from '../issuing/product-periods.ts';
 import type { Holding, LicenseEntry } from '../journal/entries.ts';
 import { headsOf } from '../journal/forks.ts';
 import type { CustomerHistory, Journal } from '../journal/journal.ts';
@@ -21,18 +21,6 @@ import { damageOf, type OnDamaged, skipDamaged } from '../store/faults.ts';
 
 /** The days for which expired maintenance is still listed as due. After that, it counts as dropped. */
 const overdueDays = 90;
-
-/** A quantity of a product for a period. Dates are in UTC, and include both days. */
-export interface ProductPeriod {
-  /** The product's name in the catalog. */
-  readonly product: string;
-  /** The quantity that the customer has throughout the period. */
-  readonly quantity: number;
-  /** The first day, such as `2027-01-01`. Null if the period has already begun. */
-  readonly from: string | null;
-  /** The last day. Null if the period is permanent. */
-  readonly until: string | null;
-}
 
 /** What a customer has, according to the last file that was issued. */
 export interface Customer {
@@ -161,7 +149,7 @@ export function customerOf(
     licensee: last.licensee,
     state: fork === undefined ? (isRevoked ? 'revoked' : stateOf(last, running, today)) : 'forked',
     until: due === undefined ? null : dateOf(due),
-    products: periodsOf(running.length > 0 ? running : renewing, today),
+    products: productPeriodsOf(running.length > 0 ? running : renewing, today),
     ...(addOnUntil !== undefined && { addOnUntil }),
     ...(maintenance.length > 0 && { maintenance: maintenanceDates(holdings, editions) }),
     ...(shorterMaintenance.length > 0 && { shorterMaintenance }),
@@ -203,24 +191,6 @@ function stateOf(
   return running.some(({ from }) => dayOf(from) <= today) ? 'active' : 'future';
 }
 
-function periodsOf(holdings: readonly Holding[], today: Day): ProductPeriod[] {
-  return [...new Set(holdings.map(({ product }) => product))].flatMap((product) => {
-    const periods = holdings
-      .filter((holding) => holding.product === product)
-      .map(({ from, until, quantity }) => ({
-        first: dayOf(from) > today ? dayOf(from) : -Infinity,
-        last: dayOf(until),
-        amount: quantity,
-      }));
-    return sumPeriods(periods).map(({ first, last, amount }) => ({
-      product,
-      quantity: amount,
-      from: first === -Infinity ? null : dateOf(first),
-      until: last === Infinity ? null : dateOf(last),
-    }));
-  });
-}
-
 /**
  * Describes a customer's products in one line, such as `studio=30 until 2027-01-10, then 20; compare=5`.
  *
@@ -242,22 +212,7 @@ export function productLines(customer: Customer, reader: Reader): string[] {
   const shorter = shorterMaintenance.map(
     (one) => `maintenance of ${quantitiesText([[one.product, one.quantity]], reader)} only until ${one.until}`,
   );
-  return [...periodLines(customer, reader), ...maintained, ...shorter, ...trial];
-}
-
-function periodLines({ products, until: commonEnd }: Customer, reader: Reader): string[] {
-  return [...new Set(products.map(({ product }) => product))].map((product) => {
-    const periods = products.filter((one) => one.product === product);
-    const texts = periods.map(({ quantity, from, until }, at) => {
-      const before = periods[at - 1];
-      const follows = before !== undefined && dayOf(before.until ?? undefined) + 1 === dayOf(from ?? undefined);
-      const amount = before === undefined ? quantitiesText([[product, quantity]], reader) : quantity;
-      const start = from === null || follows ? '' : ` from ${from}`;
-      const end = until === null ? ' permanently' : ` until ${until}`;
-      return `${amount}${start}${until === commonEnd ? '' : end}`;
-    });
-    return texts.join(', then ');
-  });
+  return [...periodLines(customer.products, reader, customer.until), ...maintained, ...shorter, ...trial];
 }
 
 /** Formats customers as CSV with a header row, escaped so that it is safe to open in a spreadsheet. */

@@ -47,6 +47,14 @@ it('sums up the last 30 days, also if the figures are older', async () => {
   });
 });
 
+it("leaves out the feature of a cancellation's file", async () => {
+  await using office = await figuresOffice();
+  const writer = office.newWriter();
+  writer.offer(label, { atMs: office.nowMs, features: [{ feature: 'cancelled', licensed: 0, inUse: 0, days: [] }] });
+  await writer.idle();
+  expect((await readSeatUse(office.store, label))?.features).toEqual([]);
+});
+
 it('takes no lock for the same figures, and never stores older ones', async () => {
   await using office = await figuresOffice();
   const writer = office.newWriter();

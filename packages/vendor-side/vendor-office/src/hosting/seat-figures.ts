@@ -1,6 +1,6 @@
 // What hosting processes report about the use of a customer's seats. It names no user.
 import { isDeepStrictEqual } from 'node:util';
-import { type HostedFigures, hostedFiguresSchema } from '@lic/core/internal';
+import { cancellationMark, type HostedFigures, hostedFiguresSchema } from '@lic/core/internal';
 import { errorMessage, type Logger, plural } from '@lic/interfaces';
 import * as z from 'zod';
 import { dayAt, dayOf } from '../input/calendar.ts';
@@ -42,7 +42,7 @@ export async function readSeatUse(store: OfficeStore, label: string): Promise<Se
   if (figures === undefined) return undefined;
   // A sleeping server reports nothing, so its days leave the window here.
   const firstDay = dayAt(store.runtime.now()) - daysShown + 1;
-  const features = figures.features.map(({ days, surplus, ...present }) => {
+  const features = figures.features.filter(isSold).map(({ days, surplus, ...present }) => {
     const recent = days.filter(({ day }) => dayOf(day) >= firstDay);
     return {
       ...present,
@@ -52,6 +52,11 @@ export async function readSeatUse(store: OfficeStore, label: string): Promise<Se
     };
   });
   return { at: new Date(figures.atMs).toISOString(), features };
+}
+
+/** A hosted server also reports the only feature of a cancellation's file. Its figures name no version. */
+function isSold({ feature, licensed, days }: HostedFigures['features'][number]): boolean {
+  return feature !== cancellationMark.name || licensed > 0 || days.some(({ peak }) => peak > 0);
 }
 
 /** A warning for each feature that has more seats in use than were sold. */

@@ -1,3 +1,4 @@
+import { cancellationMark } from '@lic/core/internal';
 import { type Day, dateOf, dayOf } from '../input/calendar.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import { headsOf } from '../journal/forks.ts';
@@ -12,7 +13,7 @@ import { hasStep, type Step } from './steps.ts';
 
 /** The only feature of a cancellation's file. A license must have one. */
 export function expiredFeature(today: Day) {
-  return { name: 'cancelled', version: '0', count: 1, expiresAt: dateOf(today - 1) };
+  return { ...cancellationMark, count: 1, expiresAt: dateOf(today - 1) };
 }
 
 /** Whether a correction has left nothing in force. */

@@ -39,6 +39,7 @@ import { lostTerms } from './pools/lost-terms.ts';
 import type { PoolChange } from './pools/pool-change.ts';
 import { poolsOf } from './pools/pools.ts';
 import { inUseConcerns } from './pools/seats-in-use.ts';
+import { type ProductPeriod, productPeriodsOf } from './product-periods.ts';
 import { reasonsOf } from './reasons.ts';
 import { revocationsBefore } from './reissues.ts';
 import { type Draft, reportedLicenses } from './remarks/draft.ts';
@@ -66,6 +67,8 @@ export interface IssuePlan {
   readonly before: readonly SeatTimeline[];
   /** The customer's seats of each feature from now on, with this order. */
   readonly after: readonly SeatTimeline[];
+  /** The customer's products from today on, before and after this order. An older office's plan lacks them. */
+  readonly products?: Readonly<Record<'before' | 'after', readonly ProductPeriod[]>>;
   /** The number of desktops from today on, before and after this order. Absent if neither is a sale for desktops. */
   readonly desktops?: DesktopChange;
   /** The last day of maintenance of each permanent feature that has any, before and after this order. */
@@ -230,16 +233,22 @@ function compare(file: PlannedFile): Compared {
 
 /** Stage 5: collects what the vendor must confirm or should know. */
 function review(draft: Compared): IssuePlan {
-  const { sale, licenses, before, after, losses, desktops, editions } = draft;
+  const { sale, licenses, before, after, losses, desktops, editions, today } = draft;
   const { customer, file } = draft.entry;
   const { concerns, cautions, notes } = remarksOn(draft);
   const textsOf = (causes: readonly Cause[]): string[] => causes.map((cause) => inWords(cause, 'command'));
+  const productsOf = (holdings: readonly Holding[]): ProductPeriod[] =>
+    productPeriodsOf(
+      holdings.filter(({ until }) => dayOf(until) >= today),
+      today,
+    );
   return {
     customer,
     file,
     licenses,
     before,
     after,
+    products: { before: productsOf(draft.had), after: productsOf(draft.holdings) },
     losses,
     maintenance: { before: maintenanceDates(draft.had, editions), after: maintenanceDates(draft.holdings, editions) },
     warnings: concerns.map(({ message }) => message),

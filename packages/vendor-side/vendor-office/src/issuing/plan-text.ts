@@ -1,12 +1,14 @@
 import { basename } from 'node:path';
 import { describeTimeline, type SeatTimeline, type TimelineTextOptions } from '@lic/core';
+import type { Reader } from '../causes/words.ts';
 import type { DesktopChange } from './desktops.ts';
 import type { IssuePlan } from './plan-issue.ts';
+import { type ProductPeriod, periodLines } from './product-periods.ts';
 
 /** More would bury what changes, so their features are only counted. */
 const unchangedBlocksMax = 3;
 
-/** The desktops, or the features that have the same timelines. A first license has no `before`. */
+/** The products, the desktops, or the features that have the same timelines. A first license has no `before`. */
 interface Block {
   readonly subjects: string[];
   readonly before: string | undefined;
@@ -22,14 +24,14 @@ export interface PlanText {
   readonly place: string | undefined;
   /** A table of the servers, whose first row has the headings. */
   readonly servers: readonly (readonly string[])[];
-  /** The desktops, and then the features, of which those that change come first. */
+  /** The products, the desktops, and then the features, of which those that change come first. */
   readonly blocks: readonly Block[];
   /** Counts the features that `blocks` leaves out, if any. */
   readonly rest: string | undefined;
 }
 
 /** Describes a plan, apart from its notes and warnings. Undefined if it has no license. */
-export function describePlan(plan: IssuePlan): PlanText | undefined {
+export function describePlan(plan: IssuePlan, reader: Reader): PlanText | undefined {
   const { customer, file, sale, licenses, after } = plan;
   if (licenses[0] === undefined) return undefined;
   const { licensee, servers, hostId = 'any machine', features } = licenses[0].terms;
@@ -51,7 +53,7 @@ export function describePlan(plan: IssuePlan): PlanText | undefined {
       ['Rank', 'Server', 'Address', 'Key', 'Host id'],
       ...servers.map((one) => [String(one.rank), one.name, one.address, short(one.key), short(one.hostId)]),
     ],
-    blocks: [...desktopBlocks(plan), ...blocks],
+    blocks: [...productBlocks(plan, reader), ...desktopBlocks(plan), ...blocks],
     rest,
   };
 }
@@ -63,6 +65,16 @@ export function describeMachines({ sale, isHosted }: Pick<IssuePlan, 'sale' | 'i
   const { machines } = sale;
   if (machines === undefined) return 'servers that are not set up yet';
   return machines === 1 ? 'one desktop' : `each of ${machines} desktops`;
+}
+
+/** What the vendor sells. The blocks of the features say what these products grant. */
+function productBlocks({ products, before, licenses }: IssuePlan, reader: Reader): Block[] {
+  if (products === undefined) return [];
+  // A trial lasts from its first use, so its products have no end, although they are not permanent.
+  const isTrial = licenses[0]?.terms.features[0]?.days !== undefined;
+  const textOf = (periods: readonly ProductPeriod[]): string =>
+    periodLines(periods, reader, isTrial ? null : undefined).join(reader === 'page' ? '\n' : '; ') || 'nothing';
+  return [{ subjects: ['Products'], before: before[0] && textOf(products.before), after: textOf(products.after) }];
 }
 
 /** A first sale has no block for its desktops, since the plan's `place` has their number. */

@@ -1,10 +1,8 @@
 import { createHash } from 'node:crypto';
 import { plain, pluralForm } from '@lic/interfaces';
 import { html, raw } from 'hono/html';
-import { dateOf, dayOf } from '../input/calendar.ts';
 import type { Catalog } from '../input/catalog.ts';
-import { forever } from '../journal/machines.ts';
-import type { ReleaseCost } from '../sales/places.ts';
+import type { ReleasePlan } from '../sales/release-plan.ts';
 import type { Sale } from '../sales/sale.ts';
 
 /** What the customer's page shows besides its forms. */
@@ -13,7 +11,7 @@ export interface PageState {
   readonly key?: string;
   readonly sale?: Sale;
   /** The machine whose release the customer is asked to confirm. */
-  readonly question?: ReleaseCost & { readonly id: string; readonly name: string };
+  readonly question?: ReleasePlan;
   readonly notice?: string;
   readonly problem?: string;
   readonly download?: { readonly name: string; readonly text: string };
@@ -28,6 +26,9 @@ footer { margin-top: 2rem; border-top: 1px solid #8886 }
 h2 { margin: 2rem 0 .5rem }
 label { display: block; margin: .75rem 0 }
 input, textarea { display: block; box-sizing: border-box; width: 100%; padding: .4rem; font: 1rem monospace }
+input:not([type=file]), textarea { border: 1px solid #808080; border-radius: .2rem }
+:focus-visible { outline: 2px solid; outline-offset: 2px }
+h2:focus-visible { outline: none }
 td button { margin-left: .5rem }
 button { padding: .3rem .9rem; font: inherit; white-space: nowrap }
 table { width: 100%; border-collapse: collapse }
@@ -40,6 +41,9 @@ th, time { white-space: nowrap }
 }
 [role] { padding: .5rem 1rem; border-left: .3rem solid #2a7; background: #8882; white-space: pre-line }
 [role=alert] { border-color: #d33 }`;
+
+/** Marks the answer to a form, where the keyboard continues. A browser focuses the first element that has this. */
+const focused = raw('tabindex="-1" autofocus');
 
 /** The page's Content-Security-Policy: it has no script, loads nothing, and can't be framed. */
 export const pagePolicy = `default-src 'none'; style-src 'sha256-${createHash('sha256').update(style).digest('base64')}'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'`;
@@ -58,8 +62,8 @@ export async function pageResponse(state: PageState, catalog: Catalog | undefine
 <main>
   ${vendor && html`<header>${vendor}</header>`}
   <h1>Your license</h1>
-  ${problem && html`<p role="alert">${problem}</p>`}
-  ${notice && html`<p role="status">${notice}</p>`}
+  ${problem && html`<p role="alert" ${focused}>${problem}</p>`}
+  ${notice && html`<p role="status" ${focused}>${notice}</p>`}
   ${download && downloadLink(download)}
   ${question === undefined ? overview(state, catalog) : releaseQuestion(question, key)}
   ${support && html`<footer><p>Need help? Contact ${link(support, support)}.</p></footer>`}
@@ -91,23 +95,31 @@ function overview({ key = '', sale }: PageState, catalog: Catalog | undefined) {
   ${takesRequests && requestForm}`;
 }
 
-function releaseQuestion(question: NonNullable<PageState['question']>, key: string) {
-  const { id, name, heldUntil, earlyMoves, held, blockedUntil } = question;
+function releaseQuestion(question: ReleasePlan, key: string) {
+  const { id, name, heldUntil, earlyMoves, held, successor } = question;
   const moves = `This license allows ${earlyMoves} ${pluralForm(earlyMoves, 'move', 'moves')} between machines at a time. Moves currently in progress: ${held}.`;
-  return html`<h2>Release ${plain(name)}?</h2>
+  return html`<h2 ${focused}>Release ${plain(name)}?</h2>
   <p>The product will stop working on that machine by ${heldUntil} UTC, unless you activate it there again.</p>
   ${earlyMoves > 0 && html`<p>Until then, the release uses up one move to another machine. ${moves}</p>`}
-  <p><strong>${successorText(blockedUntil)}</strong></p>
+  <p><strong>${successorText(successor)}</strong></p>
   <form method="post">
     <input type="hidden" name="key" value="${key}">
     <button name="release" value="${id}">Yes, release it</button> <button>No, keep it</button>
   </form>`;
 }
 
-function successorText(blockedUntil: string | undefined): string {
-  if (blockedUntil === undefined) return 'You can activate another machine immediately.';
-  if (blockedUntil === forever) return 'To activate another machine, you will need to contact the vendor.';
-  return `You can't activate another machine before ${dateOf(dayOf(blockedUntil) + 1)} UTC.`;
+function successorText(successor: ReleasePlan['successor']): string {
+  switch (successor.when) {
+    case 'now':
+      return 'You can activate another machine immediately.';
+    case 'later':
+      return `You can't activate another machine before ${successor.from} UTC.`;
+    case 'afterApproval':
+    case 'never':
+      return 'To activate another machine, you will need to contact the vendor.';
+    case 'saleEnded':
+      return "You can't activate another machine, because this license is no longer active.";
+  }
 }
 
 function downloadLink({ name, text }: NonNullable<PageState['download']>) {
@@ -120,7 +132,7 @@ function saleSection(sale: Sale, key: string, renew: string | undefined) {
   const products = sale.products.split('; ').map((one) => html`<li>${one.replace(/(\S+)=(\d+)/, '$2 × $1')}</li>`);
   const term = paidUntil === null ? 'This license is permanent.' : `This license is paid through ${paidUntil} UTC.`;
   const renewal = renew !== undefined && (hasEnded || paidUntil !== null) && link(renew, 'Renew your license');
-  return html`<h2>${plain(sale.licensee)}</h2>
+  return html`<h2 ${focused}>${plain(sale.licensee)}</h2>
   ${!hasEnded && html`<ul>${products}</ul>`}
   <p>${hasEnded ? 'This license is no longer active.' : term} ${renewal}</p>
   ${machinesOf(sale, key)}`;

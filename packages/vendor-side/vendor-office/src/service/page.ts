@@ -2,7 +2,7 @@ import { decodeText, type HttpExchange, LicError } from '@lic/interfaces';
 import type { Office } from '../office/office.ts';
 import type { Activations } from '../sales/activations.ts';
 import { activateRequestSchema } from '../sales/messages.ts';
-import { placesOf, readSale } from '../sales/sales.ts';
+import { planRelease } from '../sales/release-plan.ts';
 import { serverCalls } from '../servers/messages.ts';
 import type { ServerRequestHandler } from '../servers/server-request-handler.ts';
 import { checkBody, readBody } from './body.ts';
@@ -43,11 +43,8 @@ async function manageMachines(form: FormData, activations: Activations): Promise
     return { sale: await activations.release(key, textIn(form, 'release')), notice: 'The machine was released.' };
   const sale = await activations.find(key);
   if (!form.has('ask')) return { sale };
-  const { office } = activations;
-  const places = (await placesOf(office, await readSale(office.store, sale.customer))).settle();
-  const machine = places.active().find((one) => one.id === textIn(form, 'ask') && !places.isOffline(one));
-  if (machine === undefined) return { sale };
-  return { sale, question: { id: machine.id, name: machine.name, ...places.costOfRelease(machine) } };
+  const question = await planRelease(activations.office, sale, textIn(form, 'ask'));
+  return question === undefined || question.isOffline ? { sale } : { sale, question };
 }
 
 async function readForm(exchange: HttpExchange): Promise<FormData> {

@@ -32,6 +32,11 @@ export const reviewedOrderSchema = waitingSchema.extend({
 /** A waiting order as a clerk sees it. */
 export type ReviewedOrder = z.infer<typeof reviewedOrderSchema>;
 
+/** Whether an order is a period that the office has recorded, and of which only the reduction waits. */
+export function isRecordedPeriod({ causes = [] }: Pick<ReviewedOrder, 'causes'>): boolean {
+  return causes.some(({ code }) => code === 'periodReduces');
+}
+
 /**
  * Works out what accepting each order would do today, and changes nothing. An order whose customer can't be read is
  * listed as it is stored.

@@ -1,3 +1,5 @@
+import { firstDayText, type TimelineLoss } from '@lic/core';
+import { pluralForm } from '@lic/interfaces';
 import { type Cause, inWords } from '../causes/cause.ts';
 
 /**
@@ -18,7 +20,19 @@ export function storedSentence(cause: Cause): string {
       return 'Nothing is left, so the key and all refreshes are refused. A file that a machine already has works until it ends.';
     case 'saleCorrected':
       return 'This correction reaches each machine with its next file. A file that a machine already has works until it ends.';
+    case 'seatsLost':
+      return cause.loss.before === 'uncounted' ? uncountedLossSentence(cause.loss) : inWords(cause, 'command');
+    case 'placesLost':
+      return `${cause.count} machines are active, and only ${cause.places} can stay. The newest machines lose their activations, unless you release others first with \`lic office release\`. Their license files remain valid until they expire.`;
     default:
       return inWords(cause, 'command');
   }
+}
+
+/** Only seats can be uncounted, so the sentence has no units or tokens. */
+function uncountedLossSentence({ feature, version, after, atMs, withOverdraft }: TimelineLoss): string {
+  const seats = `${after || 'no'} ${pluralForm(after, 'seat')}`;
+  const overdraft = withOverdraft ? ' (overdraft included)' : '';
+  const when = atMs <= 0 ? 'now on' : firstDayText(atMs);
+  return `"${feature}" ${version} has ${seats} instead of uncounted${overdraft} from ${when}.`;
 }

@@ -14,12 +14,15 @@ import { waitingCard } from './waiting.ts';
 const outcomes = new Map([
   ['sale', 'The sale was recorded. Send the key to the customer.'],
   ['order', "The order was recorded. The customer's machines will download the updated license."],
+  ['setup', "The order was recorded. The customer's servers will get the license when they are set up with the key."],
+  ['seat', 'The order was recorded. Send the customer the latest file.'],
   [
     'file',
-    'The order was recorded. Servers set up with a key will download the updated license. For other servers, send the customer the latest file.',
+    "The order was recorded. Servers set up with a key will download the updated license, but a reduction needs the approval of the customer's administrator. For other servers, send the customer the latest file.",
   ],
   ['hosted', 'The order was recorded. The hosted server will receive the updated license within ten minutes.'],
   ['cancel', 'The license was cancelled. License files that were already sent remain valid until they expire.'],
+  ['cancel-hosted', 'The license was cancelled. The hosted server will disconnect its clients within ten minutes.'],
   ['release', 'The machine was released.'],
   ['replace-key', 'The key was replaced. Display the new key, and send it to the customer.'],
   [
@@ -37,7 +40,6 @@ export async function customerView(visit: Visit, secrets?: CallResult<'key'>): P
   const { record, sale, replacedServers = [] } = shown;
 
   const waitingPart = record.isHosted === true ? 'changes to the hosted seats' : 'new machines';
-  const outcome = record.isHosted === true && ['order', 'file', 'cancel'].includes(done) ? 'hosted' : done;
   const waits = html`<a href="waiting">See what is waiting.</a>`;
   const servers = record.servers.map(({ rank, name, address }) => [rank, name, address]);
   return {
@@ -45,7 +47,7 @@ export async function customerView(visit: Visit, secrets?: CallResult<'key'>): P
     detail: badge(record.state),
     actions: visit.may('issue') && orderLinks(shown),
     body: [
-      outcomes.has(outcome) && notice('good', outcomes.get(outcome)),
+      outcomes.has(done) && notice('good', outcomes.get(done)),
       secrets !== undefined && secretNotices(secrets),
       record.forkCause !== undefined && notice('warning', [inWords(record.forkCause, 'page'), '\n', waits]),
       sale?.needsApproval && notice('warning', [`The office was restored, so ${waitingPart} need approval. `, waits]),
@@ -82,7 +84,7 @@ function orderLinks({ record, changes }: CallResult<'customer'>): Content {
     html`<a class="button" href="${urlOf('order', { kind, customer })}">${label}</a>`;
   // A new key would give a customer who has had servers a second pool.
   if (state === 'cancelled') return servers.length === 0 && link('Sell again', 'sell');
-  const corrections = [link('Correct the name', 'rename'), link('Cancel', 'cancel')];
+  const corrections = [link('Correct the name', 'rename'), link('Cancel the license', 'cancel')];
   if (trialDays !== undefined) return [link('Sell a license', 'sell'), corrections];
   const canReduce = changes.reducibleProducts.length > 0;
   return [

@@ -54,7 +54,7 @@ interface Kind {
 const kinds: Readonly<Record<string, Kind>> = {
   sell: {
     title: 'Sell',
-    help: 'If you enter a number of desktops, each desktop is licensed for all products in the sale. Otherwise, the license key is for floating seats.',
+    help: 'A sale needs a customer, a term and a quantity. If you enter a number of desktops, each desktop is licensed for all products in the sale. Otherwise, the license key is for floating seats.',
     quantities: 'products',
     desktops: 'machines',
     usual: ['customer', 'licensee', 'email', 'for'],
@@ -90,7 +90,11 @@ const kinds: Readonly<Record<string, Kind>> = {
     usual: ['licensee'],
   },
   undo: { title: 'Undo', help: 'The order shown below will be undone, but will remain in the history.' },
-  cancel: { title: 'Cancel', help: 'Cancelling removes all products from the license.', fixed: { cancel: true } },
+  cancel: {
+    title: 'Cancel the license',
+    help: 'Cancelling removes all products from the license, including the days that the customer has paid for.',
+    fixed: { cancel: true },
+  },
   merge: {
     title: 'Merge',
     help: "Merges this customer's orders from all copies of the office.",

@@ -3,6 +3,7 @@ import { html } from 'hono/html';
 import { inWords } from '../causes/cause.ts';
 import type { IssuePlan } from '../issuing/plan-issue.ts';
 import { describePlan } from '../issuing/plan-text.ts';
+import type { LicenseEntry } from '../journal/entries.ts';
 import { orderForm } from './order-form.ts';
 import { kindOf, orderIn } from './order-kinds.ts';
 import { card, customerLink, day, form, notice, redirect, table, urlOf } from './parts.ts';
@@ -60,8 +61,7 @@ async function confirm(visit: Visit): Promise<View | Response> {
       return await show('/key', { fields: { customer, done: 'sale' } });
     }
     const { entry } = await call('issue', order);
-    if (entry.holdings.length === 0) return redirect(urlOf('customer', { customer, done: 'cancel' }));
-    return redirect(urlOf('customer', { customer, done: entry.sale === undefined ? 'file' : 'order' }));
+    return redirect(urlOf('customer', { customer, done: outcomeOf(entry) }));
   } catch (error) {
     const refusal = visit.refuse(error);
     if (!isLicError(error, 'OFFICE_CHANGED')) return show('/order', { fields: { ...fields, step: 'change' }, refusal });
@@ -69,12 +69,20 @@ async function confirm(visit: Visit): Promise<View | Response> {
   }
 }
 
+/** Names the sentence that says how a recorded order reaches the customer. */
+function outcomeOf({ holdings, isHosted, sale, servers }: LicenseEntry): string {
+  if (holdings.length === 0) return isHosted === true ? 'cancel-hosted' : 'cancel';
+  if (isHosted === true) return 'hosted';
+  if (sale !== undefined) return sale.machines === undefined ? 'setup' : 'order';
+  return servers.length === 0 ? 'seat' : 'file';
+}
+
 function changeRow(name: string, before: string | undefined, after: string): Content[] {
   return [name, before, before === after ? 'unchanged' : html`<b>${after}</b>`];
 }
 
 function planCard(plan: IssuePlan, firstRows: readonly Content[][]): Content {
-  const text = describePlan(plan);
+  const text = describePlan(plan, 'page');
   if (text === undefined) return undefined;
   const [headings = [], ...servers] = text.servers;
   const rows = text.blocks.map(({ subjects, before, after }) => changeRow(subjects.join(', '), before, after));

@@ -15,7 +15,8 @@ export function seatUseCard(use: SeatUse | undefined): Content {
   return card(
     'Seats',
     surplusWarnings(use).map((warning) => notice('warning', warning)),
-    table(['Feature', 'In use', 'Peak in 30 days', 'Denials in 30 days'], rows),
+    table(['Feature', 'In use', 'Peak in 30 days', 'Denials in 30 days'], rows) ||
+      html`<p>The hosted server has no seats.</p>`,
     html`<small>As of <time>${use.at.slice(0, 16).replace('T', ' ')} UTC</time>. The hosted server reports changes within ten minutes.</small>`,
   );
 }

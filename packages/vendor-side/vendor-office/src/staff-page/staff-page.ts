@@ -62,6 +62,8 @@ const questions = [
   '/give-key',
   '/dismiss',
   '/dismiss-invoice',
+  '/choose-customer',
+  '/call-off-move',
   '/approve-all',
 ];
 
@@ -177,7 +179,7 @@ export class StaffPage {
     const body = html`${message && notice('critical', message)}<section>
       ${this.#options.sessions.hasProvider && html`<div class="row"><a class="button primary" href="${root}sign-in/start">Sign in with your company's account</a></div>`}
       <form method="post" action="${root}sign-in" class="stack">
-        <label>Token<input type="password" name="token" required><small>An admin can create one with <code>lic office staff add</code>.</small></label>
+        <label>Token<input type="password" name="token" required autocomplete="current-password"><small>An admin can create one with <code>lic office staff add</code>.</small></label>
         <div class="row"><button class="primary">Sign in</button></div>
       </form></section>`;
     return render({ title: 'Sign in to the office', body, status });

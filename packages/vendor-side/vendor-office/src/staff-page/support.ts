@@ -1,8 +1,9 @@
 import { basename } from 'node:path';
 import { isLicError } from '@lic/interfaces';
+import type { ReleasePlan } from '../sales/release-plan.ts';
 import { customerView } from './customer-view.ts';
 import { question, redirect, urlOf } from './parts.ts';
-import type { Handler } from './visit.ts';
+import type { Handler, Visit } from './visit.ts';
 
 /** The forms of a support case, by their paths. */
 export const supportForms: Readonly<Record<string, Handler>> = {
@@ -26,7 +27,7 @@ export const supportForms: Readonly<Record<string, Handler>> = {
       const { record } = await call('customer', { customer });
       const effect =
         record.isHosted === true
-          ? 'Connections that use the old key will be closed, and every machine will need the new key.'
+          ? `Connections that use it will be closed within ten minutes. Every user will need the new key, except those who have a personal key.${await moveRemark(call, customer)}`
           : 'Machines that were already activated with the old key will keep their licenses.';
       const text = `The current key of ${customer} will stop working. ${effect}`;
       return question('Replace the key', text, { fields: { customer }, back: urlOf('customer', { customer }) });
@@ -37,7 +38,7 @@ export const supportForms: Readonly<Record<string, Handler>> = {
 
   async '/replace-secret'({ call, fields: { customer = '', confirmed } }) {
     if (confirmed === undefined) {
-      const text = `The current secret of the first administrator of ${customer} will stop working within ten minutes. The license key and the other administrators are unchanged. Make sure that the request comes from the customer's administrator, since every user knows the key.`;
+      const text = `The current secret of the first administrator of ${customer} will stop working within ten minutes. The license key and the other administrators are unchanged. Make sure that the request comes from the customer's administrator, since every user knows the key.${await moveRemark(call, customer)}`;
       return question("Replace the administrator's secret", text, {
         fields: { customer },
         back: urlOf('customer', { customer }),
@@ -48,17 +49,16 @@ export const supportForms: Readonly<Record<string, Handler>> = {
   },
 
   async '/release'({ call, fields: { customer = '', machine = '', confirmed } }) {
-    const active = async () =>
-      (await call('customer', { customer })).sale?.machines.find(({ id, isReleased }) => id === machine && !isReleased);
+    const planned = async () => (await call('planRelease', { customer, machine })).plan;
     if (confirmed === undefined) {
-      const [found, back] = [await active(), urlOf('customer', { customer })];
-      if (found === undefined) return redirect(back);
-      const text = `Releasing ${found.name} lets ${customer} activate another machine. The release counts toward the customer's limit on license moves until the license file on ${found.name} expires.`;
-      return question('Release the machine', text, { fields: { customer, machine }, back });
+      const plan = await planned();
+      const back = urlOf('customer', { customer });
+      if (plan === undefined) return redirect(back);
+      return question('Release the machine', releaseText(plan, customer), { fields: { customer, machine }, back });
     }
     await call('release', { customer, machine }).catch(async (error: unknown) => {
       // A form that is sent twice finds its work done.
-      if (!isLicError(error, 'ORDER_INVALID') || (await active()) !== undefined) throw error;
+      if (!isLicError(error, 'ORDER_INVALID') || (await planned()) !== undefined) throw error;
     });
     return redirect(urlOf('customer', { customer, done: 'release' }));
   },
@@ -76,3 +76,32 @@ export const supportForms: Readonly<Record<string, Handler>> = {
     });
   },
 };
+
+function releaseText({ name, heldUntil, earlyMoves, successor }: ReleasePlan, customer: string): string {
+  const file = `The license file on ${name} may keep working ${heldUntil === null ? 'permanently' : `until ${heldUntil}`}`;
+  const move = earlyMoves > 0 ? ", and uses up one of the customer's early moves for that long" : '';
+  return `${file}${move}. ${successorText(successor, customer)}`;
+}
+
+function successorText(successor: ReleasePlan['successor'], customer: string): string {
+  switch (successor.when) {
+    case 'now':
+      return `After the release, ${customer} can activate another machine immediately.`;
+    case 'afterApproval':
+      return `The office was restored, so ${customer} can activate another machine only after an admin's approval.`;
+    case 'later':
+      return `No early move is free, so ${customer} can't activate another machine before ${successor.from}, unless you add a desktop.`;
+    case 'never':
+      return `No early move is free, so ${customer} can't activate another machine unless you add a desktop.`;
+    case 'saleEnded':
+      return `The license is no longer active, so ${customer} can't activate another machine.`;
+  }
+}
+
+/** What a new key or secret does to a customer's move out of hosted seats, after a space. Empty without a move. */
+async function moveRemark(call: Visit['call'], customer: string): Promise<string> {
+  const { serverRequests = [] } = await call('orders', { customer });
+  if (serverRequests.some(({ move }) => move === 'waiting'))
+    return " The customer's request to move to its own servers will be dropped.";
+  return serverRequests.some(({ move }) => move === 'accepted') ? ' The accepted move will continue.' : '';
+}

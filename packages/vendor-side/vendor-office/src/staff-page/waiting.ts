@@ -2,7 +2,7 @@ import { html } from 'hono/html';
 import { inWords } from '../causes/cause.ts';
 import type { ServerRequest } from '../servers/listed-request.ts';
 import { importReportWords } from '../shop/import-reports.ts';
-import type { ReviewedOrder } from '../shop/review-waiting.ts';
+import { isRecordedPeriod, type ReviewedOrder } from '../shop/review-waiting.ts';
 import type { UnusableInvoice } from '../shop/unusable-invoices.ts';
 import { hasRole } from '../staff/roles.ts';
 import { badge, button, card, customerLink, day, notice, question, redirect, table, urlOf } from './parts.ts';
@@ -18,6 +18,7 @@ const outcomes = new Map([
   ['separate', 'The customer was created. The shop did not receive the license key. Send the key to the buyer.'],
   ['waiting', 'The order is still waiting for review.'],
   ['ignored', 'The order will be ignored.'],
+  ['unreduced', 'The reduction will be ignored. The period stays recorded.'],
   ['dismissed', 'The invoice was dismissed.'],
   [
     'issued',
@@ -148,7 +149,7 @@ function requestCells(request: ServerRequest, may: Visit['may'], origin: Fields 
   const machines = servers.map(({ address, key }) => html`${address} has the identity key <code>${key}</code>\n`);
   const buttons =
     move === 'accepted'
-      ? button('Cancel move', 'call-off-move', fields)
+      ? button('Cancel the move', 'call-off-move', fields)
       : [!isBlocked && button('Accept', 'accept-servers', fields), button('Decline', 'decline-servers', fields)];
   return [
     [badge(move === undefined ? 'servers' : 'move out', 'warning'), html`<small>since ${day(at)}</small>`],
@@ -210,11 +211,15 @@ export const waitingForms: Readonly<Record<string, Handler>> = {
 
   async '/dismiss'({ call, fields }) {
     const { customer = '', reference = '', origin, confirmed } = fields;
-    const text = `The office will ignore the order ${reference} of ${customer}, even if the shop resends it.`;
+    const listed = await call('orders', { customer });
+    const isReduction = listed.waiting.some((one) => one.order.reference === reference && isRecordedPeriod(one));
+    const text = isReduction
+      ? `The period ${reference} of ${customer} stays recorded. The office will ignore only its reduction, so the customer keeps the higher quantities.`
+      : `The office will ignore the order ${reference} of ${customer}, even if the shop resends it.`;
     if (confirmed === undefined)
       return question('Dismiss the order', text, { fields: { customer, reference, origin }, back: originOf(fields) });
     const { state } = await call('dismissOrder', { customer, reference });
-    return redirect(originOf(fields, state));
+    return redirect(originOf(fields, isReduction ? 'unreduced' : state));
   },
 
   async '/dismiss-invoice'({ call, fields }) {
@@ -240,9 +245,13 @@ export const waitingForms: Readonly<Record<string, Handler>> = {
 
   async '/call-off-move'({ call, fields }) {
     const { customer = '', reference = '', origin, confirmed } = fields;
-    const text = `The seats for ${customer} will remain on the hosted server. To move the seats later, the customer must send a new request from each machine.`;
-    if (confirmed === undefined)
+    if (confirmed === undefined) {
+      const { serverRequests = [] } = await call('orders', { customer });
+      const risk = serverRequests.flatMap(({ causes = [] }) => causes).find(({ code }) => code === 'moveMayBeSigned');
+      const effect = `The seats for ${customer} will remain on the hosted server. To move the seats later, the customer must send a new request from each machine.`;
+      const text = risk === undefined ? effect : `${inWords(risk, 'page')} ${effect}`;
       return question('Cancel the move', text, { fields: { customer, reference, origin }, back: originOf(fields) });
+    }
     await call('declineServers', { customer, reference });
     return redirect(originOf(fields, 'calledOff'));
   },
@@ -260,7 +269,7 @@ export const waitingForms: Readonly<Record<string, Handler>> = {
 
   async '/approve-all'({ call, fields: { confirmed } }) {
     const text =
-      'All customers will be able to activate new machines, although records of earlier activations may have been lost in the restore.';
+      'All customers will be able to activate new machines, although records of earlier activations may have been lost in the restore. Hosted servers will get the licenses that the office has now, so enter any lost orders first.';
     if (confirmed === undefined) return question('Approve all customers', text, { fields: {}, back: 'waiting' });
     await call('approveAll', {});
     return redirect('waiting?done=approved');

@@ -11,6 +11,7 @@ import { unknownCustomer } from '../journal/journal.ts';
 import type { AdminAccess } from '../sales/first-administrator.ts';
 import { wholeTermFile } from '../sales/machine-file.ts';
 import { saleSchema } from '../sales/messages.ts';
+import { planRelease, releasePlanSchema } from '../sales/release-plan.ts';
 import { readSale, Sales } from '../sales/sales.ts';
 import { pullingServerSchema, ReplacedServers } from '../servers/replaced-servers.ts';
 import { logChange } from './change-log.ts';
@@ -136,6 +137,15 @@ export const customerCalls = {
     isChange: true,
     run: ({ customer }, { office, clerk }) =>
       new Sales(office).adminSecret(customer, { replace: true, by: clerk.name }),
+  }),
+  planRelease: call({
+    summary: 'Preview the release of a desktop, by its id',
+    role: 'support',
+    input: named.extend({ machine: z.string() }),
+    answer: z.object({ plan: releasePlanSchema.optional().describe('Absent unless the machine is active.') }),
+    run: async ({ customer, machine }, { office }) => ({
+      plan: await planRelease(office, await new Sales(office).sale(customer), machine),
+    }),
   }),
   release: call({
     summary: "Release a desktop's activation slot, by its name or id",

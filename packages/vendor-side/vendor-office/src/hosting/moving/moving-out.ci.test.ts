@@ -96,7 +96,7 @@ async function movingOffice() {
       return async () => {
         await rm(sample.directory.path, { recursive: true });
         await cp(copy.path, sample.directory.path, { recursive: true });
-        await served.start({ isRestored: true });
+        world.service = await served.start({ isRestored: true });
       };
     },
   };
@@ -336,8 +336,11 @@ describe('a move out of hosted seats', () => {
     await page.open('/sign-in', { token: (await office.call('addStaff', { name: 'bea', role: 'admin' })).token });
     const waiting = await page.open('/waiting');
     expect(waiting.text).toContain('checkouts pause for at least six minutes');
+    for (const path of ['/replace-key', '/replace-secret'])
+      expect((await page.open(path, { customer: 'acme' })).text).toContain('own servers will be dropped');
     const accepted = await page.open('/accept-servers', waiting.hidden);
-    expect(accepted.text).toMatch(/The move was accepted.*Cancel move/);
+    expect(accepted.text).toMatch(/The move was accepted.*Cancel the move/);
+    expect((await page.open('/replace-key', { customer: 'acme' })).text).toContain('The accepted move will continue');
     const question = await page.open('/call-off-move', accepted.hidden);
     const calledOff = await page.open('/call-off-move', { ...question.hidden, confirmed: 'yes' });
     expect(calledOff.text).toMatch(/was cancelled.*Nothing is waiting/);
@@ -411,6 +414,9 @@ describe('an office that has lost the license of a move in a restore', () => {
     expect((await office.callOff()).error).toMatchObject(refusal('NEEDS_CLERK', 'restored'));
     expect((await office.ask(1, { backupOf: id })).error).toMatchObject(refusal('NEEDS_CLERK', 'restored'));
     expect((await office.listed())?.reasons.at(-1)).toContain('may have lost the license');
+    const page = new PageBrowser(office.service.handleStaff);
+    await page.open('/sign-in', { token: (await office.call('addStaff', { name: 'bea', role: 'admin' })).token });
+    expect((await page.open('/call-off-move', await office.decision())).text).toContain('may have lost the license');
     await office.call('declineServers', await office.decision());
     expect(await office.pull({ closedFor: id })).not.toHaveProperty('move');
   });

@@ -1,0 +1,12 @@
+import { expect, it } from 'vitest';
+import { storedSentence } from './stored-sentences.ts';
+
+it('keeps the released sentence for the loss of uncounted seats', () => {
+  const loss = { feature: 'print', version: '1', before: 'uncounted' } as const;
+  expect(storedSentence({ code: 'seatsLost', loss: { ...loss, after: 0, atMs: 0 } })).toBe(
+    '"print" 1 has no seats instead of uncounted from now on.',
+  );
+  expect(storedSentence({ code: 'seatsLost', loss: { ...loss, after: 1, atMs: Date.UTC(2027, 0, 11) } })).toBe(
+    '"print" 1 has 1 seat instead of uncounted from 2027-01-11.',
+  );
+});
