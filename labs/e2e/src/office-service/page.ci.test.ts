@@ -6,7 +6,7 @@ import { ed25519Scheme, parseLicense } from '@lic/core';
 import { withProof } from '@lic/vendor/internal';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { accessibilityViolations } from '../browser/accessibility.ts';
+import { accessibilityViolations, faintFields, focusFlaw, tabFlaws } from '../browser/accessibility.ts';
 import { brokenWords } from '../browser/broken-words.ts';
 import { launchChromium, needsChromium } from '../browser/chromium.ts';
 import { activation, ServedOffice, vendorKey } from './served-office.ts';
@@ -102,6 +102,24 @@ describe.skipIf(needsChromium !== '')(`the customers' page${needsChromium}`, { t
     expect(await brokenWords(page)).toEqual([]);
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(320);
     await page.setViewportSize({ width: 1280, height: 720 });
+  });
+
+  it('moves the focus to the answer of each form, and promises an ended license no activation', async () => {
+    const key = await served.sell('ended');
+    await served.activate(key, 1);
+    await served.office.issue({ customer: 'ended', cancel: true }, { confirmed: true });
+    async function check(text: string): Promise<void> {
+      await page.locator(':focus', { hasText: text }).waitFor();
+      expect([await focusFlaw(page), await tabFlaws(page), await faintFields(page)]).toEqual([undefined, [], []]);
+    }
+    await enter('wrong');
+    await check('key');
+    await enter(key);
+    await check('ended');
+    expect(await press('Release pc1')).toContain("You can't activate another machine, because this license is no");
+    await check('Release pc1?');
+    await press('Yes, release it');
+    await check('was released');
   });
 
   it('warns before a release that leaves no move for another machine', async () => {

@@ -7,6 +7,7 @@ import { Office } from '@lic/vendor';
 import { type CallContext, type Role, runCall } from '@lic/vendor/internal';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { faintFields, focusFlaw, tabFlaws } from '../browser/accessibility.ts';
 import { brokenWords } from '../browser/broken-words.ts';
 import { launchChromium, needsChromium } from '../browser/chromium.ts';
 import { ServedOffice, vendorKey } from './served-office.ts';
@@ -90,7 +91,7 @@ describe.skipIf(needsChromium !== '')(`the staff's page${needsChromium}`, { time
     await appendFile(served.folder.at(`office/${journal}`), `${last}\n`);
 
     const support = ['Save', 'Show the key', 'Replace the key', 'Release'];
-    const sales = ['Renew', 'Add', 'Reduce', 'Correct the name', 'Cancel', ...support, 'Undo'];
+    const sales = ['Renew', 'Add', 'Reduce', 'Correct the name', 'Cancel the license', ...support, 'Undo'];
     const decisions = ['Accept', 'Dismiss'];
     const expected = [
       ['viewer', [], []],
@@ -191,7 +192,7 @@ describe.skipIf(needsChromium !== '')(`the staff's page${needsChromium}`, { time
     await tab.press('Reduce');
     expect(await tab.press('Preview', { studio: '4' })).toContain('Warning:');
     expect(await tab.press('Confirm despite the warnings')).toContain('studio × 6');
-    await tab.press('Cancel');
+    await tab.press('Cancel the license');
     await tab.press('Preview');
     expect(await tab.press('Confirm despite the warnings')).toContain('cancelled');
   });
@@ -245,7 +246,7 @@ describe.skipIf(needsChromium !== '')(`the staff's page${needsChromium}`, { time
     await press('Release the machine');
     expect(await tab.back()).toContain('0 of 10 in use');
 
-    await press('Cancel');
+    await press('Cancel the license');
     expect(await press('Preview', { Note: 'Refunded in full' })).toMatch(/Desktops\s+10\s+none/);
     await press('Confirm despite the warnings');
     expect((await served.activate(key, 22)).body.error.code).toBe('SALE_ENDED');
@@ -261,11 +262,36 @@ describe.skipIf(needsChromium !== '')(`the staff's page${needsChromium}`, { time
     expect(tab.requests.join()).not.toMatch(new RegExp(`${key}|${newKey}|example`, 'i'));
   });
 
+  it('can be used by keyboard at 400 % zoom, in the language C', async () => {
+    await served.activate(await served.sell('keys', { licensee: 'Keys & Sons' }), 31);
+    // The page has no script, so the language reaches it only in this header.
+    const extraHTTPHeaders = { 'accept-language': 'C' };
+    await using tab = await signIn('admin', { viewport: { width: 320, height: 256 }, extraHTTPHeaders });
+    const { page } = tab;
+    async function check(): Promise<void> {
+      // The browser applies `autofocus` when it next draws the page.
+      await expect.poll(() => focusFlaw(page), { timeout: 20_000 }).toBeUndefined();
+      expect([await tabFlaws(page), await faintFields(page)]).toEqual([[], []]);
+    }
+    await tab.find('keys');
+    expect((await tab.card('Customers').getByRole('link').boundingBox())?.height).toBeGreaterThanOrEqual(24);
+    await tab.press('Keys & Sons');
+    await check();
+    await tab.press('Release pc31');
+    await check();
+    await tab.press('Release the machine');
+    await check();
+    await tab.press('Sell');
+    await page.getByText('More options').press('Enter');
+    await check();
+  });
+
   it('shows hostile text as text in each view, on a narrow and dark screen', async () => {
     await using tab = await signIn('admin', { viewport: { width: 320, height: 640 }, colorScheme: 'dark' });
     async function check(text: string, expected = hostile): Promise<void> {
       expect(text).toContain(expected);
       expect([await tab.page.locator('img').count(), await tab.flaws()]).toEqual([0, []]);
+      expect(await faintFields(tab.page)).toEqual([]);
     }
     await tab.press('Sell');
     await tab.page.getByText('More options').click();

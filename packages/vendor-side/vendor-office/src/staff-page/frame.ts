@@ -6,7 +6,10 @@ import type { Html, View, Visit } from './visit.ts';
 
 const logo = html`<svg width="32" height="32" aria-hidden="true"><rect width="32" height="32" rx="8" fill="#2f56c9"/><path d="M16 9.5 9 21.5h14z" fill="none" stroke="#a9bdf7" stroke-width="1.5"/><g fill="#fff"><circle cx="16" cy="9.5" r="3.5"/><circle cx="9" cy="21.5" r="3"/><circle cx="23" cy="21.5" r="3"/></g></svg>`;
 
-/** Renders a view. Only a clerk who has signed in gets the menu and the search. */
+/**
+ * Renders a view. Only a clerk who has signed in gets the menu and the search. The heading takes the focus, so that the
+ * keyboard continues at the view's outcome or question, and not at the menu.
+ */
 export async function render(view: View, visit?: Visit): Promise<Response> {
   const { title, detail, actions, body, searched, status = 200 } = view;
   // A store that has failed may also hang.
@@ -18,7 +21,7 @@ export async function render(view: View, visit?: Visit): Promise<Response> {
 <title>${title} · lic office</title>
 <style>${raw(style)}</style>
 ${visit && [menu(title, visit, waitingCount), tools(searched, visit)]}
-<main><div class="row">${visit === undefined && logo}<h1>${title} ${detail}</h1>${actions}</div>${body}</main>
+<main><div class="row">${visit === undefined && logo}<h1 tabindex="-1" autofocus>${title} ${detail}</h1>${actions}</div>${body}</main>
 </html>
 `;
   // Under the port's policy `no-referrer`, a browser would not name a form's origin.

@@ -5,9 +5,10 @@ export const style = `
 :root { color-scheme: light dark;
   --page: light-dark(#f6f7f9, #0f1218); --surface: light-dark(#fff, #171b24); --sunken: light-dark(#eef0f4, #222835);
   --line: light-dark(#e1e4ea, #2a3140); --edge: light-dark(#c3c9d4, #454f64);
+  --field-edge: light-dark(#7d8698, #737f97);
   --text: light-dark(#171c28, #e8ebf1); --muted: light-dark(#596275, #9fa9bc);
   --accent: light-dark(#2f56c9, #8dabff); --accent-soft: light-dark(#e8edfc, #1f2a48);
-  --chart: light-dark(#5b7fe3, #6889e6); --chart-full: light-dark(#dd8f1b, #e0a23e);
+  --chart: light-dark(#5b7fe3, #6889e6); --chart-full: light-dark(#b9740c, #e0a23e);
   --good: light-dark(#14713f, #62d296); --good-soft: light-dark(#e5f5ec, #132c21);
   --warning: light-dark(#875200, #f0bd62); --warning-soft: light-dark(#fdf2da, #322712);
   --critical: light-dark(#b3261e, #ff9a92); --critical-soft: light-dark(#fdebe9, #381b1b); }
@@ -24,12 +25,16 @@ h1 { font-size: 1.5rem; font-weight: 650; letter-spacing: -.02em; line-height: 1
 h2, legend { padding: 0; font-size: 1rem; font-weight: 600 }
 small, dt, th, summary { color: var(--muted); font-size: .75rem; font-weight: 400; letter-spacing: 0 }
 a { color: var(--accent); text-decoration: none }
-a:hover, p a, dd a { text-decoration: underline }
+a:hover, p a, dd a, h2 a, td > a:not(.button) { text-decoration: underline }
 code { font: .9em ui-monospace, Menlo, Consolas, monospace; user-select: all }
-time, .badge, dt { white-space: nowrap }
+time, .badge, dt, td button, td .button { white-space: nowrap }
 :focus-visible { outline: 2px solid var(--accent); outline-offset: 2px }
+h1:focus-visible { outline: none }
 button, input, select, .button { min-height: 2.25rem; max-width: 100%; padding: .4rem .8rem; border: 1px solid var(--edge); border-radius: .5rem; background: var(--surface); color: var(--text); font: inherit }
-button, .button, summary { flex: none; font-weight: 500; white-space: nowrap; cursor: pointer }
+input, select { border-color: var(--field-edge) }
+button, .button, summary { flex: none; font-weight: 500; overflow-wrap: break-word; cursor: pointer }
+summary { padding-block: .2rem }
+td > a:not(.button) { display: inline-flex; min-width: 1.5rem; min-height: 1.5rem }
 td button, td .button { display: inline-block; min-height: 1.75rem; padding: .2rem .6rem; font-size: .8rem }
 ::placeholder { color: var(--muted) }
 .primary, .danger { border-color: transparent; background: var(--accent); color: var(--surface); font-weight: 600 }
@@ -73,11 +78,11 @@ td small { display: block }
   nav { display: flex; flex-wrap: wrap; align-items: center; padding: .5rem; border-bottom: 1px solid var(--line) }
   nav .row { margin: 0 auto 0 .25rem }
   header, main, section { padding-inline: .75rem }
-  thead, td:empty { display: none }
-  .chart .count { font-size: .5rem }
+  thead, td:empty, .chart .count { display: none }
+  td .badge, td button { white-space: normal }
   tr { display: block; padding: .5rem 0; border-top: 1px solid var(--line) }
-  td { display: block; position: relative; padding: .15rem 0 .15rem 6rem; border: 0 }
-  td::before { content: attr(data-label); position: absolute; left: 0; color: var(--muted); font-size: .75rem; line-height: 1.75 }
+  td { display: flow-root; padding: .15rem 0 .15rem 6rem; border: 0 }
+  td::before { content: attr(data-label); float: left; width: 5.5rem; margin-left: -6rem; color: var(--muted); font-size: .75rem; line-height: 1.75 }
 }
 @media (width < 30rem) { nav .row { display: none } nav a { padding-inline: .5rem } }`;
 
