@@ -44,6 +44,8 @@ describe.skipIf(whyNoPostgres !== undefined)(`the contract on PostgreSQL (${whyN
         canBreak: true,
         canRestart: true,
         canCrash: true,
+        canStepWall: true,
+        canCountConnections: true,
       },
       makeWorld,
     },

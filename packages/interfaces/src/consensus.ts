@@ -124,6 +124,9 @@ export const commandBytesMax = 1_500_000;
  * is too long for that: terms, members and entries never expire. A server reconnects within ten election timeouts
  * after a shared service is back.
  *
+ * The servers' wall clocks may differ and jump, which neither deposes a leader nor delays a failover. An engine may
+ * refuse proposals under overload, but a burst of any size is answered, and does not keep it from committing.
+ *
  * Duties of an engine's storage:
  * - The term is compared in the same atomic step as the write that it permits, not before it.
  * - Commands and snapshots are arbitrary bytes, and come back unchanged.
@@ -206,6 +209,7 @@ export interface Consensus<Result> {
   /**
    * Stops taking part and closes the store. Idempotent. Does not transfer leadership: see
    * {@link Consensus.transferControl}. Pending calls fail with `UNKNOWN` or `REJECTED`, later ones with `REJECTED`.
+   * No connection that the engine has opened stays open.
    */
   stop(): Promise<void>;
 }
@@ -289,7 +293,7 @@ export interface SharedJoin {
   readonly logger: Logger;
   /** Becomes the triad's record if there is none yet: opaque bytes, at most 64 KiB. */
   readonly proposal: Uint8Array;
-  /** If it aborts, the promise rejects with its reason. */
+  /** If it aborts, the promise rejects with its reason, and the call's connections are closed. */
   readonly signal: AbortSignal;
   /** Called whenever the reason for waiting changes, with a sentence for status and log. */
   onWaiting(reason: string): void;

@@ -107,6 +107,8 @@ async function testServer(id: PeerId, hub: MemoryPeerHub, databaseUrl: string): 
   const resume = (): void => {
     for (const valve of [requests, answers, timers]) valve.open('paused');
   };
+  let wallOffsetMs = 0;
+  const now = (): number => runtime.now() + wallOffsetMs;
   let consensus: Consensus<string> | undefined;
   return {
     id,
@@ -115,7 +117,7 @@ async function testServer(id: PeerId, hub: MemoryPeerHub, databaseUrl: string): 
     breakConnection: (when) => new Promise((resolve) => breaks[when].push(resolve)),
     async boot() {
       consensus = engine.create<string>({
-        runtime: runtimeBehind(timers),
+        runtime: { ...runtimeBehind(timers), now },
         logger: silentLogger,
         network: hub.join(id),
         self: { id, incarnation: sharedIncarnation },
@@ -152,7 +154,11 @@ async function testServer(id: PeerId, hub: MemoryPeerHub, databaseUrl: string): 
     resume,
     holdRequests: () => requests.close('delayed'),
     releaseRequests: () => requests.open('delayed'),
-    join: (join) => engine.join({ runtime, logger: silentLogger, ...join }),
+    stepWall(byMs) {
+      wallOffsetMs += byMs;
+    },
+    countConnections: () => proxy.links.size,
+    join: (join) => engine.join({ runtime: { ...runtime, now }, logger: silentLogger, ...join }),
   };
 }
 

@@ -26,6 +26,8 @@ describeEtcd('the contract on etcd', () => {
         canBreak: true,
         canRestart: true,
         canCrash: true,
+        canStepWall: true,
+        canCountConnections: true,
       },
       makeWorld() {
         worlds += 1;

@@ -93,7 +93,9 @@ export async function etcdWorld({ endpoints, members }: LocalCluster, namespace:
     return {
       id,
       async boot() {
+        const { wallOffsetMs } = runtime;
         runtime = new KillableRuntime();
+        runtime.wallOffsetMs = wallOffsetMs;
         const consensus = etcd(options()).create<string>({
           runtime,
           logger: testLogger(id),
@@ -127,6 +129,10 @@ export async function etcdWorld({ endpoints, members }: LocalCluster, namespace:
         set(open);
         runtime.resume();
       },
+      stepWall(byMs) {
+        runtime.wallOffsetMs += byMs;
+      },
+      countConnections: () => network.proxies.reduce((sum, { links }) => sum + links.size, 0),
       join: (more) => etcd(options()).join({ runtime, logger: testLogger(id), ...more }),
     };
   };

@@ -9,7 +9,10 @@ export class KillableRuntime implements Runtime {
   #state: 'running' | 'paused' | 'dead' = 'running';
   #due: (() => void)[] = [];
 
-  now = runtime.now;
+  /** How far the wall clock is ahead of the machine's. */
+  wallOffsetMs = 0;
+
+  now = (): number => runtime.now() + this.wallOffsetMs;
   monotonic = runtime.monotonic;
   random = runtime.random;
 

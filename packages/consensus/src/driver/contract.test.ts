@@ -6,7 +6,15 @@ testConsensus(
   { describe, it },
   {
     name: 'Raft',
-    capabilities: { isShared: false, canCutOff: true, canPause: true, canDelay: true, canBreak: true },
+    capabilities: {
+      isShared: false,
+      canCutOff: true,
+      canPause: true,
+      canDelay: true,
+      canBreak: true,
+      canStepWall: true,
+      canCountConnections: true,
+    },
     makeWorld: () => Promise.resolve(raftWorld('contract')),
   },
 );

@@ -13,10 +13,12 @@ export function raftWorld(seed: string): ConsensusWorld {
     servers: servers.map((server) => {
       const { id } = server;
       const others = servers.filter((other) => other !== server);
+      let wallOffsetMs = 0;
       return {
         id,
         async boot() {
           await triad.prepare(server);
+          server.runtime.stepWall(wallOffsetMs);
           return server.consensus;
         },
         async kill() {
@@ -40,6 +42,11 @@ export function raftWorld(seed: string): ConsensusWorld {
         breakConnection: (when) => hub.resetAtNextFrame(id, when === 'beforeCall' ? 'outgoing' : 'incoming'),
         pause: () => server.runtime.pause(),
         resume: () => server.runtime.resume(),
+        stepWall(byMs) {
+          wallOffsetMs += byMs;
+          if (server.isUp) server.runtime.stepWall(byMs);
+        },
+        countConnections: () => (server.disk.holder === undefined ? 0 : 1),
       };
     }),
     run: (promise) => triad.settled(promise, 60_000),

@@ -7,6 +7,7 @@ import { testConsensus } from './consensus-suite.ts';
 import type { ConsensusCapabilities } from './consensus-world.ts';
 import { type Breakage, engine, machine } from './testing/broken-engine.ts';
 import { consensusMutants } from './testing/consensus-mutants.ts';
+import { overloadedEngines } from './testing/overloaded-engines.ts';
 
 const all = {
   isShared: true,
@@ -17,6 +18,8 @@ const all = {
   canBreak: true,
   canRestart: true,
   canCrash: true,
+  canStepWall: true,
+  canCountConnections: true,
 };
 
 /** The suite's cases on the memory engine, broken or not. */
@@ -49,6 +52,12 @@ describe('consensus suite', () => {
     }));
     const cutOff = casesOf(cautious).find(({ name }) => name.includes('is lost by a server that is cut off'));
     expect(await cutOff!.run()).toBeUndefined();
+  });
+
+  it.each(Object.entries(overloadedEngines))('passes an engine that %s in a burst', async (_deed, overloaded) => {
+    const bursts = casesOf(overloaded).filter(({ name }) => name.startsWith('a burst'));
+    expect(bursts).toHaveLength(2);
+    for (const { name, run } of bursts) expect([name, await run()]).toEqual([name, undefined]);
   });
 
   it('accepts a manifest without the optional capabilities, and says what remains unproved', async () => {

@@ -2,7 +2,10 @@ import { manifestCases } from '../suite/manifest.ts';
 import { casesOn } from '../suite/promise.ts';
 import type { SuiteRunner } from '../suite/suite-runner.ts';
 import { barrierCases } from './barrier-cases.ts';
+import { burstCases } from './burst-cases.ts';
 import type { CaseContext } from './case-context.ts';
+import { clockCases } from './clock-cases.ts';
+import { connectionCases } from './connection-cases.ts';
 import type { CapableWorld, ConsensusCapabilities, ConsensusWorld } from './consensus-world.ts';
 import { durabilityCases } from './durability-cases.ts';
 import { errorCases } from './error-cases.ts';
@@ -46,8 +49,7 @@ export function testConsensus(runner: SuiteRunner, { name, capabilities, makeWor
   const inTriad: CaseContext['inTriad'] = (body) =>
     inWorld(async (world) => {
       const triad = new Triad(world);
-      for (const server of world.servers) await triad.boot(server);
-      return body(triad, await triad.decided());
+      return body(triad, await triad.bootAll());
     });
   const cases = casesOn(runner);
   const itWith: CaseContext['itWith'] = (...needs) => {
@@ -70,6 +72,9 @@ export function testConsensus(runner: SuiteRunner, { name, capabilities, makeWor
     transferCases(context);
     memberCases(context);
     lifecycleCases(context);
+    connectionCases(context);
+    clockCases(context);
+    burstCases(context);
     failureCases(context);
     seededCases(context);
     if (capabilities.isShared) {

@@ -24,6 +24,10 @@ export type ConsensusCapabilities = CapabilityManifest<ConsensusCapability> & {
   readonly canRestart?: boolean;
   /** The shared service can crash. Needs {@link ConsensusWorld.crashStore} and {@link ConsensusWorld.startStore}. */
   readonly canCrash?: boolean;
+  /** A server's wall clock can be moved. Needs {@link ConsensusServer.stepWall}. */
+  readonly canStepWall?: boolean;
+  /** A server's open connections can be counted. Needs {@link ConsensusServer.countConnections}. */
+  readonly canCountConnections?: boolean;
 };
 
 /** One server in a {@link ConsensusWorld}. */
@@ -60,6 +64,16 @@ export interface ConsensusServer {
    * the next answer, so the request has taken effect. New connections work. Resolves once the connections are broken.
    */
   breakConnection?(when: 'beforeCall' | 'afterCall'): Promise<void>;
+  /**
+   * Capability `canStepWall`: moves this server's wall clock, `Runtime.now`, by `byMs`, which may be negative. Steps add
+   * up, and also apply to the server's later processes. The monotonic clock and the timers are not affected.
+   */
+  stepWall?(byMs: number): void;
+  /**
+   * Capability `canCountConnections`: how many connections this server has open to the shared service, including those
+   * of `join`. Without a shared service, its open log store counts as one.
+   */
+  countConnections?(): number | Promise<number>;
   /** Capability `isShared`: `SharedConsensus.join` of this server, with its own runtime and logger. */
   join?(join: Pick<SharedJoin, 'proposal' | 'signal' | 'onWaiting'>): Promise<Uint8Array>;
 }

@@ -1,7 +1,10 @@
 import type { ProposeOptions } from '@lic/interfaces';
 import { expect } from '../suite/expect.ts';
-import { bulkyCommand, textOf } from './recording-machine.ts';
+import { bulkyCommand, type Recorded, textOf } from './recording-machine.ts';
 import { type Life, outcomeOf, type Triad } from './triad.ts';
+
+/** How many findings an error names. After a burst there may be thousands. */
+const shownMax = 5;
 
 const certainlyNotApplied = ['REJECTED', 'NOT_IN_CONTROL', 'NO_QUORUM', 'BUSY'];
 const contractOutcomes = ['done', 'UNKNOWN', ...certainlyNotApplied];
@@ -21,6 +24,8 @@ export class History {
   readonly #proposals: Proposal[] = [];
   readonly #pending = new Set<{ readonly life: Life; readonly name: string }>();
   readonly #faults: string[] = [];
+  /** How many calls have been answered. */
+  answers = 0;
 
   constructor(triad: Triad) {
     this.#triad = triad;
@@ -44,6 +49,7 @@ export class History {
     this.#pending.add(call);
     const outcome = await outcomeOf(answer);
     this.#pending.delete(call);
+    this.answers += 1;
     const isAllowed = contractOutcomes.includes(outcome) || moreCodes.includes(outcome);
     if (!isAllowed && this.#triad.up.includes(life))
       this.#faults.push(`${name} failed with ${outcome}, which is no code of the contract`);
@@ -56,10 +62,18 @@ export class History {
       [...this.#pending]
         .filter(({ life }) => this.#triad.up.includes(life))
         .map(({ life, name }) => `${name} at ${life.server.id}`);
+    const isWaiting = (): boolean => {
+      for (const { life } of this.#pending) if (this.#triad.up.includes(life)) return true;
+      return false;
+    };
     try {
-      await this.#triad.world.until(() => open().length === 0);
+      // The world's timeout starts again after each answer, so that a slow engine can work off a burst.
+      while (isWaiting()) {
+        const before = this.answers;
+        await this.#triad.world.until(() => this.answers > before || !isWaiting());
+      }
     } catch (cause) {
-      throw new Error(`never answered: ${open().join(', ')}`, { cause });
+      throw new Error(`never answered: ${shortened(open()).join(', ')}`, { cause });
     }
   }
 
@@ -92,9 +106,12 @@ export class History {
     const faults = [...this.#faults];
     const proposed = new Set(this.#proposals.map(({ text }) => text));
     for (const text of texts) if (!proposed.has(text)) faults.push(`"${text}" was applied, but never proposed`);
+    const entriesByText = new Map<string, Recorded[]>();
+    for (const entry of machine.applied)
+      entriesByText.set(entry.text, [...(entriesByText.get(entry.text) ?? []), entry]);
     const lastIndexes = new Map<Life, number>();
     for (const { life, text, outcome, index } of this.#proposals) {
-      const [entry, again] = machine.applied.filter((each) => each.text === text);
+      const [entry, again] = entriesByText.get(text) ?? [];
       if (outcome === 'done' && entry?.index !== index)
         faults.push(`"${text}" was answered, but is not entry ${index}`);
       if (entry === undefined) continue;
@@ -105,7 +122,12 @@ export class History {
     }
     const terms = this.#triad.gains.map(({ term }) => term);
     if (new Set(terms).size < terms.length) faults.push(`a term was won twice: ${terms.join(', ')}`);
-    expect(faults).toEqual([]);
+    expect(shortened(faults)).toEqual([]);
     return texts;
   }
+}
+
+function shortened(findings: readonly string[]): readonly string[] {
+  if (findings.length <= shownMax) return findings;
+  return [...findings.slice(0, shownMax), `and ${findings.length - shownMax} more`];
 }

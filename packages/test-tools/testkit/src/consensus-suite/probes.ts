@@ -4,6 +4,8 @@ import { command } from './recording-machine.ts';
 import { whileDown } from './store-faults.ts';
 import { type Life, outcomeOf, type Triad } from './triad.ts';
 
+const countAttemptsMax = 100;
+
 /** Probes that detect each capability. An optional one is probed only if the manifest names it. */
 export function consensusProbes({ capabilities, inTriad, inWorld }: CaseContext): CapabilityProbes<string> {
   const optional = {
@@ -12,6 +14,8 @@ export function consensusProbes({ capabilities, inTriad, inWorld }: CaseContext)
     canBreak: inTriad(breaksConnection),
     canRestart: inTriad((triad, leader) => takesStoreDown(triad, leader, 'stopStore')),
     canCrash: inTriad((triad, leader) => takesStoreDown(triad, leader, 'crashStore')),
+    canStepWall: inWorld(({ servers }) => Promise.resolve(typeof servers[0]!.stepWall === 'function')),
+    canCountConnections: inTriad(countsConnection),
   };
   return {
     isShared: inTriad((_triad, { server }) => Promise.resolve((server.join as unknown) !== undefined)),
@@ -39,6 +43,17 @@ async function breaksConnection({ world }: Triad, { server, consensus }: Life): 
   void outcomeOf(consensus.propose(command('lost')));
   await world.run(broken);
   return true;
+}
+
+/** Whether the world sees a connection of the leader. An engine may have one only during a call. */
+async function countsConnection({ world }: Triad, { server, consensus }: Life): Promise<boolean> {
+  if (typeof server.countConnections !== 'function') return false;
+  for (let attempt = 1; attempt <= countAttemptsMax; attempt++) {
+    void outcomeOf(consensus.propose(command(`counted ${attempt}`)));
+    if ((await world.run(Promise.resolve(server.countConnections()))) > 0) return true;
+    await world.pass(1);
+  }
+  return false;
 }
 
 /** Whether a proposal stays uncommitted after `end`. */

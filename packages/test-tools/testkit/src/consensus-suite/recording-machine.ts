@@ -110,7 +110,8 @@ export function textOf(bytes: Uint8Array): string {
   return `${bytes.length} bytes #${(hashBytes(bytes) >>> 0).toString(16)}`;
 }
 
-async function* chunksOf(bytes: Uint8Array, gate: Gate | undefined): AsyncGenerator<Uint8Array> {
+/** Yields `bytes` in small chunks, once the gate is open. */
+export async function* chunksOf(bytes: Uint8Array, gate: Gate | undefined): AsyncGenerator<Uint8Array> {
   await gate?.opened;
   for (let at = 0; at < bytes.length; at += 100) {
     await Promise.resolve();

@@ -42,11 +42,15 @@ export async function expectRecovered(triad: Triad, history: History): Promise<v
   expect(term).toBeGreaterThanOrEqual(Math.max(...triad.gains.map((gain) => gain.term)));
 }
 
-/** Leaves the triad without work for `timeouts` election timeouts. Returns the changes of leadership in that time. */
-export async function idleChanges(triad: Triad, timeouts: number): Promise<readonly string[]> {
+/**
+ * Calls `disturb`, and leaves the triad without work for `timeouts` election timeouts. Returns the changes of leadership
+ * in that time.
+ */
+export async function idleChanges(triad: Triad, timeouts: number, disturb?: () => void): Promise<readonly string[]> {
   const leader = await triad.confirmed();
   const { term } = leader.consensus.status();
   const marks = triad.up.map((life) => ({ life, seen: life.events.length }));
+  disturb?.();
   await triad.world.pass(timeouts * triad.world.timing.electionTimeoutMaxMs);
   const changes = marks.flatMap(({ life, seen }) =>
     life.events

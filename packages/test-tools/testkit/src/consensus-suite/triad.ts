@@ -42,9 +42,17 @@ export class Triad {
   /** The running processes, in start order. */
   up: readonly Life[] = [];
   readonly gains: Gain[] = [];
+  readonly #makeMachine: () => RecordingMachine;
 
-  constructor(world: CapableWorld) {
+  constructor(world: CapableWorld, makeMachine = (): RecordingMachine => new RecordingMachine()) {
     this.world = world;
+    this.#makeMachine = makeMachine;
+  }
+
+  /** Starts a process of each server, and returns the leader. */
+  async bootAll(): Promise<Life> {
+    for (const server of this.world.servers) await this.boot(server);
+    return this.decided();
   }
 
   /** Starts a process of `server`. */
@@ -57,7 +65,7 @@ export class Triad {
   /** Creates a process without starting its engine. */
   async prepare(server: CapableServer): Promise<Life> {
     const consensus = await this.world.run(server.boot());
-    const machine = new RecordingMachine();
+    const machine = this.#makeMachine();
     const events: string[] = [];
     const changes: string[] = [];
     consensus.on({

@@ -28,6 +28,8 @@ export interface MemoryConsensusService {
    * its calls in flight fail. Resolves when that has happened.
    */
   breakConnection(host: string, when: 'beforeCall' | 'afterCall'): Promise<void>;
+  /** How many engines and joins of `host` have connected, and not disconnected. A killed process never disconnects. */
+  countConnections(host: string): number;
   /** Shuts the service down: calls in flight fail, and so do new ones. */
   stop(): void;
   /** Like {@link MemoryConsensusService.stop}, but the service loses what it has not saved: the servers' reports. */
@@ -42,7 +44,7 @@ export interface MemoryConsensusService {
 }
 
 /** Wraps an engine's link to the service. `resets` counts how often the engine's host has lost its connection. */
-export type LinkWrapper = (link: ServiceLink, resets: () => number) => ServiceLink;
+export type LinkWrapper = (link: ServiceLink, resets: () => number, runtime: Runtime) => ServiceLink;
 
 /** How long a failed call takes, ms. Above 0, so that time passes for an engine that retries immediately. */
 const failureMs = 1;
@@ -68,6 +70,7 @@ export function serve(
   const cuts = new Map<string, 'everything' | 'answers'>();
   const heldRequests = new Map<string, (() => void)[]>();
   const listeners = new Map<ServiceLink, () => void>();
+  const hostsByOpenLink = new Map<ServiceLink, string>();
   const connections = new HostConnections();
 
   const toService = (host: string, arrive: () => void): void => {
@@ -115,7 +118,12 @@ export function serve(
       onChange(listener) {
         listeners.set(link, () => toClient(host, client, listener));
       },
+      close() {
+        listeners.delete(link);
+        hostsByOpenLink.delete(link);
+      },
     };
+    hostsByOpenLink.set(link, host);
     return link;
   };
 
@@ -125,7 +133,9 @@ export function serve(
         for (;;) {
           signal.throwIfAborted();
           const againMs = client.monotonic() + joinAgainMs;
-          const record = await connect(host, client).ask((shared) => shared.found(proposal), joinAgainMs);
+          const link = connect(host, client);
+          const record = await link.ask((shared) => shared.found(proposal), joinAgainMs);
+          link.close();
           if (record !== undefined) return record;
           onWaiting('the shared service does not answer');
           const leftMs = againMs - client.monotonic();
@@ -135,7 +145,7 @@ export function serve(
       create: (context) =>
         new MemoryConsensus(
           context,
-          wrapLink(connect(host, context.runtime), () => connections.resets(host)),
+          wrapLink(connect(host, context.runtime), () => connections.resets(host), context.runtime),
           { inFlightBytesMax, snapshotEntries },
         ),
     }),
@@ -148,6 +158,7 @@ export function serve(
       for (const arrive of held) toService(host, arrive);
     },
     breakConnection: (host, when) => connections.breakAt(host, when),
+    countConnections: (host) => [...hostsByOpenLink.values()].filter((each) => each === host).length,
     stop: () => connections.refuse(),
     crash() {
       connections.refuse();

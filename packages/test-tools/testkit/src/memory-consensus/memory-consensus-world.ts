@@ -24,6 +24,8 @@ export interface MemoryConsensusWorldOptions {
   readonly log?: SharedLog;
   /** Wraps each engine. */
   readonly wrap?: (consensus: Consensus<string>, runtime: Runtime) => Consensus<string>;
+  /** Wraps the runtime that each engine gets. */
+  readonly wrapRuntime?: (runtime: Runtime) => Runtime;
   /** Wraps each engine's connection to the service. */
   readonly link?: LinkWrapper;
   /** Wraps each server's `join`. */
@@ -37,6 +39,7 @@ export interface MemoryConsensusWorldOptions {
 export function memoryConsensusWorld({
   log = new SharedLog(),
   wrap = (consensus) => consensus,
+  wrapRuntime = (runtime) => runtime,
   link,
   join = (inner) => inner,
 }: MemoryConsensusWorldOptions = {}): ConsensusWorld {
@@ -52,15 +55,16 @@ export function memoryConsensusWorld({
   const server = (id: PeerId): ConsensusServer => {
     const engine = service.engine(id);
     let runtime: VirtualRuntime = world.runtime(id);
+    let wallOffsetMs = 0;
     return {
       id,
       async boot() {
         await Promise.resolve();
         boots += 1;
-        runtime = world.runtime(`${id} ${boots}`);
+        runtime = world.runtime(`${id} ${boots}`, { wallOffsetMs });
         return wrap(
           engine.create<string>({
-            runtime,
+            runtime: wrapRuntime(runtime),
             logger: silentLogger,
             network: {
               self: id,
@@ -90,6 +94,11 @@ export function memoryConsensusWorld({
       holdRequests: () => service.holdRequests(id),
       releaseRequests: () => service.releaseRequests(id),
       breakConnection: (when) => service.breakConnection(id, when),
+      stepWall(byMs) {
+        wallOffsetMs += byMs;
+        runtime.stepWall(byMs);
+      },
+      countConnections: () => service.countConnections(id),
       join: (more) => join(engine.join)({ runtime, logger: silentLogger, ...more }),
     };
   };

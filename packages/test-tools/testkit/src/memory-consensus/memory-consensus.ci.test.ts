@@ -15,6 +15,8 @@ testConsensus(
       canBreak: true,
       canRestart: true,
       canCrash: true,
+      canStepWall: true,
+      canCountConnections: true,
     },
     makeWorld: () => Promise.resolve(memoryConsensusWorld()),
   },

@@ -27,6 +27,8 @@ export interface ServiceLink {
   ask<Answer>(deed: (log: SharedLog, nowMs: number) => Answer, limitMs: number): Promise<Answer | undefined>;
   /** Sets the listener for changes in the service. */
   onChange(listener: () => void): void;
+  /** Ends the notifications, and the connection. Idempotent. */
+  close(): void;
 }
 
 /** The bounds of a {@link MemoryConsensus}. */
@@ -183,6 +185,7 @@ export class MemoryConsensus<Result> implements Consensus<Result> {
     if (this.#isStopped) return;
     this.#isStopped = true;
     this.#feed?.stop();
+    this.#service.close();
     this.#loseLeadership('this server stops', stopping());
     this.#wake();
   }

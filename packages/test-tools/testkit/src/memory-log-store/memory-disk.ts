@@ -28,7 +28,7 @@ export type EndStall = () => void;
 export class MemoryDisk {
   /** Used only by the store. */
   image: StoreImage = emptyImage();
-  /** Used only by the store. */
+  /** The process that has the disk open. Set only by the store. */
   holder: DiskHolder | undefined;
   /** Whether every write is refused with `STORE_FULL` now. */
   isFull = false;

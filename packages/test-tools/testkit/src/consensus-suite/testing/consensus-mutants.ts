@@ -12,12 +12,14 @@ import {
   UnfencedLog,
 } from './broken-logs.ts';
 import { failureMutants } from './failure-mutants.ts';
+import { resourceMutants } from './resource-mutants.ts';
 import { safetyMutants } from './safety-mutants.ts';
 
 /** Each mutant breaks one promise and lists the cases that must detect it. */
 export const consensusMutants: readonly Mutant<Breakage>[] = [
   ...safetyMutants,
   ...failureMutants,
+  ...resourceMutants,
   {
     deed: 'answers before anything is durable',
     broken: engine((inner) => ({

@@ -37,6 +37,8 @@ const consensus = {
   canBreak: true,
   canRestart: true,
   canCrash: true,
+  canStepWall: true,
+  canCountConnections: true,
 };
 const logStore = { crash: true, faults: true, damage: true };
 const signatureScheme = { settlesAtOnce: true };
