@@ -1,9 +1,8 @@
 import { LicError } from '@lic/interfaces';
 import postgres from 'postgres';
+import { type Host, openHost, type Statement, type Value } from './host.ts';
 
-type Value = string | number | Uint8Array | Uint8Array[];
-
-/** The connections to the primary. They are opened when a statement needs them, and so again after a failure. */
+/** The connections to whichever host of the URL is the primary. */
 export interface Connections {
   /** A template tag that runs one statement as a durable transaction. If it rejects, the outcome is unknown. */
   run<Row extends object>(strings: TemplateStringsArray, ...values: Value[]): Promise<Row[]>;
@@ -13,63 +12,54 @@ export interface Connections {
 /** With an unencoded `@`, `/`, `?` or `#`, a part of the password would count as a host, and so appear in errors. */
 const urlPattern = /^(?<base>postgres(?:ql)?:\/\/(?:[^@/?#]*@)?(?<hosts>[^@/?]*)[^@?]*)(?<query>\?[^@]*)?$/;
 
-const typeIds = { bytea: 17, bigint: 20, text: 25, byteaArray: 1001 };
+const defaultPort = 5432;
+const probe = statementOf`select 1`;
+const probeTimeoutMs = 5_000;
 
 /** Throws `OPTION_INVALID` for an invalid URL. */
 export function openConnections(url: string, timeoutMs: number): Connections {
   const { driverUrl, searchPath } = parseUrl(url);
-  let cancelledWaits = 0;
-  const newPool = (): postgres.Sql =>
-    createPool(driverUrl, ({ routine }) => {
-      if (routine === 'SyncRepWaitForLSN') cancelledWaits += 1;
-    });
-  let pool: postgres.Sql | undefined = newPool();
-  let isClosed = false;
+  const hosts = addressesOf(driverUrl).map((address) => openHost({ url: driverUrl, ...address, searchPath }));
+  let lastPrimary: Host | undefined;
+  let search: Promise<Host> | undefined;
 
   return {
     async run<Row extends object>(strings: TemplateStringsArray, ...values: Value[]) {
-      if (isClosed) throw new Error('the connections are closed');
-      pool ??= newPool();
-      const sql = pool;
-      const cancelledBefore = cancelledWaits;
-      let isOverdue = false;
-      // The driver's own timeout would cancel the statement, which commits it without the synchronous standby.
-      const timer = setTimeout(() => {
-        isOverdue = true;
-        if (pool === sql) pool = undefined;
-        void sql.end({ timeout: 0 });
-      }, timeoutMs);
-      // With typed parameters, the batch takes one round trip, so a frozen server holds no open transaction.
-      const typed = (value: Value) => sql.typed(value, typeIdOf(value));
+      search ??= findPrimary(hosts, lastPrimary);
+      const ownSearch = search;
       try {
-        // A pooler keeps no settings between transactions. The lock timeout ends sessions whose caller has given up.
-        const [, rows] = await sql.batch([
-          sql`select set_config('synchronous_commit', 'on', true), set_config('client_min_messages', 'warning', true),
-            set_config('lock_timeout', ${typed(`${timeoutMs / 2}ms`)}, true),
-            set_config('search_path', coalesce(nullif(${typed(searchPath)}, ''), current_setting('search_path')), true)`,
-          sql<Row[]>(strings, ...values.map(typed)),
-        ]);
-        // PostgreSQL reports a cancelled wait as a success, with only a warning.
-        if (cancelledWaits !== cancelledBefore) throw new Error('the wait for the synchronous standby was cancelled');
-        return rows;
+        lastPrimary = await ownSearch;
+        return await lastPrimary.run<Row>({ strings, values }, timeoutMs);
       } catch (error) {
-        throw isOverdue ? new Error(`no answer within ${timeoutMs / 1000} s`) : error;
-      } finally {
-        clearTimeout(timer);
+        // A pooler outlives its server, so any error may mean that there was a failover.
+        if (search === ownSearch) search = undefined;
+        throw error;
       }
     },
 
     async close() {
-      isClosed = true;
-      await pool?.end({ timeout: 0 });
+      await Promise.all(hosts.map((host) => host.close()));
     },
   };
 }
 
-function typeIdOf(value: Value): number {
-  if (typeof value === 'string') return typeIds.text;
-  if (typeof value === 'number') return typeIds.bigint;
-  return Array.isArray(value) ? typeIds.byteaArray : typeIds.bytea;
+/** Asks all hosts simultaneously. Of several primaries, it takes the one in use, or else the first in the URL. */
+async function findPrimary(hosts: readonly Host[], lastPrimary: Host | undefined): Promise<Host> {
+  const [only, ...others] = hosts;
+  if (only !== undefined && others.length === 0) return only;
+  const candidates = lastPrimary === undefined ? hosts : [...new Set([lastPrimary, ...hosts])];
+  const probes = candidates.map((host) => ({ host, settled: Promise.allSettled([host.run(probe, probeTimeoutMs)]) }));
+  const errors: unknown[] = [];
+  for (const { host, settled } of probes) {
+    const [result] = await settled;
+    if (result.status === 'fulfilled') return host;
+    errors.push(result.reason);
+  }
+  throw new AggregateError(errors);
+}
+
+function statementOf(strings: TemplateStringsArray, ...values: Value[]): Statement {
+  return { strings, values };
 }
 
 /** Takes `search_path` out of the URL, because PgBouncer refuses it as a parameter of a connection. */
@@ -82,21 +72,11 @@ function parseUrl(url: string): { driverUrl: string; searchPath: string } {
   return { driverUrl: `${base}?${parameters}`, searchPath };
 }
 
-function createPool(url: string, onnotice: (notice: postgres.Notice) => void): postgres.Sql {
+/** The hosts that the driver would try, which may also come from the URL's parameters or from the environment. */
+function addressesOf(url: string): { host: string; port: number }[] {
   try {
-    return postgres(url, {
-      // The second connection saves snapshots.
-      max: 2,
-      connect_timeout: 5,
-      query_timeout: 0,
-      backoff: 0.1,
-      fetch_types: false,
-      // A prepared statement belongs to one session, and a pooler may give the next transaction another.
-      prepare: false,
-      // A standby that lags would look like a restored log.
-      target_session_attrs: 'primary',
-      onnotice,
-    });
+    const { host: names, port: ports } = postgres(url, { min: 0 }).options;
+    return names.map((host, at) => ({ host, port: ports[at] ?? defaultPort }));
   } catch (error) {
     // The driver's other errors may quote the password.
     if (!(error instanceof Error && 'syscall' in error)) throw invalidUrl();

@@ -108,8 +108,9 @@ describePostgres('the engine', (cluster) => {
     expect(follower.status().state).toBe('standby');
   });
 
-  it('does not wait for a database that refuses the password', async () => {
-    const url = (await cluster().createDatabase()).replace(postgresPassword, 'wrong');
+  it.each([1, 2])('does not wait for a database that refuses the password, among %i hosts', async (hosts) => {
+    const ownUrl = (await cluster().createDatabase()).replace(postgresPassword, 'wrong');
+    const url = hosts === 1 ? ownUrl : ownUrl.replace('@', `@${new URL(ownUrl).host},`);
     const { signal } = new AbortController();
     const join = { runtime, logger: silentLogger, proposal: Uint8Array.of(1), signal, onWaiting() {} };
     await expect(postgresEngine({ url }).join(join)).rejects.toMatchObject({ code: 'CONSENSUS_REFUSED' });

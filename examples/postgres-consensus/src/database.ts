@@ -62,7 +62,12 @@ export interface Snapshot extends Position {
   readonly state: Uint8Array;
 }
 
-/** Why a call failed. If a host has several addresses, Node's error has no message, but contains one error for each. */
+/** The single errors of a failed call: one for each host that was tried, and one for each address of a host. */
+export function causesOf(error: unknown): unknown[] {
+  return error instanceof AggregateError ? error.errors.flatMap(causesOf) : [error];
+}
+
+/** Why a call failed. */
 export function reasonOf(error: unknown): string {
-  return errorMessage(error instanceof AggregateError ? error.errors[0] : error);
+  return causesOf(error).map(errorMessage).join('; ');
 }

@@ -1,7 +1,7 @@
 import { LicError, type LogEntry } from '@lic/interfaces';
 import postgres from 'postgres';
 import { openConnections } from './connections.ts';
-import { type Database, firstLease, type Lease, type Snapshot } from './database.ts';
+import { causesOf, type Database, firstLease, type Lease, type Snapshot } from './database.ts';
 
 const pageEntriesMax = 1_000;
 
@@ -43,8 +43,9 @@ export function openPostgres(url: string, timeoutMs = 15_000): Database {
         if (row === undefined) throw new Error('the table lic_triad has no record');
         return row.record;
       } catch (error) {
-        if (error instanceof postgres.PostgresError && refusals.test(error.code))
-          throw new LicError('CONSENSUS_REFUSED', `PostgreSQL refuses this server: ${error.message}.`);
+        for (const cause of causesOf(error))
+          if (cause instanceof postgres.PostgresError && refusals.test(cause.code))
+            throw new LicError('CONSENSUS_REFUSED', `PostgreSQL refuses this server: ${cause.message}.`);
         throw error;
       }
     },
