@@ -28,8 +28,6 @@ export interface MemoryConsensusService {
    * its calls in flight fail. Resolves when that has happened.
    */
   breakConnection(host: string, when: 'beforeCall' | 'afterCall'): Promise<void>;
-  /** How many engines and joins of `host` have connected, and not disconnected. A killed process never disconnects. */
-  countConnections(host: string): number;
   /** Shuts the service down: calls in flight fail, and so do new ones. */
   stop(): void;
   /** Like {@link MemoryConsensusService.stop}, but the service loses what it has not saved: the servers' reports. */
@@ -41,6 +39,12 @@ export interface MemoryConsensusService {
    * seen newer data is then `fenced`.
    */
   backUp(): () => void;
+}
+
+/** The service as the suite's world sees it. */
+interface CountingService extends MemoryConsensusService {
+  /** How many engines and joins of `host` have connected, and not disconnected. A killed process never disconnects. */
+  countConnections(host: string): number;
 }
 
 /** Wraps an engine's link to the service. `resets` counts how often the engine's host has lost its connection. */
@@ -65,7 +69,7 @@ export function serve(
   log: SharedLog,
   options: MemoryConsensusServiceOptions,
   wrapLink: LinkWrapper = (link) => link,
-): MemoryConsensusService {
+): CountingService {
   const { runtime, latencyMs = 1, inFlightBytesMax = 16 * 1024 * 1024, snapshotEntries = 1_000 } = options;
   const cuts = new Map<string, 'everything' | 'answers'>();
   const heldRequests = new Map<string, (() => void)[]>();
