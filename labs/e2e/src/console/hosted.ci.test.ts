@@ -147,6 +147,11 @@ describe.skipIf(whySkipped !== '')(`the console of hosted seats${whySkipped}`, {
     await tab.shows('You can still read and export the usage reports.');
     expect(await tab.page.getByRole('link', { name: 'Renew' }).first().getAttribute('href')).toBe(renewUrl);
     await site.picture(tab, 'lapsed');
+    // The file of a cancellation has a feature of that name, which nobody has bought.
+    for (const view of ['Seats', 'Usage', 'License']) {
+      await tab.go(view);
+      expect(await tab.page.getByRole('main').textContent(), view).not.toMatch(/cancelled\s*0/);
+    }
   });
 
   it('issues personal keys, requires them, and lets a new help desk remove the leavers', async () => {
