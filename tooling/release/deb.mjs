@@ -19,7 +19,7 @@ export const makeDeb = (destination, node, binary) =>
   inTemporaryDirectory(async (tree) => {
     const architecture = (await succeed('dpkg', ['--print-architecture'])).trim();
     const version = packageVersion();
-    await writeTree(tree, { units: 'lib/systemd/system', node, binary });
+    await writeTree(tree, { node, binary });
     const own = 'lic is under the Apache License 2.0: /usr/share/common-licenses/Apache-2.0.';
     write(join(tree, 'usr/share/doc/lic/copyright'), `${own}\n\n${binaryNotices(node)}`);
     writeScripts(join(tree, 'DEBIAN'));

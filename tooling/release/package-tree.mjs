@@ -34,16 +34,15 @@ export const maintainer = () => {
  *
  * @param {string} tree
  * @param {object} options
- * @param {string} options.units The distribution's directory for units.
  * @param {import('./node-builds.mjs').NodeBuild} options.node
  * @param {string | undefined} options.binary The executable, if it has been built already.
  */
-export const writeTree = async (tree, { units, node, binary }) => {
+export const writeTree = async (tree, { node, binary }) => {
   if (binary === undefined) await makeBinary(join(tree, 'usr/bin'), node);
   else cpSync(binary, join(tree, 'usr/bin/lic'));
   for (const [from, to] of Object.entries(layout)) cpSync(join(root, from), join(tree, to), { recursive: true });
   for (const name of readdirSync(sharedDirectory))
-    if (/\.(service|timer)$/.test(name)) write(join(tree, units, name), unitText(name));
+    if (/\.(service|timer)$/.test(name)) write(join(tree, 'usr/lib/systemd/system', name), unitText(name));
   mkdirSync(join(tree, 'etc/lic'));
   writeManual(root, join(tree, 'usr/share/doc/lic'), manualPages());
   write(join(tree, 'usr/share/doc/lic/changelog.gz'), gzipSync(shippedChangelog(), { level: 9 }));

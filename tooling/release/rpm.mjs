@@ -42,7 +42,7 @@ export const rpmKey = async () => {
 export const makeRpm = (destination, node, { binary, key }) =>
   inTemporaryDirectory(async (directory) => {
     const [tree, output] = [join(directory, 'tree'), join(directory, 'output')];
-    await writeTree(tree, { units: 'usr/lib/systemd/system', node, binary });
+    await writeTree(tree, { node, binary });
     writeLicenseTexts(join(tree, 'usr/share/licenses/lic'), node);
     setModes(tree);
     const macros = defining({

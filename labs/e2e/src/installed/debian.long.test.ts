@@ -49,7 +49,9 @@ describe.skipIf(whyNoDebian !== undefined)(`the Debian package${whyNoDebian ? ` 
     async (unit) => {
       expect(await system.sh(`systemd-analyze verify ${unit}.service 2>&1`)).toBe('');
       await system.sh(`systemd-analyze security --offline=true --threshold=20 ${unit}.service`);
-      await system.sh(`grep -x RestartForceExitStatus=SIGHUP /lib/systemd/system/${unit.replace('acme', '')}.service`);
+      await system.sh(
+        `grep -x RestartForceExitStatus=SIGHUP /usr/lib/systemd/system/${unit.replace('acme', '')}.service`,
+      );
     },
   );
 

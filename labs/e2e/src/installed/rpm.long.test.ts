@@ -28,7 +28,7 @@ describe.skipIf(!hasTools)('the RPM (needs rpm, rpmlint, dpkg and gpg)', { timeo
   // A release puts one executable into both. Two builds of it differ.
   it("has the Debian package's files, and an executable that runs", async () => {
     const differences = await inHome(`mkdir rpm && rpm2archive - --nocompression <"$rpm" | tar -xC rpm
-      dpkg-deb -x '${await releasedPackage('deb')}' deb && mv deb/lib/systemd deb/usr/lib && rmdir deb/lib
+      dpkg-deb -x '${await releasedPackage('deb')}' deb
       rpm/usr/bin/lic --version >/dev/null
       diff -rq rpm deb || true`);
     expect(differences.trim().split('\n').sort()).toEqual([

@@ -97,7 +97,7 @@ it.for(packageFormats)(title, { timeout: 900_000 }, async (format, { skip }) => 
   expect(after.pools).toMatchObject([{ count: 30, inUse: 1 }]);
   expect(after.grants).toMatchObject([{ id: before.grants[0].id }]);
   expect(await servers[2].sh('systemd-analyze verify lic-pull.timer lic-pull.service 2>&1')).toBe('');
-  expect(await servers[2].sh('cat /lib/systemd/system/lic-pull.service')).not.toContain('Restart');
+  expect(await servers[2].sh('cat /usr/lib/systemd/system/lic-pull.service')).not.toContain('Restart');
 
   await using globex = await Vendor.make('globex');
   await site.publish('globex', globex);

@@ -56,6 +56,8 @@ it('reports the start of each unit', { timeout }, async ({ skip }) => {
     expect(server.sh(`sudo systemctl ${command}`), command).rejects.toThrow(/Job for .* failed/);
   await server.run('install');
   expect(await server.sh('dpkg -s lic')).not.toContain('config.yaml');
+  // On Debian 13, no other package has directories in /lib, so a purge would try to remove them, and warn.
+  expect(await server.sh('dpkg -L lic')).not.toMatch(/^\/lib/m);
   await server.sh('echo LIC_VENDOR_KEY=/missing.pub | sudo tee /etc/default/lic-agent');
   for (const unit of ['lic', 'lic@globex', 'lic-agent', 'lic-office']) await fails(`start ${unit}`);
   expect(await server.sh(errors)).toMatch(/^ +license: .*\n +vendorKey: /m);
@@ -99,7 +101,7 @@ it('starts and stops a unit with the systemd-notify and the filter of systemd 23
   await server.put('systemd-notify', `#!/bin/sh\n${imitation}\n`);
   await server.run('install');
   await server.sh(`sudo install systemd-notify /usr/local/bin
-    sudo sed -i 's/ @pkey//' /lib/systemd/system/lic.service && sudo systemctl daemon-reload`);
+    sudo sed -i 's/ @pkey//' /usr/lib/systemd/system/lic.service && sudo systemctl daemon-reload`);
   const identities = ['/etc/lic', '/tmp/2', '/tmp/3'].map((path) => server.sh(`sudo -u lic lic identity -o ${path}`));
   await site.sign('acme', await Promise.all(identities), { license: 'acme.lic', key: 'vendor.pub' });
   await server.run('configure');

@@ -10,7 +10,7 @@ export const systemd: ServiceManager = {
   isSelfInstalled: false,
   standardService,
   get isPackaged() {
-    return existsSync('/lib/systemd/system/lic.service');
+    return existsSync('/usr/lib/systemd/system/lic.service');
   },
   get isAvailable() {
     return this.isPackaged && existsSync('/run/systemd/system');
