@@ -17,7 +17,7 @@ services:
   setup:
     build: ../..
     entrypoint: [sh, /setup/setup.sh]
-    volumes: ['config:/etc/lic', '.:/setup:ro']
+    volumes: ['config:/etc/lic', '.:/setup:ro,z']
   primary:
     <<: *server
     command: [serve, -c, /etc/lic/primary/config.yaml, --new]

@@ -31,8 +31,8 @@ export interface Launch {
  * The archive of a minimal Debian with these options of `mmdebstrap`. It is kept in the cache until the options
  * change, or this machine gets another point release of Debian.
  */
-export async function debianArchive(name: string, options: string): Promise<string> {
-  const script = `mmdebstrap --variant=apt ${options} bookworm base.tar`;
+export async function debianArchive(name: string, options: string, release = 'bookworm'): Promise<string> {
+  const script = `mmdebstrap --variant=apt ${options} ${release} base.tar`;
   const entry = await cached(`debian-${name}`, [script, readFileSync('/etc/debian_version', 'utf8')], async (empty) => {
     const made = await madeOnce(`debian-${name}`, (directory) => sh(script, directory));
     await copyFile(join(made, 'base.tar'), join(empty, 'base.tar'));
@@ -103,7 +103,7 @@ export class DebianSystem implements AsyncDisposable {
    */
   async startUnit(name: string): Promise<RunningProcess> {
     const [file, instance = ''] = name.split(/(?<=@)/);
-    const unit = readFileSync(this.at(`/lib/systemd/system/${file}.service`), 'utf8').replaceAll('%i', instance);
+    const unit = readFileSync(this.at(`/usr/lib/systemd/system/${file}.service`), 'utf8').replaceAll('%i', instance);
     const words = (key: string) => new RegExp(`^${key}=(.+)$`, 'm').exec(unit)?.[1]?.split(' ') ?? [];
     const [user] = words('User');
     const made = [

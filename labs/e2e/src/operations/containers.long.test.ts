@@ -15,7 +15,8 @@ const serviceSchema = z.object({
   network_mode: z.literal('host'),
   init: z.literal(true),
   read_only: z.literal(true),
-  volumes: z.array(z.string()),
+  // Without the label, SELinux would deny the container its directories.
+  volumes: z.array(z.string().endsWith(':z')).transform((all) => all.map((volume) => volume.replace(/:z$/, ''))),
 });
 
 /** The last stage of the Dockerfile, with the executable of the package and the init that an engine adds. */

@@ -18,6 +18,14 @@ export const machineArchive = (): Promise<string> =>
       --customize-hook='chroot "$1" apt-get install -y --download-only --no-install-recommends prometheus cron libatomic1 ca-certificates'`,
   );
 
+/** Debian 13 with Podman. The podman-compose of Debian 12 can't use the host's network. */
+const podmanArchive = (): Promise<string> =>
+  debianArchive(
+    'podman',
+    '--include=systemd,systemd-sysv,dbus,passwd,sudo,podman,podman-compose,crun,catatonit',
+    'trixie',
+  );
+
 /** What this machine lacks to boot a {@link Machine}. Empty if it lacks nothing. */
 export const missingForMachines = (): string =>
   spawnSync('which', ['apt', 'sudo', 'systemd-nspawn', 'openssl', 'rpmbuild']).status === 0
@@ -30,6 +38,8 @@ export interface MachineOptions {
   readonly image?: string | undefined;
   /** It gets a private view of this machine's Debian, since making a minimal one takes a minute. */
   readonly isQuick?: boolean;
+  /** It runs Debian 13, with a real Podman. This excludes `isQuick`. */
+  readonly hasPodman?: boolean;
   /** The package that it installs. `rpm` needs `isQuick`, since a minimal Debian has no rpm. Default: `deb`. */
   readonly format?: PackageFormat;
 }
@@ -73,10 +83,11 @@ export class Machine implements AsyncDisposable {
 
   /** `hosts`: its /etc/hosts. */
   static async boot(host: LabHost, hosts: string, options: MachineOptions): Promise<Machine> {
-    const { image, isQuick = false, format = 'deb' } = options;
+    const { image, isQuick = false, hasPodman = false, format = 'deb' } = options;
     const root = await TemporaryDirectory.make();
+    const archive = hasPodman ? podmanArchive : machineArchive;
     if (isQuick) await sh(skeleton, root.path);
-    else await outputOf(['tar', '--numeric-owner', '-xf', await machineArchive()], root.path);
+    else await outputOf(['tar', '--numeric-owner', '-xf', await archive()], root.path);
     await cp(join(import.meta.dirname, 'stand-ins'), root.at('usr/local/bin'), { recursive: true });
     await writeFile(root.at('etc/hosts'), hosts);
     await writeFile(root.at('etc/hostname'), `${host.name}\n`);
@@ -85,7 +96,10 @@ export class Machine implements AsyncDisposable {
     const container = new Nspawn(host, {
       root: root.path,
       prepare: [...(isQuick ? overlaysOn(root.path) : []), masksOn(root.path)].join('\n'),
-      options: image === undefined ? '' : `--bind-ro=${image}:/image`,
+      options: [
+        ...(image === undefined ? [] : [`--bind-ro=${image}:/image`]),
+        ...(hasPodman ? ["--system-call-filter='@keyring bpf'"] : []),
+      ].join(' '),
     });
     const machine = new Machine(root, container, format);
     try {
