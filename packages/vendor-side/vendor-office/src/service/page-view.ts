@@ -46,7 +46,7 @@ th, time { white-space: nowrap }
 const focused = raw('tabindex="-1" autofocus');
 
 /** The page's Content-Security-Policy: it has no script, loads nothing, and can't be framed. */
-export const pagePolicy = `default-src 'none'; style-src 'sha256-${createHash('sha256').update(style).digest('base64')}'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'`;
+export const pagePolicy = `default-src 'none'; style-src 'sha256-${createHash('sha256').update(style).digest('base64')}'; img-src data:; form-action 'self'; base-uri 'none'; frame-ancestors 'none'`;
 
 /** Renders the page. Its forms post to the page's own URL, so it works below any path. */
 export async function pageResponse(state: PageState, catalog: Catalog | undefined, status: number): Promise<Response> {
@@ -58,6 +58,7 @@ export async function pageResponse(state: PageState, catalog: Catalog | undefine
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>Your license${vendor && ` from ${vendor}`}</title>
+<link rel="icon" href="data:,">
 <style>${raw(style)}</style>
 <main>
   ${vendor && html`<header>${vendor}</header>`}

@@ -19,6 +19,7 @@ export async function render(view: View, visit?: Visit): Promise<Response> {
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${title} · lic office</title>
+<link rel="icon" href="data:,">
 <style>${raw(style)}</style>
 ${visit && [menu(title, visit, waitingCount), tools(searched, visit)]}
 <main><div class="row">${visit === undefined && logo}<h1 tabindex="-1" autofocus>${title} ${detail}</h1>${actions}</div>${body}</main>

@@ -87,4 +87,4 @@ td small { display: block }
 @media (width < 30rem) { nav .row { display: none } nav a { padding-inline: .5rem } }`;
 
 /** The page's Content-Security-Policy: it has no script, loads nothing, and can't be framed. */
-export const policy = `default-src 'none'; style-src 'sha256-${createHash('sha256').update(style).digest('base64')}'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'`;
+export const policy = `default-src 'none'; style-src 'sha256-${createHash('sha256').update(style).digest('base64')}'; img-src data:; form-action 'self'; base-uri 'none'; frame-ancestors 'none'`;
