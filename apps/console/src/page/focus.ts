@@ -16,6 +16,8 @@ export function keepFocus(): void {
     const dialog = document.querySelector<HTMLElement>('dialog[open]');
     const place = [dialog, ...fallbacks, document.querySelector('h1')].find((one) => one?.checkVisibility());
     place?.focus({ preventScroll: true });
+    // Only a keyboard user needs to see where the focus went.
+    if (place?.matches(':focus-visible')) place.scrollIntoView({ block: 'nearest' });
   };
   new MutationObserver(restore).observe(document.body, {
     subtree: true,

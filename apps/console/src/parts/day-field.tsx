@@ -18,6 +18,7 @@ export function DayField({ label, day, onChoose }: DayFieldProps) {
   const id = useId();
   const calendar = useRef<HTMLInputElement>(null);
   const [typed, setTyped] = useState<string>();
+  const isInvalid = !isDay(typed ?? day);
   const choose = (text: string) => isDay(text) && onChoose(text);
   const type = (text: string) => {
     setTyped(text);
@@ -33,7 +34,8 @@ export function DayField({ label, day, onChoose }: DayFieldProps) {
           placeholder="YYYY-MM-DD"
           maxLength={10}
           value={typed ?? day}
-          aria-invalid={!isDay(typed ?? day)}
+          aria-invalid={isInvalid}
+          aria-describedby={`${id}-error`}
           onInput={(event) => type(event.currentTarget.value)}
           onBlur={() => setTyped(undefined)}
         />
@@ -46,6 +48,9 @@ export function DayField({ label, day, onChoose }: DayFieldProps) {
         >
           <Icon name="calendar" />
         </button>
+        <small id={`${id}-error`} role="status">
+          {isInvalid && 'Use YYYY-MM-DD'}
+        </small>
       </div>
     </div>
   );

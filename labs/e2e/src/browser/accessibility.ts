@@ -89,3 +89,13 @@ export async function tabFlaws(page: Page, key: 'Tab' | 'Shift+Tab' = 'Tab'): Pr
   }
   return [...flaws, `${key} does not leave the page.`];
 }
+
+const cutTextsScript = `[...document.querySelectorAll('main :not(textarea, input, select, .scroller)')]
+  .filter((element) => element.clientWidth > 1 && element.scrollWidth > element.clientWidth + 1)
+  .filter((element) => getComputedStyle(element).overflowX !== 'visible')
+  .map((element) => element.textContent)`;
+
+/** The texts that are cut short or scroll sideways (WCAG 1.4.10). Fields and tables with columns may scroll. */
+export function cutTexts(page: Page): Promise<string[]> {
+  return page.evaluate<string[]>(cutTextsScript);
+}

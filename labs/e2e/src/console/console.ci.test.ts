@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { serverNames } from '@lic/support/triad-under-test';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { faintFields, focusFlaw, tabFlaws } from '../browser/accessibility.ts';
+import { cutTexts, faintFields, focusFlaw, tabFlaws } from '../browser/accessibility.ts';
 import { needsChromium } from '../browser/chromium.ts';
 import { textOf, views } from './console-tab.ts';
 import { Site } from './site.ts';
@@ -57,7 +57,7 @@ describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
     await using tab = await site.open(`${site.urlOf(1)}#/license`, { viewport: { width: 640, height: 360 } });
     await tab.loaded();
     await tab.button('Menu').press('Enter');
-    await tab.page.getByRole('link', { name: 'Seats', exact: true }).press('Escape');
+    await tab.page.getByRole('link', { name: 'Audit', exact: true }).press('Escape');
     await expect.poll(() => focusFlaw(tab.page)).toBeUndefined();
     await tab.button('Menu').press('Enter');
     expect(await tabFlaws(tab.page)).toEqual([]);
@@ -74,10 +74,13 @@ describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
     expect(await focused.allTextContents()).toEqual([expect.stringMatching(/^Holders/)]);
   });
 
-  it('has search results that are large enough to touch, and covers no link with the search field', async () => {
+  it('has search results that are large enough to touch, and hides no text or link on a phone', async () => {
     await using tab = await site.open(`${site.urlOf(1)}#/search?q=me`, { viewport: { width: 390, height: 844 } });
     await tab.loaded();
     expect([...(await tab.flaws()), ...(await tabFlaws(tab.page))]).toEqual([]);
+    const box = await tab.row('Features', 'merge').getByRole('link').boundingBox();
+    expect(box?.height).toBeGreaterThanOrEqual(24);
+    expect(await cutTexts(tab.page)).toEqual([]);
   });
 
   it('remembers that the shortcut for the search is turned off', async () => {

@@ -1,12 +1,14 @@
 import { sleep, until } from '@lic/support/waiting';
 import type { BrowserContextOptions } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { cutTexts, faintFields, tabFlaws } from '../browser/accessibility.ts';
 import { needsChromium } from '../browser/chromium.ts';
 import { textOf, views } from './console-tab.ts';
 import { Site } from './site.ts';
 
 const screens: [string, BrowserContextOptions][] = [
   ['narrow', { viewport: { width: 320, height: 640 } }],
+  ['on a phone', { viewport: { width: 390, height: 844 } }],
   ['dark at 200 % zoom', { colorScheme: 'dark', viewport: { width: 640, height: 360 }, deviceScaleFactor: 2 }],
 ];
 
@@ -31,6 +33,9 @@ describe.skipIf(needsChromium !== '')(`the views of the console${needsChromium}`
     for (const view of views) {
       await tab.go(view);
       expect(await tab.flaws(), view).toEqual([]);
+      expect([...(await faintFields(tab.page)), ...(await cutTexts(tab.page))], view).toEqual([]);
+      await tab.page.getByRole('heading', { level: 1 }).focus();
+      expect([...(await tabFlaws(tab.page)), ...(await tabFlaws(tab.page, 'Shift+Tab'))], view).toEqual([]);
     }
     await tab.drop(await site.signLicense('ACME-0044', (await site.features()).slice(1), ['DEMO-0042']));
     await tab.row('Changed features', 'compare').waitFor();
