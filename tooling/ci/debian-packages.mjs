@@ -77,11 +77,16 @@ const debianPackages = {
   'docker-compose': 'docker-compose',
 };
 
+/** The packages that only `npm run test:long` needs. `--no-long` leaves them out. */
+const longRunPackages = process.argv.includes('--no-long')
+  ? {}
+  : { WebKitWebDriver: 'webkit2gtk-driver', Xvfb: 'xvfb' };
+
 /**
  * Installs the programs that tests need, because CI allows no skips. If an installation fails, its tests fail later.
  */
 const installDebianPackages = () => {
-  const wanted = Object.entries(debianPackages)
+  const wanted = Object.entries({ ...debianPackages, ...longRunPackages })
     .filter(([command]) => spawnSync('which', [command], { stdio: 'ignore' }).status !== 0)
     .map(([, name]) => name);
   // Debian's Python can't make an environment with pip without this package, which has no command.

@@ -58,7 +58,8 @@ const installOpenssl = async () => {
 
 console.log(`The tools are kept in ${cacheDirectory}`);
 // OpenSSL's build takes longest, and needs Debian's packages and zig. So these come first, and the rest runs beside them.
-const debian = spawn(process.execPath, [join(import.meta.dirname, 'debian-packages.mjs')], { stdio: 'inherit' });
+const debianScript = join(import.meta.dirname, 'debian-packages.mjs');
+const debian = spawn(process.execPath, [debianScript, ...process.argv.slice(2)], { stdio: 'inherit' });
 const debianInstalled = once(debian, 'exit');
 bootstrap();
 const { zig, ...otherCondaPrograms } = condaPrograms;

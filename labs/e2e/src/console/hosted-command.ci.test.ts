@@ -1,21 +1,14 @@
 import { HostingVendor } from '@lic/support/hosting-vendor';
-import { licCommand, RunningProcess } from '@lic/support/lic-process';
-import { runLic } from '@lic/support/run-lic';
 import { expect, it } from 'vitest';
 import { launchChromium, needsChromium } from '../browser/chromium.ts';
 import { ConsoleTab, textOf } from './console-tab.ts';
+import { startHostedConsole } from './hosted-command.ts';
 
 it.skipIf(needsChromium !== '')(
   `lic console serves the console of hosted seats${needsChromium}`,
   async () => {
     await using vendor = await HostingVendor.start([{ name: 'render', version: '1', count: 2 }]);
-    const { key, adminSecret } = await vendor.sellWithAdmin('example');
-    const home = { HOME: vendor.directory.at('desk'), XDG_STATE_HOME: vendor.directory.at('desk/state') };
-    const secrets = { ACME_LICENSE_KEY: key, LIC_ADMIN_TOKEN: adminSecret };
-    const login = await runLic(['login', '--activation', vendor.officeUrl], { ...home, ...secrets });
-    expect(login.code, login.stderr).toBe(0);
-    const variables = Object.entries(home).map(([name, value]) => `${name}=${value}`);
-    await using command = new RunningProcess('env', ...variables, ...licCommand, 'console', '--no-open', '--json');
+    await using command = await startHostedConsole(vendor);
     await using browser = await launchChromium();
     await using tab = new ConsoleTab(await (await browser.newContext()).newPage());
 
