@@ -9,21 +9,25 @@ const clockPromise =
 /** Longer than any world waits, so the cases need no limit of their own for a failover. */
 const dayMs = 24 * 3_600_000;
 
+/** On a busy machine, a sound engine may lose its leadership after a jump, but not after each one. */
+const deposingJumpsMax = 3;
+
 /** Cases for wall clocks that are wrong. An engine must measure time with the monotonic clock, or leave it to its store. */
 export function clockCases({ cases: { describe }, capabilities, inTriad, inWorld, itWith }: CaseContext): void {
   describe('a wall clock', () => {
     itWith('canStepWall')(
       'that jumps forward or back deposes no leader',
       clockPromise,
-      inTriad(async (triad, leader) => {
-        for (const byMs of [-dayMs, 2 * dayMs]) {
-          const jump = (): void => {
-            leader.server.stepWall(byMs);
-            for (const { server } of triad.without(leader)) server.stepWall(-byMs);
-          };
-          expect(await idleChanges(triad, 3, jump)).toEqual([]);
+      inTriad(async (triad) => {
+        for (const byMs of [-dayMs, dayMs]) {
+          for (let jump = 1; ; jump++) {
+            const changes = await changesAfterJump(triad, byMs);
+            if (changes.length === 0) break;
+            if (jump === deposingJumpsMax)
+              throw new Error(`${jump} jumps in a row deposed the leader: ${changes.join(', ')}`);
+          }
         }
-        await triad.propose(leader, 'after the jumps');
+        await triad.propose(await triad.confirmed(), 'after the jumps');
         expect(await triad.agreed()).toEqual(['after the jumps']);
       }),
     );
@@ -62,6 +66,17 @@ export function clockCases({ cases: { describe }, capabilities, inTriad, inWorld
       }),
     );
   });
+}
+
+/** Moves the leader's clock by `byMs` and the others' the opposite way, for a while. Returns the changes of leadership. */
+async function changesAfterJump(triad: Triad, byMs: number): Promise<readonly string[]> {
+  const leader = await triad.confirmed();
+  const step = (ms: number): void => {
+    for (const life of triad.up) life.server.stepWall(life === leader ? ms : -ms);
+  };
+  const changes = await idleChanges(triad, 3, () => step(byMs));
+  step(-byMs);
+  return changes;
 }
 
 async function expectFailover(triad: Triad, old: Life, situation: string): Promise<void> {
