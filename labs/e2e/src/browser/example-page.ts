@@ -13,9 +13,9 @@ export interface ServedPage extends AsyncDisposable {
 }
 
 /** Starts `examples/browser-compare`, as its README says. Needs the build. */
-export async function serveExamplePage(triad: TriadUnderTest): Promise<ServedPage> {
+export async function serveExamplePage(triad: TriadUnderTest, servers = triad.addresses('ws')): Promise<ServedPage> {
   const child = spawn(process.execPath, [main], {
-    env: { ...process.env, PORT: '0', LIC_VENDOR_KEY: triad.vendorKey, LIC_SERVERS: triad.addresses('ws').join() },
+    env: { ...process.env, PORT: '0', LIC_VENDOR_KEY: triad.vendorKey, LIC_SERVERS: servers.join() },
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const line = String(await fromChild(child, 'the URL', once(createInterface({ input: child.stdout }), 'line')));

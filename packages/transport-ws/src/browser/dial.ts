@@ -5,16 +5,18 @@ import { WebSocketConnection } from './web-socket-connection.ts';
 
 export interface DialWebSocketOptions {
   readonly address: string;
+  /** The address, which may be followed by a path. */
+  readonly url: string;
   readonly limits: SocketLimits;
   readonly context: TransportContext;
   readonly signal: AbortSignal | undefined;
 }
 
 /** Opens a connection. A failure leaves no socket and no timer behind. */
-export function dialWebSocket({ address, limits, context, signal }: DialWebSocketOptions): Promise<Connection> {
+export function dialWebSocket({ address, url, limits, context, signal }: DialWebSocketOptions): Promise<Connection> {
   const { runtime } = context;
   return new Promise((resolve, reject) => {
-    const socket = openSocket(address);
+    const socket = openSocket(address, url);
     const settle = (): void => {
       timer.cancel();
       signal?.removeEventListener('abort', onAbort);
@@ -50,9 +52,9 @@ const unseen =
   "allowed to connect (Content-Security-Policy, local network permission). See the browser's console";
 
 /** Throws `ADDRESS_INVALID` if the page may not connect to such an address at all. */
-function openSocket(address: string): WebSocket {
+function openSocket(address: string, url: string): WebSocket {
   try {
-    return new WebSocket(address);
+    return new WebSocket(url);
   } catch (cause) {
     throw new LicError(
       'ADDRESS_INVALID',

@@ -1,6 +1,7 @@
 import { LicError, type TransportFactory } from '@lic/interfaces';
 import { formatAddress, limitsOf, parseAddress } from '@lic/sockets';
 import { dialWebSocket } from './dial.ts';
+import { FirefoxBackoff } from './firefox-backoff.ts';
 import type { WsOptions } from './options.ts';
 
 /**
@@ -36,19 +37,25 @@ function webSocketTransport(factoryName: string, schemes: readonly string[], opt
         'OPTION_INVALID',
         `options of the ${factoryName} transport: ${name} is not available in a browser`,
       );
-  return (context) => ({
-    schemes,
-    withTls: { ws: 'wss' },
-    async dial(address, { signal } = {}) {
-      const { scheme, host, port } = parseAddress(address, schemes, 1);
-      signal?.throwIfAborted();
-      return dialWebSocket({ address: formatAddress(scheme, host, port), limits, context, signal });
-    },
-    async listen(address) {
-      parseAddress(address, schemes, 0);
-      throw new LicError('LISTEN_FAILED', `can't listen on ${address}: a browser cannot accept connections`, {
-        details: { address },
-      });
-    },
-  });
+  return (context) => {
+    const isFirefox = globalThis.navigator?.userAgent?.includes('Firefox/');
+    const backoff = isFirefox ? new FirefoxBackoff(context.runtime) : undefined;
+    return {
+      schemes,
+      withTls: { ws: 'wss' },
+      async dial(address, { signal } = {}) {
+        const { scheme, host, port } = parseAddress(address, schemes, 1);
+        signal?.throwIfAborted();
+        const formatted = formatAddress(scheme, host, port);
+        const open = (url: string) => dialWebSocket({ address: formatted, url, limits, context, signal });
+        return backoff?.dial(formatted, open) ?? open(formatted);
+      },
+      async listen(address) {
+        parseAddress(address, schemes, 0);
+        throw new LicError('LISTEN_FAILED', `can't listen on ${address}: a browser cannot accept connections`, {
+          details: { address },
+        });
+      },
+    };
+  };
 }
