@@ -22,11 +22,11 @@ const files: Record<string, readonly [type: string, content: () => Promise<strin
   '/settings.json': ['application/json', async () => JSON.stringify({ servers, vendorKey })],
 };
 /**
- * The license client needs the first line: connections to the servers, and a worker that wakes the page in the
- * background.
+ * The license client needs the first line: WebSockets to the servers, an HTTP request to them when the page unloads,
+ * and a worker that wakes the page in the background.
  */
 const policy = [
-  "connect-src 'self' ws: wss:; worker-src blob:",
+  "connect-src 'self' ws: wss: http: https:; worker-src blob:",
   "default-src 'self'; img-src data:; style-src 'unsafe-inline'",
 ].join('; ');
 

@@ -119,6 +119,18 @@ export interface Connection {
    * address.
    */
   markAs?(kind: 'peer' | 'session'): void;
+  /** Present only in a web page, whose browser may close the connection before it unloads the page. */
+  readonly beacon?: {
+    /** Whether the connection drops frames by now, which the close event may not have reported yet. */
+    isConnectionClosed(): boolean;
+    /**
+     * Posts `body` to a path of the other end's HTTP API, even if the connection has ended or the page is unloading.
+     * Failures are not reported.
+     */
+    send(path: string, body: string): void;
+    /** Calls `listener` when the page is unloaded permanently. Returns a function that cancels this. */
+    onUnload(listener: () => void): () => void;
+  };
 }
 
 /** Options of {@link Transport.dial}. */

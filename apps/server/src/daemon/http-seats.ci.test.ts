@@ -1,4 +1,4 @@
-import { randomUUID } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
@@ -104,6 +104,34 @@ it('grants several features once, however often and wherever it is asked, until 
   for (const late of [await post('checkout', request), await post('renew', { key })])
     expect(late).toMatchObject({ status: 410, body: { code: 'ENDED', details: { reason: 'sessionEnded' } } });
   expect([await inUse('compare'), await inUse('merge')]).toEqual([0, 0]);
+});
+
+/** A session with one seat, and the body with which a web page would end it. */
+async function openSession() {
+  const request = newRequest('merge');
+  await post('checkout', request);
+  const derive = (purpose: string, bytes: number): string =>
+    createHash('sha256').update(`lic-http-1\n${purpose}\n${request.key}`).digest().toString('base64url', 0, bytes);
+  const session = derive('session', 16);
+  return { session, secret: derive('secret', 32), epoch: 1, request: session, attempt: 1, seq: 2 };
+}
+
+it.each([0, 1, 32])('ends the session of a web page whose last %i requests were lost', async (lost) => {
+  const fields = await openSession();
+  const body = { ...fields, seq: fields.seq + lost };
+  expect(await post('goodbye', body)).toMatchObject({ status: 200 });
+  expect(await inUse('merge')).toBe(0);
+  expect(await post('goodbye', body)).toMatchObject({ status: 200 });
+});
+
+it.each([
+  ['a wrong secret', { secret: 'A'.repeat(43) }, 'REFUSED'],
+  ['an epoch that the session never had', { epoch: 9 }, 'SUPERSEDED'],
+  ['too many lost requests', { seq: 35 }, 'REFUSED'],
+  ['no sequence number', { seq: undefined }, 'BAD_MESSAGE'],
+])('ends no session for a goodbye with %s', async (_, change, code) => {
+  expect((await post('goodbye', { ...(await openSession()), ...change })).body).toMatchObject({ code });
+  expect(await inUse('merge')).toBe(1);
 });
 
 it('denies with code and rule, by the license and by the policy, and masks other holders', async () => {

@@ -11,6 +11,7 @@ import {
   type OpenedConnection,
   openConnection,
 } from './handshake.ts';
+import { PageGoodbye } from './page-goodbye.ts';
 import type { Trust } from './trust.ts';
 
 /** How many random bytes the logic gets at a time. */
@@ -62,6 +63,8 @@ export class Driver {
   /** Removes the exit handler, which is installed while the client may hold seats. */
   #cancelExit: (() => void) | undefined;
   #receipt: string | undefined;
+  /** Exists only in a web page. */
+  #pageGoodbye: PageGoodbye | undefined;
 
   constructor(parts: DriverParts) {
     this.#parts = parts;
@@ -94,6 +97,7 @@ export class Driver {
       logic.step({ kind: 'entropy', bytes: runtime.random(entropyBytes) }, clocks);
     this.#outputs = logic.step(input, clocks).values();
     for (const output of this.#outputs) this.#carryOut(output);
+    if (input.kind === 'close') this.#pageGoodbye?.clientClosed();
     // A listener of the product may have blocked the thread, while no timer was set.
     logic.blocked.noteLateness(clocks.monotonicMs, runtime.monotonic());
   }
@@ -210,6 +214,11 @@ export class Driver {
     const opened = this.#links.get(link);
     if (opened === undefined || !('send' in opened)) return;
     if (this.#keepAlive) this.#watchExit();
+    const { beacon } = opened.connection;
+    if (beacon !== undefined && 'session' in message) {
+      this.#pageGoodbye ??= new PageGoodbye(this.#parts.logic, beacon);
+      this.#pageGoodbye.beacon = beacon;
+    }
     // No check of the high-water mark: requests are small, and a session has a limited number in flight.
     opened.send(message)?.catch((error: unknown) => {
       const { id } = message as Extract<ClientMessage, { id: number }>;

@@ -17,7 +17,7 @@ import type { Output } from './outputs.ts';
 import { ReconnectDelay } from './servers/reconnect-delay.ts';
 import { ServerLinks } from './servers/server-links.ts';
 import { isHealthy, lastTriesFromMs, nextSteerMs, type SteeringView, searchTiming, steer } from './servers/steering.ts';
-import { Session } from './session.ts';
+import { type Goodbye, Session } from './session.ts';
 import { SessionEnds } from './session-ends.ts';
 import { type LogicTiming, leaseMsDefault, movingMsMax, repeatAfterMsDefault } from './timing.ts';
 
@@ -113,6 +113,11 @@ export class ClientLogic {
   /** The number of unused random bytes. Below `entropyBytesMin`, the logic needs an `entropy` input first. */
   get entropyLeft(): number {
     return this.#entropy.left;
+  }
+
+  /** How to end the session; undefined if there is none to end. */
+  get goodbye(): Goodbye | undefined {
+    return this.#isClosed ? undefined : this.#session.goodbye;
   }
 
   /** Processes an input and returns the outputs in order. */

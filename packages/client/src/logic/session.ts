@@ -25,6 +25,14 @@ interface Binding extends BoundLink {
   readonly sentMs: number;
 }
 
+/** How to end a session that the servers may know. */
+export interface Goodbye {
+  /** Whether a goodbye was sent on the session's current connection. */
+  readonly isOut: boolean;
+  /** The body of `POST /api/v1/goodbye`, which resumes the session and ends it. */
+  readonly fields: Omit<ResumeMessage, 't' | 'id'> & { readonly seq: number };
+}
+
 export interface SessionParts {
   readonly entropy: Entropy;
   readonly blocked: BlockedTime;
@@ -104,6 +112,23 @@ export class Session {
   /** Whether a repeated binding may have raised the epoch without an answer. */
   get mayHaveNewerEpoch(): boolean {
     return this.#mayHaveNewerEpoch || this.#resumesOut.size > 0;
+  }
+
+  get goodbye(): Goodbye | undefined {
+    if (this.requests.isUnused) return undefined;
+    const goodbye = this.requests.all().find(({ body }) => body.t === 'goodbye');
+    // A resume that is in flight may have raised the epoch. Only a later attempt of the same resume is accepted then.
+    const { request, attempt } = this.#resume ?? { request: this.id, attempt: 0 };
+    const fields = {
+      session: this.id,
+      secret: this.#secret,
+      // If the first request has arrived, it has begun epoch 1.
+      epoch: Math.max(1, this.#epoch),
+      request,
+      attempt: attempt + 1,
+      seq: goodbye?.seq || this.requests.nextSeq,
+    };
+    return { isOut: goodbye?.isOut === true, fields };
   }
 
   /** Since when the client has listened for an answer in vain, monotonic ms; Infinity if it awaits none. */

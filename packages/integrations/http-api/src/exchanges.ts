@@ -21,7 +21,7 @@ export interface Call {
 }
 
 /** The requests that keep or free seats, and those by which a load balancer checks this server. */
-const essentialTarget = /^\/(health|ready|api\/v1\/(renew|checkin|return))(\?|$)/;
+const essentialTarget = /^\/(health|ready|api\/v1\/(renew|checkin|goodbye|return))(\?|$)/;
 
 export type Routes = (request: Request, call: Call) => Response | Promise<Response>;
 

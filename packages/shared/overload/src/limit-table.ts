@@ -172,7 +172,7 @@ export const limitTable = {
   http: {
     essential: [
       { allMax: 4_096, perKeyMax: 512, busyPerKeyMax: 16 },
-      'open `renew`, `checkin`, `return`, `/health` and `/ready`, so that other requests cannot starve them',
+      'open `renew`, `checkin`, `goodbye`, `return`, `/health` and `/ready`, so that other requests cannot starve them',
       busy,
     ],
     queued: [

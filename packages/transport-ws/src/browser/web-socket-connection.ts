@@ -25,6 +25,16 @@ const bufferPollMs = 20;
 /** A connection that carries frames over one of the browser's WebSockets. */
 export class WebSocketConnection implements Connection {
   readonly remote: RemoteEnd;
+  readonly beacon: NonNullable<Connection['beacon']> = {
+    isConnectionClosed: () => this.#socket.readyState !== WebSocket.OPEN,
+    send: (path, body) => {
+      // `navigator.sendBeacon` would add cookies, and under some referrer policies it hides the page's origin.
+      fetch(this.remote.address.replace(/^ws/, 'http') + path, { method: 'POST', body, keepalive: true }).catch(
+        () => {},
+      );
+    },
+    onUnload,
+  };
   readonly #socket: WebSocket;
   readonly #runtime: Runtime;
   readonly #limits: SocketLimits;
@@ -159,6 +169,24 @@ export class WebSocketConnection implements Connection {
     }
     for (const resolve of this.#drainWaiters.splice(0)) resolve();
   }
+}
+
+/** The part of a window that is used here. Other platforms with WebSockets may lack it. */
+type PageEvents = Partial<
+  Record<
+    'addEventListener' | 'removeEventListener',
+    (type: 'pagehide', listener: (event: { readonly persisted: boolean }) => void) => void
+  >
+>;
+
+function onUnload(listener: () => void): () => void {
+  const page = globalThis as PageEvents;
+  const onHide = ({ persisted }: { readonly persisted: boolean }): void => {
+    // A page in the back/forward cache may return.
+    if (!persisted) listener();
+  };
+  page.addEventListener?.('pagehide', onHide);
+  return () => page.removeEventListener?.('pagehide', onHide);
 }
 
 /** Whether a frame has more than `bytesMax` bytes. Text is encoded only if its length leaves a doubt. */

@@ -83,6 +83,11 @@ export class RequestQueue {
     return this.#nextSeq === 1;
   }
 
+  /** The sequence number that the next new request gets. */
+  get nextSeq(): number {
+    return this.#nextSeq;
+  }
+
   /** Whether the session's first request is unanswered. */
   get isOpening(): boolean {
     return this.#unanswered[0]?.seq === 1;

@@ -69,16 +69,10 @@ export async function checkin(server: Conversation, { key }: SeatRequest<'checki
   return { grants: grants.map(({ id }) => id) };
 }
 
-/**
- * Binds the session to this request. Every resume of a session is the same one, so none supersedes another. An `error`
- * means that there is no such session.
- */
-async function resume(server: Conversation, key: string) {
+/** Every resume of a key's session is the same one, so none supersedes another. */
+function resume(server: Conversation, key: string) {
   const { session, secret } = credentialsOf(key);
-  const message = { t: 'resume', session, secret, epoch: 1, request: session, attempt: 1 } as const;
-  const reply = await server.ask(message, 'resumed', 'error');
-  if (reply.t === 'error' && reply.code !== 'ENDED' && reply.code !== 'UNKNOWN_SESSION') throw errorOf(reply);
-  return reply;
+  return server.resume({ session, secret, epoch: 1, request: session, attempt: 1 });
 }
 
 /**

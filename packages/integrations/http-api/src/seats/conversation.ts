@@ -5,6 +5,7 @@ import {
   decodeServerMessage,
   type ErrorMessage,
   encodeClientMessage,
+  type ResumeMessage,
   type ServerMessage,
 } from '@lic/protocol';
 import type { Call } from '../exchanges.ts';
@@ -66,6 +67,13 @@ export class Conversation {
     if (reply.t === 'error' && reply.details?.reason === 'OUTDATED') return this.ask(request, ...expected);
     if (isOneOf(reply, expected)) return reply;
     throw reply.t === 'error' ? errorOf(reply) : new Error(`${request.t} was answered with ${reply.t}`);
+  }
+
+  /** Binds a session to this request. An `error` means that there is no such session. */
+  async resume(fields: Omit<ResumeMessage, 't' | 'id'>): Promise<Reply<'resumed' | 'error'>> {
+    const reply = await this.ask({ t: 'resume', ...fields }, 'resumed', 'error');
+    if (reply.t === 'error' && reply.code !== 'ENDED' && reply.code !== 'UNKNOWN_SESSION') throw errorOf(reply);
+    return reply;
   }
 
   /** Sends a message that has no id, and resolves to its answer. */

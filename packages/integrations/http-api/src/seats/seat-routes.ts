@@ -9,6 +9,7 @@ import type { Route } from '../route.ts';
 import { checkin, checkout, renew } from './checkouts.ts';
 import { borrow, consume, giveBack, present } from './claims.ts';
 import { Conversation } from './conversation.ts';
+import { goodbye, goodbyeVerb } from './goodbye.ts';
 
 /** A row of `seatVerbs`. */
 interface Declared<Request, Answer> {
@@ -32,7 +33,7 @@ export function seatRoutes({ runtime, backend }: ApiContext): Route[] {
     licenseHash = (await server.send(hello, 'welcome')).licenseHash ?? undefined;
   };
   const route = <Request, Answer>(
-    verb: SeatVerb,
+    verb: SeatVerb | 'goodbye',
     declared: Declared<Request, Answer>,
     carryOut: (server: Conversation, request: Request) => Promise<Answer>,
   ): Route => ({
@@ -54,6 +55,7 @@ export function seatRoutes({ runtime, backend }: ApiContext): Route[] {
     route('checkout', seatVerbs.checkout, checkout),
     route('renew', seatVerbs.renew, renew),
     route('checkin', seatVerbs.checkin, checkin),
+    route('goodbye', goodbyeVerb, goodbye),
     route('borrow', seatVerbs.borrow, borrow),
     route('return', seatVerbs.return, giveBack),
     route('present', seatVerbs.present, present),

@@ -1,0 +1,64 @@
+import type { Connection, TransportFactory } from '@lic/interfaces';
+import { expect, test } from 'vitest';
+import { createClient } from '../client.ts';
+import { servedProduct } from '../testing/product.ts';
+
+/** A client that holds a seat in a page. `browser` says what becomes of the frames that it sends. */
+async function pageWithSeat() {
+  const served = await servedProduct();
+  const browser = { state: 'open' as 'open' | 'closed' | 'aborting' };
+  const beacons: unknown[] = [];
+  const onUnload = new Set<() => void>();
+  const unload = (): void => {
+    for (const listener of onUnload) listener();
+  };
+  const inPage = (connection: Connection): Connection => {
+    const send = connection.send.bind(connection);
+    return Object.assign(connection, {
+      send(frame: string) {
+        if (browser.state === 'aborting') throw new Error('The browser has aborted the script.');
+        return browser.state === 'open' && send(frame);
+      },
+      beacon: {
+        isConnectionClosed: () => browser.state === 'closed',
+        send: (path: string, body: string) => void beacons.push({ path, ...JSON.parse(body) }),
+        onUnload(listener: () => void) {
+          onUnload.add(listener);
+          return () => void onUnload.delete(listener);
+        },
+      },
+    });
+  };
+  const transport: TransportFactory = (context) => {
+    const memory = served.network.transport('page')(context);
+    return { ...memory, dial: (address, options) => memory.dial(address, options).then(inPage) };
+  };
+  const client = createClient({ ...served.options, transports: [transport] });
+  const grant = await served.run(client.checkout('compare'));
+  return { served, browser, beacons, client, grant, unload };
+}
+
+test('a page sends no beacon if its connection carries the goodbye', async () => {
+  const { served, beacons, client, unload } = await pageWithSeat();
+  const closed = client.close();
+  unload();
+  await served.run(closed);
+  expect(beacons).toEqual([]);
+});
+
+test.each(['closed', 'aborting'] as const)('a page sends one beacon if its browser is %s', async (state) => {
+  const { browser, beacons, client, unload } = await pageWithSeat();
+  browser.state = state;
+  client.close().catch(() => {});
+  unload();
+  expect(beacons).toMatchObject([{ path: '/api/v1/goodbye', epoch: 1, attempt: 1, seq: 2 }]);
+});
+
+test('a page that has lost its connection sends a beacon only when it closes its client', async () => {
+  const { served, beacons, client, grant } = await pageWithSeat();
+  served.killAll();
+  await served.world.run({ until: () => grant.state === 'lost', forMs: 60_000 });
+  expect(beacons).toEqual([]);
+  void client.close();
+  expect(beacons).toHaveLength(1);
+});
