@@ -11,8 +11,8 @@ function setUp(): (atMs: number, outcome: 'opens' | 'fails') => Promise<string> 
   return (atMs, outcome) => {
     nowMs = atMs;
     return backoff
-      .dial(address, (url) => (outcome === 'opens' ? Promise.resolve(url) : Promise.reject(url)))
-      .catch(String);
+      .dial(address, (url) => (outcome === 'opens' ? Promise.resolve(url) : Promise.reject(new Error(url))))
+      .catch(({ message }: Error) => message);
   };
 }
 

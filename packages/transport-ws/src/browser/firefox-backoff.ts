@@ -5,6 +5,12 @@ const firstDelayMs = 600;
 const delayFactor = 1.5;
 const delayMsMax = 60_000;
 
+/** Whether this is Firefox, or a browser that is built on it. */
+export function isFirefox(): boolean {
+  const { navigator } = globalThis as { readonly navigator?: { readonly userAgent?: string } };
+  return navigator?.userAgent?.includes('Firefox/') === true;
+}
+
 /**
  * Avoids Firefox's own backoff, which would add to the client's. Firefox delays a WebSocket for up to a minute after
  * earlier ones have failed, and counts those failures for each path. Servers accept any path, so a dial that would be

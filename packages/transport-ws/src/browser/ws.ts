@@ -1,7 +1,7 @@
 import { LicError, type TransportFactory } from '@lic/interfaces';
 import { formatAddress, limitsOf, parseAddress } from '@lic/sockets';
 import { dialWebSocket } from './dial.ts';
-import { FirefoxBackoff } from './firefox-backoff.ts';
+import { FirefoxBackoff, isFirefox } from './firefox-backoff.ts';
 import type { WsOptions } from './options.ts';
 
 /**
@@ -38,8 +38,7 @@ function webSocketTransport(factoryName: string, schemes: readonly string[], opt
         `options of the ${factoryName} transport: ${name} is not available in a browser`,
       );
   return (context) => {
-    const isFirefox = globalThis.navigator?.userAgent?.includes('Firefox/');
-    const backoff = isFirefox ? new FirefoxBackoff(context.runtime) : undefined;
+    const backoff = isFirefox() ? new FirefoxBackoff(context.runtime) : undefined;
     return {
       schemes,
       withTls: { ws: 'wss' },
