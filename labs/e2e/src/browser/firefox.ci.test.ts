@@ -11,6 +11,7 @@ import { launchFirefox, needsFirefox } from './firefox.ts';
 // The objects that the example page exposes for the browser's console.
 declare const client: Client;
 declare const seat: () => Grant | undefined;
+declare const addEventListener: EventTarget['addEventListener'];
 
 /** Longer than any wait of these tests, so that a seat is never freed by its lease. */
 const leaseSeconds = 600;
