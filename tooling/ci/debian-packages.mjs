@@ -73,6 +73,7 @@ const debianPackages = {
   buildah: 'buildah',
   slapd: 'slapd',
   ldapmodify: 'ldap-utils',
+  dscreate: '389-ds-base',
   ldbadd: 'ldb-tools',
   'docker-compose': 'docker-compose',
 };

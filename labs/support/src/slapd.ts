@@ -42,10 +42,10 @@ const userEntry = (user: string) =>
   `dn: uid=${user},${slapdBase}\nobjectClass: inetOrgPerson\nuid: ${user}\ncn: ${user}\nsn: ${user}\n\n`;
 
 /**
- * Starts a server. The passwords of the accounts `cn=reader` and `cn=limited` are `reader-password` and
- * `limited-password`. Only the first may list more than 500 entries, in pages. The server accepts a bind without TLS, so
- * that a test can see a client that tries one. Access rules hide an entry with `description: hidden`, and the login
- * name and members of one with `description: private`.
+ * Starts a server. The password of an account `cn=NAME` is `NAME-password`. `cn=reader` may list any number of entries
+ * in pages, `cn=limited` only 500, and a search of `cn=capped` may not even examine more. The server accepts a bind
+ * without TLS, so that a test can see a client that tries one. Access rules hide an entry with `description: hidden`,
+ * and the login name and members of one with `description: private`.
  */
 export async function startSlapd(options: SlapdOptions = {}): Promise<Slapd> {
   const directory = await TemporaryDirectory.make();
@@ -95,7 +95,7 @@ function entriesOf({ groups = {}, ldif = '' }: SlapdOptions, users: ReadonlySet<
   const group = ([name, members]: [string, readonly string[]]) =>
     `dn: cn=${name},${slapdBase}\nobjectClass: groupOfNames\ncn: ${name}\nmember:\n${members.map((user) => `member: uid=${user},${slapdBase}\n`).join('')}\n`;
   const entries = [
-    ...['reader', 'limited'].map(account),
+    ...['reader', 'limited', 'capped'].map(account),
     ...[...users].map(userEntry),
     ...Object.entries(groups).map(group),
   ];
@@ -119,6 +119,7 @@ async function writeDatabase(directory: TemporaryDirectory, entries: string): Pr
     'dbnosync',
     'index objectClass,cn,uid eq',
     `limits dn.exact=cn=reader,${slapdBase} size.soft=500 size.hard=500 size.prtotal=unlimited`,
+    `limits dn.exact=cn=capped,${slapdBase} size.unchecked=500`,
     'access to attrs=userPassword by anonymous auth',
     'access to filter=(description=hidden) by * none',
     'access to filter=(description=private) attrs=uid,member,memberUid by * none',

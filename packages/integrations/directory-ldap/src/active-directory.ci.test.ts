@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ldapLimits } from './options.ts';
+import type { IsolatedServer } from './testing/isolated-server.ts';
 import { readGroup, unreadableOf } from './testing/ldap-client.ts';
-import { type Samba, sambaUsers, startSamba, whyNoSamba } from './testing/samba.ts';
+import { sambaUsers, startSamba, whyNoSamba } from './testing/samba.ts';
 
 const user = (cn: string, name = cn, more = 'userAccountControl: 544') =>
   `dn: CN=${cn},${sambaUsers}\nobjectClass: user\nsAMAccountName: ${name}\n${more}\n`;
@@ -37,7 +38,7 @@ describe.skipIf(whyNoSamba)(
   `Samba as a domain controller${whyNoSamba ? ` (${whyNoSamba})` : ''}`,
   { timeout: 120_000 },
   () => {
-    let samba: Samba;
+    let samba: IsolatedServer;
     beforeAll(async () => {
       samba = await startSamba(ldif, commands);
     }, 300_000);

@@ -1,5 +1,11 @@
 import type { DirectoryMember, GroupReading } from '@lic/interfaces';
-import { AdminLimitExceededError, InsufficientAccessError, InvalidDNSyntaxError, SizeLimitExceededError } from 'ldapts';
+import {
+  AdminLimitExceededError,
+  InsufficientAccessError,
+  InvalidDNSyntaxError,
+  SizeLimitExceededError,
+  UnwillingToPerformError,
+} from 'ldapts';
 import { isReferral, type LdapConnection } from './connection.ts';
 import { allOf, anyOf, equals, groupFilter, isGroup, valuesOf } from './entries.ts';
 import { ldapLimits } from './options.ts';
@@ -98,7 +104,11 @@ function reasonOf(error: unknown): string | undefined {
   if (isReferral(error)) return 'The directory returned a referral for this group, but lic does not follow referrals.';
   if (error instanceof InsufficientAccessError) return 'The bind account does not have permission to read this group.';
   if (error instanceof InvalidDNSyntaxError) return 'The group name is not a valid distinguished name.';
-  if (error instanceof SizeLimitExceededError || error instanceof AdminLimitExceededError)
+  if (error instanceof SizeLimitExceededError)
     return "The group's member list exceeds the bind account's size limit. Raise that account's limit for paged searches.";
+  if (error instanceof AdminLimitExceededError)
+    return "A search for this group exceeds an administrative limit of the directory, such as the look-through limit. Raise the bind account's limits for paged searches.";
+  if (error instanceof UnwillingToPerformError)
+    return `The directory refused a search for this group (${error.message.trim()}). Its log shows which one.`;
   return undefined;
 }

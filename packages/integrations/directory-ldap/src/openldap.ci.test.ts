@@ -125,6 +125,13 @@ describe.skipIf(whyNoSlapd)(`OpenLDAP${whyNoSlapd ? ` (${whyNoSlapd})` : ''}`, {
     expect(await readGroup(limited, 'staff')).toContain('size limit');
   });
 
+  // The search that only saves requests failed the group.
+  it('reads listed members beyond the limit on examined entries', async () => {
+    const capped = { ...options, bind: { dn: `cn=capped,${base}`, password: 'capped-password' } };
+    expect(await readGroup(capped, 'big')).toEqual(many.toSorted());
+    expect(await readGroup(capped, 'staff')).toContain('look-through limit');
+  });
+
   it('takes a name as text, and tells a missing group from mistakes', async () => {
     for (const name of ['desing', 'des*', 'x)(cn', `cn=desing,${base}`])
       expect(await readGroup(options, name)).toBe('missing');

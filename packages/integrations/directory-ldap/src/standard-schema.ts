@@ -1,5 +1,5 @@
 import { dayMs } from '@lic/interfaces';
-import { type Entry, PresenceFilter, SizeLimitExceededError } from 'ldapts';
+import { type Entry, PresenceFilter, ResultCodeError } from 'ldapts';
 import type { LdapConnection } from './connection.ts';
 import { allOf, anyOf, equals, groupFilter, hasClass, isGroup, leadingValue, partsOf, valuesOf } from './entries.ts';
 import { type LdapOptions, ldapLimits } from './options.ts';
@@ -92,7 +92,7 @@ export class StandardSchema implements Schema {
     this.#targets.set(dn.toLowerCase(), entry === undefined ? 'unreadable' : this.#targetOf(entry));
   }
 
-  /** Only saves requests: members that it misses, because of a size limit or another spelling, are looked up. */
+  /** Only saves requests: members that it misses, because of a server's limits or another spelling, are looked up. */
   async #listAll(): Promise<void> {
     if (this.#isListed) return;
     this.#isListed = true;
@@ -101,7 +101,7 @@ export class StandardSchema implements Schema {
       for await (const entry of this.#connection.search(filter, this.#attributes))
         this.#targets.set(entry.dn.toLowerCase(), this.#targetOf(entry));
     } catch (error) {
-      if (!(error instanceof SizeLimitExceededError)) throw error;
+      if (!(error instanceof ResultCodeError)) throw error;
     }
   }
 
