@@ -1,8 +1,9 @@
-import { errorMessage, LicError, type SharedJoin } from '@lic/interfaces';
+import { errorMessage, isLicError, LicError, type SharedJoin } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import { Gateway } from './gateway/gateway.ts';
 import { EtcdRefusal } from './gateway/refusal.ts';
 import { createdAt, put, read, transact } from './gateway/transaction.ts';
+import { troubleOf } from './gateway/trouble.ts';
 import { keysOf } from './keys.ts';
 import type { EtcdSettings } from './options.ts';
 
@@ -32,14 +33,11 @@ export async function joinTriad(settings: EtcdSettings, join: SharedJoin): Promi
         return recordIn(reads[0]?.found[0]?.value, settings.namespace);
       } catch (error) {
         signal.throwIfAborted();
-        if (error instanceof EtcdRefusal && error.remedy !== 'space')
-          throw refused(
-            `etcd denied access to this server: ${error.message}. Its user must be able to read and write ` +
-              `"${settings.namespace}/".`,
-            error,
-          );
-        if (error instanceof LicError && error.code === 'CONSENSUS_REFUSED') throw error;
-        join.onWaiting(`The server is waiting for etcd: ${errorMessage(error)}`);
+        if (isLicError(error, 'CONSENSUS_REFUSED')) throw error;
+        if (error instanceof EtcdRefusal && isPermanent(error, settings)) throw refused(denial(error, settings), error);
+        const isDenied = error instanceof EtcdRefusal && error.remedy === 'permission';
+        const reason = isDenied ? denial(error, settings) : `The server is waiting for etcd: ${errorMessage(error)}`;
+        join.onWaiting(reason, troubleOf(error).cause);
         await sleep(runtime, askMs / 4, { signal });
         signal.throwIfAborted();
       }
@@ -47,6 +45,15 @@ export async function joinTriad(settings: EtcdSettings, join: SharedJoin): Promi
   } finally {
     gateway.close();
   }
+}
+
+/** Whether the server's configuration has to change, as opposed to something in etcd. */
+function isPermanent({ remedy }: EtcdRefusal, { user }: EtcdSettings): boolean {
+  return remedy === 'permission' ? user === undefined : remedy !== 'space';
+}
+
+function denial({ message }: EtcdRefusal, { namespace }: EtcdSettings): string {
+  return `etcd denied access to this server: ${message}. Its user must be able to read and write "${namespace}/".`;
 }
 
 function recordIn(value: Buffer | undefined, namespace: string): Uint8Array {

@@ -17,6 +17,9 @@ export interface Cause<Code extends string = string> {
  * - `DISK_FULL`: its disk is full. The write is retried automatically.
  * - `IDENTITY_IN_USE`: another process has its identity key.
  * - `FORMING`: it only waits for the other servers of a new triad.
+ * - `SHARED_LOG_REFUSED`: the service of its shared log responds, but rejects its requests.
+ * - `SHARED_LOG_REPLACED`: another instance of that service responds than before, as after some restores. The server
+ *   ignores that instance until it is recovered, repaired or restarted.
  * - `OTHER`: anything else.
  */
 export type TroubleCode =
@@ -26,6 +29,8 @@ export type TroubleCode =
   | 'DISK_FULL'
   | 'IDENTITY_IN_USE'
   | 'FORMING'
+  | 'SHARED_LOG_REFUSED'
+  | 'SHARED_LOG_REPLACED'
   | 'OTHER';
 
 /** The cause of a trouble that an error has brought about, and that ends once a retry succeeds. */

@@ -295,8 +295,8 @@ export interface SharedJoin {
   readonly proposal: Uint8Array;
   /** If it aborts, the promise rejects with its reason, and the call's connections are closed. */
   readonly signal: AbortSignal;
-  /** Called whenever the reason for waiting changes, with a sentence for status and log. */
-  onWaiting(reason: string): void;
+  /** Called whenever the reason for waiting changes, with a sentence for status and log, and perhaps its cause. */
+  onWaiting(reason: string, cause?: Cause<TroubleCode>): void;
 }
 
 /**

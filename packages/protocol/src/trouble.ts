@@ -15,6 +15,8 @@ const knownCodes: Readonly<Record<TroubleCode, true>> = {
   DISK_FULL: true,
   IDENTITY_IN_USE: true,
   FORMING: true,
+  SHARED_LOG_REFUSED: true,
+  SHARED_LOG_REPLACED: true,
   OTHER: true,
 };
 

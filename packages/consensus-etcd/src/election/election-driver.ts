@@ -2,6 +2,7 @@ import type { Logger, Runtime, Timer } from '@lic/interfaces';
 import type { Gateway } from '../gateway/gateway.ts';
 import { EtcdRefusal } from '../gateway/refusal.ts';
 import { createdAt, modifiedAt, put, read, remove, type Transaction, touch, transact } from '../gateway/transaction.ts';
+import { type Trouble, troubleOf } from '../gateway/trouble.ts';
 import type { Keys } from '../keys.ts';
 import { type ElectionConfig, ElectionCore, type ElectionInput, type ElectionStep } from './election-core.ts';
 import { challengeValue, type ElectionView, holderValue, viewOf } from './election-view.ts';
@@ -28,7 +29,7 @@ export interface ElectionDriverParts {
   /** An input may have changed the leader. */
   onStep(input: ElectionInput): void;
   /** etcd refused a transaction. */
-  onRefused(why: string): void;
+  onRefused(trouble: Trouble): void;
 }
 
 /** Carries out the decisions of a {@link ElectionCore}, one transaction at a time. */
@@ -102,7 +103,7 @@ export class ElectionDriver {
       if (signal.aborted) return;
       backoffMs = retryMs;
       // An expired lease is replaced anyway.
-      if (error instanceof EtcdRefusal && error.remedy !== 'lease') onRefused(`etcd refuses: ${error.message}`);
+      if (error instanceof EtcdRefusal && error.remedy !== 'lease') onRefused(troubleOf(error));
     }
     if (backoffMs === 0) {
       this.#isBusy = false;

@@ -19,6 +19,7 @@ import { Heartbeats } from '../election/heartbeats.ts';
 import { Lease } from '../election/lease.ts';
 import { offerLeadership } from '../election/transfer-offer.ts';
 import { Gateway } from '../gateway/gateway.ts';
+import type { Trouble } from '../gateway/trouble.ts';
 import { type Keys, keysOf } from '../keys.ts';
 import { decodeMembers, encodeMembers } from '../log/batch.ts';
 import { LogFeed } from '../log/log-feed.ts';
@@ -62,7 +63,7 @@ export class EtcdEngine<Result> implements Engine {
   #fenced: string | null = null;
   #suspended: string | null = null;
   /** The reason why etcd refuses requests now. */
-  #refusal: string | null = null;
+  #refusal: Trouble | null = null;
   #tick: Timer | undefined;
 
   constructor(
@@ -135,7 +136,7 @@ export class EtcdEngine<Result> implements Engine {
       lease: () => this.#lease.id,
       onView: (view) => this.#feed.see(view),
       onStep: (input) => this.#trackLeadership(input),
-      onRefused: (why) => this.#onRefused(why),
+      onRefused: (trouble) => this.#onRefused(trouble),
     });
     this.#lease = new Lease({
       gateway,
@@ -177,7 +178,16 @@ export class EtcdEngine<Result> implements Engine {
   }
 
   get trouble(): string | null {
-    return this.#fenced ?? this.#suspended ?? this.#refusal ?? (this.#hasContact() ? null : this.#gateway.trouble);
+    return this.#fenced ?? this.#suspended ?? this.#etcdTrouble?.text ?? null;
+  }
+
+  get troubleCause(): Engine['troubleCause'] {
+    return this.#isFenced ? undefined : this.#etcdTrouble?.cause;
+  }
+
+  /** A refusal is kept until the log grows, so the reason for a lack of contact is newer. */
+  get #etcdTrouble(): Trouble | null {
+    return (this.#hasContact() ? null : this.#gateway.trouble) ?? this.#refusal;
   }
 
   get state(): ConsensusState {
@@ -365,8 +375,8 @@ export class EtcdEngine<Result> implements Engine {
         this.#confirmReads();
       },
       onView: (view) => this.#feed.see(view),
-      onRefused: (why) => {
-        this.#onRefused(why);
+      onRefused: (trouble) => {
+        this.#onRefused(trouble);
         this.#election.step({ kind: 'over' });
       },
     });
@@ -457,9 +467,10 @@ export class EtcdEngine<Result> implements Engine {
   }
 
   /** etcd refuses requests: it has no space left, or this server has no write permission. */
-  #onRefused(why: string): void {
-    if (this.#refusal === null) this.#context.logger.error('etcd rejects requests from this server', { why });
-    this.#refusal = why;
+  #onRefused(trouble: Trouble): void {
+    if (this.#refusal === null)
+      this.#context.logger.error('etcd rejects requests from this server', { why: trouble.text });
+    this.#refusal = trouble;
     this.#events.onChange();
   }
 

@@ -9,10 +9,11 @@ import { until } from '@lic/support/waiting';
 import { beforeEach, expect, it } from 'vitest';
 import { challengeValue } from '../election/election-view.ts';
 import { Gateway } from '../gateway/gateway.ts';
-import { put, transact } from '../gateway/transaction.ts';
+import { put, read, transact } from '../gateway/transaction.ts';
 import { keysOf } from '../keys.ts';
 import { type LocalCluster, startLocalCluster } from '../local-cluster/local-cluster.ts';
 import { settingsOf } from '../options.ts';
+import { root, turnOnAuthentication, user } from '../testing/authentication.ts';
 import { describeEtcd } from '../testing/describe-etcd.ts';
 import { startEtcdProxy } from '../testing/etcd-proxy.ts';
 import { patientTiming } from '../testing/test-context.ts';
@@ -41,10 +42,11 @@ describeEtcd('an etcd that is restored from a backup with the whole log', () => 
   });
 
   /** Saves a backup. The returned function restores it. Its options override those that keep the cluster's id. */
-  async function backUp(): Promise<(...options: string[]) => Promise<void>> {
+  async function backUp(...login: string[]): Promise<(...options: string[]) => Promise<void>> {
     const member = cluster.members[0]!;
     const inDirectory = { cwd: directory };
-    const etcdctl = (...args: string[]) => run('etcdctl', ['--endpoints', member.endpoint, ...args], inDirectory);
+    const etcdctl = (...args: string[]) =>
+      run('etcdctl', ['--endpoints', member.endpoint, ...login, ...args], inDirectory);
     const { stdout } = await etcdctl('member', 'list');
     const [, , name, peerUrl] = stdout.split(', ');
     const sameCluster = [
@@ -120,6 +122,21 @@ describeEtcd('an etcd that is restored from a backup with the whole log', () => 
     await servers.agreeOn('after');
   });
 
+  // Each request timed out, and the token was kept forever.
+  it('fetches a new token, since the restored cluster never answers to the old one', async () => {
+    await raiseRevision();
+    const { endpoints } = cluster;
+    const anybody = new Gateway(settingsOf({ endpoints, limits: { attemptMs: 2_000 } }), runtime, silentLogger);
+    await turnOnAuthentication(anybody);
+    anybody.close();
+    const gateway = new Gateway(settingsOf({ endpoints, user }), runtime, silentLogger);
+    const look = () => transact(gateway, { compare: [], success: [read('ours/key')] }, { forMs: 30_000 });
+    await look();
+    const restore = await backUp(`--user=${root.name}:${root.password}`, '--command-timeout=60s', '--dial-timeout=60s');
+    await restore();
+    await expect(look().finally(() => gateway.close())).resolves.toMatchObject({ succeeded: true });
+  });
+
   // CI runs this file again on etcd 3.5.
   if (hasEtcdutl)
     it('uses no term again with --bump-revision', async () => {
@@ -136,6 +153,20 @@ describeEtcd('an etcd that is restored from a backup with the whole log', () => 
 
     // Keep-alives of the restored lease counted as contact, although all other requests failed.
     await until('the server has stepped down', () => consensus.status().state === 'isolated');
-    await until('it says why', () => consensus.status().trouble?.includes('belongs to a different cluster') === true);
+    await until('it says why', () => consensus.status().troubleCause?.code === 'SHARED_LOG_REPLACED');
+    expect(consensus.status().trouble).toContain('belongs to a different cluster');
+  });
+
+  it('reports a new id, although a member that is down fails afterwards', async () => {
+    const gateway = new Gateway(settingsOf({ endpoints: cluster.endpoints }), runtime, silentLogger);
+    const askStatus = (forMs?: number) => gateway.call('/v3/maintenance/status', {}, forMs ? { forMs } : {});
+    const failAndGetCode = () => askStatus(500).catch(() => gateway.trouble?.cause?.code);
+    await askStatus();
+    const restore = await backUp();
+    await restore('--initial-cluster-token=another');
+    await until('the new id is seen', async () => (await failAndGetCode()) === 'SHARED_LOG_REPLACED');
+    await cluster.members[0]!.kill();
+    expect(await failAndGetCode()).toBe('SHARED_LOG_REPLACED');
+    gateway.close();
   });
 });

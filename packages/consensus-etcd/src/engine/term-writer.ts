@@ -1,8 +1,8 @@
-import { errorMessage, type Logger, type Runtime } from '@lic/interfaces';
+import type { Logger, Runtime } from '@lic/interfaces';
 import { type ElectionView, viewOf } from '../election/election-view.ts';
 import type { Gateway } from '../gateway/gateway.ts';
-import { EtcdRefusal } from '../gateway/refusal.ts';
 import { createdAt, put, read, touch, transact } from '../gateway/transaction.ts';
+import { type Trouble, troubleOf } from '../gateway/trouble.ts';
 import type { Keys } from '../keys.ts';
 import { encodeBatch, type NewEntry } from '../log/batch.ts';
 import type { LogFeed } from '../log/log-feed.ts';
@@ -31,7 +31,7 @@ export interface TermWriterParts {
   /** A transaction has read the election keys. */
   onView(view: ElectionView): void;
   /** etcd refuses the writes of this server, so the term can't continue. */
-  onRefused(why: string): void;
+  onRefused(trouble: Trouble): void;
 }
 
 /**
@@ -113,7 +113,7 @@ export class TermWriter {
       }
     } catch (error) {
       if (signal.aborted) return;
-      this.#parts.onRefused(error instanceof EtcdRefusal ? `etcd refuses: ${error.message}` : errorMessage(error));
+      this.#parts.onRefused(troubleOf(error));
     }
   }
 

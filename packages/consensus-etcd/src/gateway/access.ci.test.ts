@@ -3,12 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import { until } from '@lic/support/waiting';
 import forge from 'node-forge';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { etcd } from '../etcd.ts';
 import { type LocalCluster, startLocalCluster } from '../local-cluster/local-cluster.ts';
 import { settingsOf } from '../options.ts';
-import { turnOnAuthentication, user } from '../testing/authentication.ts';
+import { change, root, turnOnAuthentication, user } from '../testing/authentication.ts';
 import { describeEtcd } from '../testing/describe-etcd.ts';
 import { TestServers } from '../testing/test-servers.ts';
 import { Gateway } from './gateway.ts';
@@ -72,11 +73,31 @@ describeEtcd('etcd with TLS and passwords', () => {
   it.each([
     ['a wrong password', { user: { ...user, password: 'wrong' } }, /invalid user ID or password/],
     ['no user', { user: undefined }, /permission denied|user name is empty/],
-    ['a namespace of others', { namespace: 'theirs' }, /permission denied.*"theirs."/],
   ])('refuses %s permanently, and says why', async (_, more, why) => {
     await expect(joining(more)).rejects.toEqual(
       expect.objectContaining({ code: 'CONSENSUS_REFUSED', message: expect.stringMatching(why) }),
     );
+  });
+
+  // A server that had started before the grant stayed isolated.
+  it('is waited for until it grants access to the namespace', async () => {
+    const reports: unknown[][] = [];
+    const joined = etcd(options({ namespace: 'later' })).join({
+      runtime,
+      logger: silentLogger,
+      proposal: Buffer.from('record'),
+      signal: new AbortController().signal,
+      onWaiting: (...report) => void reports.push(report),
+    });
+    const isDenied = () => reports.find(([reason]) => /permission denied.*"later."/.test(String(reason)));
+    const report = await Promise.race([until('the denial is reported', isDenied), joined]);
+    expect(report[1]).toEqual({ code: 'SHARED_LOG_REFUSED' });
+
+    const admin = gatewayFor({ user: root, limits: { attemptMs: 2_000 } });
+    const perm = { permType: 'READWRITE', key: btoa('later/'), range_end: btoa('later0') };
+    await change(admin, 'role/grant', { name: 'lic', perm });
+    admin.close();
+    expect(Buffer.from(await joined).toString()).toBe('record');
   });
 
   it('whose certificate is not trusted is waited for, and the reason is reported', async () => {

@@ -79,6 +79,7 @@ describeEtcd('etcd whose users change while servers run', () => {
     const isTold = () =>
       seen().every(({ state, trouble }) => state === 'isolated' && trouble?.includes('permission denied'));
     await until('all say what etcd refuses', isTold, { seen });
+    await until('with a cause', () => seen().every(({ troubleCause }) => troubleCause?.code === 'SHARED_LOG_REFUSED'));
     await change(admin, 'user/grant', { user: user.name, role: 'lic' });
     await triad.propose('allowed again');
     await until('nobody is refused', () => seen().every(({ trouble }) => trouble === null), { seen });

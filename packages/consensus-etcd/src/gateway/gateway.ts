@@ -5,6 +5,7 @@ import type { EtcdSettings } from '../options.ts';
 import { Exchange } from './exchange.ts';
 import { EtcdRefusal, readAnswer } from './refusal.ts';
 import { TimeoutEstimator } from './timeout-estimator.ts';
+import { type Trouble, troubleOf } from './trouble.ts';
 
 /** Longest wait for one answer of one member. Milliseconds. */
 const attemptMsMax = 2_000;
@@ -12,6 +13,11 @@ const attemptMsMax = 2_000;
 const pauseMsMax = 200;
 /** New tokens of one call. While an administrator changes several users, each token may be outdated at once. */
 const newTokensMax = 10;
+/**
+ * A call that has timed out for this long fetches a new token. A simple token contains an index of etcd's log, and a
+ * member waits for that index before it answers. A restore resets the index. Milliseconds.
+ */
+const tokenSilenceMsMax = 2_000;
 
 export interface CallOptions {
   /** Gives up: the promise rejects. A request that was sent may yet take effect. */
@@ -45,7 +51,9 @@ export class Gateway {
   #token: Promise<string | undefined> | undefined;
   #clusterId: string | undefined;
   #answeredAt = Number.NEGATIVE_INFINITY;
-  #trouble: string | null = null;
+  #trouble: Trouble | null = null;
+  /** Another cluster has answered since the last answer of this one. Members that are down must not hide that. */
+  #otherCluster: Trouble | null = null;
   #hasLookedUp = false;
 
   constructor(settings: EtcdSettings, runtime: Runtime, logger: Logger) {
@@ -63,9 +71,9 @@ export class Gateway {
     return this.#answeredAt;
   }
 
-  /** Why the newest attempt failed; null if it succeeded. */
-  get trouble(): string | null {
-    return this.#trouble;
+  /** Why attempts fail; null if the newest one succeeded. */
+  get trouble(): Trouble | null {
+    return this.#otherCluster ?? this.#trouble;
   }
 
   /** The member that is in use. */
@@ -91,12 +99,14 @@ export class Gateway {
     if (!this.#hasLookedUp) await this.#lookUp(signal);
     const end = this.#runtime.monotonic() + forMs;
     let newTokens = 0;
+    let distrustTokenAt = this.#runtime.monotonic() + tokenSilenceMsMax;
     for (let attempt = 0; ; attempt += 1) {
       const round = Math.floor(attempt / endpoints.length);
       if (attempt > 0 && attempt % endpoints.length === 0)
         await sleep(this.#runtime, backoff(round, { min: 5, max: pauseMsMax }), { signal });
       const sentAt = this.#runtime.monotonic();
-      if (signal?.aborted || enough?.aborted || sentAt >= end) throw silent(this.#trouble ?? 'the call was aborted');
+      if (signal?.aborted || enough?.aborted || sentAt >= end)
+        throw silent(this.trouble?.text ?? 'the call was aborted');
       const timeoutMs = Math.max(attemptMs, this.#timeouts.for(text.length)) * 2 ** Math.min(round, 10);
       const withinMs = Math.round(Math.min(timeoutMs, attemptMsMax, end - sentAt));
       const { endpoint } = this;
@@ -105,7 +115,7 @@ export class Gateway {
         token = this.#tokenOf(path);
         const question = { endpoint, path, body: text, token: await token };
         const value = readAnswer(await this.#exchange.ask(question, withinMs, signal)) as Result;
-        this.#checkCluster(value);
+        this.#checkCluster(value, endpoint);
         this.#timeouts.took(this.#runtime.monotonic() - sentAt);
         this.#answered(sentAt);
         return value;
@@ -117,11 +127,11 @@ export class Gateway {
           newTokens < newTokensMax
         ) {
           newTokens += 1;
-          if (this.#token === token) this.#token = undefined;
+          this.#dropToken(token);
           continue;
         }
         if (error instanceof EtcdRefusal && error.remedy !== 'elsewhere') {
-          this.#trouble = `etcd refuses: ${error.message}`;
+          this.#trouble = troubleOf(error);
           throw error;
         }
         // The request for a token has tried all members.
@@ -129,10 +139,15 @@ export class Gateway {
         // A refused connection is fast, and does not show how long answers take.
         const isTimedOut = this.#runtime.monotonic() - sentAt >= withinMs;
         if (isTimedOut) this.#timeouts.took(withinMs);
+        if (isTimedOut && this.#runtime.monotonic() >= distrustTokenAt) {
+          this.#dropToken(token);
+          distrustTokenAt = this.#runtime.monotonic() + tokenSilenceMsMax;
+        }
         // The call's deadline may leave its last attempt only a few milliseconds. The failure before that attempt is
         // more informative.
         const isCutShort = isTimedOut && attempt > 0 && end - sentAt < Math.min(timeoutMs, attemptMsMax);
-        if (!isCutShort) this.#trouble = `etcd is not responding at ${endpoint.origin}: ${errorMessage(error)}`;
+        if (!isCutShort)
+          this.#trouble = { text: `etcd is not responding at ${endpoint.origin}: ${errorMessage(error)}` };
         this.#giveUp(endpoint, errorMessage(error));
       }
     }
@@ -150,7 +165,7 @@ export class Gateway {
       await this.#exchange.resolveAny(this.#settings.endpoints, signal);
     } catch (error) {
       if (signal?.aborted) return;
-      this.#trouble = `etcd can't be reached: ${errorMessage(error)}`;
+      this.#trouble = { text: `etcd can't be reached: ${errorMessage(error)}` };
     }
     this.#hasLookedUp = true;
   }
@@ -170,17 +185,20 @@ export class Gateway {
   #answered(sentAt: number): void {
     this.#answeredAt = Math.max(this.#answeredAt, sentAt);
     this.#trouble = null;
+    this.#otherCluster = null;
   }
 
   /** Endpoints of two clusters in one list would make two logs. */
-  #checkCluster(value: unknown): void {
+  #checkCluster(value: unknown, endpoint: URL): void {
     // The answer to a keep-alive is one message of a stream, which the gateway wraps in `result`.
     const { header, result } = value as RawAnswer & { readonly result?: RawAnswer };
     const id = (header ?? result?.header)?.cluster_id;
     if (id === undefined) return;
     this.#clusterId ??= id;
-    if (this.#clusterId !== id)
-      throw new Error(`it belongs to a different cluster (${id}) than the previous members (${this.#clusterId})`);
+    if (this.#clusterId === id) return;
+    const text = `etcd at ${endpoint.origin} belongs to a different cluster (${id}) than the previous members (${this.#clusterId})`;
+    this.#otherCluster ??= { text, cause: { code: 'SHARED_LOG_REPLACED' } };
+    throw new Error(text);
   }
 
   #tokenOf(path: string): Promise<string | undefined> | undefined {
@@ -198,11 +216,14 @@ export class Gateway {
         },
       );
       this.#token = token;
-      token.catch(() => {
-        if (this.#token === token) this.#token = undefined;
-      });
+      token.catch(() => this.#dropToken(token));
     }
     return this.#token;
+  }
+
+  /** Does nothing if another call has replaced the token already. */
+  #dropToken(token: Promise<string | undefined> | undefined): void {
+    if (this.#token === token) this.#token = undefined;
   }
 }
 

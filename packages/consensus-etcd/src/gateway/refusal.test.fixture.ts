@@ -37,7 +37,7 @@ export const recorded: readonly {
   },
   {
     to: 'a key of others',
-    remedy: 'nothing',
+    remedy: 'permission',
     answers: {
       '3.4.23': {
         status: 403,

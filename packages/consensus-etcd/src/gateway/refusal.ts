@@ -7,15 +7,16 @@ import { type Answer, noGateway } from './exchange.ts';
  * - `token`: a new token, since this one has expired, users were changed, or authentication was turned on.
  * - `lease`: a new lease, since this one has expired.
  * - `space`: an administrator who frees space.
+ * - `permission`: an administrator who grants it.
  * - `nothing`: every member would answer the same.
  */
-export type Remedy = 'elsewhere' | 'token' | 'lease' | 'space' | 'nothing';
+export type Remedy = 'elsewhere' | 'token' | 'lease' | 'space' | 'permission' | 'nothing';
 
 /** Keyed by gRPC status code, https://grpc.io/docs/guides/status-codes. All others: `elsewhere`. */
 const byCode: { readonly [code: number]: Remedy } = {
   3: 'nothing', // INVALID_ARGUMENT
   5: 'nothing', // NOT_FOUND
-  7: 'nothing', // PERMISSION_DENIED
+  7: 'permission', // PERMISSION_DENIED
   9: 'nothing', // FAILED_PRECONDITION
   11: 'nothing', // OUT_OF_RANGE
   16: 'token', // UNAUTHENTICATED

@@ -193,7 +193,8 @@ export class ServerRun {
     if (this.#stopping.signal.aborted) return;
     const message = errorMessage(error);
     status.waitingFor = message;
-    status.waitingCause = troubleCauseOf(error);
+    status.waitingCause =
+      errorCode(error) === 'CONSENSUS_REFUSED' ? { code: 'SHARED_LOG_REFUSED' } : troubleCauseOf(error);
     status.failure = { code: errorCode(error), message };
     logger.error('this server could not join its triad', { err: error });
     if (errorCode(error) !== 'STORE_FAILED' && !isTransient(error)) return;

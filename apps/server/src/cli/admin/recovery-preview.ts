@@ -84,7 +84,7 @@ const sharedConsequences = [
   "Lost log entries cannot be restored. Clients may still be using seats that were granted in those entries. Those clients' sessions will be closed (reason: recovered).",
   wait,
   borrows,
-  'If other servers are fenced, run `lic repair SERVER` for each of them so that they rejoin.',
+  'If other servers stay fenced or isolated, run `lic repair SERVER` for each of them so that they rejoin.',
   'If the log was restored into another cluster, keep the old cluster stopped. Otherwise, servers that are still connected to the old cluster could grant seats that are already in use.',
 ];
 

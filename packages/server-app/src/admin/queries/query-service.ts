@@ -4,6 +4,7 @@ import { type Clock, type Concurrency, ConcurrencyLimiter, LowPriorityScheduler,
 import type { QueryRequest } from '@lic/protocol';
 import { type Caller, describeActions, type LicenseFiles, type Licenses, type VerbResult } from '@lic/protocol/api';
 import type { ServerContext } from '../../cluster/replica/context.ts';
+import { mayHaveSeenRestore } from '../../cluster/replica/seen-restore.ts';
 import { inQuerySlices } from '../../options/query-slices.ts';
 import type { Administrators } from '../access/administrators.ts';
 import type { AdminOutcome } from '../verbs/verbs.ts';
@@ -169,7 +170,7 @@ export class QueryService {
     const { lastIndex = 0, appliedIndex = 0 } = status.consensus?.status() ?? {};
     const facts = { isLogShared, unappliedEntries: Math.max(0, lastIndex - appliedIndex) };
     // Such a server continues from the restored log, which it has not read yet.
-    const willReread = isLogShared && status.view().state === 'fenced';
+    const willReread = isLogShared && mayHaveSeenRestore(status.view());
     if (willReread || ledger.summary().licenseHash === null) return facts;
     return { ...facts, opening: ledger.openingTimesAfterRecovery() };
   }

@@ -1,4 +1,4 @@
-import { notice } from '@lic/protocol';
+import { type Notice, notice, type StatusReport } from '@lic/protocol';
 import { expect, it } from 'vitest';
 import { sharedLogAdvice } from './shared-log-advice.ts';
 
@@ -13,3 +13,31 @@ it.each([notice('OTHER_INSTANCE', ''), { ...notice('LINK_REFUSED', ''), id: 'LIN
     expect(sharedLogAdvice(about, { quorum: true, servers: [] })).toMatch(/^Decide which of the two shared logs/);
   },
 );
+
+type Server = StatusReport['servers'][number];
+
+const isolated = (name: string, code: string) =>
+  ({ name, state: 'isolated', trouble: 'Reworded.', troubleCause: { code } }) as Server;
+const aboutTriad = notice('NO_QUORUM', '');
+const aboutBirch: Notice = { ...notice('SERVER_TROUBLE', ''), server: 'birch' };
+
+// These servers were said to resume automatically, which they never do.
+it('advises one recovery and then repairs if the service was replaced', () => {
+  const birch = isolated('birch', 'SHARED_LOG_REPLACED');
+  const before = { quorum: false, servers: [isolated('ash', 'OTHER'), birch] };
+  expect(sharedLogAdvice(aboutTriad, before)).toContain('run `lic recover birch`.');
+  expect(sharedLogAdvice(aboutBirch, before)).toContain('run `lic repair birch` once there is a leader.');
+
+  // Birch reports no quorum, since it does not follow the recovered log.
+  const after = { quorum: false, servers: [{ name: 'ash', state: 'in-control' } as Server, birch] };
+  for (const about of [aboutTriad, aboutBirch])
+    expect(sharedLogAdvice(about, after)).toContain('run `lic repair birch`. Otherwise');
+});
+
+it.each([
+  ['SHARED_LOG_REFUSED', /rejects requests.*credentials/],
+  ['OTHER', /running and reachable/],
+])('tells a refusal from an outage by the cause %s', (code, advice) => {
+  const states = { quorum: false, servers: [isolated('birch', code)] };
+  for (const about of [aboutTriad, aboutBirch]) expect(sharedLogAdvice(about, states)).toMatch(advice);
+});

@@ -1,9 +1,14 @@
-import { commandWord, type Notice, type StatusReport } from '@lic/protocol';
+import { commandWord, type Notice, type StatusReport, troubleCodeOf } from '@lic/protocol';
+import { mayHaveSeenRestore } from '../../cluster/replica/seen-restore.ts';
 
 type States = Pick<StatusReport, 'quorum' | 'servers'>;
+type Server = States['servers'][number];
+type RestoreStep = 'recover' | 'repair' | 'repairLater';
 
 const unreachableAdvice =
-  'Make sure that the service that stores the shared log is running and reachable. The servers then resume automatically.';
+  'Make sure that the service that stores the shared log is running and reachable. The servers then resume automatically. If you change the configuration of a server, restart that server.';
+const refusedAdvice =
+  "The service that stores the shared log rejects requests. If it is full or a permission is missing, fix that in the service. If the credentials are wrong, correct them in each server's configuration. Then restart any server that is still isolated.";
 
 /** The advice of a notice for servers on a shared log, where one server suffices, if it differs from the usual one. */
 export function sharedLogAdvice({ id, code, server }: Notice, { quorum, servers }: States): string | undefined {
@@ -12,12 +17,29 @@ export function sharedLogAdvice({ id, code, server }: Notice, { quorum, servers 
     return 'Decide which of the two shared logs to keep. Configure every server to use that log, and restart the servers that you changed. The other log is left unchanged.';
   if (code !== 'NO_QUORUM' && code !== 'SERVER_TROUBLE') return undefined;
   const concerned = servers.filter(({ name }) => server === undefined || name === server);
-  const fenced = concerned.find(({ state }) => state === 'fenced');
-  if (fenced === undefined) return concerned.some(({ state }) => state === 'isolated') ? unreachableAdvice : undefined;
-  const name = commandWord(fenced.name);
-  // One recovery is enough, so only the notice about the whole triad advises it.
-  if (code === 'NO_QUORUM')
-    return `If the shared log was restored from a backup, run \`lic recover ${name}\`. Otherwise, see the notice for each server in \`lic status\`.`;
-  const when = quorum ? '' : ' once there is a leader';
-  return `If the shared log was restored from a backup, run \`lic repair ${name}\`${when}. Otherwise, check the log output on ${fenced.name} for errors.`;
+  const restored = concerned.find(mayHaveSeenRestore);
+  // One recovery is enough, so only the notice about the whole triad advises it, and only if no server leads.
+  const hasLeader = quorum || servers.some(({ state }) => state === 'in-control');
+  if (restored !== undefined) return restoreAdvice(restored, stepAfterRestore(code, hasLeader));
+  const isolated = concerned.filter(({ state }) => state === 'isolated');
+  if (isolated.some((each) => troubleCodeOf(each) === 'SHARED_LOG_REFUSED')) return refusedAdvice;
+  return isolated.length > 0 ? unreachableAdvice : undefined;
+}
+
+function stepAfterRestore(code: 'NO_QUORUM' | 'SERVER_TROUBLE', hasLeader: boolean): RestoreStep {
+  if (hasLeader) return 'repair';
+  return code === 'NO_QUORUM' ? 'recover' : 'repairLater';
+}
+
+function restoreAdvice(server: Server, step: RestoreStep): string {
+  const name = commandWord(server.name);
+  const ifRestored = 'If the shared log was restored from a backup, run';
+  if (step === 'recover')
+    return `${ifRestored} \`lic recover ${name}\`. Otherwise, see the notice for each server in \`lic status\`.`;
+  const when = step === 'repairLater' ? ' once there is a leader' : '';
+  const otherwise =
+    server.state === 'fenced'
+      ? `check the log output on ${server.name} for errors`
+      : `make sure that the configuration of ${server.name} lists only members of the original cluster, and restart it`;
+  return `${ifRestored} \`lic repair ${name}\`${when}. Otherwise, ${otherwise}.`;
 }

@@ -52,11 +52,11 @@ export class SharedLogBackend implements LogBackend {
     const members = endpoints.map(({ id }) => ({ id, incarnation: sharedIncarnation }));
     const own = { formation: { instance: generateId(runtime), members }, licenseHash, isNew: this.#isNew };
     let lastReason = '';
-    const report = (reason: string): void => {
+    const report: JoinParts['onWaiting'] = (reason, cause) => {
       if (reason === lastReason) return;
       lastReason = reason;
       logger.warn('waiting for the shared log', { reason });
-      onWaiting(reason);
+      onWaiting(reason, cause);
     };
     const record = await consensus.join({ runtime, logger, proposal: encodeRecord(own), signal, onWaiting: report });
     const formed = decodeRecord(record);

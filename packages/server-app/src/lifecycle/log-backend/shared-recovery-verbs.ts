@@ -4,6 +4,7 @@ import { rejoinRefusal } from '../../admin/recovery/rejoin-target.ts';
 import { conditionOf } from '../../admin/recovery/server-condition.ts';
 import type { OutcomeOf } from '../../admin/verbs/verbs.ts';
 import { restartAsIs } from '../../cluster/replica/restart-request.ts';
+import { mayHaveSeenRestore } from '../../cluster/replica/seen-restore.ts';
 
 /** The verbs of a server with a shared log. It has no data directory that could be damaged or formed. */
 export class SharedRecoveryVerbs implements RecoveryVerbs {
@@ -41,12 +42,12 @@ export class SharedRecoveryVerbs implements RecoveryVerbs {
     const { view, status, isDuplicated } = conditionOf(this.#parts.status);
     const { state } = view;
     // A server is also fenced when the license does not name it, or when another process has its identity.
-    const trouble = state === 'fenced' && !isDuplicated ? (status?.trouble ?? null) : null;
+    const trouble = mayHaveSeenRestore(view) && !isDuplicated ? (status?.trouble ?? null) : null;
     if (state === 'in-control') await recover();
     else if (trouble !== null)
       restart({ ...restartAsIs(`An operator has recovered ${server}. ${trouble}`), isRecovering: true });
     else {
-      const why = `${server} is ${state}. To recover a shared log, specify the leader, or a server that is fenced because of lost entries (\`lic status\`).`;
+      const why = `${server} is ${state}. To recover a shared log, specify the leader, or a server that has noticed the restore (\`lic status\`).`;
       throw new LicError('RECOVER_NOT_POSSIBLE', why, { details: { server, state } });
     }
     return {
