@@ -17,7 +17,7 @@ const newTokensMax = 10;
  * A call that has timed out for this long fetches a new token. A simple token contains an index of etcd's log, and a
  * member waits for that index before it answers. A restore resets the index. Milliseconds.
  */
-const tokenSilenceMsMax = 2_000;
+const tokenSilenceMsMax = 4_000;
 
 export interface CallOptions {
   /** Gives up: the promise rejects. A request that was sent may yet take effect. */
@@ -49,6 +49,7 @@ export class Gateway {
   readonly #timeouts: TimeoutEstimator;
   #at: number;
   #token: Promise<string | undefined> | undefined;
+  #isReplacingToken = false;
   #clusterId: string | undefined;
   #answeredAt = Number.NEGATIVE_INFINITY;
   #trouble: Trouble | null = null;
@@ -139,8 +140,8 @@ export class Gateway {
         // A refused connection is fast, and does not show how long answers take.
         const isTimedOut = this.#runtime.monotonic() - sentAt >= withinMs;
         if (isTimedOut) this.#timeouts.took(withinMs);
-        if (isTimedOut && this.#runtime.monotonic() >= distrustTokenAt) {
-          this.#dropToken(token);
+        if (isTimedOut && token !== undefined && this.#runtime.monotonic() >= distrustTokenAt) {
+          void this.#replaceToken(signal);
           distrustTokenAt = this.#runtime.monotonic() + tokenSilenceMsMax;
         }
         // The call's deadline may leave its last attempt only a few milliseconds. The failure before that attempt is
@@ -205,20 +206,36 @@ export class Gateway {
     const { user } = this.#settings;
     if (user === undefined || path === authenticatePath) return undefined;
     if (this.#token === undefined) {
-      // etcd checks passwords slowly on purpose.
-      const options = { forMs: attemptMsMax, attemptMs: attemptMsMax };
-      const token = this.call<{ token: string }>(authenticatePath, user, options).then(
-        (answer) => answer.token,
-        (error: unknown) => {
-          // As in etcd's own clients, a cluster without authentication needs no password.
-          if (errorMessage(error).includes('authentication is not enabled')) return undefined;
-          throw error;
-        },
-      );
+      const token = this.#authenticate(user);
       this.#token = token;
       token.catch(() => this.#dropToken(token));
     }
     return this.#token;
+  }
+
+  /** The old token stays in use meanwhile: the cluster may only be overloaded, and too slow to check a password. */
+  async #replaceToken(signal: AbortSignal | undefined): Promise<void> {
+    const { user } = this.#settings;
+    if (user === undefined || this.#isReplacingToken) return;
+    this.#isReplacingToken = true;
+    try {
+      this.#token = Promise.resolve(await this.#authenticate(user, signal));
+    } catch {
+      // The failure is recorded as the trouble, and the call that timed out tries again.
+    }
+    this.#isReplacingToken = false;
+  }
+
+  async #authenticate(user: NonNullable<EtcdSettings['user']>, signal?: AbortSignal): Promise<string | undefined> {
+    // etcd checks passwords slowly on purpose.
+    const options = { forMs: attemptMsMax, attemptMs: attemptMsMax, ...(signal && { signal }) };
+    try {
+      return (await this.call<{ token: string }>(authenticatePath, user, options)).token;
+    } catch (error) {
+      // As in etcd's own clients, a cluster without authentication needs no password.
+      if (errorMessage(error).includes('authentication is not enabled')) return undefined;
+      throw error;
+    }
   }
 
   /** Does nothing if another call has replaced the token already. */
