@@ -33,7 +33,8 @@ describeEtcd('an etcd that is restored from a backup with the whole log', () => 
   beforeEach(async ({ skip }) => {
     skip(spawnSync('etcdctl', ['version']).status !== 0, 'needs etcd-client');
     directory = await mkdtemp(join(tmpdir(), 'lic-etcd-restore-'));
-    const args = ['--data-dir', join(directory, 'data'), '--initial-cluster-token', clusterToken];
+    // At the default cost, a busy machine takes seconds to check a password.
+    const args = ['--data-dir', join(directory, 'data'), '--initial-cluster-token', clusterToken, '--bcrypt-cost=4'];
     cluster = await startLocalCluster({ runtime, members: 1, args });
     return async () => {
       await cluster.stop();
