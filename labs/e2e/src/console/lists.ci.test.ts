@@ -130,7 +130,9 @@ describe.skipIf(needsChromium !== '')(`the lists of the console${needsChromium}`
     await table.press('End');
     expect(await textOf(focusedRow(total))).toContain('zzz');
     expect(await table.getByRole('row').count()).toBeLessThan(50);
-    expect((await focusedRow(total).boundingBox())?.height).toBeLessThan(36);
+    // The long host name is cut short, except in the selected row.
+    expect((await table.locator(`[aria-rowindex="${total - 1}"]`).boundingBox())?.height).toBeLessThan(36);
+    expect((await focusedRow(total).boundingBox())?.height).toBeGreaterThan(36);
     expect(await tab.flaws()).toEqual([]);
 
     const { keyboard } = tab.page;
