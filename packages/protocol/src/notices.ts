@@ -35,7 +35,10 @@ export function noticeFromSentence(sentence: string): Notice {
   return notice('OTHER', sentence, { about: withoutNumbers(sentence) });
 }
 
-const entries: ReadonlyMap<string, NoticeCodeEntry> = new Map(Object.entries(noticeCodes));
+// The annotations let the console's bundle leave out the table.
+const entries: ReadonlyMap<string, NoticeCodeEntry> = /* @__PURE__ */ new Map(
+  /* @__PURE__ */ Object.entries(noticeCodes),
+);
 
 /**
  * What a caller without a role sees of a notice. Unless its code is declared with `isPublic`, the id, the text and the
