@@ -10,7 +10,7 @@ it.skipIf(needsChromium !== '')(`the address that the demo prints opens its over
   await using site = await Site.demo();
   if (isGenerating && (await site.triad.healthyLeader()) !== 1) await site.admin({ verb: 'transfer', to: 'primary' });
   await using tab = await site.open(`${site.urlOf(1)}#token=${site.triad.token}`, {
-    viewport: { width: 1280, height: 684 },
+    viewport: { width: 1280, height: 1032 },
   });
   await tab.card('Tools').getByText('olga').waitFor();
   await tab.row('Features', 'compare').getByRole('img').waitFor();
