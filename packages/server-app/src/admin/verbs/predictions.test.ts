@@ -2,7 +2,7 @@ import { LedgerFixture } from '@lic/core/internal/testing';
 import { parsePolicy } from '@lic/core/policy-text';
 import { expect, it } from 'vitest';
 import { cautionsOf } from '../policy/policy-cautions.ts';
-import * as grantVerbs from './grant-verbs.ts';
+import { return as returnBorrow, revoke } from './grant-verbs.ts';
 import { name } from './named-seat-verbs.ts';
 import type { VerbContext } from './verbs.ts';
 
@@ -21,14 +21,14 @@ it('a revocation says that a shared seat stays in use, unless it ends all sharer
   const fixture = new LedgerFixture([{ name: 'cad', count: 5, sharedBy: ['user'] }]);
   const grants = [fixture.client('one', ann).take('cad')];
   fixture.client('two', ann).take('cad');
-  const revoked = await grantVerbs.revoke(contextOf(fixture), { verb: 'revoke', grants, reason: '' }, 'olga');
+  const revoked = await revoke(contextOf(fixture), { verb: 'revoke', grants, reason: '' }, 'olga');
   expect(revoked.message).toBe('The grant is ending. 1 seat stays in use by other checkouts or borrows.');
   fixture.run({ kind: 'settle', grants });
   expect(fixture.pool('cad')?.inUse).toBe(1);
 
   fixture.client('three', ann).take('cad');
   const second = [...fixture.ledger.grants()].map(({ id }) => id);
-  const all = await grantVerbs.revoke(contextOf(fixture), { verb: 'revoke', grants: second, reason: '' }, 'olga');
+  const all = await revoke(contextOf(fixture), { verb: 'revoke', grants: second, reason: '' }, 'olga');
   expect(all.message).toContain('The seats will be freed');
 });
 
@@ -39,7 +39,7 @@ it('a return says that seats linger', async () => {
   client.borrow('cad');
   const [{ id = '' } = {}] = fixture.ledger.grants();
   client.checkin(client.take('cad'));
-  const { message } = await grantVerbs.return(contextOf(fixture), { verb: 'return', borrow: id }, 'olga');
+  const { message } = await returnBorrow(contextOf(fixture), { verb: 'return', borrow: id }, 'olga');
   expect(message).toContain('1 seat stays in use until the linger time is over.');
   expect(fixture.pool('cad')?.inUse).toBe(1);
 });
