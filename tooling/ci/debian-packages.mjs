@@ -73,7 +73,6 @@ const debianPackages = {
   buildah: 'buildah',
   slapd: 'slapd',
   ldapmodify: 'ldap-utils',
-  dscreate: '389-ds-base',
   ldbadd: 'ldb-tools',
   'docker-compose': 'docker-compose',
 };
@@ -81,7 +80,7 @@ const debianPackages = {
 /** The packages that only `npm run test:long` needs. `--no-long` leaves them out. */
 const longRunPackages = process.argv.includes('--no-long')
   ? {}
-  : { WebKitWebDriver: 'webkit2gtk-driver', Xvfb: 'xvfb' };
+  : { WebKitWebDriver: 'webkit2gtk-driver', Xvfb: 'xvfb', dscreate: '389-ds-base' };
 
 /**
  * Installs the programs that tests need, because CI allows no skips. If an installation fails, its tests fail later.
