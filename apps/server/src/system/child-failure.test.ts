@@ -10,6 +10,8 @@ it('a directory sync and a pull ask for a restart only after lic has changed', {
   process.argv = [process.execPath, script];
   onTestFinished(() => {
     process.argv = argv;
+    // Later test files must not get the modules that have noted this test's script.
+    vi.resetModules();
   });
   // These modules note the files of lic when they are loaded.
   vi.resetModules();

@@ -1,27 +1,34 @@
-import { verify } from 'node:crypto';
-import { beforeEach, describe, expect, it, vi } from 'vitest';
-
-vi.mock('node:crypto', async (original) => {
-  const crypto = await original<typeof import('node:crypto')>();
-  return { ...crypto, verify: vi.fn(crypto.verify) };
-});
+import crypto from 'node:crypto';
+import { syncBuiltinESMExports } from 'node:module';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 
 const message = Uint8Array.of(1);
 
-beforeEach(() => {
-  vi.resetModules();
-  vi.mocked(verify).mockReset();
+// Test files share their modules, so each test loads its own copy, and none is mocked.
+let copies = 0;
+const freshCopy = (): Promise<typeof import('./node.ts')> => import(/* @vite-ignore */ `./node.ts?copy=${++copies}`);
+
+function spyOnVerify() {
+  const verify = vi.spyOn(crypto, 'verify');
+  syncBuiltinESMExports();
+  return verify;
+}
+
+afterEach(() => {
+  vi.restoreAllMocks();
+  syncBuiltinESMExports();
 });
 
 describe.for(['ed25519Scheme', 'rsaPssScheme'] as const)('the probe of %s', { timeout: 60_000 }, (name) => {
   async function signed() {
-    const scheme = (await import('./node.ts'))[name];
+    const scheme = (await freshCopy())[name];
     const { privateKeyPem, publicKey } = await scheme.generate();
     const signature = await scheme.sign(privateKeyPem, message);
     return (bytes: Uint8Array) => scheme.verify(publicKey, bytes, signature);
   }
 
   it('runs only after a failure, and only until it has passed', async () => {
+    const verify = spyOnVerify();
     const verifies = await signed();
     expect(await verifies(message)).toBe(true);
     expect(verify).toHaveBeenCalledTimes(1);
@@ -31,8 +38,8 @@ describe.for(['ed25519Scheme', 'rsaPssScheme'] as const)('the probe of %s', { ti
   });
 
   it('detects an OpenSSL that rejects every signature without an error', async () => {
+    spyOnVerify().mockImplementation(() => false);
     const verifies = await signed();
-    vi.mocked(verify).mockImplementation(() => false);
     await expect(verifies(message)).rejects.toMatchObject({ code: 'CRYPTO_UNSUPPORTED' });
   });
 });
