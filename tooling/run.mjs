@@ -165,6 +165,7 @@ const commands = {
   soak: (...args) => runBuilt('labs/soak/dist/main.js', ...args),
   sbom: async (file) => (await import('./release/sbom.mjs')).writeSbom(file),
   model: async (...args) => (await import('./checks/models.mjs')).checkModels(args),
+  mutate: async (...args) => (await import('./mutate/mutate.mjs')).mutate(args),
   format: (...args) => attach('biome', ['check', '--write', ...(args.length > 0 ? args : ['.'])]),
   clean: async () => {
     const outputs = [root, ...packageDirectories()].map((directory) => join(directory, 'dist'));
