@@ -27,6 +27,14 @@ async function greeted(): Promise<TestConnection> {
 const status = (id: number): string => JSON.stringify({ t: 'status', id });
 
 describe('a new connection', () => {
+  it('is counted until it ends', async () => {
+    const [first] = [await greeted(), await greeted()];
+    expect(test.counts.all).toBe(2);
+    first.end('remote');
+    await world.settle();
+    expect(test.counts.all).toBe(1);
+  });
+
   it('is a peer if its first frame is binary, and a client if it is text', () => {
     const [peer, client] = [test.connect(), test.connect()];
     peer.receive(new Uint8Array([1]));

@@ -5,6 +5,7 @@ import type { VirtualRuntime } from '@lic/testkit';
 import type { LimitedOptions } from '../client-limits.ts';
 import { ClientHub } from './client-hub.ts';
 import type { ClientLink } from './client-link.ts';
+import { ConnectionCounts } from './connection-counts.ts';
 
 /** A connection whose other end is the test. */
 export class TestConnection implements Connection {
@@ -54,6 +55,7 @@ export class TestConnection implements Connection {
 /** A hub with everything that it has passed to the server. */
 export interface TestHub {
   readonly hub: ClientHub;
+  readonly counts: ConnectionCounts;
   readonly limits: { clientLimits?: LimitedOptions['clientLimits'] };
   readonly messages: { readonly link: ClientLink; readonly message: ClientMessage }[];
   readonly ends: { readonly link: ClientLink; readonly reason: CloseReason }[];
@@ -96,7 +98,9 @@ const welcome: WelcomeMessage = {
 
 export function makeHub(runtime: VirtualRuntime, limitKeyOf = (address: string) => address): TestHub {
   const limits: TestHub['limits'] = {};
+  const counts = new ConnectionCounts(() => true);
   const test: TestHub = {
+    counts,
     limits,
     messages: [],
     ends: [],
@@ -109,7 +113,7 @@ export function makeHub(runtime: VirtualRuntime, limitKeyOf = (address: string) 
       limits,
       limitKeyOf,
       pages: { mayConnect: () => true, mayAdminister: () => true },
-      counts: { opened: () => {}, closed: () => {} },
+      counts,
       isStormExpected: () => false,
       servesSessions: () => true,
       handlers: {
