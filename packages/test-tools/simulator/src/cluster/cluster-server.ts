@@ -1,4 +1,5 @@
 import { type RaftOptions, raft } from '@lic/consensus';
+import { LogDisk, simulatedLogStore } from '@lic/consensus/internal/testing';
 import { ed25519Scheme, type LedgerSettings, type LedgerVersionRange, type VendorKeys } from '@lic/core';
 import { type ConsensusFactory, type ConsensusTiming, LicError, type LogStore } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
@@ -12,8 +13,6 @@ import type {
   VirtualRuntime,
   VirtualWorld,
 } from '@lic/testkit';
-import { LogDisk } from '../disk/log-disk.ts';
-import { simulatedLogStore } from '../disk/simulated-log-store.ts';
 import { type KeyPair, type NamedServer, vendor } from './cluster-license.ts';
 import { type LogLine, type MemoryLogger, memoryLogger } from './memory-logger.ts';
 import { type ServerCosts, workingConsensus } from './server-costs.ts';

@@ -1,5 +1,5 @@
+import type { LogDisk } from '@lic/consensus/internal/testing';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
-import type { LogDisk } from '../disk/log-disk.ts';
 
 /**
  * The number of disks that have exactly this entry, synced or in a snapshot. A disk lost to a fault still counts for

@@ -1,6 +1,6 @@
+import type { LogDisk } from '@lic/consensus/internal/testing';
 import type { SeededRandom } from '@lic/testkit';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
-import type { LogDisk } from '../disk/log-disk.ts';
 import type { FaultChoice, FaultInjector, FaultTools, Injected } from './fault.ts';
 import type { DiskLoss } from './fault-tracker.ts';
 import { crashInChange, killServer, someLoss } from './process-faults.ts';

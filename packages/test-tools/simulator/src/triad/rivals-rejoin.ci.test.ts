@@ -1,3 +1,4 @@
+import { simulatedLogStore } from '@lic/consensus/internal/testing';
 import { hourMs } from '@lic/interfaces';
 import { type AdminRequest, noticesOf } from '@lic/protocol';
 import { verbResults } from '@lic/protocol/api';
@@ -5,7 +6,6 @@ import { describe, expect, it } from 'vitest';
 import { usageFilesOf } from '../checks/usage-checks.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import { type ClusterServer, usageDirectory } from '../cluster/cluster-server.ts';
-import { simulatedLogStore } from '../disk/simulated-log-store.ts';
 import { adding } from './ended-roles.test.fixture.ts';
 import {
   answers,

@@ -1,4 +1,5 @@
 import { encodeConfiguration } from '@lic/consensus';
+import { simulatedLogStore } from '@lic/consensus/internal/testing';
 import { createLedger, ed25519Scheme, joinLicenses, type UsageLine, verifyLicenses } from '@lic/core';
 import { type Notice, noticesOf } from '@lic/protocol';
 import { restoreDataFolder } from '@lic/server-app';
@@ -6,7 +7,6 @@ import { usageFilesOf } from '../checks/usage-checks.ts';
 import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
 import { keyPair, vendor } from '../cluster/cluster-license.ts';
 import { type ClusterServer, usageDirectory } from '../cluster/cluster-server.ts';
-import { simulatedLogStore } from '../disk/simulated-log-store.ts';
 
 /** With a lease of 2 s the longest hold is shorter than this time, for which an instance yields at least, ms. */
 export const quietMs = 10_000;

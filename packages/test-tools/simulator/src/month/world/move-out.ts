@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream';
 import { connectTo, type ServerConnection } from '@lic/client';
 import { encodeConfiguration } from '@lic/consensus';
+import { simulatedLogStore } from '@lic/consensus/internal/testing';
 import { adminKeyOf, createLedger, type Ledger, ledgerVersions, verifyLicenses } from '@lic/core';
 import { isLicError } from '@lic/interfaces';
 import { backupHeadSchema, verbResults } from '@lic/protocol/api';
@@ -9,7 +10,6 @@ import type { VirtualRuntime } from '@lic/testkit';
 import { callOffBody, type MoveAnswer, moveBody, moveCalls } from '@lic/vendor/internal';
 import { type NamedServer, vendor as vendorKey } from '../../cluster/cluster-license.ts';
 import { usageDirectory } from '../../cluster/cluster-server.ts';
-import { simulatedLogStore } from '../../disk/simulated-log-store.ts';
 import type { Surroundings } from './hosting-process.ts';
 import { OwnServers } from './own-servers.ts';
 import type { HostedSale } from './vendor.ts';

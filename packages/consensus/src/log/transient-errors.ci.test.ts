@@ -2,8 +2,8 @@ import { isTransient, type LogEntry, type LogStore, type SnapshotMeta, type Stor
 import type { DiskCall } from '@lic/testkit';
 import { seededRandom } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
-import { LogDisk } from './log-disk.ts';
-import { simulatedLogStore } from './simulated-log-store.ts';
+import { LogDisk } from './testing/log-disk.ts';
+import { simulatedLogStore } from './testing/simulated-log-store.ts';
 
 /** All errors that `systemErrorKind` counts as temporary. */
 const codes = [

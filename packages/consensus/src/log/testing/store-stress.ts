@@ -1,4 +1,3 @@
-import { fileLogStore } from '@lic/consensus';
 import {
   errorCode,
   isLicError,
@@ -7,7 +6,8 @@ import {
   type SnapshotMeta,
   type StoreContents,
 } from '@lic/interfaces';
-import { type SeededRandom, seededRandom } from '@lic/testkit';
+import { type DiskTiming, type SeededRandom, seededRandom } from '@lic/testkit';
+import { fileLogStore } from '../file-log-store.ts';
 import { LogDisk } from './log-disk.ts';
 import { endDiskFaults, injectDiskFault } from './random-disk-faults.ts';
 import { BrokenStore, insist, StoreExpectations } from './store-expectations.ts';
@@ -34,11 +34,17 @@ export class StoreStress {
   readonly #disk: LogDisk;
   readonly #segmentBytes: number;
   readonly #expected = new StoreExpectations();
+  readonly #timing: DiskTiming;
+  /** How many times longer a life lasts, so that it gets as far on a slow disk. */
+  readonly #slowdown: number;
   #timers: (() => void)[] = [];
   /** The number of the current process. Calls of earlier ones are never answered. */
   #life = 0;
 
-  constructor(seed: number | string) {
+  /** @param isUneven Whether disk calls take different times, so that one that is not awaited can be overtaken. */
+  constructor(seed: number | string, { isUneven = false } = {}) {
+    this.#timing = isUneven ? unevenTiming(seededRandom(`latency/${seed}`)) : {};
+    this.#slowdown = isUneven ? 4 : 1;
     this.#random = seededRandom(`store/${seed}`);
     this.#disk = new LogDisk(this.#random.fork('disk'));
     this.#segmentBytes = this.#random.pick([8_192, 12_288, 32_768]);
@@ -59,7 +65,7 @@ export class StoreStress {
         await store.close();
         insist(this.#disk.handles === 0, () => `${this.#disk.handles} files are open after close`);
         this.#disk.crash({ lose: 'nothing' });
-      } else await this.#liveUntil(store, this.#random.between(0, 900));
+      } else await this.#liveUntil(store, this.#random.between(0, 900 * this.#slowdown));
       if (this.#random.chance(0.25)) this.#rot();
     }
     await (await this.#open()).close();
@@ -112,7 +118,8 @@ export class StoreStress {
     while (this.#random.chance(0.15)) {
       this.#life++;
       this.#makeStore().open().catch(ignore);
-      for (let iterations = this.#random.between(0, 200); iterations > 0; iterations--) await Promise.resolve();
+      for (let iterations = this.#random.between(0, 200 * this.#slowdown); iterations > 0; iterations--)
+        await Promise.resolve();
       this.#crash();
     }
     const store = this.#makeStore();
@@ -159,7 +166,7 @@ export class StoreStress {
       directory: '/store',
       segmentBytes: this.#segmentBytes,
       runtime,
-      fileSystem: this.#disk.fileSystem(),
+      fileSystem: this.#disk.fileSystem(this.#timing),
       process: this.#disk.process(),
     });
   }
@@ -307,6 +314,18 @@ export class StoreStress {
     const code = await codeOf(call);
     return life === this.#life ? code : new Promise(() => {});
   }
+}
+
+/** Most calls take a microtask, and some take as long as dozens of others. */
+function unevenTiming(random: SeededRandom): DiskTiming {
+  const wait = async (): Promise<void> => {
+    for (let left = random.chance(0.15) ? random.between(1, 200) : 0; left > 0; left--) await Promise.resolve();
+  };
+  const setTimer: Runtime['setTimer'] = (_delayMs, callback) => {
+    void wait().then(callback);
+    return { cancel: ignore };
+  };
+  return { runtime: { now: () => 0, monotonic: () => 0, random: (count) => random.bytes(count), setTimer } };
 }
 
 /** The snapshot can be read, and has the bytes that were saved. */

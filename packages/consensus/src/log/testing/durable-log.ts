@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
-import { inspectSegment, type SegmentInspection } from '@lic/consensus';
 import type { LogEntry } from '@lic/interfaces';
 import type { SimulatedFile } from '@lic/testkit';
+import { inspectSegment, type SegmentInspection } from '../segment-inspection.ts';
 
 const segmentPattern = /^log-(\d{10})\.seg$/;
 const snapshotPattern = /^snapshot-(\d{16})-\d{16}\.snap$/;

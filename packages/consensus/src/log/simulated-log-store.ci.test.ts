@@ -1,7 +1,7 @@
 import { seededRandom, testLogStore } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
-import { LogDisk } from './log-disk.ts';
-import { simulatedLogStore } from './simulated-log-store.ts';
+import { LogDisk } from './testing/log-disk.ts';
+import { simulatedLogStore } from './testing/simulated-log-store.ts';
 
 /** The maximum number of microtask iterations before a crash. */
 const iterationsMax = 60;

@@ -1,10 +1,10 @@
-import { fileLogStore } from '@lic/consensus';
 import type { FileSystem, LogEntry, LogStore, StoreContents } from '@lic/interfaces';
 import type { CallKind, DiskCall } from '@lic/testkit';
 import { seededRandom } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
-import { LogDisk } from './log-disk.ts';
-import { simulatedLogStore } from './simulated-log-store.ts';
+import { fileLogStore } from './file-log-store.ts';
+import { LogDisk } from './testing/log-disk.ts';
+import { simulatedLogStore } from './testing/simulated-log-store.ts';
 
 function entry(index: number, dataBytes = 100): LogEntry {
   return { index, term: 1, kind: 'command', data: new Uint8Array(dataBytes).fill(index) };
@@ -237,12 +237,39 @@ describe('a failed sync', () => {
     expect(indexes(await afterPowerCut(disk))).toEqual([1]);
   });
 
+  it.for([
+    ['is final', 'EIO', refused('STORE_FAILED', false), [1, 2, 3]],
+    ['for lack of space is retried in another file', 'ENOSPC', refused('STORE_FAILED', true), [1, 2, 3, 4]],
+  ] as const)('of a segment that is enlarged for a large write %s', async ([, code, refusal, kept]) => {
+    const { disk, store } = await smallStore();
+    const large = { entries: [entry(4, 200_000)] };
+    disk.faults.inject({ meets: calls('sync', /^log-.*2\.seg$/), code });
+    await expect(store.write(large)).rejects.toEqual(refusal);
+    await store.write(large).catch(() => {});
+    expect(await afterPowerCut(disk)).toMatchObject({ damage: undefined, entries: kept.map((index) => ({ index })) });
+  });
+
   it('of the directory is final, too', async () => {
     const { disk, store } = await smallStore();
     disk.faults.inject({ meets: calls('syncFolder', /./), code: 'EIO' });
     await expect(store.saveOwner(Uint8Array.of(1))).rejects.toEqual(refused('STORE_FAILED', false));
     await expect(store.write({ entries: [entry(4)] })).rejects.toEqual(refused('STORE_FAILED', false));
   });
+});
+
+it('a power cut during a write that is larger than a segment is no damage', async () => {
+  const lengths = new Set<number>();
+  for (let turns = 0; turns < 120; turns++) {
+    const { disk, store } = await smallStore();
+    void store.write({ entries: [entry(4, 20_000)] });
+    for (let turn = 0; turn < turns; turn++) await Promise.resolve();
+    // Only the first sectors reach the disk, so a header can claim a size that its file lacks.
+    disk.crash({ lose: (sector) => sector >= 8 });
+    const { damage, entries } = await simulatedLogStore(disk).open();
+    expect(damage, `after ${turns} turns`).toBeUndefined();
+    lengths.add(entries.length);
+  }
+  expect([...lengths]).toEqual([3, 4]);
 });
 
 describe('short reads and writes', () => {

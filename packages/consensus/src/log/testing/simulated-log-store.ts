@@ -1,6 +1,6 @@
-import { fileLogStore } from '@lic/consensus';
 import type { LogStore } from '@lic/interfaces';
 import { createVirtualWorld, type DiskTiming, type SimulatedDisk } from '@lic/testkit';
+import { fileLogStore } from '../file-log-store.ts';
 
 /** Options of a store on a {@link SimulatedDisk}. */
 export interface SimulatedLogStoreOptions extends DiskTiming {
