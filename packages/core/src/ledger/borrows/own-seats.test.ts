@@ -343,6 +343,17 @@ describe('a seat that is both held and borrowed', () => {
     expect(inUse()).toBe(1);
   });
 
+  it('does not linger after the return if the borrow has used no lingering seat', () => {
+    const { fixture, ann, grant, inUse } = holding({ count: 3, lingerSeconds: 600 });
+    ann.checkin(ann.take('cad', { count: 3 }));
+    ann.borrow('cad', { borrow: id });
+    fixture.run({ kind: 'revoke', grants: [grant], reason: '' });
+    ann.checkin(grant);
+    expect(inUse()).toBe(3);
+    expect(fixture.run({ kind: 'return', borrow: id }).events).toMatchObject([{ kind: 'borrowEnded' }]);
+    expect(inUse()).toBe(2);
+  });
+
   it.each<[string, (held: ReturnType<typeof holding>) => unknown]>([
     ['its time is over', ({ fixture }) => (fixture.atMs += 600_000)],
     ['it is held again', ({ ann }) => ann.take('cad')],

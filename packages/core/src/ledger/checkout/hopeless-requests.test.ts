@@ -110,6 +110,18 @@ it('queues a booking whose first feature exactly fills its own pool, which leave
   );
 });
 
+it('a request that waits for its own named seat does not block a booking of floating seats', () => {
+  const named = { name: 'cad', version: '2', count: 1, sharersMax: 1, named: { changesMax: 1, per: 'day' } } as const;
+  const fixture = ledgerWith([cad, named, { name: 'mesh', count: 1 }]);
+  ask(fixture, 'eve', { version: '2' });
+  expect(ask(fixture, 'eve', { version: '2', ...wait }).kind).toBe('queued');
+  const bob = newClient(fixture, 'bob');
+  const mesh = bob.take('mesh');
+  expect(ask(fixture, 'dee', { ...book, more: [{ feature: 'mesh', count: 1 }], ...wait }).kind).toBe('queued');
+  bob.checkin(mesh);
+  expect(serveQueues(fixture)).toMatchObject([{ user: 'dee' }]);
+});
+
 describe('a request for which all floating seats are reserved', () => {
   const named: TestFeature = { name: 'cad', version: '2', count: 1, named: { changesMax: 1, per: 'day' } };
   const hopeless = { denial: { message: expect.stringContaining('Even with every seat free') } };

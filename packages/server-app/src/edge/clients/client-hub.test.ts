@@ -30,7 +30,7 @@ describe('a new connection', () => {
   it('is counted until it ends', async () => {
     const [first] = [await greeted(), await greeted()];
     expect(test.counts.all).toBe(2);
-    first.end('remote');
+    first.end('orderly');
     await world.settle();
     expect(test.counts.all).toBe(1);
   });
