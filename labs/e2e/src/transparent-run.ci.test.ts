@@ -232,6 +232,15 @@ describe.skipIf(!hasTools)(`a program under lic${hasTools ? '' : ' (needs Linux 
     });
   });
 
+  // A watchdog that is stopped with the group before it has left it would block lic forever.
+  it('starts after its watchdog has left the process group', async ({ skip }) => {
+    skip(!hasStrace, 'needs strace');
+    const slowSetsid = 'strace -DD -f -qq -o /dev/null -e trace=setsid -e inject=setsid:delay_enter=1s';
+    const { proxy, group } = await startCounter(`${slowSetsid} $RUN perl -e "$COUNTER"`);
+    const children = readFileSync(`/proc/${proxy}/task/${proxy}/children`, 'utf8').trim().split(' ');
+    expect(children.map((pid) => Number(statOf(Number(pid))[2]) === group).sort()).toEqual([false, true]);
+  });
+
   const withOtherLoader = (): Buffer =>
     Buffer.from(readFileSync('/bin/true', 'latin1').replace(/\/ld-(?=linux|musl)/, '/no-'), 'latin1');
   it.each([

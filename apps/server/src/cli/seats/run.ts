@@ -1,6 +1,6 @@
 import { runtime } from '@lic/runtime';
 import { runCodes } from '../../jobs/run/exit-codes.ts';
-import { type Guard, guardProgram } from '../../jobs/run/guard.ts';
+import { type Guard, type GuardedJob, startGuard } from '../../jobs/run/guard.ts';
 import { processTable } from '../../jobs/run/process-table.ts';
 import type { Program, ProgramEnd } from '../../jobs/run/program.ts';
 import { type ProxyProcess, runAsProxy } from '../../jobs/run/proxy-process.ts';
@@ -43,21 +43,26 @@ async function runUnderSeat(command: readonly string[], options: RunOptions, pro
     return ended(runCodes.noSeat);
   }
   sayInBackground();
+  const { onLost, grace } = options;
+  const guardOptions = { killAfterSeconds: onLost === 'kill' ? grace : undefined, connection: seats.connection };
+  const guard = onLost === 'warn' ? undefined : startGuard(guardOptions);
   let program: Program;
   try {
     proxy.ended.throwIfAborted();
     program = await proxy.start(command, { ...process.env, ...seatVariables(seats) });
   } catch (error) {
+    guard?.release();
     await seats.giveBack();
     throw error;
   }
   // Awaited here, since the source is closed at the end of this function.
-  return await supervise(program, { seats, source, wanted, options });
+  return await supervise(program, guard, { seats, source, wanted, options });
 }
 
 /** Holds the seats until the program has exited. If they are permanently lost, it stops the whole job first. */
 async function supervise(
   program: Program,
+  guard: Guard | undefined,
   parts: {
     readonly seats: HeldSeats;
     readonly source: SeatSource;
@@ -67,10 +72,9 @@ async function supervise(
 ): Promise<ProgramEnd> {
   const { onLost, grace, offline, verbose } = parts.options;
   const warn = (text: string): void => say(plain(text));
-  const guardOptions = { killAfterSeconds: onLost === 'kill' ? grace : undefined, connection: parts.seats.connection };
-  const guard = onLost === 'warn' ? undefined : guardProgram(program.pid, guardOptions);
+  const job = guard?.watch(program.pid);
   let stopped: Promise<unknown> | undefined;
-  const stop = ({ program: identified, record }: Guard): Promise<unknown> => {
+  const stop = ({ program: identified, record }: GuardedJob): Promise<unknown> => {
     const how = { runtime, kills: onLost === 'kill', graceMs: grace * 1_000 };
     if (process.platform === 'win32') return Promise.race([program.ended, stopOnWindows(program, how)]);
     return stopJob([identified], { ...how, table: processTable, record, warn });
@@ -80,12 +84,12 @@ async function supervise(
       ...parts,
       runtime,
       ...(offline === undefined ? {} : { offlineMs: offline * 1_000 }),
-      stopsProgram: guard !== undefined,
+      stopsProgram: job !== undefined,
       warn,
       note: (text) => verbose === true && say(plain(text)),
       lost(text) {
         say(`${plain(text)}; ${onLost === 'warn' ? 'the program continues without a seat' : 'stopping the program'}`);
-        if (guard !== undefined) stopped = stop(guard);
+        if (job !== undefined) stopped = stop(job);
       },
     },
     parts.seats,

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
+import type { Timer } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { isWorkingDirectoryGone } from '@lic/runtime/internal/files';
 import { ownCommand } from '../../system/own-command.ts';
@@ -8,15 +9,16 @@ import type { JobProcess } from './job-processes.ts';
 import { processTable, procTable } from './process-table.ts';
 
 /**
- * A watchdog script that outlives this process. Its arguments are the program's pid, its start time, the seconds until
- * SIGKILL (empty for never), and the job's processes. Each line of its input replaces those, and an empty line says
- * that the job is over. If the input closes instead, it runs `lic stop-job`, so an ordinary job costs no second Node.
+ * A watchdog script that outlives this process. Its argument is the seconds until SIGKILL (empty for never). The first
+ * line of its input has the program's pid and start time, each further line has the job's processes, and an empty line
+ * says that the job is over. If the input closes instead, it runs `lic stop-job`, so an ordinary job costs no second Node.
  *
  * - The message is written in the background, since its reader may have stalled.
  * - Node gets no terminal, because it would reset the terminal's modes at its exit.
  * - An upgrade may have removed `lic` or its Node. The script then stops at least the program.
  */
-const script = `job=$4
+const script = `read -r pid start && [ -n "$pid" ] || exit
+set -- "$pid" "$start" "$1"
 while read -r line; do [ -z "$line" ] && exit; job=$line; done
 kill -0 "$1" 2>/dev/null && echo "lic: lic run was killed and its seat was lost; stopping the program" >&2 &
 exec >/dev/null 2>&1
@@ -28,14 +30,20 @@ same() { grep -q " $2 " "/proc/$1/stat"; }
 /** Short jobs end before this, and so don't pay for `ps`. */
 const psDelayMs = 1_000;
 
-/** The watchdog of a running program. */
+/** The watchdog of a program. */
 export interface Guard {
+  /** Names the program, once it has started. */
+  watch(pid: number): GuardedJob;
+  /** Ends the watchdog, because the job is over or could not be started. */
+  release(): void;
+}
+
+/** A running program and its descendants. */
+export interface GuardedJob {
   /** The program, with its start time if that is known by now. */
   readonly program: JobProcess;
   /** Replaces the processes that the watchdog would stop. */
   record(processes: readonly JobProcess[]): void;
-  /** Ends the watchdog, because the job is over. */
-  release(): void;
 }
 
 interface GuardOptions {
@@ -45,14 +53,14 @@ interface GuardOptions {
   readonly connection: Socket | undefined;
 }
 
-/** Stops the job if this process is killed (`kill -9`, out of memory), since the job would then have no seat. */
-export function guardProgram(pid: number, { killAfterSeconds, connection }: GuardOptions): Guard {
+/**
+ * Stops the job if this process is killed (`kill -9`, out of memory), since the job would then have no seat. Call it
+ * before the program starts: if the process group were stopped during the watchdog's fork, this process would hang.
+ */
+export function startGuard({ killAfterSeconds, connection }: GuardOptions): Guard {
   // On Windows, Node's job object ends the program with this process.
-  if (process.platform === 'win32') return { program: { pid }, record() {}, release() {} };
-  const start = processTable === procTable ? procTable.find(pid)?.start : undefined;
-  let program: JobProcess = { pid, start, isProgram: true };
-  const job = JSON.stringify([program]);
-  const args = ['-c', script, 'lic-run-guard', String(pid), start ?? '', String(killAfterSeconds ?? ''), job];
+  if (process.platform === 'win32') return { watch: (pid) => ({ program: { pid }, record() {} }), release() {} };
+  const args = ['-c', script, 'lic-run-guard', String(killAfterSeconds ?? '')];
   // The shell needs the executable's real path, which is `process.execPath` even if an upgrade has removed it.
   const [, ownArguments] = ownCommand('stop-job');
   const guard = spawn('/bin/sh', args, {
@@ -70,19 +78,28 @@ export function guardProgram(pid: number, { killAfterSeconds, connection }: Guar
   guard.on('error', () => {});
   guard.stdin?.on('error', () => {});
   guard.unref();
-  const write = (processes: readonly JobProcess[]): void => void guard.stdin?.write(`${JSON.stringify(processes)}\n`);
-  const identify = (): void => {
-    program = { ...program, start: processTable.find(pid)?.start };
-    write([program]);
+  const write = (line: string): void => void guard.stdin?.write(`${line}\n`);
+  let timer: Timer | undefined;
+  const record = (processes: readonly JobProcess[]): void => {
+    timer?.cancel();
+    write(JSON.stringify(processes));
   };
-  const timer = start === undefined ? runtime.setTimer(psDelayMs, identify, { keepAlive: false }) : undefined;
   return {
-    get program() {
-      return program;
-    },
-    record(processes) {
-      timer?.cancel();
-      write(processes);
+    watch(pid) {
+      const start = processTable === procTable ? procTable.find(pid)?.start : undefined;
+      let program: JobProcess = { pid, start, isProgram: true };
+      write(`${pid} ${start ?? ''}\n${JSON.stringify([program])}`);
+      const identify = (): void => {
+        program = { ...program, start: processTable.find(pid)?.start };
+        record([program]);
+      };
+      if (start === undefined) timer = runtime.setTimer(psDelayMs, identify, { keepAlive: false });
+      return {
+        get program() {
+          return program;
+        },
+        record,
+      };
     },
     release() {
       timer?.cancel();
