@@ -1,6 +1,6 @@
 // Runs the same programs under `env` and under lic, and compares what they see.
 import { spawn } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -230,6 +230,13 @@ describe.skipIf(!hasTools)(`a program under lic${hasTools ? '' : ' (needs Linux 
       expect(await exitCodeOf(child)).toBe(137);
       await until('the end of the program', async () => !isAlive(program) || undefined);
     });
+  });
+
+  it('has a parent that keeps none of its descriptors open', async () => {
+    const { parent } = await startCounter('$RUN perl -e "$COUNTER" 3</dev/null 9>/dev/null');
+    const heldBy = (pid: number) =>
+      readdirSync(`/proc/${pid}/fd`).filter((fd) => ['0', '1', '2', '3', '9'].includes(fd));
+    await expect.poll(() => heldBy(parent)).toEqual([]);
   });
 
   // A watchdog that is stopped with the group before it has left it would block lic forever.

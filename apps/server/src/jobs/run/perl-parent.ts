@@ -18,9 +18,12 @@ const askAgainMs = 100;
  * A signal from before the fork has not reached the program, so it is not reported. Nothing may come between the fork
  * and the assignment of its result, because Perl runs pending handlers at a condition. It runs them in the order of
  * their numbers, so the report of SIGSYS, which has the highest, follows all others.
+ *
+ * It closes the program's descriptors, since it outlives a `lic` that is killed, and their readers would wait for it.
  */
 export const parentScript = `
 open my $peer, '+<&=', shift or exit 1;
+my $last_fd = shift;
 my $pid;
 sub tell_peer { syswrite $peer, "@_\\n" }
 sub fields { map { scalar readline $peer } 1 .. readline $peer }
@@ -52,6 +55,11 @@ $SIG{PIPE} = 'IGNORE';
 close $failed;
 my $errno = readline $failure;
 tell_peer $errno ? ('failed', $errno) : ('started', $pid);
+close $_ for *STDIN, *STDOUT, *STDERR;
+for my $fd (grep { $_ != fileno $peer } 3 .. $last_fd) {
+  open my $inherited, '<&=', $fd or next;
+  close $inherited;
+}
 waitpid $pid, 0;
 tell_peer 'ended', $?;
 `;
@@ -116,7 +124,7 @@ export class PerlParent extends EventEmitter<ParentEvents> {
     if (process.platform !== 'linux' || !existsSync(perl) || processFacts(process.pid)?.parent !== process.ppid)
       return undefined;
     const socketFd = [...stdio, 'ignore'].indexOf('ignore');
-    const args = ['-e', parentScript, String(socketFd), ...signals.map(perlName)];
+    const args = ['-e', parentScript, String(socketFd), String(stdio.length - 1), ...signals.map(perlName)];
     try {
       const child = spawn(perl, args, { stdio: stdio.toSpliced(socketFd, 1, 'pipe'), env: {} });
       child.on('error', () => {});
