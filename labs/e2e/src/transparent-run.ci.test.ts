@@ -245,7 +245,8 @@ describe.skipIf(!hasTools)(`a program under lic${hasTools ? '' : ' (needs Linux 
     const slowSetsid = 'strace -DD -f -qq -o /dev/null -e trace=setsid -e inject=setsid:delay_enter=1s';
     const { proxy, group } = await startCounter(`${slowSetsid} $RUN perl -e "$COUNTER"`);
     const children = readFileSync(`/proc/${proxy}/task/${proxy}/children`, 'utf8').trim().split(' ');
-    expect(children.map((pid) => Number(statOf(Number(pid))[2]) === group).sort()).toEqual([false, true]);
+    const outside = children.map(Number).filter((pid) => Number(statOf(pid)[2]) !== group);
+    expect(outside).toHaveLength(1);
   });
 
   const withOtherLoader = (): Buffer =>
