@@ -19,8 +19,7 @@ export const makeCopy = async (copy) => {
 };
 
 /**
- * Runs a package's short tests until one fails, or a file takes 10 s more than three times its `earlier` time.
- *
+ * Runs a package's short tests until one fails, or a file takes far more than its `earlier` time.
  * @param {string} copy @param {string} directory @param {readonly FileResult[]} [earlier] In order. By default all.
  */
 export const runTests = async (copy, directory, earlier) => {
@@ -36,7 +35,8 @@ export const runTests = async (copy, directory, earlier) => {
   let [sinceMs, isTimedOut] = [performance.now(), false];
   const kill = () => once(spawn('sh', ['-c', `kill -KILL -${child.pid}`], { stdio: 'ignore' }), 'exit');
   const watchdog = setInterval(() => {
-    const limitMs = earlier === undefined ? 600_000 : 10_000 + 3 * (earlier[results.length]?.ms ?? 0);
+    const slackMs = results.length === 0 ? 25_000 : 10_000;
+    const limitMs = earlier === undefined ? 600_000 : slackMs + 3 * (earlier[results.length]?.ms ?? 0);
     isTimedOut ||= performance.now() - sinceMs > limitMs;
     if (isTimedOut || stopSignal().aborted) void kill();
   }, 200);

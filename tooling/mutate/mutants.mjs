@@ -34,6 +34,7 @@ const faultsOf = (node) => {
     const condition = ts.isIfStatement(node) ? node.expression : node.condition;
     return ['true', 'false'].map((value) => [condition, value, condition]);
   }
+  if (ts.isAwaitExpression(node) && ts.isReturnStatement(node.parent)) return [[node, node.expression.getText(), node]];
   if (!ts.isExpressionStatement(node) || isExempt(node.expression)) return [];
   const { expression } = node;
   const dropped = /** @type {const} */ ([expression, 'void 0', expression]);
@@ -68,7 +69,6 @@ export const withProbes = (text, mutants) =>
 /** The numbers of the lines that a diff without context adds. @param {string} diff */
 export const changedLines = (diff) => {
   const hunks = [...diff.matchAll(/^@@ \S+ \+(\d+)(?:,(\d+))? @@/gm)];
-  return new Set(
-    hunks.flatMap(([, first, count = 1]) => Array.from({ length: +count }, (_, at) => Number(first) + at)),
-  );
+  const lines = hunks.flatMap(([, first = 0, count = 1]) => Array.from({ length: +count }, (_, at) => +first + at));
+  return new Set(lines);
 };

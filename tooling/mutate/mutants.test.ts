@@ -6,6 +6,7 @@ const mutated = (text: string) => mutantsOf(text).map((mutant) => withEdit(text,
 
 test.for([
   ['await file.sync();', ['void 0;', 'void file.sync();']],
+  ['async () => { return await read(); };', ['void 0;', 'async () => { return read(); };']],
   ['count += 1;', ['void 0;', 'count -= 1;']],
   ['if (a < b) return;', ['if (true) return;', 'if (false) return;', 'if (a <= b) return;']],
   ['if (a === b) return;', ['if (true) return;', 'if (false) return;']],

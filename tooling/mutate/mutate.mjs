@@ -1,5 +1,5 @@
 // `npm run mutate`: plants one fault at a time, and lists those that the package's short tests don't catch.
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { inTemporaryDirectory } from '../release/files.mjs';
@@ -17,9 +17,9 @@ const findSites = async (paths, since) => {
   const filesOf = async (/** @type {string[]} */ ...args) =>
     (await succeed('git', [...args, '--', ...paths])).split('\n');
   const untracked = await filesOf('ls-files', '--others', '--exclude-standard');
-  const tracked = await (since ? filesOf('diff', '--name-only', '--diff-filter=d', since) : filesOf('ls-files'));
+  const tracked = await (since ? filesOf('diff', '--name-only', since) : filesOf('ls-files'));
   const sites = [];
-  for (const file of [...tracked, ...untracked]) {
+  for (const file of [...tracked, ...untracked].filter((path) => existsSync(join(root, path)))) {
     if (!/^(packages|apps)\/.*\/src\/.*\.ts$/.test(file) || /\.test\.|\/testing\//.test(file)) continue;
     const text = readFileSync(join(root, file), 'utf8');
     const diff = since && tracked.includes(file) && (await succeed('git', ['diff', '-U0', since, '--', file]));

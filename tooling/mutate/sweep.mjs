@@ -1,6 +1,6 @@
 // Tries each mutant on those test files of one package that reach it.
 import { createHash } from 'node:crypto';
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root, StepError } from '../workspace/process.mjs';
 import { runTests } from './copy.mjs';
@@ -9,7 +9,7 @@ import { withEdit, withProbes } from './mutants.mjs';
 /** @typedef {import('./mutants.mjs').Mutant & { id: number; file: string; text: string }} Site */
 /** @typedef {'caught' | 'timed out' | 'survived' | 'not reached'} Verdict */
 
-/** Each line has a key and a verdict. */
+/** Each line has a key, a tab and a verdict. */
 const journal = join(root, 'mutants.log');
 
 /** @param {readonly unknown[]} parts */
@@ -33,10 +33,10 @@ const measureReach = async (copy, directory, sites) => {
 export const sweep = async (copies, directory, sites, onVerdict) => {
   // Every copy runs them, which also fills its cache of compiled modules.
   const [tests = []] = await Promise.all(copies.map((copy) => measureReach(copy, directory, sites)));
-  const entries = readFileSync(journal, { encoding: 'utf8', flag: 'a+' }).matchAll(
-    /^(\S+) (caught|timed out|survived)$/gm,
-  );
-  const known = new Map([...entries].map(([, key, verdict]) => [key, /** @type {Verdict} */ (verdict)]));
+  const lines = readFileSync(journal, { encoding: 'utf8', flag: 'a+' }).split('\n');
+  const known = new Map(lines.map((line) => /** @type {[string, Verdict]} */ (line.split('\t'))));
+  const paths = readdirSync(join(copies[0] ?? '', directory, 'src'), { recursive: true }).map((path) => `src/${path}`);
+  const helpers = paths.filter((path) => /\/testing\/.*\.ts$|\.test\.\w+\.ts$/.test(path));
 
   /** @param {string} copy @param {Site} site @returns {Promise<Verdict>} */
   const judge = async (copy, site) => {
@@ -44,9 +44,10 @@ export const sweep = async (copies, directory, sites, onVerdict) => {
     const isLoaded = tests.some(({ loaded }) => loaded?.includes(site.id));
     const reaching = tests.filter(({ reached }) => isLoaded || reached?.includes(site.id));
     if (reaching.length === 0) return 'not reached';
-    // A caught fault stays caught. A survivor is tried again when one of its test files changes.
+    // A caught fault stays caught. A survivor is tried again when its tests or their helpers change.
     const mutated = withEdit(site.text, site);
-    const testTexts = reaching.map(({ testFile }) => readFileSync(join(copy, directory, testFile), 'utf8'));
+    const testFiles = [...reaching.map(({ testFile }) => testFile), ...helpers];
+    const testTexts = testFiles.map((file) => readFileSync(join(copy, directory, file), 'utf8'));
     const [caughtKey, survivedKey] = [keyOf(directory, mutated), keyOf(directory, mutated, testTexts.sort())];
     const earlier = known.get(caughtKey) ?? known.get(survivedKey);
     if (earlier !== undefined) return earlier;
@@ -57,7 +58,7 @@ export const sweep = async (copies, directory, sites, onVerdict) => {
     const catcher = reaching[results.filter(({ ok }) => ok).length];
     if (catcher !== undefined) tests.unshift(...tests.splice(tests.indexOf(catcher), 1));
     const verdict = isTimedOut ? 'timed out' : hasFailed ? 'caught' : 'survived';
-    appendFileSync(journal, `${verdict === 'survived' ? survivedKey : caughtKey} ${verdict}\n`);
+    appendFileSync(journal, `${verdict === 'survived' ? survivedKey : caughtKey}\t${verdict}\n`);
     return verdict;
   };
 
