@@ -113,8 +113,8 @@ describe('the README', { timeout: buildMsMax }, () => {
   it('runs the demo, and packs a client that takes a seat in another project', { tags: 'long' }, async () => {
     await using project = await TemporaryDirectory.make();
     await sh(pack, clone.path);
-    await sh(`cp '${clone.path}'/{product.mjs,release/*.tgz} . && ln -s '${clone.at('.lic-data')}' .`, project.path);
-    await sh(`npm init -y\n${install}`, project.path);
+    await sh(`cp '${clone.at('product.mjs')}' . && ln -s '${clone.at('.lic-data')}' .`, project.path);
+    await sh(`cp -r '${clone.at('release')}' lic-packages\nnpm init -y\n${add}\n${install}`, project.path);
 
     await using machine = await startMachine();
     await machine.terminal(start).line('The triad is running.');
