@@ -26,8 +26,9 @@ export function yamlPlaceText(text: string, offset: number, column: number): str
     .at(-1);
   const [after = ''] = text.slice(offset, offset + quotedCharsMax + 1).split('\n');
   const isCutAfter = after.length > quotedCharsMax;
-  const quoted =
-    `${isCutBefore ? '…' : ''}${before}${after.slice(0, quotedCharsMax)}${isCutAfter ? '…' : ''}`.trimEnd();
+  const head = isCutBefore ? `…${before}` : before;
+  const tail = isCutAfter ? `${after.slice(0, quotedCharsMax)}…` : after;
+  const quoted = `${head}${tail}`.trimEnd();
   if (quoted !== '') return `See column ${column} of "${quoted}".`;
   return offset >= text.length ? 'The file ends there.' : 'Check the lines above it.';
 }

@@ -72,8 +72,10 @@ function productBlocks({ products, before, licenses }: IssuePlan, reader: Reader
   if (products === undefined) return [];
   // A trial lasts from its first use, so its products have no end, although they are not permanent.
   const isTrial = licenses[0]?.terms.features[0]?.days !== undefined;
+  const commonEnd = isTrial ? null : undefined;
+  const separator = reader === 'page' ? '\n' : '; ';
   const textOf = (periods: readonly ProductPeriod[]): string =>
-    periodLines(periods, reader, isTrial ? null : undefined).join(reader === 'page' ? '\n' : '; ') || 'nothing';
+    periodLines(periods, reader, commonEnd).join(separator) || 'nothing';
   return [{ subjects: ['Products'], before: before[0] && textOf(products.before), after: textOf(products.after) }];
 }
 

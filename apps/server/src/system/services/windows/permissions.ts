@@ -77,7 +77,8 @@ export type FileKind = 'home' | 'directory' | 'file' | 'public';
 /** The descriptor, in SDDL, of something that belongs to a service. None inherits from its parent. */
 export function descriptorOf(service: string, kind: FileKind): string {
   const own = serviceSid(service);
-  const [list, listAndAdd] = ['0x1200a9', '0x1200af'];
+  const list = '0x1200a9';
+  const listAndAdd = '0x1200af';
   const entries = {
     home: `(A;OICI;FA;;;SY)(A;OICI;FA;;;BA)(A;OICIIO;FA;;;${own})(A;;${listAndAdd};;;${own})(A;;${list};;;BU)`,
     directory: `(A;OICI;FA;;;SY)(A;OICI;FA;;;BA)(A;OICI;FA;;;${own})`,
