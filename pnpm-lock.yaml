@@ -1340,6 +1340,9 @@ importers:
       '@vitest/coverage-v8':
         specifier: 4.1.12
         version: 4.1.12(vitest@4.1.12)
+      '@vitest/runner':
+        specifier: 4.1.12
+        version: 4.1.12
       cross-spawn:
         specifier: 7.0.6
         version: 7.0.6

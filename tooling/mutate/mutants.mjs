@@ -1,19 +1,42 @@
-// Finds the faults that can be planted in a TypeScript file.
+// Finds the faults that can be planted in a TypeScript file, and rewrites the file so that each can be switched on.
 import ts from 'typescript';
 
-/** @typedef {{ start: number; end: number }} Span */
-/** @typedef {readonly [part: ts.Node, replacement: string, expression: ts.Node]} Fault */
-/** @typedef {Span & { replacement: string; line: number; probe: Span }} Mutant `probe` is the expression that has it. */
+/** @typedef {{ start: number; end: number; code: string }} Edit `$ID` in the code stands for the fault's number. */
+/** @typedef {[part: ts.Node, replacement: string, edits: Edit[]]} Fault */
 
 /** @type {Readonly<Record<string, string>>} */
-const swaps = {
-  ...{ '<': '<=', '<=': '<', '>': '>=', '>=': '>', '===': '!==', '!==': '===', '&&': '||', '||': '&&' },
-  ...{ '+': '-', '-': '+', '+=': '-=', '-=': '+=', true: 'false', false: 'true' },
-  ...{ 'Math.min': 'Math.max', 'Math.max': 'Math.min' },
-};
+const swaps = { '<': '<=', '<=': '<', '>': '>=', '>=': '>', '===': '!==', '!==': '===', '+': '-', '-': '+' };
 
-/** @param {ts.Node} node @returns {Span} */
-const spanOf = (node) => ({ start: node.getStart(), end: node.getEnd() });
+/** @param {ts.Node} node @param {string} code @returns {Edit} */
+const instead = (node, code) => ({ start: node.getStart(), end: node.end, code });
+
+/** Puts code that opens a parenthesis before the node, and closes it afterwards. @param {ts.Node} node @param {string} code */
+const around = (node, code) => [
+  { start: node.getStart(), end: node.getStart(), code },
+  { start: node.end, end: node.end, code: ')' },
+];
+
+/** Turns the part's value `a` into `faulty`. @type {(part: ts.Node, replacement: string, faulty: string) => Fault} */
+const changed = (part, replacement, faulty) => [part, replacement, around(part, `((a) => $fault($ID, a, ${faulty}))(`)];
+
+/** @param {ts.Node} part @param {boolean} value */
+const forced = (part, value) => changed(part, String(value), value ? 'a || true' : 'a && false');
+
+/** Evaluates other code instead of the part. @type {(part: ts.Node, code: string) => Fault} */
+const replaced = (part, code) => [part, code, around(part, `($fault($ID, false, true) ? ${code} : `)];
+
+/** @param {ts.BinaryExpression} node @returns {Fault[]} */
+const operatorFaults = (node) => {
+  const { left, operatorToken, right } = node;
+  const operator = operatorToken.getText();
+  if (operator === '&&' || operator === '||') return [left, right].map((side) => forced(side, operator === '&&'));
+  if (operator === '+=' || operator === '-=') return [changed(right, `-(${right.getText()})`, '-a')];
+  const other = swaps[operator];
+  // Replacing a whole condition by `true` and by `false` already covers its negation.
+  if (other === undefined || (ts.isIfStatement(node.parent) && operator.endsWith('=='))) return [];
+  const call = around(node, `((a, b) => $fault($ID, a ${operator} b, a ${other} b))(`);
+  return [[node, `${left.getText()} ${other} ${right.getText()}`, [...call, instead(operatorToken, ',')]]];
+};
 
 /** A log line protects nothing, and the call of a base class's constructor can't be dropped. @param {ts.Node} node */
 const isExempt = (node) =>
@@ -21,54 +44,35 @@ const isExempt = (node) =>
 
 /** @param {ts.Node} node @returns {Fault[]} */
 const faultsOf = (node) => {
-  /** @param {ts.Node} part @returns {Fault[]} */
-  const swapped = (part) => (Object.hasOwn(swaps, part.getText()) ? [[part, swaps[part.getText()] ?? '', node]] : []);
-  if (ts.isBinaryExpression(node)) {
-    // Replacing a whole condition by `true` and by `false` already covers its negation.
-    const isCovered = ts.isIfStatement(node.parent) && /^[=!]==$/.test(node.operatorToken.getText());
-    return isCovered ? [] : swapped(node.operatorToken);
-  }
-  if (ts.isCallExpression(node)) return swapped(node.expression);
-  if (node.kind === ts.SyntaxKind.TrueKeyword || node.kind === ts.SyntaxKind.FalseKeyword) return swapped(node);
-  if (ts.isIfStatement(node) || ts.isConditionalExpression(node)) {
-    const condition = ts.isIfStatement(node) ? node.expression : node.condition;
-    return ['true', 'false'].map((value) => [condition, value, condition]);
-  }
-  if (ts.isAwaitExpression(node) && ts.isReturnStatement(node.parent)) return [[node, node.expression.getText(), node]];
-  if (!ts.isExpressionStatement(node) || isExempt(node.expression)) return [];
-  const { expression } = node;
-  const dropped = /** @type {const} */ ([expression, 'void 0', expression]);
-  if (!ts.isAwaitExpression(expression)) return [dropped];
-  return [dropped, [expression, `void ${expression.expression.getText()}`, expression]];
+  const text = node.getText();
+  if (ts.isBinaryExpression(node)) return operatorFaults(node);
+  if (ts.isIfStatement(node)) return [forced(node.expression, true), forced(node.expression, false)];
+  if (ts.isConditionalExpression(node)) return [forced(node.condition, true), forced(node.condition, false)];
+  if (ts.isExpressionStatement(node)) return isExempt(node.expression) ? [] : [replaced(node.expression, 'void 0')];
+  if (ts.isAwaitExpression(node) && (ts.isReturnStatement(node.parent) || ts.isExpressionStatement(node.parent)))
+    return [replaced(node, node.expression.getText())];
+  if (!ts.isExpression(node)) return [];
+  if (text === 'true' || text === 'false') return [forced(node, text === 'false')];
+  if (text !== 'Math.min' && text !== 'Math.max') return [];
+  const other = text === 'Math.min' ? 'Math.max' : 'Math.min';
+  return [[node, other, [instead(node, `((...a) => $fault($ID, ${text}(...a), ${other}(...a)))`)]]];
 };
 
-/** @param {string} text */
+/** Outer faults come before inner ones. @param {string} text */
 export const mutantsOf = (text) => {
   const source = ts.createSourceFile('source.ts', text, ts.ScriptTarget.Latest, true);
   /** @param {ts.Node} node @returns {Fault[]} */
   const faultsIn = (node) => (isExempt(node) ? [] : [...faultsOf(node), ...node.getChildren().flatMap(faultsIn)]);
-  return faultsIn(source).map(([part, replacement, expression]) => {
+  return faultsIn(source).map(([part, replacement, edits]) => {
     const line = source.getLineAndCharacterOfPosition(part.getStart()).line + 1;
-    return { ...spanOf(part), replacement, line, probe: spanOf(expression) };
+    return { line, original: part.getText(), replacement, edits };
   });
 };
 
-/** @param {string} text @param {Span & { replacement: string }} edit */
-export const withEdit = (text, { start, end, replacement }) => text.slice(0, start) + replacement + text.slice(end);
-
-/** Makes each mutant's expression report its id to `record-reach.ts`. @param {string} text @param {readonly (Mutant & { id: number })[]} mutants */
-export const withProbes = (text, mutants) =>
+/** Lets `chooseValue` of `runner.ts` decide at each mutant. @param {string} text @param {readonly { id: number; edits: Edit[] }[]} mutants */
+export const withSwitches = (text, mutants) =>
   mutants
-    .flatMap(({ id, probe: { start, end } }) => [
-      { start, end: start, replacement: `(globalThis.reachedMutants?.add(${id}), ` },
-      { start: end, end, replacement: ')' },
-    ])
-    .sort((one, other) => other.start - one.start)
-    .reduce(withEdit, text);
-
-/** The numbers of the lines that a diff without context adds. @param {string} diff */
-export const changedLines = (diff) => {
-  const hunks = [...diff.matchAll(/^@@ \S+ \+(\d+)(?:,(\d+))? @@/gm)];
-  const lines = hunks.flatMap(([, first = 0, count = 1]) => Array.from({ length: +count }, (_, at) => +first + at));
-  return new Set(lines);
-};
+    .flatMap(({ id, edits }) => edits.map((edit) => ({ ...edit, code: edit.code.replace('$ID', String(id)) })))
+    .sort((one, other) => one.start - other.start)
+    .reduceRight((result, { start, end, code }) => result.slice(0, start) + code + result.slice(end), text)
+    .concat('\nfunction $fault(id, a, b) { return globalThis.chooseValue ? chooseValue(id, a, b) : a; }');

@@ -1,36 +1,56 @@
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import { changedLines, mutantsOf, withEdit, withProbes } from './mutants.mjs';
+import { mutantsOf, withSwitches } from './mutants.mjs';
+import { changedLines } from './mutate.mjs';
 
-const mutated = (text: string) => mutantsOf(text).map((mutant) => withEdit(text, mutant));
+/** The program's result without a fault, and then with each fault. */
+async function resultsOf(body: string) {
+  const text = `async function program() { ${body} }`;
+  const mutants = mutantsOf(text).map((mutant, id) => ({ ...mutant, id }));
+  const resultWith = (fault?: number) => {
+    const chooseValue = (id: number, correct: unknown, faulty: unknown) => (id === fault ? faulty : correct);
+    return runInNewContext(`${withSwitches(text, mutants)}; program()`, { chooseValue, setImmediate }).catch(String);
+  };
+  const faults = mutants.map(
+    async ({ original, replacement, id }) => `${original} → ${replacement}: ${await resultWith(id)}`,
+  );
+  return [await resultWith(), ...(await Promise.all(faults))];
+}
 
 test.for([
-  ['await file.sync();', ['void 0;', 'void file.sync();']],
-  ['async () => { return await read(); };', ['void 0;', 'async () => { return read(); };']],
-  ['count += 1;', ['void 0;', 'count -= 1;']],
-  ['if (a < b) return;', ['if (true) return;', 'if (false) return;', 'if (a <= b) return;']],
-  ['if (a === b) return;', ['if (true) return;', 'if (false) return;']],
-  ['const a = b ? c : d;', ['const a = true ? c : d;', 'const a = false ? c : d;']],
+  ['let n = 5; n += 2; return n;', [7, 'n += 2 → void 0: 5', '2 → -(2): 3']],
+  ['if (1 < 1) return 1; return 2;', [2, '1 < 1 → true: 1', '1 < 1 → false: 2', '1 < 1 → 1 <= 1: 1']],
+  ['if (1 === 1) return 1; return 2;', [1, '1 === 1 → true: 1', '1 === 1 → false: 2']],
+  ['return 0 ? 1 : 2;', [2, '0 → true: 1', '0 → false: 2']],
+  ['return 0 && 2;', [0, '0 → true: 2', '2 → true: 0']],
+  ['return 1 || 2;', [1, '1 → false: 2', '2 → false: 1']],
+  ['return 5 - 1 - 1;', [3, '5 - 1 - 1 → 5 - 1 + 1: 5', '5 - 1 → 5 + 1: 5']],
+  ['return Math.min(1, 2);', [1, 'Math.min → Math.max: 2']],
+  ['return true;', [true, 'true → false: false']],
   [
-    'const a = Math.min(b, c) && true;',
-    ['const a = Math.min(b, c) || true;', 'const a = Math.max(b, c) && true;', 'const a = Math.min(b, c) && false;'],
+    'let n = 0; const sync = () => new Promise(setImmediate).then(() => n++); await sync(); return n;',
+    [1, 'await sync() → void 0: 0', 'await sync() → sync(): 0'],
   ],
-  ['type A = true; const a = toString();', []],
-  ['this.#logger.warn("text", { isNew: true });', []],
-  ['class A extends B { constructor() { super(); } }', []],
-] as const)('the faults of %s', ([text, expected]) => {
-  expect(mutated(text)).toEqual(expected);
+  [
+    'try { return await Promise.reject(1); } catch { return 2; }',
+    [2, 'await Promise.reject(1) → Promise.reject(1): 1'],
+  ],
+] as const)('each fault of %s can be switched on', async ([body, expected]) => {
+  expect(await resultsOf(body)).toEqual(expected);
 });
 
-test('probes report the lines that run, and change no result', () => {
-  const text = `let sum = 0;
-    for (const n of [1, 2]) if (n > 0 && n < 3) sum += Math.max(n, 2);
-    else sum -= 1;
-    const result = [sum + 1];`;
+test.for([
+  'type A = true;',
+  'this.#logger.warn("text", { isNew: true });',
+  'class A extends B { constructor() { super(); } }',
+])('%s has no fault', (text) => {
+  expect(mutantsOf(text)).toEqual([]);
+});
+
+test('a rewritten file also works in a process that a test starts', () => {
+  const text = 'const sum = 1 + 2; const result = [sum < 3, Math.max(sum, 4)];';
   const mutants = mutantsOf(text).map((mutant, id) => ({ ...mutant, id }));
-  const reachedMutants = new Set();
-  expect(runInNewContext(`${withProbes(text, mutants)} result[0]`, { reachedMutants })).toBe(5);
-  expect(mutants.filter(({ id }) => !reachedMutants.has(id)).map(({ line }) => line)).toEqual([3, 3]);
+  expect(runInNewContext(`${withSwitches(text, mutants)}; result.join()`)).toBe('false,4');
 });
 
 test('a diff changes the lines that it adds', () => {

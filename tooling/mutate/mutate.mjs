@@ -1,16 +1,21 @@
 // `npm run mutate`: plants one fault at a time, and lists those that the package's short tests don't catch.
-import { existsSync, readFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { inTemporaryDirectory } from '../release/files.mjs';
 import { packageDirectories } from '../workspace/packages.mjs';
 import { root, StepError, succeed } from '../workspace/process.mjs';
-import { makeCopy } from './copy.mjs';
-import { changedLines, mutantsOf } from './mutants.mjs';
+import { mutantsOf, withSwitches } from './mutants.mjs';
 import { sweep } from './sweep.mjs';
 
 /** @param {string} path */
 const fromRoot = (path) => relative(root, resolve(process.env.INIT_CWD ?? '.', path)) || '.';
+
+/** The numbers of the lines that a diff without context adds. @param {string} diff */
+export const changedLines = (diff) => {
+  const hunks = [...diff.matchAll(/^@@ \S+ \+(\d+)(?:,(\d+))? @@/gm)];
+  const lines = hunks.flatMap(([, first = 0, count = 1]) => Array.from({ length: +count }, (_, at) => +first + at));
+  return new Set(lines);
+};
 
 /** @param {readonly string[]} paths @param {string} [since] @returns {Promise<import('./sweep.mjs').Site[]>} */
 const findSites = async (paths, since) => {
@@ -29,6 +34,17 @@ const findSites = async (paths, since) => {
   return sites.map((site, id) => ({ ...site, id }));
 };
 
+/** Copies the repository, with a switch at each site. @param {string} copy @param {readonly import('./sweep.mjs').Site[]} sites */
+const makeCopy = async (copy, sites) => {
+  const files = (await succeed('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'])).split('\0');
+  for (const file of files) if (file !== '' && existsSync(join(root, file))) cpSync(join(root, file), join(copy, file));
+  await succeed('pnpm', ['--dir', copy, 'install', '--frozen-lockfile', '--prefer-offline']);
+  for (const [file, text] of new Map(sites.map((site) => [site.file, site.text]))) {
+    const own = sites.filter((site) => site.file === file);
+    writeFileSync(join(copy, file), withSwitches(text, own));
+  }
+};
+
 /** Resolves to 1 if a fault has survived. @param {string[]} args */
 export const mutate = async (args) => {
   /** Removes an option from the arguments, and returns its value. @param {string} name */
@@ -41,19 +57,19 @@ export const mutate = async (args) => {
   const counts = { caught: 0, 'timed out': 0, survived: 0, 'not reached': 0 };
   const summary = () => `${sites.length} faults:${Object.entries(counts).map(([name, count]) => ` ${count} ${name}`)}`;
   /** @type {Parameters<typeof sweep>[3]} */
-  const report = ({ file, line, text, start, end, replacement }, verdict) => {
+  const report = ({ file, line, original, replacement }, verdict) => {
     counts[verdict] += 1;
-    const [from, to] = [text.slice(start, end), replacement].map((code) => code.replaceAll(/\s+/g, ' ').slice(0, 70));
+    const [from, to] = [original, replacement].map((code) => code.replaceAll(/\s+/g, ' ').slice(0, 70));
     if (['survived', 'not reached'].includes(verdict)) console.log(`${file}:${line}: ${verdict}: ${from} → ${to}`);
   };
   console.error(`Planting ${sites.length} faults. If you interrupt this, the same command resumes it.`);
   const progress = setInterval(() => console.error(`So far, of ${summary()}`), 30_000);
   await inTemporaryDirectory(async (parent) => {
-    const copies = Array.from({ length: availableParallelism() }, (_, job) => join(parent, String(job)));
-    await Promise.all(copies.map(makeCopy));
+    const copy = join(parent, 'copy');
+    await makeCopy(copy, sites);
     for (const directory of (tests === undefined ? packageDirectories() : [tests]).map(fromRoot)) {
       const own = sites.filter(({ file }) => tests !== undefined || file.startsWith(`${directory}/`));
-      if (own.length > 0) await sweep(copies, directory, own, report);
+      if (own.length > 0) await sweep(copy, directory, own, report);
     }
   }).finally(() => clearInterval(progress));
   const caught = counts.caught + counts['timed out'];

@@ -1,70 +1,92 @@
-// Tries each mutant on those test files of one package that reach it.
+// Tries each mutant on those tests of one package that reach it.
 import { createHash } from 'node:crypto';
-import { appendFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { appendFileSync, readdirSync, readFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { basename, join } from 'node:path';
 import { root, StepError } from '../workspace/process.mjs';
-import { runTests } from './copy.mjs';
-import { withEdit, withProbes } from './mutants.mjs';
+import { startWorker } from './worker.mjs';
 
-/** @typedef {import('./mutants.mjs').Mutant & { id: number; file: string; text: string }} Site */
+/** @typedef {ReturnType<typeof import('./mutants.mjs').mutantsOf>[number] & { id: number; file: string; text: string }} Site */
 /** @typedef {'caught' | 'timed out' | 'survived' | 'not reached'} Verdict */
 
-/** Each line has a key, a tab and a verdict. */
+/** Each line has a key, a tab and a verdict. A survivor has a line for each test file, with that file's text in the key. */
 const journal = join(root, 'mutants.log');
 
 /** @param {readonly unknown[]} parts */
-const keyOf = (...parts) => createHash('sha256').update(JSON.stringify(parts)).digest('base64url');
+const keyOf = (...parts) => createHash('sha256').update(JSON.stringify(parts)).digest('base64url').slice(0, 16);
 
-/** Runs all short tests with probes instead of faults. @param {string} copy @param {string} directory @param {readonly Site[]} sites */
-const measureReach = async (copy, directory, sites) => {
-  const texts = new Map(sites.map(({ file, text }) => [file, text]));
-  const sitesIn = (/** @type {string} */ file) => sites.filter((site) => site.file === file);
-  for (const [file, text] of texts) writeFileSync(join(copy, file), withProbes(text, sitesIn(file)));
-  const { results, hasFailed } = await runTests(copy, directory);
-  for (const [file, text] of texts) writeFileSync(join(copy, file), text);
-  if (!hasFailed) return results.sort((one, other) => one.ms - other.ms);
-  throw new StepError(`The tests of ${directory} fail without a fault, at or after ${results.at(-1)?.testFile}.`);
+/** Runs all short tests without a fault, to see which faults each reaches. @param {string} copy @param {string} directory */
+const measureReach = async (copy, directory) => {
+  const paths = readdirSync(join(copy, directory, 'src'), { recursive: true }).map((path) => `src/${path}`);
+  const read = (/** @type {string} */ path) => readFileSync(join(copy, directory, path), 'utf8');
+  const helpers = paths.filter((path) => /\/testing\/.*\.ts$|\.test\.\w+\.ts$/.test(path));
+  const worker = await startWorker(copy, directory);
+  const files = [];
+  for (const file of paths.filter((path) => /(?<!\.ci|\.long)\.test\.ts$/.test(path))) {
+    const [reply, text] = [await worker.run({ file }), read(file)];
+    if (reply?.hasFailed !== false) throw new StepError(`${directory}/${file} fails without a fault.`);
+    const key = keyOf(text, helpers.filter((path) => text.includes(`/${basename(path, '.ts')}.`)).map(read));
+    const tests = reply.tests.map((test) => ({ ...test, reached: new Set([...test.reached, ...reply.reached]) }));
+    // What a second import doesn't reach again runs only once in a process.
+    const again = await worker.run({ file, tests: {} });
+    files.push({ file, key, tests, runOnce: reply.reached.filter((id) => !again?.reached.includes(id)) });
+  }
+  await worker.stop();
+  return files;
 };
 
 /**
- * @param {readonly string[]} copies @param {string} directory @param {readonly Site[]} sites
+ * @param {string} copy @param {string} directory @param {readonly Site[]} sites
  * @param {(site: Site, verdict: Verdict) => void} onVerdict
  */
-export const sweep = async (copies, directory, sites, onVerdict) => {
-  // Every copy runs them, which also fills its cache of compiled modules.
-  const [tests = []] = await Promise.all(copies.map((copy) => measureReach(copy, directory, sites)));
+export const sweep = async (copy, directory, sites, onVerdict) => {
+  const files = await measureReach(copy, directory);
   const lines = readFileSync(journal, { encoding: 'utf8', flag: 'a+' }).split('\n');
   const known = new Map(lines.map((line) => /** @type {[string, Verdict]} */ (line.split('\t'))));
-  const paths = readdirSync(join(copies[0] ?? '', directory, 'src'), { recursive: true }).map((path) => `src/${path}`);
-  const helpers = paths.filter((path) => /\/testing\/.*\.ts$|\.test\.\w+\.ts$/.test(path));
-
-  /** @param {string} copy @param {Site} site @returns {Promise<Verdict>} */
-  const judge = async (copy, site) => {
-    // Test files share their modules, so any of them may depend on what ran during an import.
-    const isLoaded = tests.some(({ loaded }) => loaded?.includes(site.id));
-    const reaching = tests.filter(({ reached }) => isLoaded || reached?.includes(site.id));
-    if (reaching.length === 0) return 'not reached';
-    // A caught fault stays caught. A survivor is tried again when its tests or their helpers change.
-    const mutated = withEdit(site.text, site);
-    const testFiles = [...reaching.map(({ testFile }) => testFile), ...helpers];
-    const testTexts = testFiles.map((file) => readFileSync(join(copy, directory, file), 'utf8'));
-    const [caughtKey, survivedKey] = [keyOf(directory, mutated), keyOf(directory, mutated, testTexts.sort())];
-    const earlier = known.get(caughtKey) ?? known.get(survivedKey);
-    if (earlier !== undefined) return earlier;
-    writeFileSync(join(copy, site.file), mutated);
-    const { results, hasFailed, isTimedOut } = await runTests(copy, directory, reaching);
-    writeFileSync(join(copy, site.file), site.text);
-    // A file that has caught one fault is likely to catch the next.
-    const catcher = reaching[results.filter(({ ok }) => ok).length];
-    if (catcher !== undefined) tests.unshift(...tests.splice(tests.indexOf(catcher), 1));
-    const verdict = isTimedOut ? 'timed out' : hasFailed ? 'caught' : 'survived';
-    appendFileSync(journal, `${verdict === 'survived' ? survivedKey : caughtKey}\t${verdict}\n`);
-    return verdict;
-  };
-
   const queue = sites.values();
-  const work = async (/** @type {string} */ copy) => {
-    for (const site of queue) onVerdict(site, await judge(copy, site));
+
+  const work = async () => {
+    let worker = await startWorker(copy, directory);
+    const restart = () => worker.stop().then(async () => (worker = await startWorker(copy, directory)));
+
+    /** @param {Site} site @param {boolean} isFirst In a new worker, with all tests. @returns {Promise<Verdict>} */
+    const judge = async (site, isFirst) => {
+      const siteKey = keyOf(directory, site.text, site.edits);
+      const runs = files.flatMap(({ file, key, tests }) => {
+        const reaching = tests.filter(({ reached }) => isFirst || reached.has(site.id));
+        const times = Object.fromEntries(reaching.map(({ id, ms }) => [id, ms]));
+        const ms = reaching.reduce((sum, test) => sum + test.ms, 0);
+        return reaching.length === 0 ? [] : { file, key: keyOf(siteKey, key, isFirst), ms, tests: times };
+      });
+      if (runs.length === 0) return 'not reached';
+      const untried = runs.filter(({ key }) => !known.has(key)).sort((one, other) => one.ms - other.ms);
+      if (known.has(siteKey) || untried.length === 0) return known.get(siteKey) ?? 'survived';
+      if (isFirst) await restart();
+      for (const { file, key, tests } of untried) {
+        const reply = await worker.run({ file, tests, fault: site.id });
+        if (reply?.hasFailed === false) {
+          appendFileSync(journal, `${key}\tsurvived\n`);
+          continue;
+        }
+        // The test must pass without the fault. Otherwise, this or an earlier fault has damaged a module's state.
+        const last = reply?.tests.at(-1)?.id ?? '';
+        const control = reply && (await worker.run({ file, tests: { [last]: tests[last] ?? 0 }, fault: -1 }));
+        if (reply !== undefined && control?.hasFailed !== false && !isFirst) return judge(site, true);
+        if (reply === undefined || isFirst) await restart();
+        const verdict = reply === undefined ? 'timed out' : 'caught';
+        appendFileSync(journal, `${siteKey}\t${verdict}\n`);
+        return verdict;
+      }
+      if (isFirst) await restart();
+      return 'survived';
+    };
+
+    for (const site of queue) {
+      const verdict = await judge(site, false);
+      const runsOnImport = files.some(({ runOnce }) => runOnce.includes(site.id));
+      onVerdict(site, verdict === 'survived' && runsOnImport ? await judge(site, true) : verdict);
+    }
+    await worker.stop();
   };
-  await Promise.all(copies.map(work));
+  await Promise.all(Array.from({ length: availableParallelism() }, work));
 };

@@ -1,0 +1,44 @@
+// A Vitest process that runs one package's short tests on request, within limits.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { StepError, stopSignal } from '../workspace/process.mjs';
+
+/** @typedef {{ file: string; fault?: number; tests?: Record<string, number> }} Request `tests` maps ids to usual times. */
+/** @typedef {{ id: string; ms: number; reached: number[] }} TestResult */
+/** @typedef {{ tests: TestResult[]; reached: number[]; hasFailed: boolean }} Reply `reached` is outside any test. */
+
+/** Each process gets 4 GiB of memory, files of 2 GiB and an hour of CPU time, even if this process is killed. */
+const withinLimits = ['-c', 'ulimit -d 4194304; ulimit -f 4194304; ulimit -t 3600; exec "$@"', 'sh'];
+
+/** @param {string} copy Of the repository. @param {string} directory */
+export const startWorker = async (copy, directory) => {
+  const [cwd, TMPDIR] = [join(copy, directory), mkdtempSync(`${copy}-`)];
+  const server = createServer().listen(join(TMPDIR, 'socket'));
+  const vitest = [join(copy, 'node_modules/.bin/vitest'), 'run', '-c', join(copy, 'tooling/mutate/vitest.config.ts')];
+  const args = [...withinLimits, ...vitest, '--tags-filter=!slow', '--maxWorkers=1', '--disableConsoleIntercept'];
+  const child = spawn('sh', args, { cwd, env: { ...process.env, TMPDIR }, stdio: 'ignore', detached: true });
+  const exited = once(child, 'exit');
+  const [socket] = await Promise.race([once(server, 'connection'), exited.then(() => [])]);
+  server.close();
+  if (socket === undefined) throw new StepError(`Vitest did not start in ${directory}.`);
+  const replies = createInterface(socket.on('error', () => {}))[Symbol.asyncIterator]();
+  const stop = async () => {
+    await Promise.all([once(spawn('sh', ['-c', `kill -KILL -${child.pid}`], { stdio: 'ignore' }), 'exit'), exited]);
+    rmSync(TMPDIR, { recursive: true, force: true, maxRetries: 5 });
+  };
+  /** Resolves to `undefined` if the worker hung or crashed. @param {Request} request @returns {Promise<Reply | undefined>} */
+  const run = async (request) => {
+    if (stopSignal().aborted) throw new StepError('Interrupted.');
+    // The worker keeps a much shorter deadline itself, except in an endless loop that passes no fault.
+    const watchdog = setTimeout(stop, request.tests === undefined ? 900_000 : 120_000);
+    socket.write(`${JSON.stringify({ ...request, file: join(cwd, request.file) })}\n`);
+    const { value } = await replies.next().catch(() => ({ value: undefined }));
+    clearTimeout(watchdog);
+    return value && JSON.parse(value);
+  };
+  return { run, stop };
+};
