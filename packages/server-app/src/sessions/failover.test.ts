@@ -43,7 +43,7 @@ it('answers no heartbeat that was confirmed in a term that has ended', async () 
   await ann.hold();
   const release = triad.log.hold('barriers');
   const heartbeat = ann.sendHeartbeat();
-  await triad.pass();
+  await triad.pass(1_000);
   triad.endTerm();
   release();
   expect(await heartbeat.wait()).toMatchObject({ t: 'heartbeatRefused', code: 'NOT_IN_CONTROL' });
@@ -55,4 +55,29 @@ it('applies a policy and a license at the next leader too', async () => {
   await triad.failOver();
   expect(await (await triad.client('bob')).checkout()).toMatchObject({ denial: { code: 'EXCLUDED' } });
   await (await triad.client()).hold({ count: 2 });
+});
+
+it('lets a leader whose term has ended propose nothing more for its sessions', async () => {
+  const triad = await TestTriad.start({ server: { returnMsOfClient: 5_000 } });
+  const [ann, bob] = [await triad.client(), await triad.client('bob')];
+  const grant = await ann.hold();
+  await bob.checkout({ waitMs: 2 * holdMs });
+  triad.endTerm();
+  await triad.serving();
+  for (const client of [ann, bob]) await client.resume();
+  ann.keepAlive();
+  bob.keepAlive();
+  await triad.pass(3 * holdMs);
+  expect(triad.ledger.grant(grant.id)).toBeDefined();
+  expect(triad.log.proposals('reclaim')).toEqual([]);
+  expect(triad.log.proposals('tick')).toHaveLength(1);
+});
+
+it('says through which standby a session is bound', async () => {
+  const triad = await TestTriad.start({ servers: 2, features: [{ name: 'cad', count: 2 }] });
+  await triad.pass(2_000);
+  await (await triad.client('ann', { to: 'secondary', relay: true })).hold();
+  await (await triad.client('bob')).hold();
+  const { grants } = await triad.during(triad.leader.server.status());
+  expect(grants.map(({ relayedBy }) => relayedBy)).toEqual(['secondary', undefined]);
 });

@@ -1,6 +1,7 @@
-import { type Denial, denialCodes } from '@lic/core';
+import { type Denial, denialCodes, type GrantView } from '@lic/core';
+import type { WireGrant } from '@lic/protocol';
 import { expect, test } from 'vitest';
-import { deniedMessage } from './session-replies.ts';
+import { deniedMessage, replyMessage } from './session-replies.ts';
 
 const denial: Denial = {
   code: 'NO_SEATS',
@@ -60,4 +61,51 @@ test.each([
 test('a denial names all holders where names are public, and advises to ask them', () => {
   const sent = deniedMessage({ seq: 1, seesNames: true }, { epoch: 1, denial });
   expect(sent).toMatchObject({ denial });
+});
+
+const plainGrant = {
+  id: 'g1',
+  feature: 'compare',
+  version: '12.0',
+  count: 2,
+  sinceMs: 5,
+  leaseMs: 60_000,
+  reclaim: 'lease',
+  state: 'active',
+  checkoutSeq: 1,
+} as const;
+const takes = { feature: 'tokens', version: '1.0', count: 10 };
+const terms = { expiresAtMs: 9, inGrace: true, overdraft: true, share: 's1', takes, vendorData: 'x' } as const;
+const ending = { state: 'ending', ending: { reason: 'revoked' } } as const;
+
+test.each<[Partial<GrantView>, Partial<WireGrant>]>([
+  [{}, {}],
+  [terms, terms],
+  [ending, ending],
+  [{ state: 'lingering' }, {}],
+  [{ version: '13.0', grantedVersion: '12.0' }, {}],
+  [{ count: 1, takes: { ...takes, count: 5 }, booked: { count: 2, seats: 10 } }, { takes }],
+])('a client sees a grant with %j as one with %j, and nothing of its holder', (stored, shown) => {
+  const grant = { ...plainGrant, session: 'session', user: 'ann', host: 'ws-1', ...stored } as GrantView;
+  const sent = { ...plainGrant, ...shown };
+  const granted = { t: 'granted', id: 1, seq: 2, epoch: 3, grant: sent };
+  const reply = { kind: 'granted', epoch: 3, grant } as const;
+  expect(replyMessage({ id: 1, seq: 2 }, reply)).toStrictEqual(granted);
+  expect(replyMessage({ id: 1, seq: 2 }, { ...reply, more: [grant] })).toStrictEqual({ ...granted, more: [sent] });
+});
+
+test('a denial lists the licensed versions', () => {
+  const versions = ['11.0'];
+  expect(deniedMessage({ seq: 1 }, { epoch: 1, denial: { ...denial, versions } })).toMatchObject({
+    denial: { versions },
+  });
+});
+
+test('a client is refused if the ledger rejects its command, with the code as the reason', () => {
+  expect(replyMessage({ id: 1, seq: 2 }, { kind: 'rejected', code: 'LEDGER_VERSION', message: 'No.' })).toMatchObject({
+    t: 'error',
+    id: 1,
+    code: 'REFUSED',
+    details: { reason: 'LEDGER_VERSION' },
+  });
 });

@@ -1,4 +1,6 @@
 import type { CloseReason } from '@lic/interfaces';
+import { generatedInput } from '@lic/testkit';
+import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { ClientLink } from '../../edge/clients/client-link.ts';
 import { SessionTable } from './session-table.ts';
@@ -95,4 +97,43 @@ it('keeps a disconnected process through a reclaim, and forgets it with a resume
   expect(table.isStillDisconnected(first!)).toBe(false);
   table.delete('s');
   expect([table.get('s'), table.hasDisconnectedProcesses]).toEqual([undefined, false]);
+});
+
+it('keeps its counts and indexes equal to its records, whatever happens to sessions and connections', () => {
+  const sessions = ['a', 'b', 'c'];
+  const step = fc.record({
+    does: fc.constantFrom('bind', 'bind', 'close', 'reclaim', 'forget', 'delete'),
+    session: fc.constantFrom(...sessions),
+    at: fc.nat(2),
+  });
+  const property = fc.property(fc.array(step, { maxLength: 30, size: 'max' }), (steps) => {
+    const table = new SessionTable({ userOf: () => 'user', returnMsOfClient: 1 });
+    const links = [
+      link(0),
+      { ...link(1), remote: 'https://192.0.2.1' },
+      { ...link(2), process: { machine: 'machine', id: 7 } },
+    ];
+    for (const [epoch, { does, session, at }] of steps.entries()) {
+      const before = sessions.filter((one) => table.bindingOf(one)?.link === links[at]);
+      if (does === 'bind') table.bind(session, links[at]!, epoch);
+      else if (does === 'close') expect([...table.linkClosed(links[at]!, orderly)].sort()).toEqual(before);
+      else if (does === 'reclaim') table.reclaiming(session);
+      else if (does === 'forget') table.forgetProcess(session);
+      else table.delete(session);
+      const records = sessions.flatMap((one) => table.get(one) ?? []);
+      const processes = records.flatMap((record) => (record.state === 'bound' ? [] : (record.process ?? [])));
+      const indexed = [...(table.disconnectedProcessesOf('machine', 'user') ?? [])];
+      const boundLinks = new Set(records.flatMap((record) => (record.state === 'bound' ? record.link : [])));
+      const settled = sessions.filter((one) => table.isSettled(one));
+      const isConsistent =
+        table.settled === settled.length &&
+        table.returnMs === boundLinks.size &&
+        table.hasDisconnectedProcesses === processes.length > 0 &&
+        indexed.length === processes.length &&
+        indexed.every((one) => table.isStillDisconnected(one));
+      if (!isConsistent) return false;
+    }
+    return true;
+  });
+  fc.assert(property, generatedInput(process.env, 200));
 });
