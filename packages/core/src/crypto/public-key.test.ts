@@ -24,10 +24,14 @@ const problemOf = (attempt: () => unknown): string => {
 };
 
 /** The SPKI of an RSA key with these numbers, in DER. */
-const rsaDer = (modulus: Uint8Array, exponent: Uint8Array): Uint8Array<ArrayBuffer> =>
+const rsaDer = (
+  modulus: Uint8Array,
+  exponent: Uint8Array,
+  algorithm = '300d06092a864886f70d0101010500',
+): Uint8Array<ArrayBuffer> =>
   writeElement(
     derTag.sequence,
-    decodeHex('300d06092a864886f70d0101010500'),
+    decodeHex(algorithm),
     writeElement(
       derTag.bitString,
       Uint8Array.of(0),
@@ -92,6 +96,7 @@ describe('public keys', () => {
     ['too long', rsaDer(modulusOf(8200), Uint8Array.of(3)), '8200 bits'],
     ['even', rsaDer(modulusOf(2048).fill(0xfe, -1), Uint8Array.of(3)), 'odd RSA modulus'],
     ['negative', rsaDer(modulusOf(2048).subarray(1), Uint8Array.of(3)), 'got 0 bits'],
+    ['negative by one bit', rsaDer(modulusOf(2048).subarray(1).with(0, 0x80), Uint8Array.of(3)), 'got 0 bits'],
     ['padded', rsaDer(Uint8Array.of(0, ...modulusOf(2048)), Uint8Array.of(3)), 'got 0 bits'],
     ['signing with exponent 1', rsaDer(modulusOf(2048), Uint8Array.of(1)), 'exponent from 3'],
     ['with an even exponent', rsaDer(modulusOf(2048), Uint8Array.of(4)), 'exponent from 3'],
@@ -106,6 +111,17 @@ describe('public keys', () => {
       const key = publicKeyFromDer(rsaDer(modulusOf(bits), Uint8Array.of(3)));
       expect(publicKeyFromDer(publicKeyToDer(key))).toBe(key);
     }
+  });
+
+  it('of RSA are accepted with the lowest first byte and the longest exponent', () => {
+    const der = rsaDer(modulusOf(2048).with(1, 0x80), modulusOf(64));
+    expect(publicKeyToDer(publicKeyFromDer(der))).toEqual(der);
+  });
+
+  it('restricted to RSA-PSS have the same text as the plain RSA key', () => {
+    const numbers = [modulusOf(2048), Uint8Array.of(3)] as const;
+    const restricted = rsaDer(...numbers, '300b06092a864886f70d01010a');
+    expect(publicKeyFromDer(restricted)).toBe(publicKeyFromDer(rsaDer(...numbers)));
   });
 
   it('have one encoding: DER with added, removed or non-minimal bytes is refused', () => {

@@ -77,6 +77,14 @@ describe('verifySignature', () => {
     expect(await verifySignature('RSA-PSS', rsaPem, `${text} `, signature)).toBe(false);
   });
 
+  it('refuses an RSA signature with the padding of PKCS #1 v1.5, whichever algorithm is claimed', async () => {
+    const signature = sign('sha256', textBytes, rsa.privateKey);
+    for (const alg of ['Ed25519', 'RSA-PSS'] as const)
+      expect(await verifySignature(alg, rsaPem, text, signature)).toBe(false);
+    for (const scheme of [web.ed25519Scheme, web.rsaPssScheme])
+      expect(await scheme.verify(rsaKey, textBytes, signature)).toBe(false);
+  });
+
   it('answers false, and never throws, whatever it is given', async () => {
     const { privateKeyPem, publicKey } = await node.ed25519Scheme.generate(new Uint8Array(32));
     const pem = publicKeyToPem(publicKey);
@@ -114,6 +122,23 @@ describe('schemeFor', () => {
     const p256 = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey;
     const pem = p256.export({ format: 'pem', type: 'pkcs8' }) as string;
     await expect(schemeForPrivateKey(pem)).rejects.toSatisfy((error) => isLicError(error, 'KEY_INVALID'));
+  });
+});
+
+describe.each([
+  ['node:crypto', node],
+  ['Web Crypto', web],
+])('an RSA key on %s', (_, { rsaPssScheme }) => {
+  it('has the public key that OpenSSL derives', async () => {
+    const privateKeyPem = rsa.privateKey.export({ format: 'pem', type: 'pkcs8' }) as string;
+    expect(await rsaPssScheme.publicKeyOf(privateKeyPem)).toBe(rsaKey);
+  });
+
+  it('is not generated from a seed, which could not reproduce it', async () => {
+    await expect(rsaPssScheme.generate(new Uint8Array(32))).rejects.toMatchObject({
+      code: 'KEY_INVALID',
+      message: expect.stringContaining('do not take a seed'),
+    });
   });
 });
 

@@ -23,6 +23,7 @@ it.each([
   ['the name of a file under Windows', 'C:\\keys\\vendor.pub', 'is a file name'],
   ['a word', 'vendor', 'expected "ed25519:'],
   ['a key that was cut short', a.slice(0, -1), 'expected'],
+  ['a key with the full stop of a sentence', `${a}.`, 'expected "ed25519:'],
   ['a key and something else', [a, 'vendor.pub'], 'is a file name'],
   ['a PEM without its end', publicKeyToPem(a).slice(0, -30), 'a block without its end'],
   ['a file that was not read as text', Buffer.from(a), 'a value of type object'],

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import * as node from './node.ts';
 import { publicKeyToPem } from './public-key.ts';
-import { verifySignature } from './signature.ts';
+import { schemeForPrivateKey, verifySignature } from './signature.ts';
 import * as web from './web.ts';
 
 const message = Uint8Array.of(1);
@@ -40,6 +40,12 @@ describe('a browser without the required Web Crypto support', () => {
     for (const attempt of attempts) await expect(attempt).rejects.toMatchObject({ code: 'CRYPTO_UNSUPPORTED' });
   });
 
+  it('reports that for a private key, though the other algorithm calls it invalid', async () => {
+    vi.spyOn(node.ed25519Scheme, 'publicKeyOf').mockImplementation(web.ed25519Scheme.publicKeyOf);
+    vi.stubGlobal('crypto', {});
+    await expect(schemeForPrivateKey(privateKeyPem)).rejects.toMatchObject({ code: 'CRYPTO_UNSUPPORTED' });
+  });
+
   it.each([
     ['no crypto at all', undefined],
     ['no secure context', {}],
@@ -51,6 +57,16 @@ describe('a browser without the required Web Crypto support', () => {
       code: 'CRYPTO_UNSUPPORTED',
     });
   });
+});
+
+it('a page verifies a string by its UTF-8, and not as an empty message', async () => {
+  vi.spyOn(node.ed25519Scheme, 'verify').mockImplementation(web.ed25519Scheme.verify);
+  const pair = await node.ed25519Scheme.generate();
+  const isValid = async (signed: string) => {
+    const bytes = await node.ed25519Scheme.sign(pair.privateKeyPem, new TextEncoder().encode(signed));
+    return verifySignature('Ed25519', publicKeyToPem(pair.publicKey), 'Köln', bytes);
+  };
+  expect([await isValid('Köln'), await isValid('')]).toEqual([true, false]);
 });
 
 it('a page has no HMAC, so that its bundle stays small', () => {

@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
 import * as z from 'zod';
 import { describeFeature, describeLicense } from './describe-terms.ts';
-import { licenseFeatureSchema, licenseSchema } from './license.ts';
+import { type LicenseFeature, licenseFeatureSchema, licenseSchema, type Terms } from './license.ts';
+import { parseLicense } from './parse-license.ts';
+import { sampleLicense, sampleTerms } from './sample-license.test.data.ts';
 
 type Schema = z.core.JSONSchema.JSONSchema;
 
@@ -50,4 +52,29 @@ it('words only the terms that a feature has, with exact durations', () => {
     ['Borrowing', 'up to 2 may be borrowed, for at most 1 d 1 h 1 min', "borrowed seats can't be returned early"],
     ['Grace', '3 days of grace, until 2030-01-05 UTC'],
   ]);
+});
+
+it.each<[Partial<LicenseFeature>, string[]]>([
+  [{ metered: 'once' }, ['units are consumed and never renewed']],
+  [{ reclaim: 'disconnect' }, ['a seat is freed as soon as its client disconnects']],
+  [{ leaseSeconds: 90 }, ['the lease lasts 90 s']],
+  [{ borrow: { countMax: 2, longestSeconds: 7200 } }, ['up to 2 may be borrowed, for at most 2 h']],
+  [
+    { borrow: { countMax: 2, longestSeconds: 60, returnsMax: 3, returnsPer: 'month' } },
+    ['up to 2 may be borrowed, for at most 1 min', 'up to 3 may be returned early each month'],
+  ],
+  // The end of the grace days depends on the first use.
+  [{ days: 30, expiresAt: '2030-01-02', graceDays: 3 }, ['3 days of grace']],
+])('words %j', (terms, texts) => {
+  expect(describeFeature({ name: 'cad', version: '1', count: 5, ...terms }).at(-1)?.texts).toEqual(texts);
+});
+
+it('names a machine only for a bound server, and no servers for a license without them', async () => {
+  const serverTexts = async (servers: Terms['servers']) =>
+    describeLicense(parseLicense(await sampleLicense({ servers }))).find(({ key }) => key === 'servers')?.texts;
+  const server = sampleTerms().servers[0]!;
+  const text = `primary: rank 1, ${server.address}, key ${server.key}`;
+  expect(await serverTexts([server])).toEqual([text]);
+  expect(await serverTexts([{ ...server, hostId: 'machine:1' }])).toEqual([`${text}, only on the machine machine:1`]);
+  expect(await serverTexts([])).toBeUndefined();
 });

@@ -29,9 +29,18 @@ describe('terms with packages, suites and tokens', () => {
     expect(wrong(studio, units, starter, { ...compare, count: 4 }, row)).toEqual([]);
   });
 
+  it('are accepted with the most seats that may be, and with an uncounted package', () => {
+    expect(wrong({ ...starter, package: [{ ...compare, seats: licenseLimits.countMax / 2 }] })).toEqual([]);
+    expect(wrong({ ...starter, count: 'uncounted', package: [compare] })).toEqual([]);
+  });
+
   it.each<[what: string, features: object[], expected: string]>([
     ['two of them at once', [{ ...studio, tokens: units.tokens }], 'features[0].tokens beside suite'],
-    ['a feature twice', [{ ...studio, suite: [compare, { ...compare, version: '12' }] }], 'features[0].suite[1].name'],
+    [
+      'a feature twice',
+      [{ ...studio, suite: [compare, { ...compare, version: '12' }] }],
+      'features[0].suite[1].name the same feature and version twice',
+    ],
     [
       'itself',
       [{ ...studio, suite: [{ name: 'studio', version: '2.0' }] }],
@@ -48,7 +57,21 @@ describe('terms with packages, suites and tokens', () => {
     [
       'seats that can not add up',
       [starter, { ...compare, count: 1, lingerSeconds: 9 }],
-      'features[1].lingerSeconds seats of',
+      `features[1].lingerSeconds seats of "compare" 12.0 by itself can't add up with those from starter`,
+    ],
+    [
+      'a feature twice with other terms, in one issue',
+      [
+        { ...compare, count: 1 },
+        { ...compare, count: 1, lingerSeconds: 9 },
+      ],
+      'features[1].version the same feature and version',
+    ],
+    ['a part of another suite', [studio, { ...compare, count: 5, partOf: 'office' }], 'features[1].partOf no suite'],
+    [
+      'a part that its suite does not list',
+      [studio, { ...compare, version: '13', count: 5, partOf: 'studio' }],
+      'features[1].partOf no suite',
     ],
     ['a part of no suite', [{ ...compare, count: 1, partOf: 'studio' }], 'features[0].partOf no suite that covers'],
     [
@@ -74,4 +97,10 @@ it('packages expand to their features, and entries with partOf add nothing', () 
     studio,
   ]);
   expect([...featureNames([...features, units] as LicenseFeature[])]).toEqual(['compare', 'studio', 'units']);
+});
+
+it('the features of an uncounted package are uncounted', () => {
+  expect(unpackFeatures([{ ...starter, count: 'uncounted', package: [compare] }])).toEqual([
+    { ...compare, count: 'uncounted', fromPackage: 'starter' },
+  ]);
 });

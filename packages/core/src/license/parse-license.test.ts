@@ -219,9 +219,10 @@ describe('parseLicense', () => {
 });
 
 describe('parseTerms', () => {
-  it('reads terms from text and from values, where undefined counts as absent', () => {
+  it('reads terms from text, bytes and values, where undefined counts as absent', () => {
     const terms = sampleTerms();
     expect(parseTerms(JSON.stringify(terms))).toEqual(terms);
+    expect(parseTerms(new TextEncoder().encode(JSON.stringify(terms)))).toEqual(terms);
     const parsed = parseTerms({ ...terms, servers: servers.map((server) => ({ ...server, hostId: undefined })) });
     expect(parsed).toStrictEqual(terms);
   });

@@ -1,9 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { licenseLimits } from './license.ts';
 import { licenseSetHash } from './license-set.ts';
-import { sampleLicense, sampleTerms, sampleVendor } from './sample-license.test.data.ts';
+import { sampleIdentities, sampleLicense, sampleTerms, sampleVendor } from './sample-license.test.data.ts';
 import { licenseHash, signLicense } from './sign-license.ts';
-import { joinLicenses, licenseFilesMax, splitLicenses, verifyLicenses } from './verify-license-set.ts';
+import {
+  checkSetSize,
+  joinLicenses,
+  licenseFilesMax,
+  licenseFileText,
+  splitLicenses,
+  verifyLicenses,
+  verifyLoggedLicenses,
+} from './verify-license-set.ts';
 
 const { publicKey, privateKeyPem } = sampleVendor;
 const first = await sampleLicense();
@@ -17,6 +25,27 @@ describe('a file of several licenses', () => {
     expect(splitLicenses(joinLicenses([first, second, first]))).toEqual(
       [first, second, first].map((one) => one.trim()),
     );
+  });
+
+  it('is not split at a brace that follows an escaped quote', async () => {
+    const text = await sign('third', 'Disks of 3.5" } Ltd');
+    expect(splitLicenses(text + first)).toEqual([text.trim(), first.trim()]);
+  });
+
+  it('gives back each license as the file that the vendor sent', () => {
+    expect(splitLicenses(first + second).map(licenseFileText)).toEqual([first, second]);
+    expect(splitLicenses(first).map(licenseFileText)).toEqual([first]);
+  });
+
+  it('is refused if its last license is cut short', async () => {
+    const text = first + second + first.slice(0, -10);
+    await expect(verifyLicenses(text, publicKey)).rejects.toMatchObject({ code: 'LICENSE_INVALID' });
+  });
+
+  it('may have 32 licenses, and not one more', () => {
+    const check = (count: number) => () => checkSetSize(Array.from({ length: count }, () => first));
+    expect(check(licenseFilesMax)).not.toThrow();
+    expect(check(licenseFilesMax + 1)).toThrow('Too many license files: 33');
   });
 
   it('with a single document yields it unchanged, even if it is invalid', () => {
@@ -50,5 +79,51 @@ describe('a file of several licenses', () => {
       code: 'LICENSE_SET',
       message: expect.stringContaining('the limit is 1250000'),
     });
+  });
+});
+
+it('a single license above the size limit is invalid, not a set that is too large', async () => {
+  const padded = first + ' '.repeat(licenseLimits.textBytesMax);
+  await expect(verifyLicenses(padded, publicKey)).rejects.toMatchObject({ code: 'LICENSE_INVALID' });
+});
+
+describe('licenses from the log', async () => {
+  const retiredKey = sampleIdentities[0]!;
+  const retired = await signLicense({
+    terms: sampleTerms(),
+    privateKeyPem: retiredKey.privateKeyPem,
+    id: 'retired',
+    issuedAt: '2026-11-24T00:00:00Z',
+  });
+  const altered = second.replace('"count": 25', '"count": 26');
+
+  it('have no refusal while the vendor keys include all their signers', async () => {
+    const keys = [publicKey, retiredKey.publicKey];
+    const found = await verifyLoggedLicenses(first + retired, keys);
+    expect(found).toStrictEqual(await verifyLicenses(first + retired, keys));
+  });
+
+  it('are read after a key was retired, with the refusal that loading them would get', async () => {
+    for (const texts of [[retired], [retired, first], [first, retired]]) {
+      const text = joinLicenses(texts);
+      const { licenses, refusal } = await verifyLoggedLicenses(text, publicKey);
+      expect(licenses).toEqual(texts.map((one) => JSON.parse(one)));
+      expect(refusal).toMatchObject({ code: 'LICENSE_SIGNATURE', message: expect.stringContaining('license retired') });
+      await expect(verifyLicenses(text, publicKey)).rejects.toEqual(refusal);
+    }
+  });
+
+  it('are refused if one was altered after a current key signed it', async () => {
+    for (const text of [altered, retired + altered])
+      await expect(verifyLoggedLicenses(text, [sampleIdentities[1]!.publicKey, publicKey])).rejects.toMatchObject({
+        code: 'LICENSE_SIGNATURE',
+        message: expect.stringContaining('changed after it was signed'),
+      });
+  });
+
+  it('are refused if one is malformed, or the vendor key is', async () => {
+    const malformed = retired.replace('"count": 25', '"count": 0');
+    await expect(verifyLoggedLicenses(malformed, publicKey)).rejects.toMatchObject({ code: 'LICENSE_INVALID' });
+    await expect(verifyLoggedLicenses(retired, 'ed25519:AAAA')).rejects.toMatchObject({ code: 'KEY_INVALID' });
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { licenseLimits } from '../license.ts';
 import { compareHost, hostBindingOf, hostFactHashes, isHost } from './host-binding.ts';
-import { type HostFacts, hostIdOf } from './host-id.ts';
+import { type HostFacts, hostIdOf, singleFactId } from './host-id.ts';
 
 const machine: HostFacts = {
   machineId: 'b08dfa6083e7567a1921a715000001fb',
@@ -63,6 +63,29 @@ describe('a host id of several facts', () => {
       '',
     ];
     expect(hostFactHashes({ disks }).disks).toEqual([]);
+  });
+
+  it('counts a serial number of six digits', () => {
+    expect(hostFactHashes({ disks: ['WD-123456'] }).disks).toHaveLength(1);
+  });
+
+  it.each(['00:00:00:00:00:00', 'FF:FF:FF:FF:FF:FF', '00:00:00:01', ''])(
+    'does not count the card address "%s", which other machines may have too',
+    (card) => {
+      expect(isHost(hostBindingOf({ cards: [card, ...machine.cards!] }), { cards: [card] })).toBe(false);
+    },
+  );
+
+  it('is not made while the machine id is unreadable, but an existing one matches', () => {
+    const facts = { ...machine, machineId: '', unreadable: 'the registry is locked' };
+    expect(() => hostBindingOf(facts)).toThrow(
+      expect.objectContaining({ code: 'HOST_ID_UNKNOWN', message: expect.stringContaining('the registry is locked') }),
+    );
+    expect(isHost(hostId, facts)).toBe(true);
+  });
+
+  it('does not match under another prefix', () => {
+    expect(isHost(hostId.replace('host:', 'disk:'), machine)).toBe(false);
   });
 
   it('fits in a license, however many devices there are, and says which facts it compared', () => {
@@ -134,6 +157,10 @@ describe('a host id of 0.0.0', () => {
       expect(isHost(id, machine)).toBe(true);
       expect(isHost(id, other)).toBe(false);
     }
+  });
+
+  it('does not match every machine without cards if it was made of no card', () => {
+    expect(isHost(singleFactId('mac', ''), { machineId: machine.machineId! })).toBe(false);
   });
 
   it('matches with an unplugged cable, and after a machine id was added', () => {

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { hostBindingOf, isHost, isSameHost, reducedHostId } from './host-binding.ts';
+import { hostIdOf } from './host-id.ts';
 
 const cards = ['00:11:22:33:44:01', '00:11:22:33:44:02', '00:11:22:33:44:03', '00:11:22:33:44:04'];
 const machines = fc.record({
@@ -21,6 +22,34 @@ it('isSameHost tells from a host id what isHost tells from the facts', { tags: '
     }),
     { seed: 1, numRuns: 200 },
   );
+});
+
+it.each<[licensed: string, machine: string, cardsVary: boolean, isSame: boolean]>([
+  ['host:m1.p1.c1.d1', 'host:m2.p1.c1.d1', false, true],
+  ['host:m1.p1.c1.d1', 'host:m1.p1.c2.d2', false, false],
+  ['host:m1.p1.c1.d1', 'host:m2.p2.c2.d2', false, false],
+  // A kind that one of them lacks has no vote.
+  ['host:m1', 'host:m1.p1.c1', false, true],
+  ['host:m1.p1.c1', 'host:m1', false, true],
+  ['host:m1', 'host:p1', false, false],
+  // One device of several is enough.
+  ['host:c1.c2', 'host:c2.c3', false, true],
+  // Only cards may vary, and other cards never count for a machine.
+  ['host:m1.c1', 'host:m1.c2', false, false],
+  ['host:m1.c1', 'host:m1.c2', true, true],
+  ['host:m1.d1', 'host:m1.d2', true, false],
+  ['host:c1', 'host:c2', true, false],
+  // Ids of a single fact must be equal.
+  ['product:1', 'product:1', false, true],
+  ['product:1', 'product:2', false, false],
+  ['other:.m1', 'host:m1', false, false],
+])('isSameHost of %s and %s, where cardsVary is %s, is %s', (licensed, hostId, cardsVary, isSame) => {
+  expect(isSameHost(licensed, { hostId, cardsVary })).toBe(isSame);
+});
+
+it('an id of a single fact is not reduced', () => {
+  const hostId = hostIdOf({ machineId: 'a1' });
+  expect(reducedHostId(hostId)).toBe(hostId);
 });
 
 it('a reduced id of four cards matches one machine instead of four', () => {

@@ -27,11 +27,21 @@ describe('checkServerIdentity', () => {
     );
   });
 
+  it('refuses a license without servers, and says where it belongs', async () => {
+    const standalone = parseLicense(await sampleLicense({ servers: [] }));
+    expect(() => checkServerIdentity(standalone, { publicKey: keyOf(1) })).toThrow(
+      expect.objectContaining({
+        code: 'NOT_IN_LICENSE',
+        message: expect.stringContaining('Install it in the product'),
+      }),
+    );
+  });
+
   it.each([['machine:3'], [undefined]])('refuses host %s where the license binds another', (hostId) => {
     expect(() => checkServerIdentity(license, { publicKey: keyOf(2), hostId })).toThrow(
       expect.objectContaining({
         code: 'HOST_ID_MISMATCH',
-        message: expect.stringMatching(`secondary-1 to host machine:2, but this is host ${hostId ?? 'unknown'}`),
+        message: expect.stringMatching(`secondary-1 to host machine:2, but this is host ${hostId ?? 'unknown'}\\. `),
         details: { server: 'secondary-1', licensed: 'machine:2', hostId: hostId ?? null },
       }),
     );

@@ -1,6 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
+import { cancellationMark } from '../cancellation-mark.ts';
 import { type LicenseFeature, licenseLimits } from '../license.ts';
-import { seatTimelines } from './seat-timelines.ts';
+import { seatTimelines, stepAt, stepCount, timelineFrom } from './seat-timelines.ts';
 import { seatsServing } from './supplies.ts';
 import { timelineLosses } from './timeline-losses.ts';
 import { describeLoss, describeTimeline } from './timeline-text.ts';
@@ -16,6 +17,8 @@ const timelines = (entries: readonly Entry[]) => seatTimelines([file('A', entrie
 const losses = (before: readonly Entry[], after: readonly Entry[]) =>
   timelineLosses(timelines(before), timelines(after)).map((loss) => describeLoss(loss, nowMs));
 const compare = { name: 'compare', version: '12.0' };
+const twoVersions = [compare, { ...compare, version: '13' }];
+const twoPrices = twoVersions.map((one, at) => ({ ...one, tokens: 2 + at }));
 
 describe('a timeline', () => {
   it.each<[string, Entry[]]>([
@@ -41,6 +44,16 @@ describe('a timeline', () => {
       'uncounted seats until 2027-01-10, then 10 (+2 overdraft) permanently',
       [{ count: 'uncounted', expiresAt: '2027-01-10' }, { overdraft: 2 }],
     ],
+    [
+      '10 seats (+2 overdraft) until 2027-01-10, then 10 permanently',
+      [{ overdraft: 2, expiresAt: '2027-01-10' }, { startsAt: '2027-01-11' }],
+    ],
+    ['uncounted seats permanently', [{ count: 'uncounted' }, { expiresAt: '2027-01-10', graceDays: 5 }]],
+    [
+      'uncounted seats until 2027-01-10, then uncounted in grace until 2027-01-15, then 10 permanently',
+      [{ count: 'uncounted', expiresAt: '2027-01-10', graceDays: 5 }, {}],
+    ],
+    ['no units until 2027-01-31, then 10 permanently', [{ metered: 'month', startsAt: '2027-02-01' }]],
     ['10 units a month permanently', [{ metered: 'month' }]],
     ['10 units permanently', [{ metered: 'once' }]],
     ['10 tokens permanently', [{ name: 'credits', tokens: [{ ...compare, tokens: 3 }] }]],
@@ -54,6 +67,34 @@ describe('a timeline', () => {
     expect(seatTimelines(set, nowMs)).toEqual([
       { feature: 'compare', version: '12.0', steps: [{ fromMs: nowMs, count: 5 }] },
     ]);
+  });
+
+  it('leaves out the mark of a cancellation, but no feature that only resembles it', () => {
+    const similar = [
+      { ...cancellationMark, version: '1' },
+      { ...cancellationMark, name: 'compare' },
+    ];
+    const listed = timelines([cancellationMark, ...similar]);
+    expect(listed.map(({ feature, version }) => ({ name: feature, version }))).toEqual(similar);
+  });
+
+  it('is plain JSON, without undefined fields', () => {
+    const all = timelines([{}, { name: 'render', metered: 'day' }, { name: 'studio', suite: [compare] }]);
+    expect(all).toStrictEqual(JSON.parse(JSON.stringify(all)));
+  });
+
+  it('has no seats from the first millisecond after they expire', () => {
+    const [timeline] = timelines([{ expiresAt: '2027-01-10' }]);
+    const endMs = Date.parse('2027-01-11');
+    expect([endMs - 1, endMs].map((atMs) => stepAt(timeline!, atMs).count)).toEqual([10, 0]);
+    expect(timelineFrom(timeline!, endMs).steps).toEqual([{ fromMs: endMs, count: 0 }]);
+  });
+
+  it('can name the time zone, and leave out that it is permanent', () => {
+    const [timeline] = timelines([{ expiresAt: '2027-01-10' }, {}]);
+    expect(describeTimeline(timeline!, { withZone: true, withPermanence: false })).toBe(
+      '20 seats until 2027-01-10 UTC, then 10',
+    );
   });
 
   it('counts the steps that it has no room for', () => {
@@ -103,6 +144,46 @@ describe('a change of licenses', () => {
     expect(losses(before, after)).toEqual([`"compare" ${text}`]);
   });
 
+  it('reports a loss of overdraft only if it comes before the loss of seats', () => {
+    const before = [{ overdraft: 2 }];
+    expect(losses(before, [{ expiresAt: '2027-01-10' }])).toEqual([
+      '"compare" 12.0 has 10 seats instead of 12 (overdraft included) from now on',
+    ]);
+    expect(losses(before, [{ count: 5 }])).toEqual(['"compare" 12.0 has 5 seats instead of 10 from now on']);
+  });
+
+  it('reports the earliest loss among the versions of a feature, and of two at one moment the newer', () => {
+    const before = [{}, { version: '13' }];
+    const newer = { version: '13', expiresAt: '2027-01-10' };
+    expect(losses(before, [newer])).toEqual(['"compare" 12.0 has 10 seats instead of 20 from now on']);
+    expect(losses(before, [newer, {}])).toEqual(['"compare" 13 has no seats instead of 10 from 2027-01-11']);
+  });
+
+  it('finds a loss that comes before a step of the old licenses, and can name the time zone', () => {
+    const [loss] = timelineLosses(timelines([{ expiresAt: '2028-01-10' }]), timelines([{ expiresAt: '2027-01-10' }]));
+    expect(loss).toStrictEqual({
+      feature: 'compare',
+      version: '12.0',
+      atMs: Date.parse('2027-01-11'),
+      before: 10,
+      after: 0,
+    });
+    expect(describeLoss(loss!, nowMs, { withZone: true })).toContain('from 2027-01-11 UTC');
+  });
+
+  it('counts a pool that lists two versions of a feature once', () => {
+    expect(losses([{ count: 20 }], [{ name: 'credits', count: 30, tokens: twoPrices }])).toEqual([
+      '"compare" 12.0 has 15 seats instead of 20 from now on',
+    ]);
+  });
+
+  it('reports the loss of a token pool in tokens', () => {
+    const credits = { name: 'credits', count: 31, tokens: [{ ...compare, tokens: 3 }] };
+    expect(losses([credits], [{ ...credits, count: 30 }])).toEqual([
+      '"credits" 12.0 has 30 tokens instead of 31 from now on',
+    ]);
+  });
+
   it('names the earliest loss first', () => {
     expect(losses([{}, { name: 'merge' }], [{ expiresAt: '2027-01-10' }])).toEqual([
       '"merge" 12.0 has no seats instead of 10 from now on',
@@ -119,4 +200,14 @@ it('counts each version once to find the seats that serve all of them', () => {
     features.map((_, at) => 200 - 2 * at),
   );
   expect(countOf).toHaveBeenCalledTimes(100);
+});
+
+it.each<[string, Entry, number[]]>([
+  ['a suite', { suite: twoVersions }, [30, 30, 0]],
+  ['an uncounted suite', { suite: twoVersions, count: 'uncounted' }, [Infinity, Infinity, 0]],
+  ['a token pool', { tokens: twoPrices }, [15, 10, 0]],
+])('the seats of %s that lists two versions of a feature serve it once', (_, entry, seats) => {
+  const serving = seatsServing(timelines([{ name: 'pool', count: 30, ...entry }]));
+  const servingNow = (version: string) => serving('compare', version, (one) => stepCount(stepAt(one, nowMs)));
+  expect(['12', '13', '14'].map(servingNow)).toEqual(seats);
 });
