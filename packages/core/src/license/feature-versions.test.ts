@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { compareVersions, parseVersion } from './feature-versions.ts';
+import { compareVersions, parseVersion, readVersion } from './feature-versions.ts';
 
 const version = fc.array(fc.nat(30), { minLength: 1, maxLength: 8 }).map((parts) => parts.join('.'));
 
@@ -38,4 +38,8 @@ describe('versions', () => {
       expect(() => compareVersions('1', text)).toThrow('expected 1 to 8 numbers between dots');
     },
   );
+});
+
+it('all spellings of version zero have the key 0', () => {
+  expect(['0', '0.0', '00'].map((text) => readVersion(text)?.key)).toEqual(['0', '0', '0']);
 });

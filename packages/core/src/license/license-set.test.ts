@@ -55,6 +55,10 @@ describe('several licenses', () => {
     expect(() => combineLicenses([a, b])).toThrow('each is superseded by another');
   });
 
+  it('are refused where there is none', () => {
+    expect(() => combineLicenses([])).toThrow(expect.objectContaining({ code: 'LICENSE_SET' }));
+  });
+
   it('have a hash that does not depend on their order', () => {
     const [a, b] = ['a'.repeat(64), 'b'.repeat(64)];
     expect(licenseSetHash([a])).toBe(a);
