@@ -1,5 +1,6 @@
-import type { LedgerResult } from '@lic/core';
+import { type LedgerResult, leaseExtensionVersion } from '@lic/core';
 import { silentLogger } from '@lic/interfaces';
+import { sleep } from '@lic/runtime/internal/async';
 import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
 import { extensionFor, LeaseExtender } from './lease-extender.ts';
@@ -7,27 +8,32 @@ import { extensionFor, LeaseExtender } from './lease-extender.ts';
 const leaseMs = 60_000;
 const holdMs = 73_000;
 
-/** An extender whose proposals are applied at once. */
-function extender() {
+/** An extender whose proposals are applied after `commitMs`. `proposed` has their extensions. */
+function extender({ commitMs = 0, ledgerVersion = leaseExtensionVersion } = {}) {
   const world = createVirtualWorld({ seed: 1 });
   const clients = { returnMs: 0 };
-  const ledger = { extensionMs: 0 };
+  const ledger = { extensionMs: 0, holdMs };
+  const proposed: number[] = [];
+  const runtime = world.runtime('server');
   const leases = new LeaseExtender({
-    runtime: world.runtime('server'),
+    runtime,
     logger: silentLogger,
     returnMs: () => clients.returnMs,
     propose: async (command) => {
-      if (command.kind === 'extendLeases') ledger.extensionMs = command.byMs;
+      if (command.kind !== 'extendLeases') throw new Error(`Unexpected command: ${command.kind}.`);
+      proposed.push(command.byMs);
+      await sleep(runtime, commitMs);
+      ledger.extensionMs = command.byMs;
       return { reply: { kind: 'ok' }, events: [], lines: [] } satisfies LedgerResult;
     },
     ledger: {
-      summary: () => ({ settings: { leaseMs }, ledgerVersion: 99 }),
+      summary: () => ({ settings: { leaseMs }, ledgerVersion }),
       leaseExtensionMs: () => ledger.extensionMs,
-      longestHoldMs: () => holdMs + ledger.extensionMs,
+      longestHoldMs: () => ledger.holdMs + ledger.extensionMs,
     },
   });
   leases.start();
-  return { world, clients, ledger, leases };
+  return { world, clients, ledger, leases, proposed };
 }
 
 describe('the extension of leases', () => {
@@ -73,5 +79,54 @@ describe('the extension of leases', () => {
     expect(leases.extensionMs).toBe(120_000);
     await world.run({ forMs: 600_000 });
     expect(ledger.extensionMs).toBe(120_000);
+  });
+
+  it('is proposed once, and counts as changing until it is logged', async () => {
+    const { world, clients, leases, proposed } = extender({ commitMs: 5_000 });
+    await world.run({ forMs: 2_000 });
+    clients.returnMs = 40_000;
+    await world.run({ forMs: 4_000 });
+    expect([leases.isChanging, leases.extensionMs]).toEqual([true, 0]);
+    await world.run({ forMs: 10_000 });
+    expect([leases.isChanging, leases.extensionMs]).toEqual([false, 120_000]);
+    expect(proposed).toEqual([120_000]);
+  });
+
+  it('is not proposed while a server may not know the command', async () => {
+    const { world, clients, proposed } = extender({ ledgerVersion: leaseExtensionVersion - 1 });
+    clients.returnMs = 40_000;
+    await world.run({ forMs: 2_000 });
+    expect(proposed).toEqual([]);
+  });
+
+  it.each([
+    ['some clients return', [0, 30_000], [120_000, 60_000]],
+    ['further clients leave', [30_000, 0], [120_000, 60_000, 0]],
+  ])('ends at what is needed if %s while it is being lowered', async (_, returnTimes, expected) => {
+    const { world, clients, proposed } = extender();
+    for (const returnMs of [40_000, ...returnTimes]) {
+      clients.returnMs = returnMs;
+      await world.run({ forMs: 10_000 });
+    }
+    await world.run({ forMs: 700_000 });
+    expect(proposed).toEqual(expected);
+  });
+
+  it.each([
+    ['shortens', 600_000, holdMs],
+    ['lengthens', holdMs, 600_000],
+  ])('outlasts the leases that have it, if a reload %s the longest hold meanwhile', async (_, beforeMs, afterMs) => {
+    const { world, clients, ledger, leases } = extender();
+    ledger.holdMs = beforeMs;
+    clients.returnMs = 40_000;
+    await world.run({ forMs: 2_000 });
+    clients.returnMs = 0;
+    let heldUntilMs = 0;
+    for (let nowMs = 0; ledger.extensionMs > 0; nowMs += 10_000) {
+      if (nowMs === 380_000) ledger.holdMs = afterMs;
+      if (leases.extensionMs > 0) heldUntilMs = Math.max(heldUntilMs, nowMs + ledger.holdMs + leases.extensionMs);
+      await world.run({ forMs: 10_000 });
+      if (ledger.extensionMs === 0) expect(nowMs + 10_000).toBeGreaterThanOrEqual(heldUntilMs);
+    }
   });
 });

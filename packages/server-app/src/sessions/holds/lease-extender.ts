@@ -12,6 +12,15 @@ export interface LeaseExtenderParts extends Pick<MemberContext, 'runtime' | 'log
   readonly returnMs: () => number;
 }
 
+/** A shorter extension that would suffice. */
+interface Lowering {
+  readonly toMs: number;
+  /** The monotonic time since which it would have sufficed. */
+  readonly sinceMs: number;
+  /** The longest hold at that time. Grants keep their leases if a reload shortens those of the license. */
+  readonly holdMs: number;
+}
+
 const checkMs = 1_000;
 
 /**
@@ -21,8 +30,7 @@ const checkMs = 1_000;
  */
 export class LeaseExtender extends PeriodicTask {
   readonly #parts: LeaseExtenderParts;
-  /** A shorter extension that would suffice, and the monotonic time since which it would have sufficed. */
-  #lowering: { readonly toMs: number; readonly sinceMs: number } | undefined;
+  #lowering: Lowering | undefined;
   #isExtending = false;
 
   constructor(parts: LeaseExtenderParts) {
@@ -33,7 +41,7 @@ export class LeaseExtender extends PeriodicTask {
   /** The time that an answer adds to the normal length of a lease, ms. */
   get extensionMs(): number {
     // A failover disconnects all clients, so they count as gone only after one longest hold.
-    return this.#lowering !== undefined && this.#loweredForMs() >= this.#parts.ledger.longestHoldMs()
+    return this.#lowering !== undefined && this.#holdsSince(this.#lowering) >= 1
       ? this.#lowering.toMs
       : this.#parts.ledger.leaseExtensionMs();
   }
@@ -55,16 +63,17 @@ export class LeaseExtender extends PeriodicTask {
     if (settings === null || ledgerVersion < leaseExtensionVersion || this.#isExtending) return;
     const inForceMs = ledger.leaseExtensionMs();
     const neededMs = extensionFor(this.#parts.returnMs(), leaseMs ?? settings.leaseMs);
+    const holdMs = ledger.longestHoldMs();
     if (neededMs >= inForceMs) {
       this.#lowering = undefined;
       if (neededMs > inForceMs) void this.#extend(neededMs);
-    } else if (this.#lowering === undefined || neededMs > this.#lowering.toMs) {
-      this.#lowering = { toMs: neededMs, sinceMs: runtime.monotonic() };
-    } else if (this.#loweredForMs() >= 2 * ledger.longestHoldMs()) void this.#extend(this.#lowering.toMs);
+    } else if (this.#lowering === undefined || neededMs > this.#lowering.toMs || holdMs > this.#lowering.holdMs) {
+      this.#lowering = { toMs: neededMs, sinceMs: runtime.monotonic(), holdMs };
+    } else if (this.#holdsSince(this.#lowering) >= 2) void this.#extend(this.#lowering.toMs);
   }
 
-  #loweredForMs(): number {
-    return this.#parts.runtime.monotonic() - (this.#lowering?.sinceMs ?? Infinity);
+  #holdsSince({ sinceMs, holdMs }: Lowering): number {
+    return (this.#parts.runtime.monotonic() - sinceMs) / holdMs;
   }
 
   async #extend(byMs: number): Promise<void> {
@@ -72,6 +81,7 @@ export class LeaseExtender extends PeriodicTask {
     this.#isExtending = true;
     try {
       await propose({ kind: 'extendLeases', byMs });
+      this.#lowering = undefined;
       logger.info('leases are extended because many clients are connected', { byMs });
     } catch (error) {
       logger.debug('leases could not be extended yet', { code: errorCode(error) });
