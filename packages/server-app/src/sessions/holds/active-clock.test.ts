@@ -67,3 +67,58 @@ it('pauses while clients are backlogged, with a one-minute budget that refills a
   expect(await passed(50_000)).toBe(40_000);
   clock.stop();
 });
+
+/** A clock that checks every 250 ms. Its process has run for a second, and has then stalled for each of these times. */
+async function afterStalls(stallsMs: readonly number[], pollMs?: number) {
+  const world = createVirtualWorld({ seed: 1 });
+  await world.run({ forMs: 500 });
+  const runtime = world.runtime('server');
+  const clock = new ActiveClock(runtime, marginMs, undefined, pollMs);
+  clock.start();
+  const pass = (forMs: number) => world.run({ forMs });
+  await pass(1_000);
+  for (const stallMs of stallsMs) {
+    runtime.pause();
+    await pass(stallMs);
+    runtime.resume();
+    await pass(1_000);
+  }
+  return { runtime, clock, pass };
+}
+
+it('does not take the pause between two rare checks for a stall', async () => {
+  const { clock, pass } = await afterStalls([], 2_500);
+  const beforeMs = clock.now();
+  await pass(10_000);
+  expect(clock.now() - beforeMs).toBe(10_000);
+});
+
+it.each([
+  [0, 1_000, 1_000],
+  [500, 1_300, 550],
+  [1_100, 1_500, 0],
+  [1_500, 2_000, 400],
+  [2_000, 2_600, 600],
+  [0, 4_400, 3_100],
+])('leaves short stalls out of the running time from %i to %i ms', async (startedMs, endedMs, runningMs) => {
+  // The first 50 ms of each stall count as running.
+  const { clock } = await afterStalls([600, 800]);
+  expect(clock.runningMs({ startedMs, endedMs })).toBe(runningMs);
+});
+
+it('leaves a stall out of the running time before the next check has noticed it', async () => {
+  const { runtime, clock, pass } = await afterStalls([]);
+  runtime.pause();
+  await pass(300);
+  expect(clock.runningMs({ startedMs: 0, endedMs: 1_300 })).toBe(1_300);
+  await pass(1);
+  expect(clock.runningMs({ startedMs: 0, endedMs: 1_301 })).toBe(1_050);
+});
+
+it('reports by how much the recent checks were late, and remembers only the newest', async () => {
+  const { clock } = await afterStalls([600, 290, 800]);
+  expect(clock.stallsMs(Infinity)).toEqual([350, 550]);
+  expect(clock.stallsMs(1_500)).toEqual([550]);
+  const many = await afterStalls([800, ...Array.from({ length: 128 }, () => 600)]);
+  expect(many.clock.stallsMs(Infinity)).toEqual(Array.from({ length: 128 }, () => 350));
+});

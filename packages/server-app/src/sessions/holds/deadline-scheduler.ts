@@ -1,7 +1,8 @@
 import { errorCode, type Timer } from '@lic/interfaces';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 
-type DeadlineSchedulerParts = Pick<MemberContext, 'runtime' | 'logger' | 'ledger' | 'propose' | 'clock'> & {
+type DeadlineSchedulerParts = Pick<MemberContext, 'runtime' | 'logger' | 'ledger' | 'propose'> & {
+  readonly clock: Pick<MemberContext['clock'], 'stampMs'>;
   /** The longest time without a command, ms. */
   readonly idleMsMax: number;
 };

@@ -3,7 +3,7 @@ import { ReturnEstimate } from './return-estimate.ts';
 
 /** A term that begins with these sessions. Each client takes 10 ms. */
 function termWith(sessions: number) {
-  const facts = { nowMs: 0, sessions };
+  const facts = { nowMs: 100_000, sessions };
   const table = { settled: 0, returnMsWith: (absent: number): number => 10 * (table.settled + absent) };
   const runtime = { monotonic: () => facts.nowMs };
   const estimate = new ReturnEstimate({ runtime, ledger: { summary: () => facts }, table, leaseMs: 60_000 });
@@ -30,9 +30,9 @@ it('awaits holders until all are back, or for their spread and half a lease', ()
   table.settled = 100;
   expect(estimate.isAwaitingHolders).toBe(false);
   table.settled = 99;
-  facts.nowMs = 32_999;
+  facts.nowMs += 32_999;
   expect(estimate.isAwaitingHolders).toBe(true);
-  facts.nowMs = 33_000;
+  facts.nowMs += 1;
   expect(estimate.isAwaitingHolders).toBe(false);
 });
 

@@ -10,7 +10,7 @@ import { SeatAssigner, type SeatAssignerParts } from './seat-assigner.ts';
  * A new term with a free seat, and a queue in which only the second session is bound. Returns when that one is served,
  * in ms since the term began.
  */
-async function servedPastHead(overloadedMs: number): Promise<number> {
+async function servedPastHead(overloadedMs: number, haltedMs = 0): Promise<number> {
   const world = createVirtualWorld({ seed: 1 });
   const runtime = world.runtime('server');
   const beganMs = runtime.monotonic();
@@ -32,7 +32,7 @@ async function servedPastHead(overloadedMs: number): Promise<number> {
     ledger,
     table,
     signerGuard: { admits: () => true },
-    isHalted: () => false,
+    isHalted: () => sinceMs() < haltedMs,
     isOverloaded: () => sinceMs() < overloadedMs,
     propose: async () => {
       servedMs = sinceMs();
@@ -52,4 +52,8 @@ it('waits a second for the head of a queue in a new term', async () => {
 it('waits up to a minute while clients are backlogged, since the head may be among them', async () => {
   expect(await servedPastHead(9_500)).toBe(10_000);
   expect(await servedPastHead(Infinity)).toBe(60_000);
+});
+
+it('assigns nothing while checkouts are halted, and continues within a second afterwards', async () => {
+  expect(await servedPastHead(0, 5_500)).toBe(6_000);
 });

@@ -1,0 +1,190 @@
+import { describe, expect, it } from 'vitest';
+import { cam, camHoldMs, expectEnd } from '../testing/grant-ends.ts';
+import type { TestClient } from '../testing/test-client.ts';
+import { holdMs, TestTriad } from '../testing/test-triad.ts';
+
+const features = [{ name: 'cad', count: 9 }, cam];
+
+async function holder() {
+  const triad = await TestTriad.start({ features });
+  const ann = await triad.client();
+  return { triad, ann, grant: await ann.hold() };
+}
+
+describe('a seat', () => {
+  it.each<[string, (ann: TestClient) => unknown]>([
+    ['heartbeat', (ann) => ann.sendHeartbeat()],
+    ['request', (ann) => ann.sendCheckout({ feature: 'unknown' })],
+    ['resume', (ann) => ann.sendResume()],
+  ])('is reclaimed one hold after the last %s of its client', async (_, send) => {
+    const { triad, ann, grant } = await holder();
+    await triad.pass(holdMs - 100);
+    send(ann);
+    await expectEnd(triad, grant, holdMs);
+    expect(await ann.heartbeat()).toMatchObject({ t: 'heartbeatRefused', code: 'ENDED' });
+  });
+
+  it('is reclaimed by the silence of its own client alone', async () => {
+    const { triad, ann, grant } = await holder();
+    ann.keepAlive();
+    const silent = [];
+    for (const user of ['bob', 'cy', 'di']) {
+      silent.push(await (await triad.client(user)).hold());
+      await triad.pass(1_000);
+    }
+    const held = [];
+    await triad.pass(holdMs - 3_500);
+    for (let second = 0; second < 4; second++) {
+      held.push(silent.filter(({ id }) => triad.ledger.grant(id) !== undefined).length);
+      await triad.pass(1_000);
+    }
+    expect(held).toEqual([3, 2, 1, 0]);
+    await triad.pass(2 * holdMs);
+    expect(triad.ledger.grant(grant.id)).toMatchObject({ state: 'active' });
+  });
+
+  it('has its own hold if its session has a longer one too', async () => {
+    const triad = await TestTriad.start({ features });
+    const ann = await triad.client();
+    const long = await ann.hold({ feature: 'cam' });
+    await triad.pass(1_000);
+    await expectEnd(triad, await ann.hold(), holdMs);
+    expect(await ann.heartbeat()).toMatchObject({ t: 'heartbeatRefused', code: 'RESUME' });
+    expect(await ann.resume()).toMatchObject({ grants: [long] });
+    await expectEnd(triad, long, camHoldMs);
+  });
+
+  it('stays until its hold has passed if another session ends or begins', async () => {
+    const { triad, grant } = await holder();
+    const bob = await triad.client('bob');
+    await bob.hold();
+    await bob.ask({ t: 'goodbye' });
+    await (await triad.client('cy')).hold({ feature: 'cam' });
+    await expectEnd(triad, grant, holdMs);
+  });
+
+  it('is kept while the server is overloaded, since heartbeats may be unread', async () => {
+    let isOverloaded = true;
+    const triad = await TestTriad.start({ host: { isOverloaded: () => isOverloaded } });
+    await triad.pass(2_500);
+    const { id } = await (await triad.client()).hold();
+    await triad.pass(3 * holdMs);
+    isOverloaded = false;
+    await triad.pass(holdMs - 100);
+    expect(triad.ledger.grant(id)).toBeDefined();
+    await triad.until(() => triad.ledger.grant(id) === undefined, 3_000);
+  });
+});
+
+it('ends a session without grants after the default hold, also if it had a longer one', async () => {
+  const triad = await TestTriad.start({ features });
+  const ann = await triad.client();
+  await ann.checkin(await ann.hold({ feature: 'cam' }));
+  await triad.pass(holdMs - 50);
+  expect(triad.ledger.session(ann.session)).toBeDefined();
+  await triad.pass(300);
+  expect(triad.ledger.session(ann.session)).toBeUndefined();
+});
+
+describe.each<[string, (triad: TestTriad) => Promise<void>]>([
+  ['a restart', (triad) => triad.failOver()],
+  ['an election', (triad) => Promise.resolve(triad.endTerm()).then(() => triad.serving())],
+])('after %s', (_, changeLeader) => {
+  it('each hold begins anew', async () => {
+    const { triad, grant } = await holder();
+    const long = await (await triad.client('bob')).hold({ feature: 'cam' });
+    await triad.pass(holdMs - 2_500);
+    await changeLeader(triad);
+    await expectEnd(triad, grant, holdMs);
+    await expectEnd(triad, long, camHoldMs - holdMs - 250);
+  });
+
+  it('the hold of a client that has resumed counts from its last message', async () => {
+    const { triad, ann, grant } = await holder();
+    await changeLeader(triad);
+    await triad.pass(holdMs - 100);
+    await ann.resume(await triad.connect());
+    await expectEnd(triad, grant, holdMs);
+  });
+});
+
+describe('a reclaim', () => {
+  it('that is in flight is not proposed again, and lets no heartbeat extend the lease', async () => {
+    const { triad, ann, grant } = await holder();
+    const release = triad.log.hold();
+    await triad.pass(holdMs + 1_000);
+    expect(await ann.heartbeat()).toMatchObject({ t: 'heartbeatRefused', code: 'RESUME' });
+    expect(triad.log.proposals('reclaim')).toHaveLength(1);
+    release();
+    await triad.pass();
+    expect(triad.ledger.grant(grant.id)).toBeUndefined();
+  });
+
+  it('that is in flight lets no earlier resume bind the session', async () => {
+    const { triad, ann } = await holder();
+    const answer = triad.log.hold('results');
+    const resume = ann.sendResume();
+    await triad.pass();
+    triad.log.hold('commits');
+    await triad.pass(holdMs + 300);
+    answer();
+    await resume.wait();
+    expect(await ann.heartbeat()).toMatchObject({ t: 'heartbeatRefused', code: 'RESUME' });
+  });
+
+  it('that fails is retried after a backoff', async () => {
+    const { triad, grant } = await holder();
+    const mend = triad.log.fail('reclaim');
+    await triad.pass(holdMs + 1_100);
+    expect(triad.log.proposals('reclaim').length).toBeLessThan(10);
+    mend();
+    await triad.pass(250);
+    expect(triad.ledger.grant(grant.id)).toBeUndefined();
+  });
+
+  it('that has failed is not retried if the client has resumed', async () => {
+    const { triad, ann, grant } = await holder();
+    const mend = triad.log.fail('reclaim');
+    await triad.pass(holdMs + 100);
+    mend();
+    expect(await ann.resume()).toMatchObject({ grants: [grant] });
+    const heartbeat = ann.sendHeartbeat();
+    await expectEnd(triad, grant, holdMs);
+    expect(heartbeat.answer()).toMatchObject({ t: 'heartbeatAnswer' });
+  });
+
+  it('that fails after the end of its term is not retried in the next one', async () => {
+    const { triad, grant } = await holder();
+    const release = triad.log.hold();
+    await triad.pass(holdMs + 100);
+    triad.endTerm();
+    const mend = triad.log.fail('reclaim');
+    release();
+    await triad.serving();
+    mend();
+    await expectEnd(triad, grant, holdMs);
+  });
+});
+
+describe('while leases are extended', () => {
+  /** Two more leases, with their drift. */
+  const extension = { leaseExtensionMs: 10_000, extraHoldMs: 12_000 };
+
+  it('a hold that had begun before is extended too', async () => {
+    const triad = await TestTriad.start({ server: { returnMsOfClient: 3_000 } });
+    const ann = await triad.client();
+    const grant = await ann.hold();
+    await triad.pass(1_100);
+    const heartbeat = ann.sendHeartbeat();
+    await expectEnd(triad, grant, holdMs + extension.extraHoldMs);
+    expect(heartbeat.answer()).toMatchObject({ leaseExtensionMs: extension.leaseExtensionMs });
+  });
+
+  it('a new leader waits for the extended hold', async () => {
+    const triad = await TestTriad.start({ server: { returnMsOfClient: 3_000 } });
+    const grant = await (await triad.client()).hold();
+    await triad.pass(1_100);
+    await triad.failOver();
+    await expectEnd(triad, grant, holdMs + extension.extraHoldMs);
+  });
+});
