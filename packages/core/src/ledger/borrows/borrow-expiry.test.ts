@@ -43,7 +43,23 @@ it.each([
   expect(borrowed([first, { ...compare, startsAt }], [30])).toEqual([days]);
 });
 
-it('earlier ledger versions cut a borrow only at the last expiry', () => {
-  const open = { ledgerVersion: borrowsWithinCountVersion - 1 };
-  expect(borrowed([ending, { ...compare, startsAt: '2026-06-20' }], [30], open)).toEqual([30]);
+it('a gap in the past shortens no borrow', () => {
+  const expired = { ...compare, expiresAt: '2026-05-10' };
+  expect(borrowed([expired, { ...compare, startsAt: '2026-05-20' }], [30])).toEqual([30]);
+});
+
+it('all borrows of one named seat span its renewal', () => {
+  const named = { count: 1, named: { changesMax: 1, per: 'month' } } as const;
+  const renewal = licenseText([{ ...compare, ...named, startsAt: '2026-06-11' }], { id: 'license-2' });
+  const fixture = new LedgerFixture([{ ...ending, ...named }], { others: [renewal] });
+  const untilMs = startMs + 30 * dayMs;
+  for (const host of ['laptop', 'tablet'])
+    expect(fixture.client(host, { user: 'ann' }).borrow('compare', { untilMs })).toMatchObject({ borrow: { untilMs } });
+});
+
+it.each([
+  [borrowsWithinCountVersion - 1, 30],
+  [borrowsWithinCountVersion, 10],
+])('under ledger version %i, a borrow across a gap lasts %i days', (ledgerVersion, days) => {
+  expect(borrowed([ending, { ...compare, startsAt: '2026-06-20' }], [30], { ledgerVersion })).toEqual([days]);
 });

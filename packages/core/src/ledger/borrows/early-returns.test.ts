@@ -41,6 +41,12 @@ describe('a license that forbids early returns', () => {
     expect(fixture.pool('compare')?.inUse).toBe(0);
   });
 
+  it('says so, and names no period', () => {
+    const fixture = new LedgerFixture([never]);
+    expect(giveBack(fixture, borrow(fixture))).toHaveProperty('message', expect.stringContaining('no early return'));
+    expect(fixture.pool('compare')?.earlyReturns).toEqual({ left: 0 });
+  });
+
   it.each([
     ['the term', [lending()]],
     ['borrowing', [{ name: 'compare', count: 5 }]],
@@ -104,6 +110,19 @@ describe('a limit on early returns', () => {
     const fixture = new LedgerFixture([twoADay]);
     const reply = giveBack(fixture, borrow(fixture, 3));
     expect(reply).toMatchObject(refused);
+    expect(reply).not.toHaveProperty('details.returnableAtMs');
+  });
+
+  it('promises no return in a period that begins when the borrow expires', () => {
+    const fixture = new LedgerFixture([lending({ returnsMax: 1, returnsPer: 'day' })]);
+    const [one, two] = [borrow(fixture), borrow(fixture)];
+    fixture.atMs += 2 * dayMs;
+    giveBack(fixture, one);
+    const reply = giveBack(fixture, two);
+    expect(reply).toHaveProperty(
+      'message',
+      'The license allows the early return of 1 seat of "compare" each day: 0 left, 1 needed. The borrow stays valid until 2026-06-04T00:00:00.000Z.',
+    );
     expect(reply).not.toHaveProperty('details.returnableAtMs');
   });
 

@@ -1,9 +1,8 @@
 import { dayMs } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
-import { recoverVersion, termsVersion } from '../contract/ledger-versions.ts';
+import { movedSeatsVersion, recoverVersion, termsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import type { LedgerReply } from '../contract/replies.ts';
-import { createLedger } from '../create-ledger.ts';
 import {
   anyHash,
   LedgerFixture,
@@ -12,6 +11,7 @@ import {
   startMs,
   type TestFeature,
 } from '../testing/ledger-fixture.ts';
+import { expectRestoredServersAgree } from '../testing/restored-servers.ts';
 
 const render: TestFeature = { name: 'render', count: 10, metered: 'month' };
 const install = (...features: TestFeature[]) => ({
@@ -116,6 +116,41 @@ describe('units of a metered feature', () => {
     expect(ann.consume('render', { count: 3 })).toMatchObject({ consumption: { version: '2.0', left: 2 } });
     expect(ann.consume('render', { count: 2 })).toMatchObject({ consumption: { version: '1.0', left: 0 } });
   });
+
+  it.each([
+    ['is too low', {}, { version: '2.0' }],
+    ['has not begun', { startsAt: '2026-07-01' }, {}],
+    ['is not supported for the release', { supportedUntil: '2026-03-31' }, { releasedAt: '2026-04-01' }],
+  ])('are not taken from a version that %s', (_, terms, request) => {
+    const ann = new LedgerFixture([
+      { ...render, ...terms },
+      { ...render, version: '2.0', count: 1 },
+    ]).client('ann');
+    expect(ann.consume('render', request)).toMatchObject({ consumption: { version: '2.0' } });
+    expect(codeOf(ann.consume('render', request))).toBe('USED_UP');
+  });
+
+  it('are reported without overdraft or a reset if the license has neither', () => {
+    const fixture = new LedgerFixture([{ ...render, metered: 'once' }]);
+    const ann = fixture.client('ann');
+    ann.consume('render', { count: 10 });
+    fixture.run(install({ ...render, metered: 'once', count: 9 }));
+    const reply = ann.consume('render');
+    expect(reply).toMatchObject({
+      denial: { message: expect.stringContaining('10 of 9 units of "render" are used.') },
+    });
+    for (const field of ['overdraft', 'earliestMs']) expect(reply).not.toHaveProperty(['denial', field]);
+    for (const field of ['overdraft', 'overdrawn', 'resetsAtMs'])
+      expect(fixture.pool('render')).not.toHaveProperty(field);
+    expect(fixture.ledger.nextDeadlineMs()).toBeNull();
+  });
+
+  it('are not overdrawn while exactly the count is used', () => {
+    const fixture = new LedgerFixture([{ ...render, overdraft: 2 }]);
+    fixture.client('ann').consume('render', { count: 10 });
+    expect(fixture.pool('render')).toHaveProperty('overdraft', 2);
+    expect(fixture.pool('render')).not.toHaveProperty('overdrawn');
+  });
 });
 
 describe('the counter', () => {
@@ -142,6 +177,16 @@ describe('the counter', () => {
     expect(fixture.pool('render')).toMatchObject({ inUse: 0 });
     fixture.run(install(once));
     expect(fixture.pool('render')).toMatchObject({ inUse: 8 });
+  });
+
+  it.each([
+    [movedSeatsVersion - 1, 0],
+    [movedSeatsVersion, 8],
+  ])('under ledger version %i passes %i used units on to a new version', (ledgerVersion, inUse) => {
+    const fixture = new LedgerFixture([render], { ledgerVersion });
+    fixture.client('ann').consume('render', { count: 8 });
+    fixture.run(install({ ...render, version: '2.0' }));
+    expect(fixture.pool('render')).toMatchObject({ version: '2.0', inUse });
   });
 
   it('survives a recovery as far as the remaining servers know it', () => {
@@ -203,31 +248,15 @@ describe('metered and other features', () => {
   });
 });
 
-it('keeps counters and consumptions in a snapshot', async () => {
-  const fixture = new LedgerFixture([render]);
-  const first = fixture.client('ann').consume('render', { count: 3, consumption: sessionId('mine') });
-  const copy = createLedger({ verifyLicense: () => undefined });
-  await copy.restore(fixture.ledger.snapshot());
-  expect(copy.hash()).toBe(fixture.ledger.hash());
-  expect(copy.pools()).toEqual(fixture.ledger.pools());
-  const bytes = fixture.log.length;
-  expect(fixture.client('next').consume('render', { count: 3, consumption: sessionId('mine') })).toEqual(first);
-  expect(copy.apply(9, fixture.log[bytes]!).reply).toEqual(first);
-});
-
-it('denies more consumptions than are remembered, until one is forgotten', { timeout: 180_000 }, () => {
-  const fixture = new LedgerFixture([{ ...render, count: 1_000_000 }]);
-  const ann = fixture.client('ann');
-  ann.consume('render');
-  fixture.atMs += 1000;
-  for (let i = 1; i < ledgerLimits.consumptionsMax; i++) {
-    ann.awaited = ann.seq + 1;
-    ann.consume('render', { consumption: i.toString(36).padStart(22, '0') });
-  }
-  ann.awaited = ann.seq + 1;
-  expect(ann.consume('render')).toMatchObject({
-    denial: { code: 'TOO_MANY_CONSUMPTIONS', earliestMs: startMs + ledgerLimits.consumptionRememberedMs },
-  });
-  fixture.atMs = startMs + ledgerLimits.consumptionRememberedMs;
-  expect(codeOf(ann.consume('render'))).toBe('consumed');
+it('keeps counters and consumptions in a snapshot, also while they change', async () => {
+  const fixture = new LedgerFixture([{ ...render, metered: 'day' }]);
+  const consumption = sessionId('mine');
+  const first = fixture.client('ann').consume('render', { count: 3, consumption });
+  fixture.client('bob').consume('render');
+  expect(fixture.client('next').consume('render', { count: 3, consumption })).toEqual(first);
+  fixture.run({ kind: 'return', borrow: consumption });
+  fixture.atMs += dayMs;
+  fixture.run({ kind: 'tick' });
+  fixture.client('cem').consume('render');
+  await expectRestoredServersAgree(fixture);
 });

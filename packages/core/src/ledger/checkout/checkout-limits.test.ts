@@ -1,0 +1,75 @@
+import { describe, expect, it } from 'vitest';
+import { recoverVersion, termsVersion } from '../contract/ledger-versions.ts';
+import { ledgerLimits } from '../contract/limits.ts';
+import { type CheckoutOptions, LedgerFixture, secretHash, type TestClient } from '../testing/ledger-fixture.ts';
+
+const { bookingsPerKeyMax, endsPerCommandMax, featuresPerCheckoutMax, grantsPerSessionMax } = ledgerLimits;
+const cad = { name: 'cad', count: 1 };
+const uncounted = Array.from({ length: featuresPerCheckoutMax }, (_, at) => ({
+  name: `f${at}`,
+  count: 'uncounted' as const,
+}));
+const tooMany = { denial: { code: 'TOO_MANY_GRANTS' } };
+/** A ledger version without a usage record, whose lines are most of the cost of a command. */
+const unrecorded = { ledgerVersion: recoverVersion };
+
+/** Checks out `features` uncounted features at once. */
+function checkOut(client: TestClient, features: number, request: CheckoutOptions = {}) {
+  const more = uncounted.slice(1, features).map(({ name }) => ({ feature: name, count: 1 }));
+  return client.checkout('f0', { more, ...request });
+}
+
+it('limits the grants and queue entries that a session has at one time', { tags: 'slow' }, () => {
+  const fixture = new LedgerFixture([cad, ...uncounted], unrecorded);
+  const ann = fixture.client('ann');
+  const grant = ann.take('cad');
+  for (let held = 1; held < grantsPerSessionMax - 3; held++) ann.take('f0');
+  fixture.run({ kind: 'raiseVersion', ledgerVersion: termsVersion });
+  ann.checkout('cad', { waitMs: 1000 });
+  const waiting = ann.seq;
+  expect(checkOut(ann, 3)).toMatchObject(tooMany);
+  expect(checkOut(ann, 2).kind).toBe('granted');
+  expect(ann.checkout('f0')).toMatchObject(tooMany);
+  ann.cancel(waiting);
+  ann.checkin(grant);
+  expect(checkOut(ann, 2).kind).toBe('granted');
+});
+
+it('limits the bookings and queue entries under a key, but not the draws', () => {
+  const booking = secretHash('job');
+  const book = { booking, book: true };
+  const ann = new LedgerFixture([cad, ...uncounted]).client('ann');
+  ann.take('cad');
+  ann.checkout('cad', { booking, waitMs: 1000 });
+  for (let left = bookingsPerKeyMax - 1; left > 0; left -= featuresPerCheckoutMax)
+    expect(checkOut(ann, left, book).kind).toBe('granted');
+  expect(ann.checkout('f0', book)).toMatchObject(tooMany);
+  expect(ann.checkout('f0', { booking })).toMatchObject({ grant: { fromBooking: true } });
+});
+
+describe('if more is due than one command ends', () => {
+  it('no seat goes to a checkout whose wait is over', () => {
+    const fixture = new LedgerFixture([cad], unrecorded);
+    const ann = fixture.client('ann');
+    const grant = ann.take('cad');
+    for (let queued = 0; queued <= 2 * endsPerCommandMax; queued++) ann.checkout('cad', { waitMs: 1000 });
+    const { id: entry } = fixture.ledger.queueOf(ann.session).at(-1)!;
+    fixture.atMs += 1000;
+    ann.checkin(grant);
+    expect(fixture.ledger.assignable(() => true)).toEqual([]);
+    expect(fixture.reply({ kind: 'assign', entry, epoch: ann.epoch })).toMatchObject({ code: 'UNKNOWN_ENTRY' });
+  });
+
+  it('checkins meanwhile leave no grant of a removed feature active', () => {
+    const fixture = new LedgerFixture(uncounted, unrecorded);
+    const ann = fixture.client('ann');
+    const grants = Array.from({ length: 3 * endsPerCommandMax + 5 }, () => ann.take('f0'));
+    fixture.install([cad]);
+    // The first is the one that would be ended next.
+    ann.checkin(grants[2 * endsPerCommandMax]!);
+    ann.checkin(grants.at(-1)!);
+    fixture.run({ kind: 'tick' });
+    expect([...fixture.ledger.endingGrants()]).toHaveLength(grants.length - 2);
+    expect(fixture.ledger.grantsOf(ann.session).filter(({ state }) => state === 'active')).toEqual([]);
+  });
+});
