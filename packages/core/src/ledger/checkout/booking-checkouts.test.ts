@@ -24,13 +24,18 @@ function seats(fixture: LedgerFixture, feature = 'cad'): string {
 }
 
 describe('a booking', () => {
-  it.each([
-    ['with a key', book, '1 in use, 1 booked'],
-    ['without a key, which is an ordinary checkout', { book: true }, '1 in use, 0 booked'],
-  ])('is understood from its ledger version on %s', (_, request, expected) => {
+  it('is understood from its ledger version on', () => {
     const fixture = new LedgerFixture([cad], { ledgerVersion: bookingsVersion });
-    fixture.client('booker').take('cad', request);
-    expect(seats(fixture)).toBe(expected);
+    fixture.client('booker').take('cad', book);
+    expect(seats(fixture)).toBe('1 in use, 1 booked');
+  });
+
+  it('without a key is an ordinary checkout, which shares a seat', () => {
+    const fixture = new LedgerFixture([{ ...cad, sharedBy: ['user'] }]);
+    const ann = fixture.client('ann');
+    ann.take('cad');
+    ann.take('cad', { book: true });
+    expect(seats(fixture)).toBe('1 in use, 0 booked');
   });
 
   it('outlasts a disconnect of its holder', () => {
@@ -124,6 +129,13 @@ describe('a takeover', () => {
       'denied',
     );
     expect(fixture.ledger.grant(id)).toMatchObject({ state: 'active' });
+  });
+
+  it('needs no free tokens for the features that it takes over', () => {
+    const fixture = new LedgerFixture([tokens]);
+    fixture.client('before', scheduler).take('cad', { count: 3, ...book });
+    fixture.client('after', scheduler).take('cad', { count: 3, ...takeOver, ...withMesh });
+    expect(seats(fixture, 'tokens')).toBe('4 in use, 4 booked');
   });
 
   it('waits with all its features if one has to wait', () => {

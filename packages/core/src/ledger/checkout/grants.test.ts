@@ -42,6 +42,23 @@ describe('a grant', () => {
   });
 });
 
+describe('a denied checkout of several features', () => {
+  it.each([1, 2])(
+    "reports no grant, and leaves its user's lingering tokens alone, if it asked for %i",
+    async (count) => {
+      const tokens = ['cad', 'mesh'].map((name) => ({ name, version: '1.0', tokens: 1 }));
+      const fixture = new LedgerFixture([{ name: 'tokens', count: 4, tokens, lingerSeconds: 60 }]);
+      const ann = fixture.client('ann');
+      ann.checkin(ann.take('cad', { count: 2 }));
+      fixture.client('bob').take('cad', { count: 2 });
+      const { events } = fixture.run(ann.checkoutCommand('cad', { count, more: [{ feature: 'mesh', count: 2 }] }));
+      expect(events).toMatchObject([{ kind: 'denied' }]);
+      expect(fixture.pool('tokens')?.inUse).toBe(4);
+      await expectRestoredServersAgree(fixture);
+    },
+  );
+});
+
 describe('the end of a grant', () => {
   it('removes the pool of a removed feature, on restored servers too', async () => {
     const fixture = new LedgerFixture([cad]);
