@@ -79,7 +79,7 @@ class FileLogStore implements LogStore {
   readonly #fileSystem: FileSystem;
   readonly #process: ProcessIdentity | undefined;
   #state: 'closed' | 'opening' | 'open' | 'closing' = 'closed';
-  /** Settles with the newest {@link open}. Never rejects. */
+  /** Settles with the newest {@link open} that was not refused as a misuse. Never rejects. */
   #opening: Promise<unknown> = Promise.resolve();
   #closing: Promise<void> | undefined;
   #failure: Error | undefined;
@@ -107,13 +107,13 @@ class FileLogStore implements LogStore {
   }
 
   open(): Promise<StoreContents> {
+    if (this.#state !== 'closed') return Promise.reject(storeMisuse(`The log in ${this.#directory} is already open.`));
     const opening = this.#open();
     this.#opening = opening.catch(() => {});
     return opening;
   }
 
   async #open(): Promise<StoreContents> {
-    if (this.#state !== 'closed') throw storeMisuse(`The log in ${this.#directory} is already open.`);
     this.#state = 'opening';
     const directory = this.#directory;
     try {

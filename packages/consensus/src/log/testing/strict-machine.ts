@@ -1,0 +1,129 @@
+import { basename } from 'node:path';
+import type { FileSystem, LogEntry, LogStore, LogWrite, OpenFile, SnapshotMeta } from '@lic/interfaces';
+import { type CallKind, createVirtualWorld, SimulatedDisk, seededRandom } from '@lic/testkit';
+import { fileLogStore } from '../file-log-store.ts';
+
+/** The entry at `index`, with a vote in the term of the same number. */
+export function writeOf(index: number, dataBytes = 8): LogWrite & { readonly entries: readonly LogEntry[] } {
+  const data = new Uint8Array(dataBytes).fill(index);
+  return { vote: { term: index, votedFor: null }, entries: [{ index, term: 1, kind: 'command', data }] };
+}
+
+/** A segment of 8 KiB takes one entry of this size, and a few small ones. */
+export const segmentFillBytes = 3_000;
+
+export const metaAt = (index: number): SnapshotMeta => ({ index, term: 1, config: new Uint8Array(0) });
+
+/** Saves a small snapshot, whose last chunk waits for `end`. */
+export function saveSnapshot(store: LogStore, index: number, end?: Promise<void>): Promise<void> {
+  async function* chunks(): AsyncGenerator<Uint8Array> {
+    await end;
+    yield Uint8Array.of(index);
+  }
+  return store.saveSnapshot(metaAt(index), chunks());
+}
+
+/**
+ * A simulated machine whose disk calls can be answered one by one. It notices files that are lost, and records each
+ * use of a file that some system does not forgive.
+ */
+export class StrictMachine {
+  readonly disk: SimulatedDisk;
+  readonly world = createVirtualWorld({ seed: 1 });
+  readonly misuses: string[] = [];
+  /** The calls that have not begun, oldest first. Undefined while calls don't wait. */
+  #waiting: (() => void)[] | undefined;
+
+  constructor(seed = 0) {
+    this.disk = new SimulatedDisk(seededRandom(seed));
+  }
+
+  /** Creates a store for the current process. */
+  makeStore(segmentBytes = 8_192): LogStore {
+    const parts = { runtime: this.world.runtime('store'), process: this.disk.process() };
+    return fileLogStore({ directory: '/store', segmentBytes, fileSystem: this.#fileSystem(), ...parts });
+  }
+
+  /** Opens a store, writes an entry of each size from index 1 on, and waits until the next segment is prepared. */
+  async storeWith(...dataBytes: readonly number[]): Promise<LogStore> {
+    const store = this.makeStore();
+    await store.open();
+    for (const [at, bytes] of dataBytes.entries()) await store.write(writeOf(at + 1, bytes));
+    await this.world.settle();
+    return store;
+  }
+
+  /** Fails the next call of this kind on a file whose name matches. */
+  failNext(kind: CallKind, name: RegExp, code: string): void {
+    this.disk.faults.inject({ meets: (call) => call.kind === kind && name.test(call.name), code });
+  }
+
+  /**
+   * Runs `work` until it ends or the disk has answered `callsMax` calls. The newest call is always answered first, so
+   * a call that nobody waits for is overtaken by all later ones. The calls that are left are never answered.
+   */
+  async runNewestFirst(
+    work: () => Promise<void>,
+    callsMax = Number.POSITIVE_INFINITY,
+  ): Promise<{ readonly isDone: boolean; readonly callsLeft: number }> {
+    const waiting: (() => void)[] = [];
+    this.#waiting = waiting;
+    const progress = { isDone: false };
+    const working = work().finally(() => (progress.isDone = true));
+    working.catch(() => {});
+    await this.world.settle();
+    for (let calls = 0; calls < callsMax && !progress.isDone; calls++) {
+      const answer = waiting.pop();
+      if (answer === undefined) throw new Error('The work is stalled, although no disk call is pending.');
+      answer();
+      await this.world.settle();
+    }
+    this.#waiting = undefined;
+    if (progress.isDone) await working;
+    return { isDone: progress.isDone, callsLeft: waiting.length };
+  }
+
+  #inTurn<Value>(call: () => Promise<Value>): Promise<Value> {
+    const waiting = this.#waiting;
+    return waiting === undefined ? call() : new Promise<void>((resolve) => waiting.push(resolve)).then(call);
+  }
+
+  #fileSystem(): FileSystem {
+    const inner = this.disk.fileSystem();
+    const openFiles = new Set<{ path: string }>();
+    return {
+      ...inner,
+      remove: (path) => this.#inTurn(() => inner.remove(path)),
+      syncFolder: (path) => this.#inTurn(() => inner.syncFolder(path)),
+      rename: (from, to) =>
+        this.#inTurn(async () => {
+          if ([...openFiles].some(({ path }) => path === to)) this.misuses.push(`${to} was replaced while open`);
+          await inner.rename(from, to);
+          for (const each of openFiles) if (each.path === from) each.path = to;
+        }),
+      open: (path, mode) => this.#inTurn(async () => this.#watch(await inner.open(path, mode), { path }, openFiles)),
+    };
+  }
+
+  #watch(file: OpenFile, self: { path: string }, openFiles: Set<{ path: string }>): OpenFile {
+    openFiles.add(self);
+    let hasFailedSync = false;
+    const change = <Value>(call: () => Promise<Value>): Promise<Value> =>
+      this.#inTurn(() => {
+        if (!openFiles.has(self)) this.misuses.push(`${self.path} was used after it was closed`);
+        if (hasFailedSync) this.misuses.push(`${self.path} was used after its sync had failed`);
+        return call();
+      });
+    return {
+      ...file,
+      write: (...args) => change(() => file.write(...args)),
+      sync: (options) =>
+        change(() => file.sync(options)).catch((error: unknown) => {
+          hasFailedSync = true;
+          throw error;
+        }),
+      isAt: (path) => Promise.resolve(!openFiles.has(self) || this.disk.names().includes(basename(path))),
+      close: () => this.#inTurn(() => file.close().finally(() => openFiles.delete(self))),
+    };
+  }
+}
