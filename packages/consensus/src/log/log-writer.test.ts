@@ -1,8 +1,9 @@
-import type { LogStore, StoreContents } from '@lic/interfaces';
+import type { FileSystem, LogStore, OpenFile, StoreContents } from '@lic/interfaces';
 import { payloadBytesMax } from '@lic/replication/internal';
 import { describe, expect, it } from 'vitest';
 import { segmentName } from './segment-files.ts';
 import { decodeSegmentHeader, segmentHeaderBytes, votedForCharactersMax } from './segment-header.ts';
+import { SimulatedMachine } from './testing/simulated-machine.ts';
 import { metaAt, StrictMachine, saveSnapshot, segmentFillBytes, writeOf } from './testing/strict-machine.ts';
 
 const full = { code: 'STORE_FULL' };
@@ -44,6 +45,28 @@ describe('writes', () => {
     const before = machine.disk.syncs;
     await Promise.all(Array.from({ length: 20 }, (_, at) => store.write(writeOf(at + 2))));
     expect(machine.disk.syncs - before).toBeLessThanOrEqual(2);
+  });
+
+  it('may block the process only if all that share the sync allow it', async () => {
+    const machine = new SimulatedMachine();
+    const inner = machine.disk.fileSystem();
+    let hasBlocked = false;
+    const open: FileSystem['open'] = async (path, mode) => {
+      const file = await inner.open(path, mode);
+      const sync: OpenFile['sync'] = (options) => {
+        hasBlocked ||= options?.inPlace === true;
+        return file.sync(options);
+      };
+      return { ...file, sync };
+    };
+    const store = machine.makeStore({ ...inner, open });
+    await store.open();
+    await saveSnapshot(store, 1);
+    await store.resetTo(metaAt(1));
+    await Promise.all([false, true, false].map((inPlace, at) => store.write({ ...writeOf(at + 2), inPlace })));
+    expect(hasBlocked).toBe(false);
+    await store.write({ ...writeOf(5), inPlace: true });
+    expect(hasBlocked).toBe(true);
   });
 
   it('do not share the fate of a later one of the largest size', async () => {
