@@ -75,35 +75,48 @@ describe('copies of a store', () => {
     await store.write({ entries: [entry(3)] });
   });
 
-  it('are complete or gone after a power cut at any step', { tags: 'slow' }, async () => {
-    for (let step = 1, isDone = false; !isDone; step++) {
-      const { machine, disk, store, directories } = await simulated();
-      for (const name of ['aside-1', 'aside-2']) await store.keepCopy(name, automatic);
-      let calls = 0;
-      let endStall = (): void => {};
-      const isLastCall = (): boolean => {
-        if (++calls === step) endStall = disk.stall();
-        return false;
-      };
-      disk.faults.inject({ meets: isLastCall });
-      isDone = await Promise.race([store.keepCopy('aside-3', automatic).then(() => true), setImmediate(false)]);
-      disk.forgetFailures();
-      machine.cutPower(() => step % 2 === 0);
-      endStall();
-      await machine.makeStore().open();
-      const copies = (await directories()).slice(1);
-      expect(copies.join(), `step ${step}`).toMatch(/^store-aside-1-auto1(,store-aside-[23]-auto[23]){1,2}$/);
-      for (const name of copies) {
-        const copy = fileLogStore({
-          directory: `/${name}`,
-          segmentBytes,
-          fileSystem: disk.fileSystem(),
-          process: disk.process(),
-        });
-        expect(await copy.open(), `step ${step}`).toMatchObject({ entries: [{ index: 1 }, { index: 2 }] });
-        expect(await copy.readOwner()).toEqual(Uint8Array.of(9));
-      }
-    }
+  it('contain no unfinished or foreign file, and nothing of an earlier draft', async () => {
+    const { disk, store } = await simulated();
+    const fileSystem = disk.fileSystem();
+    for (const path of ['/store/snapshot.tmp', '/store/notes.txt', '/store-copy.tmp/log-0000000007.seg'])
+      await fileSystem.open(path, 'create');
+    const names = await fileSystem.list(await store.keepCopy('aside'));
+    expect(names.sort()).toEqual(['log-0000000001.seg', 'log-0000000002.seg', 'owner.rec']);
+  });
+
+  it('are refused while an earlier draft, whose files they would include, is not removable', async () => {
+    const { disk, store } = await simulated();
+    await disk.fileSystem().open('/store-copy.tmp/log-0000000007.seg', 'create');
+    disk.faults.inject({ meets: ({ kind }) => kind === 'remove', code: 'EBUSY' });
+    await expect(store.keepCopy('aside')).rejects.toMatchObject({ code: 'STORE_BLOCKED' });
+  });
+
+  // A sync of the simulated disk covers all directories, so no power cut shows this.
+  it('get their name only after the names of their files are durable', async () => {
+    const { disk, store } = await simulated();
+    const calls: string[] = [];
+    disk.faults.inject({ meets: ({ kind, name }) => calls.push(`${kind} ${name}`) === 0 });
+    await store.keepCopy('aside');
+    expect(calls.slice(-3)).toEqual(['syncFolder store-copy.tmp', 'rename store-aside', 'syncFolder ']);
+  });
+
+  it('are numbered after the highest automatic one, and remove others only if they are automatic', async () => {
+    const { disk, store, directories } = await simulated();
+    const before = ['store-aside-a-auto10', 'store-aside-b-auto2', 'store-aside-c-auto9', 'store-aside-d'];
+    for (const name of before) await disk.fileSystem().open(`/${name}/owner.rec`, 'create');
+    expect(await store.keepCopy('aside-d')).toBe('/store-aside-d-2');
+    expect(await directories()).toEqual(['store', ...before, 'store-aside-d-2']);
+    expect(await store.keepCopy('aside-e', automatic)).toBe('/store-aside-e-auto11');
+    expect((await directories()).join()).toBe(
+      'store,store-aside-b-auto2,store-aside-d,store-aside-d-2,store-aside-e-auto11',
+    );
+  });
+
+  it('need no room for a file that a compaction has removed meanwhile', async () => {
+    const { disk, store } = await simulated();
+    disk.capacityBytes = 2 * disk.usedBytes;
+    disk.faults.inject({ meets: ({ kind, name }) => kind === 'open' && name.endsWith('.seg'), code: 'ENOENT' });
+    await expect(store.checkRoom('copy')).resolves.toBeUndefined();
   });
 });
 

@@ -6,6 +6,7 @@ import {
   isUnreadable,
   type ReadFailure,
   readFully,
+  recordHeaderBytes,
   type SegmentEnd,
   type SegmentRest,
   scanBatches,
@@ -74,7 +75,7 @@ export async function recoverLog(
   directory: string,
   numbers: readonly number[],
 ): Promise<RecoveredLog> {
-  const lastRun = numbers.findLastIndex((number, position) => position === 0 || numbers[position - 1] !== number - 1);
+  const lastRun = numbers.findLastIndex((number, position) => numbers[position - 1] !== number - 1);
   const recovery = await readSegments(fileSystem, directory, numbers.slice(Math.max(0, lastRun)));
   const { vote, base, entries, commitIndex, damage, segments } = recovery;
   let { tail, preparedSegment } = recovery;
@@ -153,8 +154,8 @@ class Recovery {
   obsolete: number[] = [];
   /** The name of the file that is being read. */
   #reading = '';
-  /** The offset of the first invalid record in the segment that was read last. */
-  #brokenFirstOffset = segmentHeaderBytes;
+  /** The offset of the first invalid record, if it is in the first batch of a segment whose header fits. */
+  #brokenFirstOffset: number | undefined;
 
   /** Reads the segments. Unreadable bytes count as damage, since they may have been synced. */
   async read(candidates: readonly Candidate[]): Promise<void> {
@@ -172,16 +173,17 @@ class Recovery {
     let position = 0;
     for (; position < candidates.length; position++) {
       const candidate = candidates[position] as Candidate;
-      const { header, unreadable } = candidate;
+      const { header } = candidate;
       this.#reading = candidate.name;
-      if (unreadable !== undefined) throw unreadable;
       if (header === undefined || isCutOff(candidate)) break;
       if (end !== undefined && (header.batch !== end.batch || header.chain !== end.chain)) break;
       const next: SegmentEnd = await this.#readSegment(candidate, header);
       if (this.damage !== undefined) return;
-      this.#brokenFirstOffset = next.brokenOffset;
       // A header without a complete batch was never synced, so it is ignored.
-      if (next.batch === header.batch) break;
+      if (next.batch === header.batch) {
+        this.#brokenFirstOffset = next.brokenOffset;
+        break;
+      }
       end = next;
     }
     await this.#checkTail(candidates, position, end);
@@ -214,6 +216,8 @@ class Recovery {
           };
         position += record.recordBytes;
       }
+      // The footer.
+      position += recordHeaderBytes;
       this.commitIndex = Math.max(this.commitIndex, commitIndex);
     });
     return end;
@@ -227,10 +231,7 @@ class Recovery {
     }
     const { index } = record.entry;
     // The entries that this one replaced were in segments that are compacted.
-    if (index <= this.base.index) {
-      this.base = { index: index - 1, term: undefined };
-      this.entries = [];
-    }
+    if (index <= this.base.index) this.base = { index: index - 1, term: undefined };
     const position = index - this.base.index - 1;
     if (position > this.entries.length) return false;
     this.entries.length = position;
@@ -260,7 +261,7 @@ class Recovery {
       proven = Math.max(proven, rest.provenBatch);
       if (position === 0 && !rest.isUsed) this.preparedSegment = number;
       else this.obsolete.push(number);
-      if (header !== undefined && header.vote.term > this.vote.term) this.vote = header.vote;
+      if (header !== undefined && isNewer(header.vote, this.vote)) this.vote = header.vote;
     }
     // The only header allowed there is that of a segment whose first batch was torn.
     const isForeign = behind.some(
@@ -287,16 +288,22 @@ class Recovery {
     }
     const what = 'The record at this offset was written to disk successfully, but is now corrupt.';
     const next = behind[0];
-    const isInLast = this.rest !== undefined && end !== undefined && !this.rest.isSealed && this.rest.isUsed;
-    if (last !== undefined && end !== undefined && (isInLast || next?.header !== undefined || next === undefined))
+    const provenInLast = Math.max(this.rest?.provenBatch ?? -1, next?.header?.batch ?? -1);
+    if (last !== undefined && end !== undefined && provenInLast > end.batch)
       return { file: last.name, offset: end.brokenOffset, what };
-    if (next?.header !== undefined) return { file: next.name, offset: this.#brokenFirstOffset, what };
+    if (next !== undefined && this.#brokenFirstOffset !== undefined)
+      return { file: next.name, offset: this.#brokenFirstOffset, what };
     return {
       file: next?.name ?? '',
       offset: 0,
       what: 'The header of this segment is invalid, or the segment before it is missing.',
     };
   }
+}
+
+/** Within a term, a server first has no vote, and then casts one. */
+function isNewer(vote: Vote, other: Vote): boolean {
+  return vote.term === other.term ? other.votedFor === null : vote.term > other.term;
 }
 
 /** Whether a segment was truncated. A segment gets its name only at its full size, so a shorter file is damaged. */

@@ -5,6 +5,7 @@ import {
   RecordEncoder,
   recordHeaderBytes,
   removeIfThere,
+  sealOffset,
   syncFile,
   writeFully,
 } from '@lic/replication/internal';
@@ -63,6 +64,11 @@ export async function writeSalvagedSegment(
   try {
     await writeFully(file, encoder.bytes, encoder.lengthBytes, 0);
     await writeZeros(file, encoder.lengthBytes, sizeBytes);
+    // Without a seal the opening would copy the segment, which needs as much space again.
+    const sealAt = sealOffset(encoder.lengthBytes, sizeBytes);
+    encoder.begin(recordHeaderBytes, 0);
+    encoder.seal(1, number);
+    await writeFully(file, encoder.bytes, encoder.lengthBytes, sealAt);
     await syncFile(file);
   } catch (error) {
     await closeQuietly(file);

@@ -29,9 +29,9 @@ export interface SegmentInspection {
 export function inspectSegment(bytes: Uint8Array, from?: SegmentInspection): SegmentInspection | undefined {
   const begun = from ?? beginning(bytes);
   if (begun === undefined) return undefined;
-  // Decoding changes the bytes, hence a copy.
-  const rest = bytes.slice(begun.offset);
-  const view = new DataView(rest.buffer, rest.byteOffset, rest.byteLength);
+  // Decoding changes the bytes, hence a copy. `slice` of a Node buffer would share its memory.
+  const rest = new Uint8Array(bytes.subarray(begun.offset));
+  const view = new DataView(rest.buffer);
   const entries: LogEntry[] = [];
   let { offset, batch, lastBatchOffset, chain } = begun;
   let counted = 0;
@@ -58,7 +58,7 @@ export function inspectSegment(bytes: Uint8Array, from?: SegmentInspection): Seg
 }
 
 function beginning(bytes: Uint8Array): SegmentInspection | undefined {
-  const decoded = decodeSegmentHeader(bytes.subarray(0, segmentHeaderBytes));
+  const decoded = decodeSegmentHeader(new Uint8Array(bytes.subarray(0, segmentHeaderBytes)));
   if (decoded === undefined || 'unknownVersion' in decoded) return undefined;
   const { segment: number, lastIndex: baseIndex, lastTerm: baseTerm, isReset, batch } = decoded.header;
   const offset = segmentHeaderBytes;

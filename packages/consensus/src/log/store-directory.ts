@@ -59,6 +59,8 @@ export class StoreDirectory {
   /** Reads everything in a locked directory. Throws `STORE_VERSION`, or the file system's errors. */
   static async open(fileSystem: FileSystem, directory: string, segmentBytes: number): Promise<OpenedDirectory> {
     const storeDirectory = new StoreDirectory(fileSystem, directory, segmentBytes);
+    // The last changes of a process that died may be in memory only, and a power cut could keep later ones without them.
+    await fileSystem.syncFolder(directory);
     const names = await fileSystem.list(directory);
     await storeDirectory.#copies.removeDraft().catch(() => {});
     if (names.includes(wipingNames.all)) return storeDirectory.wipe('all');
@@ -193,7 +195,6 @@ export class StoreDirectory {
     const target = { number: (segmentNumbers.at(-1) ?? 0) + 2, segmentBytes: this.#segmentBytes };
     await writeSalvagedSegment(this.#fileSystem, this.#directory, intact, target);
     for (const name of damagedFiles) await removeIfThere(this.#fileSystem, join(this.#directory, name));
-    await this.#fileSystem.syncFolder(this.#directory);
     return StoreDirectory.open(this.#fileSystem, this.#directory, this.#segmentBytes);
   }
 
@@ -208,10 +209,8 @@ export class StoreDirectory {
     const numbers = names.flatMap((name) => segmentNumber(name) ?? []).sort((a, b) => a - b);
     const log = await recoverLog(this.#fileSystem, this.#directory, numbers);
     const damaged = newest === undefined ? found : found.filter(({ index }) => index > newest.index);
-    const reaches = log.base.index <= (newest?.index ?? 0);
     const damage = log.damage ?? owner.damage ?? snapshotDamage(log, newest, damaged);
-    const entries = reaches ? log.entries : [];
-    const { vote, commitIndex } = log;
+    const { vote, entries, commitIndex } = log;
     const contents: StoreContents = {
       vote,
       snapshot: newest,
@@ -238,7 +237,7 @@ export class StoreDirectory {
     }
     this.#snapshots = found.filter((snapshot) => !damaged.includes(snapshot));
     await this.#keepSnapshots(2);
-    // The last changes of a process that died may be in memory only.
+    // A damaged snapshot must not come back once the log has changed.
     await this.#fileSystem.syncFolder(this.#directory);
     const writer = await this.#beginWriter(log);
     if (newest === undefined || contains(log, newest)) return { storeDirectory: this, contents, writer };
