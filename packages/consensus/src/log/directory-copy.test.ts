@@ -7,6 +7,7 @@ import { nodeFileSystem } from '@lic/replication/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { fileLogStore } from './file-log-store.ts';
 import { SimulatedMachine } from './testing/simulated-machine.ts';
+import { chunks, meta, storeOn } from './testing/stored-log.ts';
 
 const entry = (index: number): LogEntry => ({ index, term: 1, kind: 'command', data: Uint8Array.of(index) });
 const automatic = { isAutomatic: true };
@@ -73,6 +74,13 @@ describe('copies of a store', () => {
     await expect(store.keepCopy('aside')).rejects.toMatchObject({ code: reported, retryable: true });
     expect(await directories()).toEqual(['store']);
     await store.write({ entries: [entry(3)] });
+  });
+
+  it('contain all of a large snapshot', async () => {
+    const { disk, store } = await simulated();
+    await store.saveSnapshot(meta(2), chunks(new Uint8Array(1_100_000)));
+    const directory = await store.keepCopy('aside');
+    expect(await storeOn(disk, { directory }).open()).toMatchObject({ snapshot: meta(2) });
   });
 
   it('contain no unfinished or foreign file, and nothing of an earlier draft', async () => {

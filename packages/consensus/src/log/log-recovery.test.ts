@@ -98,19 +98,22 @@ describe('damage in a log of several segments', () => {
     expect(indexes(contents)).toEqual([1, 2]);
   });
 
-  it('leaves the vote of a later header, also if it was cast in the same term', async () => {
+  it.for([
+    ['the same term', { term: 2, votedFor: null }],
+    ['a later term', { term: 1, votedFor: 'ed25519:b' }],
+  ] as const)('leaves the vote of a later header, which was cast in %s', async ([, earlier]) => {
     const vote = { term: 2, votedFor: 'ed25519:a' };
     const disk = await storedLog(1, async (store) => {
-      await store.write({ vote: { term: 2, votedFor: null } });
+      await store.write({ vote: earlier });
       await store.write({ vote });
       await append(store, 2, 5);
     });
-    disk.flip(segmentName(1), segmentHeaderBytes + batchBytes + 64 + 20);
+    disk.flip(segmentName(1), segmentHeaderBytes + batchBytes + 100);
     expect(await contentsOf(disk)).toMatchObject({ damage: { file: segmentName(1) }, vote });
   });
 
   it('leaves the newest vote if a later segment is from an older log', async () => {
-    const vote = { term: 2, votedFor: 'ed25519:a' };
+    const vote = { term: 2, votedFor: null };
     const disk = await storedLog(1, (store) => store.write({ vote }));
     disk.restore(segmentName(2), (await storedLog(4)).read(segmentName(2)));
     expect(await contentsOf(disk)).toMatchObject({ damage: { file: segmentName(1) }, vote });
@@ -157,10 +160,12 @@ describe('a log that was opened again', () => {
     expect(indexes(contents).filter((index) => index > throughIndex)).toEqual(range(throughIndex + 1, 7));
   });
 
-  it('writes the header of a segment anew whose first batch was torn', async () => {
+  it('continues in an empty segment if the first batch of the last one was torn', async () => {
     const disk = await storedLog(4);
     disk.restore(segmentName(2), disk.read(segmentName(2)).fill(0, segmentHeaderBytes + 512));
     await changeStore(disk, async (store) => {
+      await setImmediate();
+      expect(disk.read(segmentName(2)).some((byte) => byte !== 0)).toBe(false);
       await append(store, 4, 7);
       await saveSnapshot(store, 3);
       await store.compact(3);

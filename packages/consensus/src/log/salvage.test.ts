@@ -43,7 +43,11 @@ describe('the entries after a snapshot', () => {
   });
 
   it.for(cases)('at entry $index of term $term are salvaged as $kept', async ({ index, term, kept }) => {
-    const contents = await (await damaged(await logWithSnapshot(index, term))).salvage();
+    const disk = await logWithSnapshot(index, term);
+    disk.flip('owner.rec', 20);
+    const store = storeOn(disk);
+    expect(indexes(await store.open())).toEqual(kept);
+    const contents = await store.salvage();
     expect([contents.damage, indexes(contents)]).toEqual([undefined, kept]);
   });
 

@@ -28,6 +28,14 @@ describe('the newest snapshot', () => {
     }
   });
 
+  it('gives way to the reserve if it changes while the store is open', async () => {
+    const disk = await twoSnapshots();
+    await changeStore(disk, async (store) => {
+      disk.flip(newest, 40);
+      expect((await store.readSnapshot())?.meta).toEqual(meta(1));
+    });
+  });
+
   it.for([35, 36, 37, 76, 77])('gives way to the reserve if it is cut to %i bytes', async (length) => {
     const disk = await twoSnapshots();
     disk.restore(newest, disk.read(newest).subarray(0, length));
