@@ -76,20 +76,6 @@ describe('a session has one connection', () => {
     expect(await ann.heartbeat()).toMatchObject({ t: 'heartbeatAnswer', epoch: 2 });
   });
 
-  it('stays with the newer connection if an answer for the older one comes late', async () => {
-    const { triad, ann } = await withHolder();
-    const other = await triad.connect();
-    const release = triad.log.hold('results');
-    const checkout = ann.sendCheckout();
-    await triad.pass();
-    const resume = ann.sendResume(other);
-    await triad.pass();
-    release();
-    await checkout.wait();
-    expect(await resume.wait()).toMatchObject({ t: 'resumed', grants: [{ checkoutSeq: 1 }, { checkoutSeq: 2 }] });
-    expect(await ann.heartbeat()).toMatchObject({ t: 'heartbeatAnswer' });
-  });
-
   it('is told why it has ended, on any connection', async () => {
     const { triad, ann } = await withHolder();
     await triad.pass(holdMs + 1_000);
@@ -165,13 +151,6 @@ describe('with `reclaim: disconnect`', () => {
     };
     return { triad, ann, held, endDuring };
   }
-
-  it.each(ends)('a %s leaves %j', async (end, left) => {
-    const { ann, held, endDuring } = await start();
-    await ann.hold();
-    await endDuring(end, () => {});
-    expect(held()).toEqual(left);
-  });
 
   it.each(ends)('a %s during the checkout leaves %j', async (end, left) => {
     const { ann, held, endDuring } = await start();

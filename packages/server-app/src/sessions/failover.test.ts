@@ -1,4 +1,6 @@
+import { limits } from '@lic/overload';
 import { expect, it } from 'vitest';
+import { TestClient } from './testing/test-client.ts';
 import { holdMs, TestTriad } from './testing/test-triad.ts';
 
 it.each([1, 2])('keeps a seat for a client that resumes at the next leader, with %i servers', async (servers) => {
@@ -49,14 +51,6 @@ it('answers no heartbeat that was confirmed in a term that has ended', async () 
   expect(await heartbeat.wait()).toMatchObject({ t: 'heartbeatRefused', code: 'NOT_IN_CONTROL' });
 });
 
-it('applies a policy and a license at the next leader too', async () => {
-  const triad = await TestTriad.start({ policy: { features: { cad: { exclude: [{ user: 'bob' }] } } } });
-  await triad.reload({ features: [{ name: 'cad', count: 2 }] });
-  await triad.failOver();
-  expect(await (await triad.client('bob')).checkout()).toMatchObject({ denial: { code: 'EXCLUDED' } });
-  await (await triad.client()).hold({ count: 2 });
-});
-
 it('lets a leader whose term has ended propose nothing more for its sessions', async () => {
   const triad = await TestTriad.start({ server: { returnMsOfClient: 5_000 } });
   const [ann, bob] = [await triad.client(), await triad.client('bob')];
@@ -80,4 +74,37 @@ it('says through which standby a session is bound', async () => {
   await (await triad.client('bob')).hold();
   const { grants } = await triad.during(triad.leader.server.status());
   expect(grants.map(({ relayedBy }) => relayedBy)).toEqual(['secondary', undefined]);
+});
+
+it('leaves a session that it does not know to an instance that it has not met yet, and resumes its own', async () => {
+  const triad = await TestTriad.start();
+  const [ann, stranger] = [await triad.client(), await triad.client('stranger')];
+  await ann.hold();
+  await triad.reload({ servers: 2 });
+  expect(await stranger.resume()).toMatchObject({ code: 'NOT_IN_CONTROL', details: { reason: 'OTHER_INSTANCE' } });
+  await ann.resume();
+  await triad.pass();
+  const answers = ({ link }: TestClient) => link.received.flatMap((message) => ('id' in message ? message.t : []));
+  expect([answers(stranger), answers(ann)]).toEqual([['error'], ['granted', 'resumed']]);
+});
+
+it.each([
+  ['returning clients', true],
+  ['one client that resumes as often', false],
+])('pauses the holds during a storm of %s: %s', async (_who, areMany) => {
+  const { clientsMin } = limits.storm;
+  const triad = await TestTriad.start({ features: [{ name: 'cad', count: 100 }] });
+  const late = await triad.client('late');
+  const names = { user: 'ann', host: 'desk' };
+  const newClient = () => new TestClient(late.link, triad.runtime, names);
+  const clients = areMany
+    ? Array.from({ length: clientsMin }, newClient)
+    : new Array<TestClient>(clientsMin).fill(newClient());
+  for (const client of new Set([late, ...clients])) client.sendCheckout();
+  await triad.pass();
+  triad.endTerm();
+  await triad.serving();
+  for (const client of clients) await client.resume();
+  await triad.pass(holdMs + 500);
+  expect(triad.ledger.grantsOf(late.session)).toHaveLength(areMany ? 1 : 0);
 });

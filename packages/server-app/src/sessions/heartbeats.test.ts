@@ -131,6 +131,26 @@ describe('the hold', () => {
   });
 });
 
+describe('a session that no longer holds anything with a long lease ends after the default hold', () => {
+  const features = [{ name: 'cad', count: 1, leaseSeconds: 600 }];
+
+  it('after a checkin', async () => {
+    const { triad, ann, grant } = await withHolder({ features });
+    await triad.pass(holdMs + 500);
+    await ann.checkin(grant);
+    await triad.pass(holdMs + 500);
+    expect(triad.ledger.session(ann.session)).toBeUndefined();
+  });
+
+  it('after its wait', async () => {
+    const { triad } = await withHolder({ features });
+    const bob = await triad.client('bob');
+    await bob.checkout({ waitMs: holdMs + 500 });
+    await triad.pass(holdMs + 1_000);
+    expect(triad.ledger.session(bob.session)).toBeUndefined();
+  });
+});
+
 describe('an answer that extends leases', () => {
   it('says nothing of reconnects while clients are few', async () => {
     const { ann } = await withHolder();
@@ -147,6 +167,16 @@ describe('an answer that extends leases', () => {
     expect(await ann.checkout()).toMatchObject({ t: 'granted', leaseExtensionMs });
     expect(await ann.resume()).toMatchObject({ t: 'resumed', leaseExtensionMs });
     expect(await ann.checkin(grant)).toEqual({ t: 'done', id: expect.any(Number), seq: 3, epoch: 2 });
+  });
+
+  it('counts no client whose sessions have ended among those that have to reconnect', async () => {
+    const features = [{ name: 'cad', count: 2 }];
+    const { triad, ann } = await withHolder({ features, server: { returnMsOfClient: 5_000 } });
+    const bob = await triad.client('bob');
+    await bob.hold();
+    expect(await ann.heartbeat()).toMatchObject({ returnOverMs: 10_000 });
+    await bob.ask({ t: 'goodbye' });
+    expect(await ann.heartbeat()).toMatchObject({ returnOverMs: 5_000 });
   });
 
   it.each(['checkout', 'heartbeat'] as const)('makes a hosted server extend leases, for a %s', async (kind) => {

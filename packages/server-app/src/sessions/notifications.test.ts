@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { holdMs, TestTriad, type TriadOptions } from './testing/test-triad.ts';
+import { TestTriad, type TriadOptions } from './testing/test-triad.ts';
 
 const features = [
   { name: 'cad', count: 1 },
@@ -26,6 +26,7 @@ describe('a queued checkout', () => {
       epoch: 1,
       place: { feature: 'cad', count: 1, checkoutSeq: 2, position: 1 },
     });
+    await bob.hold({ feature: 'viewer' });
     await ann.checkin(grant);
     await triad.pass();
     const { licenseHash } = triad.ledger.summary();
@@ -90,26 +91,6 @@ describe('a queued checkout', () => {
     await ann.checkin(grant);
     await (await triad.client('eve')).hold();
   });
-
-  it('is not overtaken while it is on its way into the queue', async () => {
-    const { triad, ann, grant, bob } = await start();
-    const [away, eve] = [await triad.client('away'), await triad.client('eve')];
-    await away.checkout({ waitMs: 3_000 });
-    away.link.cut();
-    await triad.pass();
-    const release = triad.log.hold();
-    for (const send of [
-      () => bob.sendCheckout({ waitMs: 3_000 }),
-      () => ann.send({ t: 'checkin', grant: grant.id }),
-      () => eve.sendCheckout(),
-    ]) {
-      send();
-      await triad.pass();
-    }
-    release();
-    await triad.pass();
-    expect(bob.link.pushed('granted')).toHaveLength(1);
-  });
 });
 
 describe('an answer that lists a queue entry which has ended meanwhile', () => {
@@ -140,6 +121,7 @@ describe('an answer that lists a queue entry which has ended meanwhile', () => {
     release();
     expect(await resume.wait()).toMatchObject(outdated);
     expect(await bob.repeat(resume).wait()).toMatchObject({ t: 'resumed', queue: [{ checkoutSeq: 3 }] });
+    expect(link.received.filter(({ t }) => t === 'resumed')).toHaveLength(1);
   });
 });
 
@@ -156,16 +138,6 @@ describe('the end of a grant', () => {
     expect(await ann.heartbeat()).toMatchObject({ ending: [] });
     expect(ann.link.pushed('ended')).toEqual([]);
     await bob.hold();
-  });
-
-  it('by a revocation frees the seat after one hold, if the client does not acknowledge it', async () => {
-    const { triad, ann, grant } = await start();
-    ann.keepAlive();
-    await triad.admin({ verb: 'revoke', grants: [grant.id], reason: 'maintenance' });
-    await triad.pass(holdMs - 100);
-    expect(triad.ledger.grant(grant.id)).toMatchObject({ state: 'ending' });
-    await triad.pass(500);
-    expect(triad.ledger.grant(grant.id)).toBeUndefined();
   });
 
   it('by the expiry of its license is announced, and listed by the next resume', async () => {

@@ -227,6 +227,7 @@ describe('the wait after forming', () => {
   it.each([
     [0, ['open', 'opened']],
     [1_000, ['open', 'waited']],
+    [holdMs - 13_000, ['open', 'waited']],
     [holdMs, ['open']],
   ])('of which the hooks leave %i ms is in the log as %j before anything is served', async (leftMs, commands) => {
     let isOpened = false;

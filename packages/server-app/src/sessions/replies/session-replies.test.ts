@@ -44,6 +44,8 @@ test.each([
   ['compare: includeBorrow user agent 007', 'compare: includeBorrow user ***'],
   ['compare: exclude user bob', 'compare: exclude user bob'],
   ['compare: include group bob', 'compare: include group ***'],
+  ['compare: exclude host ws-2', 'compare: exclude host ws-2'],
+  ['compare: exclude host bob', 'compare: exclude host ***'],
   ['compare: max host * 1', 'compare: max host * 1'],
   ['compare: borrow {"keep":1}', 'compare: borrow {"keep":1}'],
 ])('a denial shows the rule %j to bob as %j', (stored, shown) => {
@@ -92,6 +94,12 @@ test.each<[Partial<GrantView>, Partial<WireGrant>]>([
   const reply = { kind: 'granted', epoch: 3, grant } as const;
   expect(replyMessage({ id: 1, seq: 2 }, reply)).toStrictEqual(granted);
   expect(replyMessage({ id: 1, seq: 2 }, { ...reply, more: [grant] })).toStrictEqual({ ...granted, more: [sent] });
+});
+
+test('a denial keeps its advice for a user who holds all seats', () => {
+  const own = { ...denial, holders: [{ user: 'bob', host: 'ws-2', count: 2, sinceMs: 6 }] };
+  const sent = deniedMessage({ seq: 1, claimed: { user: 'bob', host: 'ws-2' } }, { epoch: 1, denial: own });
+  expect(sent).toMatchObject({ denial: own });
 });
 
 test('a denial lists the licensed versions', () => {

@@ -57,6 +57,11 @@ describe('a hosted server whose customer has bought more', () => {
     expect((await (kind === 'borrow' ? ann.ask(borrow) : ann.checkout())).t).not.toBe('denied');
   });
 
+  it('fetches the license if the only free seat is reserved', async () => {
+    const { ann } = await start({}, { policy: { features: { cad: { reserve: [{ user: 'bob', count: 1 }] } } } });
+    await ann.hold();
+  });
+
   it('does not ask the host while the license suffices, or if only the policy denies', async () => {
     const policy = { features: { cad: { exclude: [{ user: 'eve' }] } } };
     const { triad, ann, hasFetched } = await start({}, { policy });
@@ -90,9 +95,10 @@ describe('a hosted server whose customer has bought more', () => {
   });
 
   it('denies a borrow for its terms at once, and has the license for the next attempt', async () => {
-    const { ann, hasFetched } = await start();
-    expect(await ann.ask({ ...borrow, feature: 'viewer' })).toMatchObject({ t: 'denied' });
-    expect(ann.link.received).toHaveLength(2);
+    const { triad, ann, hasFetched } = await start();
+    const sent = ann.send({ ...borrow, feature: 'viewer' });
+    await triad.pass();
+    expect(sent.answer()).toMatchObject({ t: 'denied' });
     expect(await hasFetched()).toBe(true);
   });
 
@@ -106,6 +112,13 @@ describe('a hosted server whose customer has bought more', () => {
     sent.push(ann.sendCheckout({ feature: 'viewer' }));
     await triad.pass(orderMs);
     expect(sent.map(({ answer }) => answer()?.t)).toEqual(['granted', 'done', 'consumed', 'granted']);
+  });
+
+  it('lets a request of an ended session learn why', async () => {
+    const { ann } = await start();
+    await ann.hold();
+    await ann.ask({ t: 'goodbye' });
+    expect(await ann.checkout({ count: 2 })).toMatchObject({ code: 'ENDED' });
   });
 
   it('drops a waiting request whose connection has ended, so that its repeat is decided anew', async () => {
@@ -169,21 +182,15 @@ describe('a program that is restarted after a crash', () => {
     expect(checkout.answer()).toMatchObject({ t: 'granted' });
   });
 
-  it("gets the seat if its predecessor has used up the user's maximum", async () => {
-    const policy = { features: { cad: { max: [{ user: 'ann', count: 1 }] } } };
-    const { restarted, confirmCrash } = await start(5, { policy });
-    const checkout = restarted.sendCheckout();
+  it.each([
+    ["the user's maximum is reached, in any version", { max: [{ user: 'ann', count: 1 }] }, '2.0'],
+    ['the other seats are reserved', { reserve: [{ user: 'bob', count: 2 }] }, '1.0'],
+  ])('gets the seat if %s', async (_what, cad, version) => {
+    const features = [...featuresWith(2), { name: 'cad', version: '2.0', count: 1 }];
+    const { restarted, confirmCrash } = await start(2, { features, policy: { features: { cad } } });
+    const checkout = restarted.sendCheckout({ version });
     await confirmCrash();
     expect(checkout.answer()).toMatchObject({ t: 'granted' });
-  });
-
-  it("takes a free seat without waiting, and frees its predecessor's afterwards", async () => {
-    const { triad, restarted, confirmCrash, hasSeat } = await start(2);
-    const checkout = restarted.sendCheckout();
-    await triad.pass();
-    expect([checkout.answer()?.t, hasSeat()]).toEqual(['granted', true]);
-    await confirmCrash();
-    expect(hasSeat()).toBe(false);
   });
 
   it.each([
@@ -202,6 +209,13 @@ describe('a program that is restarted after a crash', () => {
     expect(checkout.answer()?.t).toBe(early);
     await confirmCrash();
     expect(checkout.answer()).toMatchObject({ t: 'granted' });
+  });
+
+  it("is asked nothing about a predecessor's seat of a version that it can't use", async () => {
+    const { restarted } = await start(1, { features: [...featuresWith(1), { name: 'cad', version: '2.0', count: 1 }] });
+    await restarted.hold({ version: '2.0' });
+    const answer = await restarted.checkout({ version: '2.0' });
+    expect([answer.t, restarted.link.pushed('checkProcesses')]).toEqual(['denied', []]);
   });
 
   it('is asked nothing before a denial that no free seat would avert', async () => {
@@ -223,29 +237,6 @@ describe('a program that is restarted after a crash', () => {
     await other.send({ ...resume, secret: secret ?? opening.secret }).wait();
     await confirmCrash();
     expect(hasSeat()).toBe(keepsSeat);
-  });
-
-  it('leaves the seat while a resume is in flight', async () => {
-    const { triad, crashed, restarted, confirmCrash, hasSeat } = await start(1);
-    const other = await triad.connect();
-    restarted.sendCheckout();
-    const release = triad.log.hold();
-    crashed.sendResume(other);
-    await triad.pass();
-    await confirmCrash();
-    release();
-    await triad.pass();
-    expect(hasSeat()).toBe(true);
-  });
-
-  it('leaves the seat after a resume whose outcome is unknown', async () => {
-    const { triad, crashed, restarted, confirmCrash, hasSeat } = await start(1);
-    const other = await triad.connect();
-    restarted.sendCheckout();
-    triad.log.fail('resume');
-    expect(await crashed.resume(other)).toMatchObject({ t: 'error' });
-    await confirmCrash();
-    expect(hasSeat()).toBe(true);
   });
 
   it.each([

@@ -22,14 +22,15 @@ it.each<[string, Request, number, number]>([
   ['a borrow', borrow, recoverVersion, termsVersion],
   ['a consumption', consume, recoverVersion, termsVersion],
 ])('postpones %s until its ledger version is in force', async (_what, request, earlier, version) => {
-  const answerUnder = async (max: number) => {
+  const answersUnder = async (max: number) => {
     const triad = await TestTriad.start({ server: { ledgerVersions: { ...ledgerVersions, max } } });
-    const answer = await (await triad.client()).ask(request);
-    await (await triad.client('bob')).checkout({ feature: 'other' });
-    return { answer, proposed: triad.log.proposed.filter((command) => 'seq' in command).length };
+    const ann = await triad.client();
+    ann.send(request);
+    await triad.pass();
+    return ann.link.received.slice(1);
   };
-  expect(await answerUnder(earlier)).toMatchObject({ answer: { code: 'NOT_READY' }, proposed: 1 });
-  expect((await answerUnder(version)).answer.t).not.toBe('error');
+  expect(await answersUnder(earlier)).toMatchObject([{ code: 'NOT_READY' }]);
+  expect(await answersUnder(version)).toMatchObject([{ seq: 1 }]);
 });
 
 it('says why a commit has failed, names the next leader, and leaves the number free for the repeat', async () => {

@@ -25,7 +25,7 @@ it('limits sessions per address, and frees a slot when one ends', () => {
   shares.bound('b', '10.0.0.1');
   expect([shares.mayOpen('10.0.0.1'), shares.mayOpen('10.0.0.2')]).toEqual([false, true]);
   shares.applied({ kind: 'sessionEnded', session: 'a', reason: 'reclaimed' });
-  expect(shares.mayOpen('10.0.0.1')).toBe(true);
+  expect([shares.mayOpen('10.0.0.1'), shares.knows('a'), shares.knows('b')]).toEqual([true, false, true]);
 });
 
 it('limits queue places per address and feature, and frees one on a grant or cancel', () => {
@@ -37,6 +37,7 @@ it('limits queue places per address and feature, and frees one on a grant or can
     shares.mayWait('10.0.0.1', 'merge'),
     shares.mayWait('10.0.0.2', 'compare'),
   ];
+  shares.applied({ kind: 'granted', grant: { session: 'a', feature: 'compare' } as GrantView, fromQueue: false });
   expect(may()).toEqual([false, true, true]);
   shares.applied({ kind: 'granted', grant: { session: 'a', feature: 'compare' } as GrantView, fromQueue: true });
   expect(may()).toEqual([true, true, true]);

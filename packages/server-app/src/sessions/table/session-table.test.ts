@@ -45,7 +45,7 @@ it('never binds to a connection that closed while the command was in flight', ()
   const table = new SessionTable({ userOf: () => undefined });
   table.bind('s', link(1), 1);
   table.bind('s', link(2, false), 2);
-  expect(table.isBound('s')).toBe(false);
+  expect([table.isBound('s'), table.isSettled('s')]).toEqual([false, false]);
 });
 
 it('expects a client to reconnect, and no caller over HTTP', () => {
