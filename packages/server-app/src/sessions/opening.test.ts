@@ -48,14 +48,15 @@ it('opens all features after the longest hold under an earlier ledger version', 
   expect(triad.log.proposals('waited')).toEqual([]);
 });
 
-it('says in a denial when the feature opens, also between commits of the time waited', async () => {
+it('says in a denial when the feature opens, also between commits and after a reload', async () => {
   const { triad, checkout } = await start({ server: { isNew: false } });
   const opensMs = triad.runtime.now() + holdMs;
-  await triad.pass(3_000);
+  await triad.reload({ features: [...features, { name: 'slower', count: 1, leaseSeconds: 60 }] });
+  await triad.pass(opensMs - 4_000 - triad.runtime.now());
   expect(await checkout('cad')).toMatchObject({
     denial: {
       code: 'NOT_OPEN_YET',
-      leftMs: expect.closeTo(holdMs - 3_000, -2),
+      leftMs: expect.closeTo(4_000, -2),
       earliestMs: expect.closeTo(opensMs, -2),
       message: expect.stringContaining('in about 4 s'),
     },

@@ -75,3 +75,13 @@ it('counts the heartbeats of an expired key whose checkout from before is in fli
   expect(checkout.answer()).toMatchObject({ t: 'granted' });
   expect(triad.ledger.grantsOf(ann.session)).toHaveLength(1);
 });
+
+it('keeps the seat of an expired key whose queued checkout has not been denied yet', async () => {
+  const { triad, ann } = await start();
+  const grant = await ann.hold({ count: 2 });
+  await ann.checkout({ waitMs: 60_000 });
+  triad.log.fail('tick');
+  ann.keepAlive();
+  await triad.pass(holdMs + 2 * validMs);
+  expect(triad.ledger.grant(grant.id)).toMatchObject({ state: 'active' });
+});

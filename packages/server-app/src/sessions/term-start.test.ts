@@ -1,4 +1,4 @@
-import { createLedger, encodeCommand, type LedgerCommand, ledgerVersions, recoverVersion } from '@lic/core';
+import { createLedger, encodeCommand, ledgerVersions, recoverVersion } from '@lic/core';
 import { defaultSettings } from '@lic/core/internal';
 import { errorCode, silentLogger } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
@@ -63,7 +63,7 @@ function newServer(change: (parts: Parts) => Partial<Parts> = () => ({})) {
     },
     async propose(command) {
       await sleep(runtime, commitMs);
-      return ledger.apply(log.push(command.kind), encodeCommand({ ...command, at: runtime.now() } as LedgerCommand));
+      return ledger.apply(log.push(command.kind), encodeCommand({ ...command, at: runtime.now() }));
     },
   };
   const changed = { ...parts, ...change(parts) };
@@ -204,6 +204,17 @@ describe('a recovery', () => {
     expect(term.sessions).toBeUndefined();
   });
 
+  it('is not proposed if the raise of the ledger version has failed', async () => {
+    const { term, log, pass } = newServer(({ recovery, propose }) => ({
+      versionKnownByAll: async () => recoverVersion - 1,
+      recovery: { ...recovery, isDue: () => true },
+      propose: (command) => (command.kind === 'raiseVersion' ? Promise.reject(new Error('Busy.')) : propose(command)),
+    }));
+    term.gained(1);
+    await pass();
+    expect([log, term.sessions]).toEqual([['open'], undefined]);
+  });
+
   it('is refused by a server that does not serve', async () => {
     const { term, log, pass } = newServer();
     const refusal = { code: 'NOT_IN_CONTROL', retryable: true };
@@ -241,6 +252,13 @@ describe('the wait after forming', () => {
     term.gained(1);
     await pass(leftMs + 500);
     expect([servedAfter, isOpened]).toEqual([[commands], true]);
+  });
+
+  it('is not ended again by a server that wakes with open checkouts', async () => {
+    const { term, log, pass } = newServer(({ hooks }) => ({ hooks: { ...hooks, openingWaitMs: () => 0 } }));
+    term.gained(1);
+    await pass();
+    expect(log).toEqual(['open']);
   });
 
   it('lists the features that are open while others wait', async () => {

@@ -41,6 +41,9 @@ it('says why a commit has failed, names the next leader, and leaves the number f
   expect(await sent.wait()).toMatchObject({ t: 'error', code: 'NOT_IN_CONTROL', control: { name: 'secondary' } });
   heal();
   expect(await ann.repeat(sent).wait()).toMatchObject({ t: 'granted' });
+  triad.log.fail('resume');
+  expect(await ann.resume()).toMatchObject({ t: 'error', code: 'BUSY' });
+  await triad.pass();
 });
 
 it.each([checkout, borrow, consume])("applies the policy's rules for addresses to a $t", async (request) => {
