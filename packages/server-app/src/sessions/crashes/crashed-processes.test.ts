@@ -94,6 +94,18 @@ describe('a restarted product', () => {
     expect(askedForLicense).toBe(asks);
   });
 
+  it('asks its host for a newer license if its predecessor has resumed meanwhile', async () => {
+    let askedForLicense = 0;
+    const { triad, processOf, crashed } = await start({ host: { beforeDenial: async () => void askedForLicense++ } });
+    const first = await crashed(1);
+    const { answer } = await asked(await processOf(2));
+    await first.resume(await triad.connect());
+    triad.log.hold();
+    answer();
+    await triad.pass();
+    expect(askedForLicense).toBe(1);
+  });
+
   it('is asked about the 32 processes that were disconnected last', async () => {
     const { processOf, crashed } = await start(seats(33));
     const ids = Array.from({ length: 33 }, (_, at) => at + 1);

@@ -43,10 +43,10 @@ it('counts a stall within the margin as silence, since the margin covers it', as
   clock.start();
   const beforeMs = clock.now();
   runtime.pause();
-  await world.run({ forMs: 900 });
+  await world.run({ forMs: marginMs });
   runtime.resume();
   await world.run({ forMs: 0 });
-  expect(clock.now() - beforeMs).toBe(900);
+  expect(clock.now() - beforeMs).toBe(marginMs);
 });
 
 it('pauses while clients are backlogged, with a one-minute budget that refills at a tenth of real time', async () => {
@@ -91,6 +91,16 @@ it('does not take the pause between two rare checks for a stall', async () => {
   const beforeMs = clock.now();
   await pass(10_000);
   expect(clock.now() - beforeMs).toBe(10_000);
+});
+
+it('notices short stalls however long the margin is', async () => {
+  const world = createVirtualWorld({ seed: 1 });
+  const runtime = world.runtime('server');
+  const clock = new ActiveClock(runtime, 60_000);
+  clock.start();
+  runtime.pause();
+  await world.run({ forMs: 600 });
+  expect(clock.runningMs({ startedMs: 0, endedMs: 600 })).toBe(50);
 });
 
 it.each([

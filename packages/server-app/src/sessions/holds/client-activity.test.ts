@@ -1,7 +1,11 @@
+import { LedgerFixture } from '@lic/core/internal/testing';
 import { activityLimits } from '@lic/protocol';
 import { grantPageSchema } from '@lic/protocol/api';
 import { expect, it } from 'vitest';
+import { RequestsInFlight } from '../table/requests-in-flight.ts';
+import { SessionTable } from '../table/session-table.ts';
 import { holdMs, TestTriad } from '../testing/test-triad.ts';
+import { ClientActivity } from './client-activity.ts';
 
 const features = [{ name: 'cad', count: 3 }];
 
@@ -93,4 +97,17 @@ it('does not take a client whose resume is in flight for one that has stopped re
   await triad.admin({ verb: 'revoke', grants: [id], reason: 'audit' });
   const [{ until = '' } = {}] = await rowsOf(triad);
   expect(Date.parse(until) - triad.runtime.now()).toBeCloseTo(holdMs, -3);
+});
+
+it('collects many sessions and ending grants in batches, between which other work can run', () => {
+  const fixture = new LedgerFixture([{ name: 'cad', count: 'uncounted' }]);
+  const grants = Array.from({ length: 200 }, (_, at) => fixture.client(`c${at}`).take('cad'));
+  fixture.run({ kind: 'revoke', grants, reason: 'audit' });
+  const activity = new ClientActivity({
+    ledger: fixture.ledger,
+    table: new SessionTable({ userOf: () => undefined }),
+    holds: { silentMs: () => 0, endingLeftMs: () => 0 },
+    inFlight: new RequestsInFlight(),
+  });
+  expect([...activity.report()]).toHaveLength(3);
 });

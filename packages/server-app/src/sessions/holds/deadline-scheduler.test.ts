@@ -78,6 +78,15 @@ it('retries a tick after a backoff', async () => {
   expect(ticks).toEqual([1_000, 1_600, 2_200]);
 });
 
+it('ticks in time although other commands keep being applied', async () => {
+  const { scheduler, ticks, pass } = leader({ inheritedWaitMs: 100 });
+  for (let commands = 0; commands < 30; commands++) {
+    await pass(5);
+    scheduler.applied();
+  }
+  expect(ticks).toEqual([100]);
+});
+
 it('proposes one tick at a time', async () => {
   const { ticks, wait, pass } = leader({ inheritedWaitMs: 1_000 });
   await pass(1_000 + commitMs / 4);
@@ -88,9 +97,10 @@ it('proposes one tick at a time', async () => {
 
 it.each([
   [500, []],
-  [1_000 + commitMs / 2, [1_000]],
+  [800 + commitMs / 2, [800]],
 ])('proposes nothing after its term has ended at %i ms', async (termMs, expected) => {
   const { scheduler, ticks, wait, pass } = leader({ inheritedWaitMs: 1_000, idleMsMax: 300_000 });
+  wait(800);
   await pass(termMs);
   scheduler.stop();
   wait(5_000);

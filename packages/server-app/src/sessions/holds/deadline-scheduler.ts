@@ -32,7 +32,7 @@ export class DeadlineScheduler {
   /** Called when a command was applied, since the next deadline may have changed. */
   applied(): void {
     const deadlineMs = this.#parts.ledger.nextDeadlineMs();
-    if (deadlineMs === this.#deadlineMs || this.#isStopped) return;
+    if (deadlineMs === this.#deadlineMs) return;
     this.#deadlineMs = deadlineMs;
     this.#arm(0);
   }

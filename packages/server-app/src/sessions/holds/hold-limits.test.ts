@@ -12,14 +12,25 @@ import { HoldTimers, type HoldTimersParts } from './hold-timers.ts';
 function leaderOf(sessions: number, views: Partial<HoldTimersParts['ledger']> = {}) {
   const world = createVirtualWorld({ seed: 1 });
   const runtime = world.runtime('leader');
-  const fixture = new LedgerFixture([{ name: 'cad', count: 'uncounted' }]);
+  const fixture = new LedgerFixture([
+    { name: 'cad', count: 'uncounted' },
+    { name: 'viewer', count: 'uncounted', leaseSeconds: 10 },
+  ]);
   const clients = Array.from({ length: sessions }, (_, at) => fixture.client(`c${at}`));
   const grants = clients.map((client) => client.take('cad'));
   const inFlight: { readonly command: Unstamped; readonly resolve: (result: LedgerResult) => void }[] = [];
   const activeClock = new ActiveClock(runtime, 1_000);
   activeClock.start();
+  const wakeUpsMs: number[] = [];
   const holds = new HoldTimers({
-    runtime,
+    runtime: {
+      ...runtime,
+      setTimer: (delayMs, callback) =>
+        runtime.setTimer(delayMs, () => {
+          wakeUpsMs.push(runtime.monotonic());
+          callback();
+        }),
+    },
     logger: silentLogger,
     ledger: { ...fixture.ledger, ...views },
     activeClock,
@@ -33,6 +44,7 @@ function leaderOf(sessions: number, views: Partial<HoldTimersParts['ledger']> = 
     clients,
     grants,
     holds,
+    wakeUpsMs,
     holdMs: fixture.ledger.longestHoldMs(),
     commands: () => inFlight.map(({ command }) => command),
     commit: () => inFlight.splice(0).map(({ command, resolve }) => resolve(fixture.run(command))),
@@ -89,6 +101,7 @@ it('reclaims a session early only once at a time, only if it exists, and only du
   const { clients, holds, holdMs, commands, pass } = leaderOf(2);
   const [first = '', second = ''] = clients.map(({ session }) => session);
   for (const session of [first, first, 'unknown']) holds.reclaimEarly(session, holdMs);
+  expect(commands()).toMatchObject([{ session: first }]);
   await pass(holdMs + 1_000);
   expect(commands()).toMatchObject([{ session: first }, { session: second }]);
 
@@ -96,4 +109,47 @@ it('reclaims a session early only once at a time, only if it exists, and only du
   ended.holds.stop();
   ended.holds.reclaimEarly(first, holdMs);
   expect(ended.commands()).toEqual([]);
+});
+
+it('begins no second reclaim of a session that gets a shorter hold during the first', async () => {
+  const { clients, holds, holdMs, commands, pass } = leaderOf(1);
+  await pass(holdMs);
+  for (const client of clients) {
+    client.take('viewer');
+    holds.changed(client.session);
+  }
+  await pass(holdMs);
+  expect(commands()).toHaveLength(1);
+});
+
+it('reclaims in time although new sessions keep beginning', async () => {
+  const { fixture, holds, holdMs, commands, pass } = leaderOf(1);
+  await pass(holdMs - 500);
+  for (let at = 0; at < 6; at++) {
+    const client = fixture.client(`new${at}`);
+    client.take('cad');
+    holds.began(client.session);
+    await pass(100);
+  }
+  expect(commands()).toMatchObject([{ kind: 'reclaim' }]);
+});
+
+it('wakes up only when a hold may have passed, since a host runs thousands of servers', async () => {
+  const { fixture, clients, holds, holdMs, wakeUpsMs, commit, pass } = leaderOf(1);
+  await pass(20_000);
+  for (const { session } of clients) {
+    holds.received(session);
+    holds.changed(session);
+  }
+  await pass(holdMs);
+  commit();
+  await pass(10 * holdMs);
+  const dueTimesMs = [fixture.ledger.shortestHoldMs(), holdMs, 20_000 + holdMs];
+  expect(wakeUpsMs.filter((atMs) => !dueTimesMs.some((dueMs) => atMs >= dueMs && atMs <= dueMs + 200))).toEqual([]);
+});
+
+it('does not wake up while it may begin no further reclaim', async () => {
+  const { holdMs, wakeUpsMs, pass } = leaderOf(40);
+  await pass(2 * holdMs);
+  expect(wakeUpsMs.at(-1)).toBe(holdMs);
 });

@@ -99,6 +99,17 @@ describe.each<[string, (triad: TestTriad) => Promise<void>]>([
     await expectEnd(triad, long, camHoldMs - holdMs - 250);
   });
 
+  it('no timer of the earlier term reclaims the seats of a live client', async () => {
+    const triad = await TestTriad.start({ features });
+    const ann = await triad.client();
+    const grants = [await ann.hold({ feature: 'cam' }), await ann.hold()];
+    await changeLeader(triad);
+    await ann.resume(await triad.connect());
+    ann.keepAlive();
+    await triad.pass(camHoldMs + 1_000);
+    expect(triad.ledger.grantsOf(ann.session)).toMatchObject(grants.map(({ id }) => ({ id })));
+  });
+
   it('the hold of a client that has resumed counts from its last message', async () => {
     const { triad, ann, grant } = await holder();
     await changeLeader(triad);

@@ -113,17 +113,17 @@ describe('the extension of leases', () => {
   });
 
   it.each([
-    ['shortens', 600_000, holdMs],
-    ['lengthens', holdMs, 600_000],
-  ])('outlasts the leases that have it, if a reload %s the longest hold meanwhile', async (_, beforeMs, afterMs) => {
+    ['shortens', 600_000, holdMs, 380_000],
+    ['lengthens', holdMs, 600_000, 100_000],
+  ])('outlasts the leases that have it, if a reload %s the longest hold meanwhile', async (_, fromMs, toMs, atMs) => {
     const { world, clients, ledger, leases } = extender();
-    ledger.holdMs = beforeMs;
+    ledger.holdMs = fromMs;
     clients.returnMs = 40_000;
     await world.run({ forMs: 2_000 });
     clients.returnMs = 0;
     let heldUntilMs = 0;
     for (let nowMs = 0; ledger.extensionMs > 0; nowMs += 10_000) {
-      if (nowMs === 380_000) ledger.holdMs = afterMs;
+      if (nowMs === atMs) ledger.holdMs = toMs;
       if (leases.extensionMs > 0) heldUntilMs = Math.max(heldUntilMs, nowMs + ledger.holdMs + leases.extensionMs);
       await world.run({ forMs: 10_000 });
       if (ledger.extensionMs === 0) expect(nowMs + 10_000).toBeGreaterThanOrEqual(heldUntilMs);

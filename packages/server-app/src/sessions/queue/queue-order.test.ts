@@ -59,6 +59,33 @@ describe('a freed seat', () => {
     expect(await holders()).toEqual(['bob']);
   });
 
+  it('reaches a client that resumes while it is being assigned', async () => {
+    const { triad, ann, bob, grant, holders } = await queued();
+    const link = await triad.connect();
+    ann.send({ t: 'checkin', grant: grant.id });
+    bob.sendResume(link);
+    expect(await holders()).toEqual(['bob']);
+  });
+
+  it('stays free for a larger checkout, while a later one is served from another pool', async () => {
+    const triad = await TestTriad.start({
+      features: [
+        { name: 'cad', count: 2 },
+        { name: 'cad', count: 1, version: '2.0' },
+      ],
+    });
+    const [ann, bob, cy] = [await triad.client('ann'), await triad.client('bob'), await triad.client('cy')];
+    const version = '1.0';
+    const grants = [await ann.hold({ version }), await ann.hold({ version: '2.0' }), await ann.hold({ version })];
+    await bob.checkout({ version, count: 2, waitMs });
+    await cy.checkout({ version, waitMs });
+    for (const grant of grants) {
+      await ann.checkin(grant);
+      await triad.pass();
+    }
+    expect([bob, cy].map(({ link }) => link.pushed('granted').length)).toEqual([1, 1]);
+  });
+
   it('is assigned again after a failure', async () => {
     const { triad, ann, grant, holders } = await queued();
     const mend = triad.log.fail('assign');
@@ -111,6 +138,13 @@ describe('a new checkout', () => {
   it('gets the seat if nobody who waits is connected, whoever enters another queue', async () => {
     const { ann, di } = await abandoned();
     ann.sendCheckout({ feature: 'cam', waitMs });
+    expect(await di.checkout()).toMatchObject({ t: 'granted' });
+  });
+
+  it('gets the seat once several checkouts that might have been queued are answered', async () => {
+    const { triad, ann, di } = await abandoned();
+    for (const count of [2, 3]) ann.sendCheckout({ count, waitMs });
+    await triad.pass();
     expect(await di.checkout()).toMatchObject({ t: 'granted' });
   });
 
