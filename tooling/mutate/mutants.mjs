@@ -29,7 +29,9 @@ const replaced = (part, code) => [part, code, around(part, `($fault($ID, false, 
 const operatorFaults = (node) => {
   const { left, operatorToken, right } = node;
   const operator = operatorToken.getText();
-  if (operator === '&&' || operator === '||') return [left, right].map((side) => forced(side, operator === '&&'));
+  // The object of `...(condition && { field })` is no condition.
+  const conditions = [left, right].filter((side) => !ts.isObjectLiteralExpression(side));
+  if (operator === '&&' || operator === '||') return conditions.map((side) => forced(side, operator === '&&'));
   if (operator === '+=' || operator === '-=') return [changed(right, `-(${right.getText()})`, '-a')];
   const other = swaps[operator];
   // Replacing a whole condition by `true` and by `false` already covers its negation.

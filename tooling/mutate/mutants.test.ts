@@ -23,6 +23,7 @@ test.for([
   ['if (1 === 1) return 1; return 2;', [1, '1 === 1 → true: 1', '1 === 1 → false: 2']],
   ['return 0 ? 1 : 2;', [2, '0 → true: 1', '0 → false: 2']],
   ['return 0 && 2;', [0, '0 → true: 2', '2 → true: 0']],
+  ['return 0 && {};', [0, '0 → true: [object Object]']],
   ['return 1 || 2;', [1, '1 → false: 2', '2 → false: 1']],
   ['return 5 - 1 - 1;', [3, '5 - 1 - 1 → 5 - 1 + 1: 5', '5 - 1 → 5 + 1: 5']],
   ['return Math.min(1, 2);', [1, 'Math.min → Math.max: 2']],
