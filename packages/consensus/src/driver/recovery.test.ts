@@ -37,7 +37,7 @@ describe('lic recover', () => {
     expect(b.consensus.status()).toMatchObject({ lastIndex: lastIndex + 1, term: term + 1 });
   });
 
-  it('continues from a snapshot to which the log was not yet reset', async () => {
+  it('continues from a snapshot', async () => {
     const { triad, b, recover } = await survivorOf('recover behind a snapshot', { snapshotEntries: 8, keepEntries: 0 });
     await recover();
     await triad.until(() => b.consensus.status().state === 'in-control', 1_000);

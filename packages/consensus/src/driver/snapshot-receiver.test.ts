@@ -6,6 +6,7 @@ import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { SnapshotChunk, SnapshotReply } from '../core/messages.ts';
 import { encodeConfiguration } from '../wire/configuration.ts';
 import { SnapshotReceiver } from './snapshot-receiver.ts';
+import { snapshotIdleMsMax } from './snapshot-sender.ts';
 
 const meta: SnapshotMeta = {
   index: 9,
@@ -26,6 +27,7 @@ const chunk = (sequence: number, fields: Partial<SnapshotChunk> = {}): SnapshotC
 });
 
 let world: VirtualWorld;
+let disk: MemoryDisk;
 let store: LogStore;
 let replies: (SnapshotReply & { to: string })[];
 let received: SnapshotMeta[];
@@ -33,7 +35,8 @@ let receiver: SnapshotReceiver;
 
 beforeEach(async () => {
   world = createVirtualWorld({ seed: 'receiver' });
-  store = delayedLogStore(new MemoryDisk(), new AnswerDelay(world, onTestFinished));
+  disk = new MemoryDisk();
+  store = delayedLogStore(disk, new AnswerDelay(world, onTestFinished));
   await store.open();
   replies = [];
   received = [];
@@ -56,6 +59,12 @@ async function stored(): Promise<string | undefined> {
   const parts: Uint8Array[] = [];
   for await (const part of snapshot.chunks) parts.push(part);
   return Buffer.concat(parts).toString();
+}
+
+/** Delivers the chunks of `b` from `first` on, and the checksum. */
+function sendFrom(first: number): void {
+  for (let sequence = first; sequence < contents.length; sequence++) receiver.onChunk('b', chunk(sequence), true);
+  receiver.onChunk('b', chunk(contents.length, { checksum: crc32(whole) }), true);
 }
 
 describe('a snapshot that is received', () => {
@@ -88,6 +97,78 @@ describe('a snapshot that is received', () => {
     await settle();
     expect(await stored()).toBe('onetwothree');
     expect(received).toEqual([meta]);
+  });
+
+  it.each([
+    ['another server', 'c', meta],
+    ['a snapshot at another index', 'b', { ...meta, index: 10 }],
+    ['a snapshot of another term', 'b', { ...meta, term: 1 }],
+  ])('refuses a stray chunk of %s, and continues', async (_, from, other) => {
+    receiver.onChunk('b', chunk(0), true);
+    receiver.onChunk(from, chunk(1, { meta: other, data: Buffer.from('stray') }), true);
+    expect(replies).toMatchObject([{ to: from, index: other.index, ok: false }]);
+    sendFrom(1);
+    await settle();
+    expect(await stored()).toBe('onetwothree');
+  });
+
+  it('takes no data after its checksum', async () => {
+    sendFrom(0);
+    receiver.onChunk('b', chunk(3, { data: Buffer.from('unchecked') }), true);
+    await settle();
+    expect(await stored()).toBe('onetwothree');
+  });
+
+  it('acknowledges a repeated chunk only once it is written', async () => {
+    for (const sequence of [0, 0]) receiver.onChunk('b', chunk(sequence), true);
+    expect(replies).toEqual([]);
+    await settle();
+    replies.length = 0;
+    receiver.onChunk('b', chunk(0), true);
+    expect(replies).toMatchObject([{ sequence: 0, ok: true }]);
+    sendFrom(1);
+    await settle();
+  });
+
+  it('continues while no leader is known', async () => {
+    receiver.onChunk('b', chunk(0), true);
+    receiver.onLeader(null);
+    sendFrom(1);
+    await settle();
+    expect(received).toEqual([meta]);
+  });
+
+  it('is aborted once its sender is silent for too long, so that the store is free again', async () => {
+    for (const sequence of [0, 1]) {
+      receiver.onChunk('b', chunk(sequence), true);
+      await world.run({ forMs: snapshotIdleMsMax - 1 });
+    }
+    expect(replies.every(({ ok }) => ok)).toBe(true);
+    await world.run({ forMs: 1 });
+    expect(replies.at(-1)).toMatchObject({ ok: false });
+    await store.close();
+  });
+
+  it('is not aborted while it is complete and waits for a slow disk', async () => {
+    const endStall = disk.stall();
+    const written = store.write({ vote: { term: 2, votedFor: null } });
+    await settle();
+    sendFrom(0);
+    await world.run({ forMs: 2 * snapshotIdleMsMax });
+    endStall();
+    await written;
+    await settle();
+    expect(received).toEqual([meta]);
+  });
+
+  it('is aborted when the log has caught up by other means', async () => {
+    receiver.onChunk('b', chunk(0), true);
+    receiver.onChunk('b', chunk(0), false);
+    replies.length = 0;
+    sendFrom(1);
+    expect(replies.map(({ ok }) => ok)).toEqual([false, false, false]);
+    await settle();
+    expect(await stored()).toBeUndefined();
   });
 
   it('tells a sender that restarts how much is on disk', async () => {

@@ -1,28 +1,32 @@
-import { type Runtime, type SnapshotMeta, silentLogger } from '@lic/interfaces';
+import { LicError, type LogStore, type Runtime, type SnapshotMeta, silentLogger } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import { createMemoryLogStore, createVirtualWorld, MemoryDisk } from '@lic/testkit';
-import { expect, it } from 'vitest';
-import { Snapshotting } from './snapshotting.ts';
+import { describe, expect, it } from 'vitest';
+import { harnessLog } from '../harness/harness-entries.ts';
+import { Snapshotting, type SnapshottingParts } from './snapshotting.ts';
 
 const commandBytes = 1_000;
+const metaAt = (index: number): SnapshotMeta => ({ index, term: 1, config: new Uint8Array(0) });
 
-interface Options {
-  readonly phase?: number;
-  readonly keepEntries?: number;
-}
+type Options = Partial<Pick<SnapshottingParts<undefined>, 'phase' | 'keepEntries' | 'snapshotBytes' | 'lowestSent'>>;
+
+const ofSize = (bytes: number) =>
+  async function* (): AsyncGenerator<Uint8Array> {
+    yield new Uint8Array(bytes);
+  };
 
 /** Snapshotting of a state machine whose snapshots are these chunks, and the indexes of the saved snapshots. */
-async function setUp(
-  snapshot: (runtime: Runtime) => AsyncIterable<Uint8Array>,
-  { phase = 0, keepEntries = 0 }: Options = {},
-) {
+async function setUp(snapshot: (runtime: Runtime) => AsyncIterable<Uint8Array>, options: Options = {}) {
   const world = createVirtualWorld({ seed: 1 });
   const runtime = world.runtime('server');
-  const store = createMemoryLogStore(new MemoryDisk(), { runtime });
+  const disk = new MemoryDisk();
+  const store = createMemoryLogStore(disk, { runtime });
   const opening = store.open();
   await world.run({ forMs: 10 });
   await opening;
   const saved: number[] = [];
+  const compacted: number[] = [];
+  const warnings: string[] = [];
   const snapshotting = new Snapshotting({
     machine: {
       prepare: () => undefined,
@@ -33,35 +37,35 @@ async function setUp(
     },
     store,
     runtime,
-    logger: silentLogger,
+    logger: { ...silentLogger, warn: (text) => warnings.push(text) },
     snapshotEntries: 100,
     snapshotBytes: Number.POSITIVE_INFINITY,
-    keepEntries,
-    phase,
-    metaAt: (index): SnapshotMeta => ({ index, term: 1, config: new Uint8Array(0) }),
+    keepEntries: 0,
+    phase: 0,
+    metaAt,
     lowestSent: () => Number.POSITIVE_INFINITY,
     onSaved: ({ index }) => saved.push(index),
-    onCompact: () => {},
+    onCompact: (through) => compacted.push(through),
+    ...options,
   });
-  return { world, snapshotting, saved };
+  /** The state machine has reached `index`, with commands of this size since the last call. */
+  const reach = async (index: number, bytes = 0): Promise<void> => {
+    snapshotting.count(bytes);
+    snapshotting.maybe(index);
+    await world.run({ forMs: 1 });
+  };
+  return { world, disk, store, snapshotting, reach, saved, compacted, warnings };
 }
 
-/** Applies entries one by one. Returns the indexes at which a state machine of that size was saved. */
+/** Applies entries in batches of 25. Returns the indexes at which a state machine of that size was saved. */
 async function savedAt(
   machineBytes: number,
   entries: number,
   { phase = 0, isRestored = false } = {},
 ): Promise<readonly number[]> {
-  const whole = async function* (): AsyncGenerator<Uint8Array> {
-    yield new Uint8Array(machineBytes);
-  };
-  const { world, snapshotting, saved } = await setUp(whole, { phase, keepEntries: entries });
+  const { snapshotting, reach, saved } = await setUp(ofSize(machineBytes), { phase, keepEntries: entries });
   if (isRestored) snapshotting.restored(0, machineBytes);
-  for (let index = 1; index <= entries; index++) {
-    snapshotting.count(commandBytes);
-    snapshotting.maybe(index);
-    await world.run({ forMs: 1 });
-  }
+  for (let index = 25; index <= entries; index += 25) await reach(index, 25 * commandBytes);
   return saved;
 }
 
@@ -73,11 +77,34 @@ it('takes them at other times than the other servers', async () => {
   expect(await savedAt(1_000_000, 250, { phase: 1 / 4 })).toEqual([25, 125, 225]);
 });
 
-it('takes a large one only once the log has grown by a quarter of it', { tags: 'slow' }, async () => {
+it('takes one after the configured size of commands', async () => {
+  const { reach, saved } = await setUp(ofSize(1), { snapshotBytes: 3 * commandBytes });
+  for (let index = 1; index <= 7; index++) await reach(index, commandBytes);
+  expect(saved).toEqual([3, 6]);
+});
+
+it('takes none of a state that was just restored', async () => {
+  const { snapshotting, reach, saved } = await setUp(ofSize(1), { snapshotBytes: commandBytes });
+  snapshotting.restored(250, 1);
+  await reach(250, commandBytes);
+  await reach(251);
+  expect(saved).toEqual([251]);
+});
+
+it('takes one at a time', async () => {
+  const { disk, reach, saved } = await setUp(ofSize(1));
+  const endStall = disk.stall();
+  for (const index of [100, 200]) await reach(index);
+  endStall();
+  for (const index of [200, 201]) await reach(index);
+  expect(saved).toEqual([100, 201]);
+});
+
+it('takes a large one only once the log has grown by a quarter of it', async () => {
   expect(await savedAt(1_200_000, 1_000)).toEqual([100, 400, 700, 1_000]);
 });
 
-it('staggers large snapshots among servers that started from the same one', { tags: 'slow' }, async () => {
+it('staggers large snapshots among servers that started from the same one', async () => {
   const saved = [0, 1 / 3, 2 / 3].map((phase) => savedAt(1_200_000, 1_000, { phase, isRestored: true }));
   expect(await Promise.all(saved)).toEqual([
     [300, 600, 900],
@@ -104,4 +131,61 @@ it('leaves half of the time to commands, until the server stops', async () => {
   snapshotting.maybe(200);
   await world.run({ forMs: 1_100 });
   expect(saved).toEqual([100, 200]);
+});
+
+describe('the log', () => {
+  it.each([
+    ['through the snapshot', {}, 1_000],
+    ['except for the entries that followers may need', { keepEntries: 30 }, 970],
+    ['only through a snapshot that is being sent', { lowestSent: () => 500 }, 500],
+    ['despite a transfer once it has grown for eight intervals', { lowestSent: () => 100 }, 200],
+  ])('is compacted %s', async (_, options, through) => {
+    const { world, disk, store, reach, compacted } = await setUp(ofSize(1), options);
+    const entries = harnessLog(Array.from({ length: 1_000 }, () => 1));
+    await Promise.all([store.write({ entries }), world.run()]);
+    await reach(1_000);
+    expect([compacted, disk.image.base.index]).toEqual([[through], through]);
+  });
+
+  it('is not compacted while all its entries are to be kept', async () => {
+    const { reach, saved, compacted } = await setUp(ofSize(1), { keepEntries: 100 });
+    await reach(100);
+    expect([saved, compacted]).toEqual([[100], []]);
+  });
+
+  it('is compacted only once the snapshot is on disk', async () => {
+    const { disk, reach, compacted } = await setUp(ofSize(1));
+    const endStall = disk.stall();
+    await reach(100);
+    expect(compacted).toEqual([]);
+    endStall();
+    await reach(101);
+    expect(compacted).toEqual([100]);
+  });
+
+  it('keeps growing, with a warning, until a snapshot can be saved again', async () => {
+    const { disk, reach, saved, compacted, warnings } = await setUp(ofSize(1));
+    disk.failNext('STORE_FULL');
+    await reach(100);
+    expect([saved, compacted, warnings.length]).toEqual([[], [], 1]);
+    await reach(200);
+    expect([saved, compacted]).toEqual([[200], [200]]);
+  });
+
+  it('that can not be compacted causes a warning', async () => {
+    const { store, reach, warnings } = await setUp(ofSize(1));
+    store.compact = () => Promise.reject(new LicError('STORE_BLOCKED', 'EMFILE'));
+    await reach(100);
+    expect(warnings.length).toBe(1);
+  });
+});
+
+it.each<[string, (store: LogStore) => Promise<void>]>([
+  ['a newer one has come from the leader', (store) => store.saveSnapshot(metaAt(500), ofSize(1)())],
+  ['the store is closed', (store) => store.close()],
+])('drops a snapshot without a warning if %s', async (_, act) => {
+  const { world, store, reach, saved, compacted, warnings } = await setUp(ofSize(1));
+  await Promise.all([act(store), reach(100)]);
+  await world.run();
+  expect([saved, compacted, warnings]).toEqual([[], [], []]);
 });

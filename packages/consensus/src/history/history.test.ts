@@ -4,8 +4,16 @@ import { describe, expect, it } from 'vitest';
 import { storedLog } from '../core/initial-state.ts';
 import { appendEntry, compactLog, lastIndex, lastTerm, truncateFrom } from '../core/log.ts';
 import type { RaftLog } from '../core/state.ts';
+import { entriesOf, historyIn } from '../testing/guarded-core.ts';
 import { compactedHistory, forkIndex, type History, historyOf, historyTermsMax } from './history.ts';
-import { decodeHistory, decodeReport, encodeHistory, encodeReport, type HistoryReport } from './history-report.ts';
+import {
+  decodeHistory,
+  decodeReport,
+  encodeHistory,
+  encodeReport,
+  type HistoryReport,
+  isReportFrame,
+} from './history-report.ts';
 
 /** Appends entries. A term begins with a no-op that has a random id, and terms repeat in other logs. */
 function grow(log: RaftLog, random: SeededRandom, count: number, beginsTerm: boolean): void {
@@ -37,7 +45,7 @@ describe('from generated input', () => {
       }
       history = historyOf(log, history);
       const starts = whole.entries.filter(({ kind }) => kind === 'noop').slice(-history.length);
-      expect(history.map((start) => start.index)).toEqual(starts.map((entry) => entry.index));
+      expect(history.map((each) => each.index)).toEqual(starts.map((entry) => entry.index));
       expect(historyOf(log, history)).toBe(history);
     }
   });
@@ -90,6 +98,58 @@ it('a report and a stored history are read as they were written', () => {
   expect(decodeHistory(Uint8Array.of(3))).toEqual([]);
 });
 
+it('a report without its optional parts is read as it was written', () => {
+  const bare = { history: [], commitIndex: 0, commitChecksum: null, electable: null, conflictIndex: 3 };
+  expect(decodeReport(encodeReport(bare))).toEqual(bare);
+});
+
+it('a frame of another format version is no report', () => {
+  const frame = encodeReport(report);
+  expect([isReportFrame(frame), isReportFrame(frame.with(0, frame[0]! + 1))]).toEqual([true, false]);
+});
+
+const start = (index: number, term: number, leaderRun: string | null = ''): History[number] => ({
+  index,
+  term,
+  leaderRun,
+});
+const withTerms = (length: number): History => Array.from({ length }, (_, at) => start(at + 1, at + 1));
+
+it.each([
+  ['begins before the first entry', [start(0, 1)]],
+  ['repeats an index', [start(2, 1), start(2, 2)]],
+  ['repeats a term', [start(1, 2), start(2, 2)]],
+  ['has a run id that is too long', [start(1, 1, '0'.repeat(17))]],
+  ['has a run id that is not in hex', [start(1, 1, 'run')]],
+  ['has too many terms', withTerms(historyTermsMax + 1)],
+])('a history that %s is refused in a report, and ignored in the store', (_, history) => {
+  expect(() => decodeReport(encodeReport({ ...report, history }))).toThrow(
+    expect.objectContaining({ code: 'BAD_PEER_MESSAGE' }),
+  );
+  expect(decodeHistory(encodeHistory(history))).toEqual([]);
+});
+
+it.each([
+  ['one continues the other', historyIn('1x 1'), historyIn('1x 1 1 1'), Number.POSITIVE_INFINITY],
+  ['a term has two runs', historyIn('1x 2y 3z'), historyIn('1x 2w 3z'), 2],
+  ['a term is longer in one', historyIn('1x 1 2y 2 3z'), historyIn('1x 1 1 1 3z'), 3],
+  ['older servers wrote different terms', historyIn('1 2'), historyIn('1 3'), 2],
+  ['one run began a term at two indexes', [start(3, 2, 'aa')], [start(1, 1), start(2, 2, 'aa')], 3],
+  ['a compacted term may be the same', [start(3, 2, null)], historyIn('1x 2y'), Number.POSITIVE_INFINITY],
+  ['a compacted term is another one', [start(3, 3, null)], historyIn('1x 2y'), 3],
+])('the fork of two logs is found if %s', (_, one, other, index) => {
+  expect([forkIndex(one, other), forkIndex(other, one)]).toEqual([index, index]);
+});
+
+it('a term that begins with a command, or among compacted entries, has no run id', () => {
+  const log = { ...logOf(entriesOf('1x 1 1 2').slice(2)), baseIndex: 2, baseTerm: 1 };
+  expect(historyOf(log, [])).toEqual([start(2, 1, null), start(4, 2, '')]);
+});
+
+it('a history follows a log whose last term now begins later', () => {
+  expect(historyOf(logOf(entriesOf('1x 1 2z')), historyIn('1x 2y 2'))).toEqual(historyIn('1x 1 2z'));
+});
+
 it('a history that 0.5.0 has stored is read', () => {
   const stored = Buffer.from('010101011065626262343339373164306363656231', 'hex');
   expect(decodeHistory(stored)).toEqual([{ index: 1, term: 1, leaderRun: 'ebbb43971d0cceb1' }]);
@@ -108,4 +168,5 @@ it('a history keeps the newest terms, and fits into the store', () => {
   const history = historyOf(log, []);
   expect([history.length, history[0]?.index]).toEqual([historyTermsMax, 6]);
   expect(encodeHistory(history).length).toBeLessThan(64 * 1_024);
+  expect(decodeHistory(encodeHistory(history)).length).toBe(historyTermsMax);
 });
