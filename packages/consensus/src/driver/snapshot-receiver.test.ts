@@ -161,6 +161,20 @@ describe('a snapshot that is received', () => {
     expect(received).toEqual([meta]);
   });
 
+  it.each([
+    ['is aborted', false],
+    ['is refused by the store', true],
+  ])('and %s leaves no timer that would keep the process alive', async (_, isClosed) => {
+    if (isClosed) await store.close();
+    receiver.onChunk('b', chunk(0), true);
+    if (!isClosed) receiver.abort('this server is stopping');
+    await settle();
+    expect(replies.at(-1)).toMatchObject({ ok: false });
+    const { events } = world;
+    await world.run({ forMs: snapshotIdleMsMax });
+    expect(world.events).toBe(events);
+  });
+
   it('is aborted when the log has caught up by other means', async () => {
     receiver.onChunk('b', chunk(0), true);
     receiver.onChunk('b', chunk(0), false);

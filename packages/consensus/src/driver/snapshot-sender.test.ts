@@ -115,6 +115,12 @@ describe('a snapshot that is sent', () => {
     expect(ends).toEqual(['the peer stopped responding']);
   });
 
+  it('fails if the peer never replies', async () => {
+    const { pass, ends } = await begin();
+    await pass(snapshotIdleMsMax);
+    expect(ends).toEqual(['the peer stopped responding']);
+  });
+
   it('fails at once if the peer rejects it', async () => {
     const { reply, ends } = await begin({ reads: 1 });
     await reply(1, { ok: false });

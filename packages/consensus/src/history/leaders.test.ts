@@ -116,7 +116,8 @@ describe('a leader without reports', () => {
     ['has the committed entry on some disk', true, b(own, 3).round([4, 3])],
     ['knows the same commit index', true, b(own, 4).round([3])],
   ])('that %s gets its round through: %s', (_, isFollowed, round) => {
-    expect(new GuardedCore(own, 4).link('b').receive('b', round)).toBe(isFollowed);
+    const a = new GuardedCore(own, 4).link('b');
+    expect([a.receive('b', round), a.core.log]).toEqual([isFollowed, entriesOf(own)]);
   });
 
   it('whose log ended too early stays refused for its term, however long that log grows', () => {
