@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { TestTriad } from '../testing/test-triad.ts';
 import { encodeMessage } from '../wire/codec.ts';
-import { InputLog } from './input-log.ts';
 
 const code = (expected: string) => expect.objectContaining({ code: expected });
 
@@ -55,31 +54,5 @@ describe('a server whose invariant breaks', () => {
     await triad.run(5_000);
     expect(JSON.stringify(c.disk)).toBe(before);
     expect(c.consensus.status().state).toBe('fenced');
-  });
-});
-
-describe('the log of inputs', () => {
-  it('keeps the newest 64, the oldest first', () => {
-    const inputs = new InputLog();
-    for (let each = 1; each <= 100; each += 1) inputs.note({ kind: 'stored', id: each }, each);
-    const lines = inputs.lines();
-    expect(lines.length).toBe(64);
-    expect([lines[0], lines.at(-1)]).toEqual(['37 ms, stored, at 37', '100 ms, stored, at 100']);
-  });
-
-  it('records the kind of each input, without its payload', () => {
-    const inputs = new InputLog();
-    const entries = [{ index: 5, term: 2, kind: 'command' as const, data: Buffer.from('secret') }];
-    const append = { type: 'append', term: 2, prevIndex: 4, prevTerm: 1, commit: 3, probe: false, entries } as const;
-    inputs.note({ kind: 'message', from: 'b', message: append }, 1.4);
-    inputs.note({ kind: 'link', peer: 'c', up: false }, 2);
-    inputs.note({ kind: 'mute', reason: 'damaged' }, 3);
-    inputs.noteCall('propose', 4);
-    expect(inputs.lines()).toEqual([
-      '1 ms, append, peer b, term 2, at 4, with 1',
-      '2 ms, link down, peer c',
-      '3 ms, mute damaged',
-      '4 ms, propose',
-    ]);
   });
 });

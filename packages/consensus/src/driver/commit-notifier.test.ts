@@ -45,6 +45,18 @@ it('sends nothing if an append goes to the same server', async () => {
   expect(sent).toEqual(['c 7']);
 });
 
+it('does not delay a probe, whose reply the leader waits for', () => {
+  expect(notifier.holds('b', { ...append(7), probe: true })).toBe(false);
+});
+
+it('sends each commit index once', async () => {
+  for (const peer of ['b', 'c']) {
+    notifier.holds(peer, append(7));
+    await world.run({ forMs: 10 });
+  }
+  expect(sent).toEqual(['b 7', 'c 7']);
+});
+
 it('sends nothing after stop', async () => {
   notifier.holds('b', append(7));
   notifier.stop();

@@ -106,7 +106,7 @@ function withIterationsOf(iterationMs: number, runtime: Runtime): Runtime {
 
 describe('a follower', () => {
   it('acknowledges as soon as its write is done, so a client waits one event-loop iteration, not two', async () => {
-    const iterationMs = 50;
+    const iterationMs = 10;
     const triad = await TestTriad.start('busy stand-by');
     await triad.decided();
     const [a, b, c] = triad.servers as [TestServer, TestServer, TestServer];
@@ -114,10 +114,16 @@ describe('a follower', () => {
     await triad.boot(b, undefined, { runtime: withIterationsOf(iterationMs, triad.world.runtime('busy')) });
     await triad.run(2_000);
     triad.kill(c);
-    const begunMs = triad.world.nowMs;
-    await triad.propose(a, 'x');
-    expect(triad.world.nowMs - begunMs).toBeGreaterThanOrEqual(iterationMs);
-    expect(triad.world.nowMs - begunMs).toBeLessThan(2 * iterationMs);
+    // A round may already have scheduled the iteration that a command waits for, so the longest wait counts.
+    let longestMs = 0;
+    for (let each = 0; each < 3; each += 1) {
+      await triad.run(3 * iterationMs);
+      const begunMs = triad.world.nowMs;
+      await triad.propose(a, 'x');
+      longestMs = Math.max(longestMs, triad.world.nowMs - begunMs);
+    }
+    expect(longestMs).toBeGreaterThanOrEqual(iterationMs);
+    expect(longestMs).toBeLessThan(2 * iterationMs);
   });
 });
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { TestTriad } from '../testing/test-triad.ts';
+import { keepingLogger } from './triad.test.fixture.ts';
 
 describe('a suspended server', () => {
   it('transfers leadership, says why, and neither votes, acknowledges nor applies until resumed', async () => {
@@ -24,6 +25,21 @@ describe('a suspended server', () => {
     await triad.decided();
     expect(a.consensus.status()).toMatchObject({ state: expect.stringMatching(/in-control|standby/), trouble: null });
     await triad.until(() => a.machine.list.includes('two'));
+  });
+
+  it('applies nothing that was committed just before, until it is resumed, and logs each change once', async () => {
+    const triad = new TestTriad('suspended with a backlog');
+    const logger = keepingLogger();
+    const c = triad.server('c');
+    for (const server of triad.servers) await triad.boot(server, undefined, server === c ? { logger } : {});
+    await triad.propose(await triad.decided(), 'one');
+    await triad.until(() => c.consensus.status().commitIndex === 2);
+    for (const why of [null, 'wait', 'wait longer']) c.consensus.suspend(why);
+    await triad.run(100);
+    expect(c.machine.list).toEqual([]);
+    c.consensus.suspend(null);
+    expect(c.machine.list).toEqual(['one']);
+    expect(logger.lines).toEqual(['error: this server is suspended', 'info: this server is no longer suspended']);
   });
 
   it('that is fenced as well stays fenced', async () => {
