@@ -234,7 +234,6 @@ export class RaftEngine<Result> implements Engine {
     this.#step({ kind: 'mute', reason: 'fenced' });
     this.#troubles.set('fenced', why);
     this.#machine.applier.stop();
-    this.#loop.schedule();
   }
 
   suspend(why: string | null): void {

@@ -9,7 +9,6 @@ export function positionByRank(
   const own = ranks.rankOf(self);
   let position = 0;
   for (const { id } of members) {
-    if (id === self) continue;
     const rank = ranks.rankOf(id);
     if (rank < own || (rank === own && id < self)) position += 1;
   }

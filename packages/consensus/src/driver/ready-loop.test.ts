@@ -109,14 +109,15 @@ describe('a stopped loop', () => {
     expect(performed).toEqual([]);
   });
 
-  it('drops the work that follows from the flush in which it was stopped', async () => {
+  it('drops the work that follows from the flush in which it was stopped, and leaves no timer', async () => {
     const { world, loop, hooks, propose, written } = await leading();
     hooks.onReady = () => {
       propose();
       loop.stop();
     };
-    loop.schedule();
+    loop.flushNow();
+    const { events } = world;
     await world.run({ forMs: 500 });
-    expect(written()).toEqual([]);
+    expect([written(), world.events]).toEqual([[], events]);
   });
 });

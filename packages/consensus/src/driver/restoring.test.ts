@@ -30,6 +30,19 @@ describe('a snapshot that is unreadable for now', () => {
     expect(a.consensus.status().trouble).toBe(null);
   });
 
+  it('keeps a single server from serving only until it can be read', async () => {
+    const triad = await TestTriad.start('single', { count: 1, snapshotEntries: 3 });
+    const a = await triad.decided();
+    await commit(triad, 4);
+    triad.kill(a);
+    const machine = new BlockedMachine();
+    await triad.boot(a, machine);
+    await triad.run(1_500);
+    await expect(a.consensus.readBarrier()).rejects.toMatchObject({ code: 'NOT_IN_CONTROL' });
+    machine.error = undefined;
+    expect(await triad.propose(await triad.decided(), 'more')).toBe('5');
+  });
+
   it('leaves the unapplied commands unknown', async () => {
     const { triad, a } = await watchedTriad({ snapshotEntries: 3, keepEntries: 0 });
     await commit(triad, 7);

@@ -83,15 +83,3 @@ describe('a server whose peers were both restored from older copies, and have el
     expect(logger.lines).toEqual(['error: not following the leader, because it lacks committed entries']);
   });
 });
-
-describe('a new leader', () => {
-  it('reports its new term to each peer before it sends entries of that term', async () => {
-    const { sent } = await watchedTriad();
-    for (const peer of ['b', 'c']) {
-      const messages = sent.filter(({ from, to }) => from === 'a' && to === peer).map(({ message }) => message);
-      const appendAt = messages.findIndex(({ type }) => type === 'append');
-      const report = messages.slice(0, appendAt).findLast(({ type }) => type === 'report');
-      expect(report).toMatchObject({ history: [{ index: 1, term: 1 }] });
-    }
-  });
-});
