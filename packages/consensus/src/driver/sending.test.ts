@@ -41,6 +41,14 @@ describe('a snapshot that is under way', () => {
     await triad.until(() => c.machine.list.length === 5, 200);
   });
 
+  it("no longer keeps the leader's log from being compacted once its link has closed", async () => {
+    const { triad, a, c } = await underWay();
+    triad.kill(c);
+    // The store keeps the entries after its second newest snapshot.
+    await commit(triad, 6);
+    expect(a.disk.image.base.index).toBe(8);
+  });
+
   it('is given up at once by a receiver that is suspended, which catches up after it is resumed', async () => {
     const { triad, c, logger } = await underWay();
     c.consensus.suspend('wait');
