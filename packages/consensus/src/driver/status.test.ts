@@ -83,3 +83,17 @@ describe('a server whose peers were both restored from older copies, and have el
     expect(logger.lines).toEqual(['error: not following the leader, because it lacks committed entries']);
   });
 });
+
+describe('a server that was restored from an older copy', () => {
+  it('says so, and which peer knows it, from the moment that it is a learner', async () => {
+    const { triad, a, c } = await watchedTriad();
+    const copy = c.disk.clone();
+    await commit(triad, 1);
+    await triad.run(100);
+    for (const server of [c, a]) triad.kill(server);
+    c.disk.rollback(copy);
+    await triad.boot(c);
+    await triad.until(() => c.consensus.status().state === 'learner');
+    expect(c.consensus.status().troubleCause).toEqual({ code: 'LOG_OUTDATED', values: { peer: 'b' } });
+  });
+});
