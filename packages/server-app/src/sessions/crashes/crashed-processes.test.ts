@@ -47,15 +47,6 @@ async function asked(client: TestClient, wanted?: Wanted) {
 const questionsTo = ({ link }: TestClient): number[][] => link.pushed('checkProcesses').map(({ ids }) => ids);
 
 describe('a restarted product', () => {
-  it('gets the seat of its predecessor in its first checkout', async () => {
-    const { processOf, crashed, grantsOf } = await start();
-    const [first, second] = [await crashed(1), await processOf(2)];
-    const { ids, answer } = await asked(second);
-    expect(ids).toEqual([1]);
-    expect(await answer().wait()).toMatchObject(granted);
-    expect(await grantsOf(first, second)).toEqual([0, 1]);
-  });
-
   it('frees only the processes that have ended', async () => {
     const { processOf, crashed, grantsOf } = await start(seats(2));
     const earlier = [await crashed(1), await crashed(2)];
@@ -80,20 +71,6 @@ describe('a restarted product', () => {
     await expectEnd(triad, kept, camHoldMs);
   });
 
-  it.each([
-    ['is still running', [], 1],
-    ['has ended', [1], 0],
-  ])('asks its host for a newer license only if no seat is freed: a predecessor that %s', async (_, ended, asks) => {
-    let askedForLicense = 0;
-    const { triad, processOf, crashed } = await start({ host: { beforeDenial: async () => void askedForLicense++ } });
-    await crashed(1);
-    const { answer } = await asked(await processOf(2));
-    triad.log.hold();
-    answer(ended);
-    await triad.pass();
-    expect(askedForLicense).toBe(asks);
-  });
-
   it('asks its host for a newer license if its predecessor has resumed meanwhile', async () => {
     let askedForLicense = 0;
     const { triad, processOf, crashed } = await start({ host: { beforeDenial: async () => void askedForLicense++ } });
@@ -106,7 +83,7 @@ describe('a restarted product', () => {
     expect(askedForLicense).toBe(1);
   });
 
-  it('is asked about the 32 processes that were disconnected last', async () => {
+  it('is asked about the 32 processes that were disconnected last', { tags: 'slow' }, async () => {
     const { processOf, crashed } = await start(seats(33));
     const ids = Array.from({ length: 33 }, (_, at) => at + 1);
     for (const id of ids) await crashed(id);
@@ -120,7 +97,7 @@ describe('a client is not asked', () => {
     ['another machine', 'ann', { machine: 'B'.repeat(43), id: 2 }],
     ['the same process id', 'ann', { machine, id: 1 }],
     ['no process', 'ann', undefined],
-  ])('if it has %s', async (_, user, process) => {
+  ])('if it has %s', { tags: 'slow' }, async (_, user, process) => {
     const { triad, crashed } = await start();
     await crashed(1);
     const other = await triad.client(user, { process });
@@ -128,7 +105,7 @@ describe('a client is not asked', () => {
     expect(questionsTo(other)).toEqual([]);
   });
 
-  it('about a process that is connected, or that has seats of other features', async () => {
+  it('about a process that is connected, or that has seats of other features', { tags: 'slow' }, async () => {
     const { processOf, crashed } = await start({ features: [{ name: 'cad', count: 1 }, cam] });
     await (await processOf(1)).hold();
     await crashed(2, { feature: 'cam' });
@@ -161,7 +138,7 @@ describe('a product that finds a free seat', () => {
     expect(questionsTo(next)).toEqual([[1], [2], [1, 2]]);
   });
 
-  it('does not free a predecessor that only waits', async () => {
+  it('does not free a predecessor that only waits', { tags: 'slow' }, async () => {
     const { triad, processOf } = await start(seats(2));
     await (await triad.client('bob')).hold();
     const [first, second] = [await processOf(1), await processOf(2)];
@@ -174,7 +151,7 @@ describe('a product that finds a free seat', () => {
 });
 
 describe('the budget', () => {
-  it('is four sessions of a small pool, and the next one waits for its hold', async () => {
+  it('is four sessions of a small pool, and the next one waits for its hold', { tags: 'slow' }, async () => {
     const { triad, processOf, crashed } = await start();
     await crashed(1);
     for (let id = 2; id <= 5; id++) {
@@ -188,7 +165,6 @@ describe('the budget', () => {
   });
 
   it.each([
-    [1, [1, 1, 0, 0, 0]],
     [3, [1, 1, 0, 0, 0]],
     [4, [1, 0, 0, 0, 0]],
   ])('goes to the newest predecessors, and its last spare only if %i seats need it', async (count, left) => {

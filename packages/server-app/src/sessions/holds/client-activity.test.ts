@@ -44,7 +44,7 @@ it('allows for the lease extension, with which clients send fewer heartbeats', a
   expect(await silentSeconds(triad)).toEqual([8]);
 });
 
-it('counts the silence of an absent client from the beginning of the term', async () => {
+it('counts the silence of an absent client from the beginning of the term', { tags: 'slow' }, async () => {
   const triad = await TestTriad.start();
   await (await triad.client()).hold();
   await triad.pass(2_000);

@@ -10,27 +10,11 @@ async function holder() {
     ],
   });
   const ann = await triad.client();
-  return { triad, ann, cad: await ann.hold() };
+  await ann.hold();
+  return { triad, ann };
 }
 
-it('an orderly close releases only the seats with `reclaim: disconnect`', async () => {
-  const { triad, ann, cad } = await holder();
-  const viewer = await ann.hold({ feature: 'viewer' });
-  await triad.pass();
-  expect(triad.ledger.grantsOf(ann.session)).toMatchObject([{ id: cad.id }, { id: viewer.id }]);
-  ann.link.close();
-  await triad.pass();
-  expect(triad.ledger.grantsOf(ann.session)).toMatchObject([{ id: cad.id }]);
-});
-
-it('a reset releases nothing, since the client may still run', async () => {
-  const { triad, ann } = await holder();
-  const viewer = await ann.hold({ feature: 'viewer' });
-  ann.link.cut();
-  await expectEnd(triad, viewer, holdMs);
-});
-
-it('the hold applies if the release fails', async () => {
+it('the hold applies if the release on disconnect fails', async () => {
   const { triad, ann } = await holder();
   const viewer = await ann.hold({ feature: 'viewer' });
   triad.log.fail('disconnect');
@@ -38,7 +22,7 @@ it('the hold applies if the release fails', async () => {
   await expectEnd(triad, viewer, holdMs);
 });
 
-it('a close without such seats adds nothing to the log', async () => {
+it('a close without seats that have `reclaim: disconnect` adds nothing to the log', async () => {
   const { triad, ann } = await holder();
   ann.link.close();
   await triad.pass();

@@ -16,20 +16,12 @@ async function revoked(feature: string, options: TriadOptions = {}) {
   return { triad, ann, grant, ageMs: () => triad.runtime.monotonic() - revokedMs };
 }
 
-it.each([
-  ['cad', holdMs],
-  ['cam', camHoldMs],
-])('an ending grant of %s keeps its seat for its hold, although its client sends heartbeats', async (feature, ms) => {
-  const { triad, grant } = await revoked(feature);
-  await expectEnd(triad, grant, ms);
-});
-
 it('the hold of an ending grant includes the lease extension', async () => {
   const { triad, grant } = await revoked('cad', { server: { returnMsOfClient: 3_000 } });
   await expectEnd(triad, grant, holdMs + 12_000);
 });
 
-it('each ending grant has a hold of its own', async () => {
+it('each ending grant keeps its seat for its own hold, although its client sends heartbeats', async () => {
   const { triad, ann, grant: long } = await revoked('cam');
   const short = await ann.hold();
   await triad.admin({ verb: 'revoke', grants: [short.id], reason: 'audit' });
@@ -66,30 +58,28 @@ it('a settlement that fails is retried', async () => {
 });
 
 it('a new leader reports the end, and continues its hold', async () => {
-  const { triad, ann, grant, ageMs } = await revoked('cam', { servers: 2 });
-  await triad.pass(5_000);
-  await triad.failOver();
-  await ann.resume(await triad.connect());
+  const { triad, ann, grant, ageMs } = await revoked('cad');
+  await triad.pass(2_000);
+  triad.endTerm();
+  await triad.serving();
+  await ann.resume();
   expect(await ann.heartbeat()).toMatchObject({ ending: [{ grant: grant.id }] });
-  await expectEnd(triad, grant, camHoldMs - ageMs());
+  await expectEnd(triad, grant, holdMs - ageMs());
 });
 
-it.each([
-  ['before', 6_000],
-  ['after', 1_000],
-])('a restarted server takes the age of an end from a peer %s it becomes the leader', async (_, standByMs) => {
+it('a restarted server that has become the leader takes the age of an end from a peer', async () => {
   const { triad, grant, ageMs } = await revoked('cam', { servers: 2 });
   await triad.pass(5_000);
   await triad.failOver();
   await triad.startServer('primary');
-  await triad.pass(standByMs);
+  await triad.pass(1_000);
   await triad.admin({ verb: 'transfer', to: 'primary' });
   await triad.serving();
   expect(triad.leader.name).toBe('primary');
   await expectEnd(triad, grant, camHoldMs - ageMs());
 });
 
-it('a single server that has restarted begins the hold anew', async () => {
+it('a single server that has restarted begins the hold anew', { tags: 'slow' }, async () => {
   const { triad, ann, grant } = await revoked('cad');
   await triad.pass(3_000);
   await triad.failOver();

@@ -64,6 +64,13 @@ it('reclaims many sessions in batches, so that requests do not wait behind them'
   expect(fixture.ledger.summary().sessions).toBe(0);
 });
 
+it('reclaims the silent sessions from before its term together', async () => {
+  const { holdMs } = leaderOf(0);
+  const { commands, pass } = leaderOf(5, { shortestHoldMs: () => holdMs });
+  await pass(holdMs);
+  expect(commands()).toHaveLength(5);
+});
+
 it('settles an ending grant while no further reclaim may begin', async () => {
   const { fixture, grants, holds, holdMs, commands, pass } = leaderOf(40);
   await pass(holdMs);

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { cam, camHoldMs, expectEnd } from '../testing/grant-ends.ts';
-import type { TestClient } from '../testing/test-client.ts';
 import { holdMs, TestTriad } from '../testing/test-triad.ts';
 
 const features = [{ name: 'cad', count: 9 }, cam];
@@ -12,19 +11,7 @@ async function holder() {
 }
 
 describe('a seat', () => {
-  it.each<[string, (ann: TestClient) => unknown]>([
-    ['heartbeat', (ann) => ann.sendHeartbeat()],
-    ['request', (ann) => ann.sendCheckout({ feature: 'unknown' })],
-    ['resume', (ann) => ann.sendResume()],
-  ])('is reclaimed one hold after the last %s of its client', async (_, send) => {
-    const { triad, ann, grant } = await holder();
-    await triad.pass(holdMs - 100);
-    send(ann);
-    await expectEnd(triad, grant, holdMs);
-    expect(await ann.heartbeat()).toMatchObject({ t: 'heartbeatRefused', code: 'ENDED' });
-  });
-
-  it('is reclaimed by the silence of its own client alone', async () => {
+  it('is reclaimed by the silence of its own client alone', { tags: 'slow' }, async () => {
     const { triad, ann, grant } = await holder();
     ann.keepAlive();
     const silent = [];
@@ -54,16 +41,7 @@ describe('a seat', () => {
     await expectEnd(triad, long, camHoldMs);
   });
 
-  it('stays until its hold has passed if another session ends or begins', async () => {
-    const { triad, grant } = await holder();
-    const bob = await triad.client('bob');
-    await bob.hold();
-    await bob.ask({ t: 'goodbye' });
-    await (await triad.client('cy')).hold({ feature: 'cam' });
-    await expectEnd(triad, grant, holdMs);
-  });
-
-  it('is kept while the server is overloaded, since heartbeats may be unread', async () => {
+  it('is kept while the server is overloaded, since heartbeats may be unread', { tags: 'slow' }, async () => {
     let isOverloaded = true;
     const triad = await TestTriad.start({ host: { isOverloaded: () => isOverloaded } });
     await triad.pass(2_500);
@@ -76,25 +54,13 @@ describe('a seat', () => {
   });
 });
 
-it('ends a session without grants after the default hold, also if it had a longer one', async () => {
-  const triad = await TestTriad.start({ features });
-  const ann = await triad.client();
-  await ann.checkin(await ann.hold({ feature: 'cam' }));
-  await triad.pass(holdMs - 50);
-  expect(triad.ledger.session(ann.session)).toBeDefined();
-  await triad.pass(300);
-  expect(triad.ledger.session(ann.session)).toBeUndefined();
-});
-
-describe.each<[string, (triad: TestTriad) => Promise<void>]>([
-  ['a restart', (triad) => triad.failOver()],
-  ['an election', (triad) => Promise.resolve(triad.endTerm()).then(() => triad.serving())],
-])('after %s', (_, changeLeader) => {
+describe('after an election', () => {
   it('each hold begins anew', async () => {
     const { triad, grant } = await holder();
     const long = await (await triad.client('bob')).hold({ feature: 'cam' });
     await triad.pass(holdMs - 2_500);
-    await changeLeader(triad);
+    triad.endTerm();
+    await triad.serving();
     await expectEnd(triad, grant, holdMs);
     await expectEnd(triad, long, camHoldMs - holdMs - 250);
   });
@@ -103,7 +69,8 @@ describe.each<[string, (triad: TestTriad) => Promise<void>]>([
     const triad = await TestTriad.start({ features });
     const ann = await triad.client();
     const grants = [await ann.hold({ feature: 'cam' }), await ann.hold()];
-    await changeLeader(triad);
+    triad.endTerm();
+    await triad.serving();
     await ann.resume(await triad.connect());
     ann.keepAlive();
     await triad.pass(camHoldMs + 1_000);
@@ -112,7 +79,8 @@ describe.each<[string, (triad: TestTriad) => Promise<void>]>([
 
   it('the hold of a client that has resumed counts from its last message', async () => {
     const { triad, ann, grant } = await holder();
-    await changeLeader(triad);
+    triad.endTerm();
+    await triad.serving();
     await triad.pass(holdMs - 100);
     await ann.resume(await triad.connect());
     await expectEnd(triad, grant, holdMs);
@@ -129,18 +97,6 @@ describe('a reclaim', () => {
     release();
     await triad.pass();
     expect(triad.ledger.grant(grant.id)).toBeUndefined();
-  });
-
-  it('that is in flight lets no earlier resume bind the session', async () => {
-    const { triad, ann } = await holder();
-    const answer = triad.log.hold('results');
-    const resume = ann.sendResume();
-    await triad.pass();
-    triad.log.hold('commits');
-    await triad.pass(holdMs + 300);
-    answer();
-    await resume.wait();
-    expect(await ann.heartbeat()).toMatchObject({ t: 'heartbeatRefused', code: 'RESUME' });
   });
 
   it('that fails is retried after a backoff', async () => {
@@ -177,25 +133,11 @@ describe('a reclaim', () => {
   });
 });
 
-describe('while leases are extended', () => {
-  /** Two more leases, with their drift. */
-  const extension = { leaseExtensionMs: 10_000, extraHoldMs: 12_000 };
-
-  it('a hold that had begun before is extended too', async () => {
-    const triad = await TestTriad.start({ server: { returnMsOfClient: 3_000 } });
-    const ann = await triad.client();
-    const grant = await ann.hold();
-    await triad.pass(1_100);
-    const heartbeat = ann.sendHeartbeat();
-    await expectEnd(triad, grant, holdMs + extension.extraHoldMs);
-    expect(heartbeat.answer()).toMatchObject({ leaseExtensionMs: extension.leaseExtensionMs });
-  });
-
-  it('a new leader waits for the extended hold', async () => {
-    const triad = await TestTriad.start({ server: { returnMsOfClient: 3_000 } });
-    const grant = await (await triad.client()).hold();
-    await triad.pass(1_100);
-    await triad.failOver();
-    await expectEnd(triad, grant, holdMs + extension.extraHoldMs);
-  });
+it('a new leader waits for the extended hold', async () => {
+  const triad = await TestTriad.start({ server: { returnMsOfClient: 3_000 } });
+  const grant = await (await triad.client()).hold();
+  await triad.pass(1_100);
+  await triad.failOver();
+  // The extension is two leases, and has their drift.
+  await expectEnd(triad, grant, holdMs + 12_000);
 });

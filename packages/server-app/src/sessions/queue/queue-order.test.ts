@@ -29,7 +29,7 @@ async function queued(options: TriadOptions = {}) {
 }
 
 describe('a freed seat', () => {
-  it('goes to the queued checkouts in their order, with one command each', async () => {
+  it('goes to the queued checkouts in their order, with one command each', { tags: 'slow' }, async () => {
     const { triad, ann, bob, grant, holders } = await queued();
     await ann.checkin(grant);
     const granted = await bob.link.next('granted');
@@ -48,7 +48,7 @@ describe('a freed seat', () => {
     expect(triad.log.proposals('assign')).toHaveLength(1);
   });
 
-  it('passes over a client without a connection, which keeps its position', async () => {
+  it('passes over a client without a connection, which keeps its position', { tags: 'slow' }, async () => {
     const { triad, ann, bob, cy, grant, holders } = await queued();
     await ann.checkout({ waitMs });
     bob.link.cut();
@@ -202,7 +202,7 @@ describe('a new leader', () => {
     expect(await holders()).toEqual(['bob']);
   });
 
-  it('passes over a head that has not resumed within a second', async () => {
+  it('passes over a head that has not resumed within a second', { tags: 'slow' }, async () => {
     const { triad, cy, holders } = await freedInNewTerm();
     await cy.resume();
     await triad.pass(headMs);
