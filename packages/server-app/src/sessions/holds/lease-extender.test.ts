@@ -12,7 +12,8 @@ const holdMs = 73_000;
 function extender({ commitMs = 0, ledgerVersion = leaseExtensionVersion } = {}) {
   const world = createVirtualWorld({ seed: 1 });
   const clients = { returnMs: 0 };
-  const ledger = { extensionMs: 0, holdMs };
+  /** `holdMs` is that of the license. The only session may have a grant from an earlier license. */
+  const ledger = { extensionMs: 0, holdMs, sessionHoldMs: holdMs };
   const proposed: number[] = [];
   const runtime = world.runtime('server');
   const leases = new LeaseExtender({
@@ -30,6 +31,8 @@ function extender({ commitMs = 0, ledgerVersion = leaseExtensionVersion } = {}) 
       summary: () => ({ settings: { leaseMs }, ledgerVersion }),
       leaseExtensionMs: () => ledger.extensionMs,
       longestHoldMs: () => ledger.holdMs + ledger.extensionMs,
+      sessionIds: () => ['s1'].values(),
+      session: () => ({ holdMsMax: ledger.sessionHoldMs + ledger.extensionMs }),
     },
   });
   leases.start();
@@ -128,5 +131,20 @@ describe('the extension of leases', () => {
       await world.run({ forMs: 10_000 });
       if (ledger.extensionMs === 0) expect(nowMs + 10_000).toBeGreaterThanOrEqual(heldUntilMs);
     }
+  });
+
+  it.each([300_000, 1_000_000])('outlasts a grant with a hold of %i ms from before a reload', async (sessionHoldMs) => {
+    const { world, clients, ledger, leases } = extender();
+    ledger.sessionHoldMs = sessionHoldMs;
+    clients.returnMs = 40_000;
+    await world.run({ forMs: 2_000 });
+    clients.returnMs = 0;
+    let nowMs = 0;
+    let heldUntilMs = 0;
+    for (; ledger.extensionMs > 0; nowMs += 10_000) {
+      if (leases.extensionMs > 0) heldUntilMs = nowMs + sessionHoldMs + leases.extensionMs;
+      await world.run({ forMs: 10_000 });
+    }
+    expect(nowMs).toBeGreaterThanOrEqual(heldUntilMs);
   });
 });

@@ -5,7 +5,8 @@ import { PeriodicTask } from '@lic/runtime/internal/async';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 
 export interface LeaseExtenderParts extends Pick<MemberContext, 'runtime' | 'logger' | 'propose'> {
-  readonly ledger: Pick<Ledger, 'leaseExtensionMs' | 'longestHoldMs'> & {
+  readonly ledger: Pick<Ledger, 'leaseExtensionMs' | 'longestHoldMs' | 'sessionIds'> & {
+    session(id: string): { readonly holdMsMax: number } | undefined;
     summary(): { readonly settings: { readonly leaseMs: number } | null; readonly ledgerVersion: number };
   };
   /** How long it takes until all clients have reconnected, ms. */
@@ -17,7 +18,7 @@ interface Lowering {
   readonly toMs: number;
   /** The monotonic time since which it would have sufficed. */
   readonly sinceMs: number;
-  /** The longest hold at that time. Grants keep their leases if a reload shortens those of the license. */
+  /** The longest hold that a grant is known to have. */
   readonly holdMs: number;
 }
 
@@ -69,7 +70,16 @@ export class LeaseExtender extends PeriodicTask {
       if (neededMs > inForceMs) void this.#extend(neededMs);
     } else if (this.#lowering === undefined || neededMs > this.#lowering.toMs || holdMs > this.#lowering.holdMs) {
       this.#lowering = { toMs: neededMs, sinceMs: runtime.monotonic(), holdMs };
-    } else if (this.#holdsSince(this.#lowering) >= 2) void this.#extend(this.#lowering.toMs);
+    } else if (this.#holdsSince(this.#lowering) >= 2) this.#lower(this.#lowering);
+  }
+
+  /** Logs the shorter extension, unless a grant has kept a longer lease from before a reload. O(sessions). */
+  #lower(lowering: Lowering): void {
+    const { ledger } = this.#parts;
+    let holdMs = 0;
+    for (const id of ledger.sessionIds()) holdMs = Math.max(holdMs, ledger.session(id)?.holdMsMax ?? 0);
+    if (holdMs > lowering.holdMs) this.#lowering = { ...lowering, holdMs };
+    else void this.#extend(lowering.toMs);
   }
 
   #holdsSince({ sinceMs, holdMs }: Lowering): number {
