@@ -78,7 +78,7 @@ function describeStored(start: RaftStart, log: RaftLog): StoredLog {
   return { term, last: Math.max(lastIndex(log), start.snapshot?.index ?? 0), terms };
 }
 
-/** The configurations in the stored log. */
+/** The configurations in the stored log, except those of entries that {@link storedLog} drops. */
 export function storedConfigurations(start: Pick<RaftStart, 'snapshot' | 'entries' | 'members'>): Configuration[] {
   const founded = start.members.map((member) => ({ ...member, voter: true }));
   const { snapshot } = start;
@@ -87,7 +87,8 @@ export function storedConfigurations(start: Pick<RaftStart, 'snapshot' | 'entrie
       ? { index: 0, members: founded }
       : { index: snapshot.index, members: decodeConfiguration(snapshot.config) };
   const found = [first];
-  for (const entry of start.entries) {
+  const isDropped = storedLog(start).resetTo !== null;
+  for (const entry of isDropped ? [] : start.entries) {
     if (entry.kind === 'config' && entry.index > first.index) {
       found.push({ index: entry.index, members: decodeConfiguration(entry.data) });
     }
