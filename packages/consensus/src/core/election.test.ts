@@ -1,38 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { CoreHarness, type CoreHarnessOptions, lanTiming } from '../harness/core-harness.ts';
+import { CoreHarness, lanTiming } from '../harness/core-harness.ts';
+import { at1, preVote, reply, vote } from '../testing/core-messages.ts';
 import { createRaftCore } from './core.ts';
 import type { RaftInput } from './inputs.ts';
-import type { PreVote, VoteReply, VoteRequest } from './messages.ts';
-
-const vote = (fields: Partial<VoteRequest> = {}): VoteRequest => ({
-  type: 'vote',
-  term: 2,
-  lastIndex: 1,
-  lastTerm: 1,
-  target: 'a-1',
-  transfer: false,
-  incarnation: 'b-1',
-  ...fields,
-});
-const preVote = (fields: Partial<PreVote> = {}): PreVote => ({
-  type: 'preVote',
-  term: 2,
-  lastIndex: 1,
-  lastTerm: 1,
-  target: 'a-1',
-  position: 1,
-  ...fields,
-});
-const reply = (type: VoteReply['type'], from: string, fields: Partial<VoteReply> = {}): VoteReply => ({
-  type,
-  term: 1,
-  asked: 2,
-  granted: true,
-  leader: null,
-  incarnation: `${from}-1`,
-  ...fields,
-});
-const at1 = (options: CoreHarnessOptions = {}) => new CoreHarness({ term: 1, log: [1], ...options });
+import type { PreVote } from './messages.ts';
 
 describe('a vote', () => {
   it('is answered only once it is on disk', () => {

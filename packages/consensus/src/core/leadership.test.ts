@@ -1,27 +1,21 @@
 import { describe, expect, it } from 'vitest';
-import { CoreHarness, type CoreHarnessOptions } from '../harness/core-harness.ts';
-
-/** An active leader of term 2, with `b` up to date. */
-function activeLeader(options: CoreHarnessOptions = {}): CoreHarness {
-  const a = new CoreHarness({ term: 2, log: [1], commit: 1, role: 'leader', ...options });
-  a.finishWrite();
-  acknowledge(a, 'b', 2);
-  a.takeAll();
-  return a;
-}
+import { CoreHarness, type CoreHarnessOptions, harnessEntry } from '../harness/core-harness.ts';
+import {
+  ack,
+  activeLeader,
+  answerRounds,
+  append,
+  at1,
+  grants,
+  msUntilPreVote,
+  preVote,
+  reply,
+  vote,
+} from '../testing/core-messages.ts';
+import type { RaftInput } from './inputs.ts';
 
 function acknowledge(a: CoreHarness, from: string, match: number): void {
-  a.deliver(from, { type: 'appendReply', term: 2, match, incarnation: `${from}-1` });
-}
-
-/** Advances time while `from` answers every round. */
-function answerRounds(a: CoreHarness, forMs: number, from: readonly string[]): void {
-  for (let ms = 0; ms < forMs; ms += 50) {
-    a.advance(50);
-    for (const id of from) {
-      a.deliver(id, { type: 'roundReply', term: 2, round: a.state.round, incarnation: `${id}-1` });
-    }
-  }
+  a.deliver(from, ack(from, match, 2));
 }
 
 describe('leadership', () => {
@@ -65,6 +59,22 @@ describe('leadership', () => {
     }
     expect(a.state.stepDownReason).toBe('no-quorum');
   });
+
+  it('without a vote lasts until that configuration is committed, if a quorum of the others answers', () => {
+    const members = [{ id: 'a', voter: false }, 'b', 'c'];
+    const isLeaderWith = (from: readonly string[]) => {
+      const a = new CoreHarness({ term: 2, log: [{ term: 1, members }], role: 'leader' });
+      answerRounds(a, 1_200, from);
+      return a.isLeader;
+    };
+    expect([isLeaderWith(['b', 'c']), isLeaderWith(['b'])]).toEqual([true, false]);
+  });
+
+  it('is kept when a late rejection names another leader', () => {
+    const a = activeLeader();
+    a.deliver('b', reply('preVoteReply', 'b', { term: 2, granted: false, leader: 'c' }));
+    expect(a.state).toMatchObject({ role: 'leader', leader: 'a' });
+  });
 });
 
 describe('a disk that hangs or fails', () => {
@@ -104,6 +114,42 @@ describe('a disk that hangs or fails', () => {
     expect(a.state.role).toBe('follower');
     a.advance(5_000);
     expect(a.take(undefined, 'preVote')).toEqual([]);
+  });
+
+  it('keeps a server from voting once a write of entries has taken longer than the maximum election timeout', () => {
+    const a = at1({ disk: 'manual' });
+    a.deliver('c', append({ prevIndex: 1, prevTerm: 1, entries: [harnessEntry(2, 1)] }));
+    a.advance(1_000);
+    expect(grants(a, 'b', preVote({ lastIndex: 3 }))).toBe(true);
+    a.advance(1);
+    expect(grants(a, 'b', preVote({ lastIndex: 3 }))).toBe(false);
+  });
+
+  it('failed: no further write begins', () => {
+    const a = at1({ disk: 'manual' });
+    a.failWrite('failed');
+    a.deliver('b', vote());
+    expect(a.write).toBe(null);
+  });
+
+  it('does not end the term of a leader whose disk is reported as well', () => {
+    const a = activeLeader();
+    a.step({ kind: 'disk', state: 'well' });
+    expect(a.core.role()).toBe('in-control');
+  });
+
+  it.each([
+    ['the voter with the most entries', 'c-1', 500, 'c'],
+    ['no other incarnation (I8)', 'c-2', 0, 'b'],
+    ['no server that has been silent for more than the minimum election timeout', 'c-1', 550, 'b'],
+  ])('makes the leader hand over to %s', (_, incarnation, silentMs, successor) => {
+    const a = activeLeader();
+    a.propose();
+    a.deliver('c', { ...ack('c', 3, 2), incarnation });
+    answerRounds(a, silentMs, ['b']);
+    a.takeAll();
+    a.failWrite('full');
+    expect(a.takeAll()).toEqual([{ to: successor, message: { type: 'timeoutNow', term: 2 } }]);
   });
 
   it('full: the server campaigns again once there is space', () => {
@@ -169,6 +215,50 @@ describe('a transfer', () => {
     expect(c.state).toMatchObject({ role: 'follower', term: 2 });
   });
 
+  it('fails at once before the leader is active, or during another transfer', () => {
+    const elected = new CoreHarness({ term: 2, log: [1], role: 'leader' });
+    elected.transfer('b');
+    expect(elected.wishes).toMatchObject([{ transferFailed: true }]);
+    const a = activeLeader();
+    a.transfer('c');
+    a.transfer('b');
+    expect(a.wishes).toMatchObject([{ transferFailed: true }]);
+    expect(a.take('b', 'timeoutNow')).toEqual([]);
+  });
+
+  it('waits until the leader has applied every proposal, so that each has a known outcome', () => {
+    const a = activeLeader();
+    a.propose();
+    a.transfer('b');
+    // The harness would apply the entry at once.
+    const sentAfter = (input: RaftInput) => {
+      a.core.step(input, a.now);
+      return a.core.ready().messages.map(({ message }) => message.type);
+    };
+    expect(sentAfter({ kind: 'message', from: 'b', message: ack('b', 3, 2) })).not.toContain('timeoutNow');
+    expect(sentAfter({ kind: 'applied', index: 3 })).toEqual(['timeoutNow']);
+  });
+
+  it('fails if its target is removed meanwhile', () => {
+    const a = activeLeader({ members: ['a', 'b'] });
+    a.changeMembers(['a']);
+    a.transfer('b');
+    acknowledge(a, 'b', 3);
+    a.advance(1_000);
+    expect(a.take('b', 'timeoutNow')).toEqual([]);
+    expect(a.wishes).toMatchObject([{ transferFailed: true }]);
+  });
+
+  it.each<[string, CoreHarnessOptions]>([
+    ['a learner', { incarnation: 'a-2' }],
+    ['a server whose rollback check has not passed', { isStarting: true }],
+    ['a server that has given up on that leader', { role: 'preCandidate' }],
+  ])('is refused by %s', (_, options) => {
+    const a = at1({ leader: 'b', ...options });
+    a.deliver('b', { type: 'timeoutNow', term: 1 });
+    expect(a.state.term).toBe(1);
+  });
+
   it('goes to no other incarnation (I8)', () => {
     const a = activeLeader();
     a.deliver('c', { type: 'appendReply', term: 2, match: 2, incarnation: 'c-2' });
@@ -199,6 +289,27 @@ describe('a server that may not take part (damaged, rolled back, fenced)', () =>
     expect(a.state.leader).toBe('b');
     a.advance(5_000);
     expect(a.takeAll()).toEqual([]);
+  });
+
+  it('abandons its campaign, so that a late vote does not elect it', () => {
+    const a = at1({ term: 2, role: 'candidate' });
+    a.step({ kind: 'mute', reason: 'rolledBack' });
+    a.deliver('b', reply('voteReply', 'b', { term: 2 }));
+    expect(a.isLeader).toBe(false);
+  });
+
+  it('still knows the leader that it followed', () => {
+    const a = at1({ leader: 'b' });
+    a.step({ kind: 'mute', reason: 'fenced' });
+    expect(a.state.leader).toBe('b');
+  });
+
+  it('waits a whole election timeout for a leader after its suspension', () => {
+    const a = at1();
+    a.step({ kind: 'mute', reason: 'suspended' });
+    a.advance(5_000);
+    a.step({ kind: 'unmute' });
+    expect(msUntilPreVote(a, 'b')).toBeGreaterThanOrEqual(500);
   });
 
   it('drops the messages that waited for its disk', () => {

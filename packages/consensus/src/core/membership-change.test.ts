@@ -1,22 +1,14 @@
 import type { ConfiguredMember } from '@lic/interfaces';
 import { absentIncarnation } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
-import { CoreHarness, type CoreHarnessOptions, harnessEntry } from '../harness/core-harness.ts';
+import { CoreHarness, harnessEntry } from '../harness/core-harness.ts';
+import { activeLeader, answerRounds, append } from '../testing/core-messages.ts';
 import { encodeConfiguration } from '../wire/configuration.ts';
 
 const voter = (id: string, life = 1): ConfiguredMember => ({ id, incarnation: `${id}-${life}`, voter: true });
 const learner = (id: string, life = 1): ConfiguredMember => ({ ...voter(id, life), voter: false });
 const formed = [voter('a'), voter('b'), voter('c')];
 const readmitted = [voter('a'), voter('b'), voter('c', 2)];
-
-/** An active leader of term 2, with `b` up to date; no follower has answered a round yet. */
-function activeLeader(options: CoreHarnessOptions = {}): CoreHarness {
-  const a = new CoreHarness({ term: 2, log: [1], commit: 1, role: 'leader', ...options });
-  a.finishWrite();
-  has(a, 'b', 2);
-  a.takeAll();
-  return a;
-}
 
 function has(a: CoreHarness, from: string, match: number, incarnation = `${from}-1`): void {
   a.deliver(from, { type: 'appendReply', term: 2, match, incarnation });
@@ -68,6 +60,13 @@ describe('a change of members', () => {
     ['more than one voter comes', [...formed, voter('d'), voter('e')], 'more than one voter'],
     ['one comes and another goes', [voter('a'), voter('b'), voter('d')], 'more than one voter'],
     ['two identities are swapped at once', [voter('a'), voter('b', 2), voter('c', 2)], 'more than one voter'],
+    ['one is readmitted and another comes', [...readmitted, voter('d')], 'more than one voter'],
+    ['one is readmitted and another goes', [voter('a'), voter('b', 2)], 'more than one voter'],
+    [
+      'one is replaced under its incarnation',
+      [voter('a'), voter('b'), { ...voter('c'), id: 'd' }],
+      'more than one voter',
+    ],
     ['the leader would be no voter', [learner('a'), voter('b'), voter('c')], 'hand control over first'],
     ['the leader would have another incarnation', [voter('a', 2), voter('b'), voter('c')], 'hand control over first'],
     ['a member is listed twice', [...formed, learner('c')], 'listed twice'],
@@ -84,6 +83,10 @@ describe('a change of members', () => {
     expect(change(a, members)).toMatch(why);
     expect(a.lastIndex).toBe(2);
     expect(membersOf(a)).toEqual(formed);
+  });
+
+  it('may bring the number of members to the limit', () => {
+    expect(change(activeLeader(), [...formed, ...[...'defghi'].map((id) => learner(id))])).toBe('in force by 3');
   });
 
   it('is refused unless the server is the active leader', () => {
@@ -145,6 +148,17 @@ describe('a change of members', () => {
     expect([...a.state.peers.keys()]).toEqual(['b']);
     has(a, 'b', 3);
     expect(a.state.commit).toBe(3);
+  });
+
+  it('that removes one of two voters needs that voter, which gets no messages afterwards', () => {
+    const a = activeLeader({ members: ['a', 'b'] });
+    change(a, [voter('a')]);
+    answerRounds(a, 200, ['b']);
+    expect(a.state.commit).toBe(2);
+    a.takeAll();
+    has(a, 'b', 3);
+    a.advance(200);
+    expect([a.state.commit, a.takeAll()]).toEqual([3, []]);
   });
 });
 
@@ -283,6 +297,23 @@ describe('a configuration', () => {
       entries: [harnessEntry(2, 3)],
     });
     expect(membersOf(b)).toEqual(formed);
+  });
+
+  it.each([0, 1])('that is lost gives way to the one before it, with %i entries compacted', (compacted) => {
+    const before = [...formed, learner('d')];
+    const log = [1, { term: 1, members: before }, { term: 1, members: [...formed, voter('d')] }];
+    const b = new CoreHarness({ id: 'b', term: 1, log, commit: compacted });
+    b.snapshot();
+    b.deliver('c', append({ term: 2, prevIndex: 2, prevTerm: 1, entries: [harnessEntry(3, 2)] }));
+    expect(membersOf(b)).toEqual(before);
+  });
+
+  it('is in no snapshot that ends before its entry', () => {
+    const b = new CoreHarness({ id: 'b', term: 1, log: [1, 1, { term: 1, members: ['a', 'b'] }], commit: 1 });
+    b.snapshot();
+    b.deliver('a', append({ prevIndex: 2, prevTerm: 1, commit: 2 }));
+    expect(b.snapshot()).toBe(2);
+    expect(b.disk.snapshot?.config).toEqual(encodeConfiguration(formed));
   });
 
   it('in which the leader is not a voter ends its term once committed', () => {

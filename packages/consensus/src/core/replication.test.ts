@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { CoreHarness, type CoreHarnessOptions, harnessEntry, lanTiming } from '../harness/core-harness.ts';
+import { ack, append, round } from '../testing/core-messages.ts';
 import { createRaftCore } from './core.ts';
-import type { Append, AppendReply, Outgoing } from './messages.ts';
+import type { Append, Outgoing } from './messages.ts';
 
 /** Carries messages between cores until none is left. */
 function exchange(...cores: readonly CoreHarness[]): void {
@@ -16,22 +17,6 @@ function exchange(...cores: readonly CoreHarness[]): void {
   }
 }
 
-const append = (fields: Partial<Append> = {}): Append => ({
-  type: 'append',
-  term: 1,
-  prevIndex: 0,
-  prevTerm: 0,
-  commit: 0,
-  probe: false,
-  entries: [],
-  ...fields,
-});
-const ack = (from: string, match: number, term: number): AppendReply => ({
-  type: 'appendReply',
-  term,
-  match,
-  incarnation: `${from}-1`,
-});
 const leader = (options: CoreHarnessOptions) => new CoreHarness({ role: 'leader', ...options });
 
 describe('figure 7 of the Raft paper', () => {
@@ -132,6 +117,19 @@ describe('a leader', () => {
     const a = leader({ term: 3, log: [1] });
     a.deliver('b', ack('b', 2, 2));
     expect(a.state.commit).toBe(0);
+  });
+
+  it('counts no acknowledgement beyond its own log', () => {
+    const a = leader({ term: 1 });
+    a.deliver('b', ack('b', 2, 1));
+    expect(a.state.commit).toBe(0);
+  });
+
+  it('still counts an acknowledgement after an earlier one has arrived late', () => {
+    const a = leader({ term: 2, log: [1], disk: 'manual' });
+    a.deliver('b', ack('b', 2, 2), ack('b', 1, 2));
+    a.finishWrite();
+    expect(a.state.commit).toBe(2);
   });
 
   it('pipelines appends up to its window, batching what waits', () => {
@@ -287,6 +285,41 @@ describe('a follower', () => {
     const b = new CoreHarness({ id: 'b', term: 1, log: [1, 1], commit: 2 });
     b.deliver('a', append({ term: 2, prevIndex: 1, prevTerm: 1, entries: [harnessEntry(2, 2), harnessEntry(3, 2)] }));
     expect(b.logTerms).toEqual([1, 1, 2]);
+  });
+
+  it('refuses an append that continues another entry than its last committed one', () => {
+    const b = new CoreHarness({ id: 'b', term: 1, log: [1], commit: 1 });
+    b.deliver('a', append({ term: 3, prevIndex: 1, prevTerm: 2, entries: [harnessEntry(2, 3)] }));
+    expect(b.take('a')).toMatchObject([{ type: 'appendRefused', prevIndex: 1 }]);
+    expect(b.logTerms).toEqual([1]);
+  });
+
+  it('takes the new entries of an append that begins within its snapshot', () => {
+    const b = new CoreHarness({ id: 'b', term: 1, snapshot: { index: 3, term: 1 } });
+    b.deliver('a', append({ prevIndex: 1, prevTerm: 1, entries: [2, 3, 4].map((index) => harnessEntry(index, 1)) }));
+    expect(b.take('a').at(-1)).toMatchObject({ type: 'appendReply', match: 4 });
+  });
+
+  it('commits up to the longest append, also if a shorter one has arrived late', () => {
+    const b = new CoreHarness({ id: 'b' });
+    b.deliver('a', append({ entries }), append({ entries: [entries[0]!] }), round({ commit: 2 }));
+    expect(b.state.commit).toBe(2);
+  });
+
+  it('does not acknowledge to a new leader what the previous one has sent', () => {
+    const b = new CoreHarness({ id: 'b', disk: 'manual' });
+    b.deliver('a', append({ entries }));
+    b.deliver('c', round({ term: 2 }));
+    b.finishWrite();
+    b.finishWrite();
+    expect(b.take(undefined, 'appendReply')).toEqual([]);
+  });
+
+  it('keeps no entries while it is muted', () => {
+    const b = new CoreHarness({ id: 'b' });
+    b.step({ kind: 'mute', reason: 'fenced' });
+    b.deliver('a', append({ entries, commit: 2 }));
+    expect([b.log, b.committed]).toEqual([[], []]);
   });
 
   it('answers the leader of an older term with the newer one', () => {

@@ -1,5 +1,7 @@
+import { absentIncarnation } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness, type CoreHarnessOptions, harnessEntry } from '../harness/core-harness.ts';
+import { append, reply, round } from '../testing/core-messages.ts';
 import { encodeConfiguration } from '../wire/configuration.ts';
 import type { Acknowledged, PreVote } from './messages.ts';
 
@@ -64,6 +66,60 @@ describe('the rollback check of a starting server', () => {
     expect(a.take('b', 'witnessQuestion')).toEqual([]);
   });
 
+  it('asks once per election timeout, and when the link to a peer that has not answered comes up', () => {
+    const a = starting([1]);
+    a.advance(0);
+    a.deliver('b', answer(null));
+    a.takeAll();
+    a.advance(499);
+    a.step({ kind: 'link', peer: 'b', up: true });
+    expect(a.takeAll()).toEqual([]);
+    a.advance(1);
+    a.step({ kind: 'link', peer: 'c', up: true });
+    expect(a.take('c', 'witnessQuestion')).toHaveLength(2);
+  });
+
+  it('wakes the server when the wait for the second peer ends, and passes then', () => {
+    const a = starting([1, 3], { witnessWaitMs: 1_250 });
+    a.deliver('b', answer(null));
+    a.advance(1_249);
+    expect([wouldVote(a), a.core.wakeAt()]).toEqual([false, 1_250]);
+    a.advance(1);
+    expect(wouldVote(a)).toBe(true);
+  });
+
+  it('needs the answers of two peers where there are five servers', () => {
+    const a = starting([1, 3], { members: ['a', 'b', 'c', 'd', 'e'] });
+    a.deliver('b', answer(null));
+    a.advance(11_000);
+    expect(wouldVote(a)).toBe(false);
+    a.deliver('c', answer(null));
+    expect(wouldVote(a)).toBe(true);
+  });
+
+  it.each([
+    ['a learner', { id: 'c', voter: false }],
+    ['a server that has never joined', { id: 'c', incarnation: absentIncarnation }],
+  ])('does not wait for %s', (_, c) => {
+    const a = new CoreHarness({ term: 3, log: [{ term: 1, members: ['a', 'b', c] }], isStarting: true });
+    a.deliver('b', answer(null));
+    expect(wouldVote(a)).toBe(true);
+  });
+
+  it('does not ask a peer again because a configuration repeats it, nor a voter that is added afterwards', () => {
+    const a = starting([1]);
+    const adopt = (index: number, members: readonly string[]) => {
+      const entries = [harnessEntry(index, { term: 1, members })];
+      a.deliver('b', append({ term: 3, prevIndex: index - 1, prevTerm: 1, entries }));
+    };
+    a.deliver('b', answer(null));
+    adopt(2, ['a', 'b', 'c']);
+    a.deliver('c', answer(null));
+    adopt(3, ['a', 'b', 'c', 'd']);
+    a.advance(1_000);
+    expect(a.take(undefined, 'witnessQuestion')).toEqual([]);
+  });
+
   it('acknowledges neither appends nor rounds before that: it may have forgotten a newer term', () => {
     const a = starting([1, 3]);
     a.deliver('b', { type: 'round', term: 3, round: 1, commit: 0, acknowledged: [] });
@@ -120,6 +176,52 @@ describe('the rollback check of a starting server', () => {
     }
   });
 
+  it('compares a late answer about the term in which it passed with what is on disk now', () => {
+    const isAlarmedBy = (about: Acknowledged) => {
+      const a = starting([1, 3]);
+      a.deliver('b', answer(null));
+      a.advance(10_000);
+      a.deliver('b', append({ term: 3, prevIndex: 2, prevTerm: 3, entries: [harnessEntry(3, 3)] }));
+      a.deliver('c', answer(about));
+      return a.core.role() === 'learner';
+    };
+    expect([known(3, 3, 3), known(3, 4, 3)].map(isAlarmedBy)).toEqual([false, true]);
+  });
+
+  it('is not alarmed by a late answer about entries that a later leader has replaced', () => {
+    const a = starting([1, 3, 3]);
+    a.deliver('b', answer(null));
+    a.advance(10_000);
+    a.deliver('b', append({ term: 4, prevIndex: 1, prevTerm: 1, entries: [harnessEntry(2, 4)] }));
+    a.deliver('c', answer(known(3, 3, 3)));
+    expect(a.core.role()).toBe('standby');
+  });
+
+  it('is not alarmed by a late answer about an earlier term of this process', () => {
+    const a = starting([1, 3]);
+    a.deliver('b', answer(null));
+    a.advance(10_000);
+    a.deliver('b', append({ term: 4, prevIndex: 2, prevTerm: 3, entries: [harnessEntry(3, 4)] }), round({ term: 5 }));
+    a.advance(1);
+    a.deliver('c', answer(known(4, 3, 4)));
+    expect(a.core.role()).toBe('standby');
+  });
+
+  it('is not fooled by a late answer about an earlier term after it has followed a newer leader', () => {
+    const a = starting([1, 3]);
+    a.deliver('b', round({ term: 4 }), answer(null));
+    a.advance(10_000);
+    a.deliver('c', answer(known(3, 3, 3)));
+    expect(a.core.role()).toBe('learner');
+  });
+
+  it('is not alarmed by an entry within its snapshot, whose term it does not know', () => {
+    const a = new CoreHarness({ term: 3, snapshot: { index: 5, term: 3 }, isStarting: true });
+    a.deliver('b', answer(known(3, 2, 1)));
+    a.deliver('c', answer(known(3, 5, 3)));
+    expect(wouldVote(a)).toBe(true);
+  });
+
   it('waits for nobody when it is alone', () => {
     const a = starting([1], { members: ['a'] });
     a.advance(1);
@@ -146,6 +248,7 @@ describe('the rollback check of a starting server', () => {
     ['less', known(3, 1, 1)],
     ['no more the term of what it has', known(3, 2, 0)],
     ['more, but in an older term: later leaders may have taken that back', known(2, 9, 2)],
+    ['something of another server', { ...known(4, 9, 4), id: 'b' }],
     ['something of another incarnation', { ...known(4, 9, 4), incarnation: 'a-0' }],
   ])('is not alarmed by a peer that knows %s', (_, about) => {
     const a = starting([1, 3]);
@@ -179,6 +282,27 @@ describe('a peer that answers the rollback check', () => {
     expect(b.take('c')).toMatchObject([{ known: about }, { known: null }]);
   });
 
+  const first = { id: 'c', incarnation: 'c-1', term: 2, index: 7, entryTerm: 2 };
+
+  it.each([
+    ['a later entry', { ...first, index: 8 }, true],
+    ['a later term, even with fewer entries', { ...first, term: 3, index: 0, entryTerm: 0 }, true],
+    ['another incarnation, even with fewer entries', { ...first, incarnation: 'c-2', index: 1 }, true],
+    ['an earlier term, even with more entries', { ...first, term: 1, index: 9 }, false],
+    ['the same entry without its term', { ...first, entryTerm: 0 }, false],
+  ])('keeps the newest acknowledgement when it hears of %s', (_, second, isNewer) => {
+    const b = new CoreHarness({ id: 'b' });
+    b.deliver('a', round({ term: 3, acknowledged: [first] }), round({ term: 3, acknowledged: [second] }));
+    b.deliver('c', question(second.incarnation));
+    expect(b.take('c')).toMatchObject([{ known: isNewer ? second : first }]);
+  });
+
+  it('does not take a pre-vote or a rejection as proof of a term on disk', () => {
+    const a = new CoreHarness({ term: 1, log: [1] });
+    a.deliver('b', reply('preVoteReply', 'b'), reply('voteReply', 'b', { granted: false }), question('b-1'));
+    expect(a.take('b')).toMatchObject([{ known: null }]);
+  });
+
   it('as leader knows the acknowledgements directly, and also reports its own disk', () => {
     const a = new CoreHarness({ term: 2, log: [1], role: 'leader' });
     a.deliver('b', { type: 'appendReply', term: 2, match: 2, incarnation: 'b-1' });
@@ -192,7 +316,7 @@ describe('a peer that answers the rollback check', () => {
     });
     a.takeAll();
     a.deliver('b', question('b-1'));
-    expect(a.take('b')).toMatchObject([{ known: { term: 2, index: 2 } }]);
+    expect(a.take('b')).toMatchObject([{ known: { term: 2, index: 2, entryTerm: 2 } }]);
   });
 
   it('does not treat an acknowledged round as an acknowledged write', () => {

@@ -1,15 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { CoreHarness, type CoreHarnessOptions } from '../harness/core-harness.ts';
+import { CoreHarness } from '../harness/core-harness.ts';
+import { activeLeader, append, reply } from '../testing/core-messages.ts';
 import type { RoundReply } from './messages.ts';
-
-/** An active leader of term 2. */
-function activeLeader(options: CoreHarnessOptions = {}): CoreHarness {
-  const a = new CoreHarness({ term: 2, log: [1], commit: 1, role: 'leader', ...options });
-  a.deliver('b', { type: 'appendReply', term: 2, match: 2, incarnation: 'b-1' });
-  expect(a.core.role()).toBe('in-control');
-  a.takeAll();
-  return a;
-}
 
 const ack = (round: number, fields: Partial<RoundReply> = {}): RoundReply => ({
   type: 'roundReply',
@@ -56,6 +48,47 @@ describe('a read barrier', () => {
     expect(a.state.readsThrough).toBe(0);
   });
 
+  it("is not confirmed by another incarnation's acknowledgement after a late message of the configured one", () => {
+    const a = activeLeader();
+    a.read();
+    a.advance(100);
+    a.deliver('b', ack(2, { incarnation: 'b-2' }), ack(1));
+    expect(a.readsThrough).toBe(0);
+  });
+
+  it('stays acknowledged when the reply to an earlier round arrives late', () => {
+    const a = activeLeader({ members: ['a', 'b', 'c', 'd'] });
+    a.deliver('c', { type: 'appendReply', term: 2, match: 2, incarnation: 'c-1' });
+    const round = a.read();
+    a.advance(100);
+    a.deliver('b', ack(2), ack(1));
+    a.deliver('c', ack(2, { incarnation: 'c-1' }));
+    expect(a.readsThrough).toBe(round);
+  });
+
+  it('of a leader that was elected again needs a round of the new term', () => {
+    const a = activeLeader();
+    a.advance(300);
+    a.read();
+    a.advance(100);
+    a.deliver('b', ack(5));
+    expect(a.readsThrough).toBe(5);
+    a.read();
+
+    a.deliver('b', { type: 'newerTerm', term: 3 });
+    a.campaign();
+    a.deliver('b', reply('preVoteReply', 'b', { term: 3, asked: 4 }));
+    a.takeAll();
+    a.deliver('b', reply('voteReply', 'b', { term: 4, asked: 4 }));
+    expect(a.take('b', 'round')).toMatchObject([{ term: 4, round: 1 }]);
+    a.deliver('b', { type: 'appendReply', term: 4, match: 3, incarnation: 'b-1' });
+    const round = a.read();
+    a.advance(100);
+    expect(a.readsThrough).toBeLessThan(round);
+    a.deliver('b', ack(round, { term: 4 }));
+    expect(a.readsThrough).toBe(round);
+  });
+
   it('is not confirmed by an acknowledgement of a round that never began', () => {
     const a = activeLeader();
     a.read();
@@ -95,6 +128,24 @@ describe('a read barrier', () => {
     expect(a.core.ready().readsThrough).toBe(0);
     a.core.step({ kind: 'applied', index: 3 }, a.now + 100);
     expect(a.core.ready().readsThrough).toBe(round);
+  });
+
+  it('that shares its round with an earlier one waits for what was committed in between', () => {
+    const a = activeLeader();
+    a.propose('x');
+    a.read();
+    // The harness would apply the entry at once.
+    const { core } = a;
+    core.step(
+      { kind: 'message', from: 'b', message: { type: 'appendReply', term: 2, match: 3, incarnation: 'b-1' } },
+      0,
+    );
+    const round = core.read(0);
+    core.step({ kind: 'tick' }, 100);
+    core.step({ kind: 'message', from: 'b', message: ack(round) }, 100);
+    expect(core.ready().readsThrough).toBe(0);
+    core.step({ kind: 'applied', index: 3 }, 100);
+    expect(core.ready().readsThrough).toBe(round);
   });
 
   it('is refused until an entry of the own term is committed', () => {
@@ -138,6 +189,24 @@ describe('rounds', () => {
       a.deliver('b', ack(a.state.round));
     }
     expect(a.take('c', 'round').length).toBe(10);
+  });
+
+  it('of an older term are not acknowledged, and commit nothing', () => {
+    const b = new CoreHarness({ id: 'b', term: 3, log: [1] });
+    b.deliver('c', append({ term: 3, prevIndex: 1, prevTerm: 1 }));
+    b.deliver('a', { type: 'round', term: 2, round: 7, commit: 1, acknowledged: [] });
+    expect(b.take('a')).toEqual([{ type: 'newerTerm', term: 3 }]);
+    expect(b.committed).toEqual([]);
+  });
+
+  it('of a single server are not repeated while a read waits for an entry to be applied', () => {
+    const a = activeLeader({ members: ['a'], disk: 'manual' });
+    a.propose('x');
+    // The harness would apply the entry at once.
+    a.core.step({ kind: 'stored', id: a.write!.id }, 0);
+    a.core.read(0);
+    expect(a.core.ready().readsThrough).toBe(0);
+    expect(a.core.wakeAt()).toBe(100);
   });
 
   it('are answered at once, although the disk is busy', () => {

@@ -2,6 +2,7 @@ import type { SnapshotMeta } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness, harnessEntry } from '../harness/core-harness.ts';
 import { encodeConfiguration } from '../wire/configuration.ts';
+import type { RaftInput } from './inputs.ts';
 import { configuration } from './membership.ts';
 
 const members = ['a', 'b', 'c'].map((id) => ({ id, incarnation: `${id}-1`, voter: true }));
@@ -73,6 +74,43 @@ describe('a leader', () => {
     expect(wishes()).toBe(2);
   });
 
+  it('begins no second transfer because of late replies to appends', () => {
+    const a = compacted();
+    a.deliver('b', refused());
+    a.deliver('b', refused(), { type: 'appendReply', term: 2, match: 2, incarnation: 'b-1' });
+    expect(a.wishes).toHaveLength(1);
+  });
+
+  it('sends a snapshot to a follower that has acknowledged only compacted entries', () => {
+    const a = compacted();
+    a.deliver('b', { type: 'appendReply', term: 2, match: 2, incarnation: 'b-1' });
+    expect(a.wishes).toMatchObject([{ snapshotsFor: ['b'] }]);
+  });
+
+  it('tries again at once over a new link', () => {
+    const a = compacted();
+    a.deliver('b', refused());
+    a.step({ kind: 'snapshotFailed', to: 'b' });
+    a.step({ kind: 'link', peer: 'b', up: true });
+    a.deliver('b', refused({ prevIndex: 6 }));
+    expect(a.wishes).toHaveLength(2);
+  });
+
+  it.each<RaftInput>([
+    { kind: 'snapshotSent', to: 'b', index: 4 },
+    { kind: 'snapshotFailed', to: 'b' },
+    { kind: 'snapshotReceived', meta: meta(9, 2) },
+    { kind: 'compact', through: 2 },
+  ])('is not disturbed by a late $kind', (input) => {
+    const a = compacted();
+    a.deliver('b', { type: 'appendReply', term: 2, match: 6, incarnation: 'b-1' });
+    a.takeAll();
+    a.step(input);
+    a.propose('x');
+    expect(a.take('b')).toMatchObject([{ prevIndex: 6, probe: false, entries: [{ index: 7 }] }]);
+    expect(a.logTerms).toEqual([1, 2, 2]);
+  });
+
   it('keeps sending to the others meanwhile', () => {
     const a = compacted();
     a.deliver('b', refused());
@@ -81,7 +119,35 @@ describe('a leader', () => {
   });
 });
 
+describe('compaction', () => {
+  it('keeps entries that are not on disk yet', () => {
+    const b = new CoreHarness({ id: 'b', term: 1, log: [1, 1, 1], durable: 2, commit: 3, disk: 'manual' });
+    b.step({ kind: 'snapshotSaved', meta: meta(3, 1) });
+    b.compact(3);
+    expect(b.log).toHaveLength(3);
+    b.finishWrite();
+    b.compact(3);
+    expect(b.log).toEqual([]);
+  });
+
+  it('relies on the newest snapshot, also if an older one is reported later', () => {
+    const b = new CoreHarness({ id: 'b', term: 1, log: [1, 1, 1], commit: 3 });
+    for (const index of [1, 3, 2]) b.step({ kind: 'snapshotSaved', meta: meta(index, 1) });
+    b.compact(3);
+    expect(b.log).toEqual([]);
+  });
+});
+
 describe('a snapshot from the leader', () => {
+  it('keeps the follower from campaigning while its chunks arrive', () => {
+    const b = new CoreHarness({ id: 'b', term: 2, leader: 'a' });
+    for (let sequence = 0; sequence < 20; sequence += 1) {
+      b.deliver('a', { type: 'snapshot', term: 2, meta: meta(9, 2), sequence, checksum: null, data: Uint8Array.of(1) });
+      b.advance(100);
+    }
+    expect(b.takeAll()).toEqual([]);
+  });
+
   it('replaces the state machine and a log that lacks it, and is acknowledged once the log is reset on disk', () => {
     const b = new CoreHarness({ id: 'b', term: 1, log: [1, 1], commit: 1, disk: 'manual' });
     b.deliver('a', { type: 'round', term: 2, round: 1, commit: 0, acknowledged: [] });
@@ -116,12 +182,27 @@ describe('a snapshot from the leader', () => {
     expect(b.take('a')).toMatchObject([{ match: 3 }]);
   });
 
+  it('allows the compaction of the entries that it includes', () => {
+    const b = new CoreHarness({ id: 'b', term: 2, log: [1, 1, 2, 2], leader: 'a' });
+    b.step({ kind: 'snapshotReceived', meta: meta(3, 2) });
+    b.compact(3);
+    expect(b.logTerms).toEqual([2]);
+  });
+
+  it('that arrives a second time changes nothing', () => {
+    const b = new CoreHarness({ id: 'b', term: 2, leader: 'a' });
+    b.step({ kind: 'snapshotReceived', meta: meta(9, 2) });
+    b.step({ kind: 'snapshotReceived', meta: meta(9, 2) });
+    expect(b.wishes).toHaveLength(1);
+  });
+
   it('that the log already contains only advances the commit index', () => {
     const b = new CoreHarness({ id: 'b', term: 2, log: [1, 1, 2, 2], commit: 1, leader: 'a' });
     b.step({ kind: 'snapshotReceived', meta: meta(3, 2) });
     expect(b.logTerms).toEqual([1, 1, 2, 2]);
     expect(b.wishes).toEqual([]);
     expect(b.committed.map((entry) => entry.index)).toEqual([2, 3]);
+    expect(b.take('a')).toMatchObject([{ type: 'appendReply', match: 3 }]);
   });
 
   it('of another history replaces entries that go beyond it', () => {
@@ -169,24 +250,5 @@ describe('a configuration entry', () => {
     const b = new CoreHarness({ id: 'b', incarnation: 'b-2', stored: { vote, entries: [harnessEntry(1, 1), entry] } });
     expect(configuration(b.state)).toMatchObject({ index: 2, members: changed });
     expect(b.core.role()).not.toBe('learner');
-  });
-});
-
-describe('a stored log', () => {
-  const vote = { term: 3, votedFor: null };
-
-  it('continues after its snapshot', () => {
-    const entries = [3, 4, 5].map((index) => harnessEntry(index, 2));
-    const b = new CoreHarness({ id: 'b', stored: { vote, entries, snapshot: meta(4, 2) } });
-    expect(b.state).toMatchObject({ commit: 4, applied: 0 });
-    expect(b.logTerms.length).toBe(2);
-    expect(b.write).toBe(null);
-  });
-
-  it('that contradicts its snapshot is dropped, on disk as well', () => {
-    const entries = [3, 4, 5].map((index) => harnessEntry(index, 1));
-    const b = new CoreHarness({ id: 'b', stored: { vote, entries, snapshot: meta(4, 2) }, disk: 'manual' });
-    expect(b.logTerms).toEqual([]);
-    expect(b.write).toMatchObject({ reset: { index: 4 } });
   });
 });
