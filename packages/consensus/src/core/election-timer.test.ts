@@ -27,7 +27,7 @@ describe('the election timeout', () => {
   it("is spread over the rank's third of the range", () => {
     const waits = timeouts(at1(), 30);
     const quarters = new Set(waits.map((ms) => Math.floor((4 * (ms - 500)) / (500 / 3))));
-    expect([...quarters].sort()).toEqual([0, 1, 2, 3]);
+    expect(quarters).toEqual(new Set([0, 1, 2, 3]));
   });
 
   it('differs between servers with similar seeds', () => {

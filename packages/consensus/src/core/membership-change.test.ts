@@ -70,6 +70,8 @@ describe('a change of members', () => {
     ['the leader would be no voter', [learner('a'), voter('b'), voter('c')], 'hand control over first'],
     ['the leader would have another incarnation', [voter('a', 2), voter('b'), voter('c')], 'hand control over first'],
     ['a member is listed twice', [...formed, learner('c')], 'listed twice'],
+    ['a voter is repeated', [...formed, voter('c')], 'listed twice'],
+    ['a voter is repeated in place of another', [voter('a'), voter('b'), voter('b')], 'listed twice'],
     ['there are too many', [...formed, ...[...'defghij'].map((id) => learner(id))], '10 members'],
     ['a voter comes that is no learner', [...formed, voter('d')], 'learner first'],
     ['a voter comes back that was not heard', readmitted, 'is not responding with incarnation c-2'],
@@ -148,6 +150,14 @@ describe('a change of members', () => {
     expect([...a.state.peers.keys()]).toEqual(['b']);
     has(a, 'b', 3);
     expect(a.state.commit).toBe(3);
+  });
+
+  it('that removes one of two voters is not committed by the other alone after it has stepped down', () => {
+    const a = activeLeader({ members: ['a', 'b'], disk: 'manual' });
+    change(a, [voter('a')]);
+    a.failWrite('full');
+    a.finishWrite();
+    expect(a.state.commit).toBe(2);
   });
 
   it('that removes one of two voters needs that voter, which gets no messages afterwards', () => {
