@@ -93,6 +93,7 @@ describe('a change of members', () => {
 
   it('is refused unless the server is the active leader', () => {
     expect(change(new CoreHarness({ term: 2, log: [1], leader: 'b' }), formed)).toBe('not-in-control');
+    expect(change(new CoreHarness({ term: 0 }), [voter('a'), voter('b')])).toBe('not-in-control');
     const elected = new CoreHarness({ term: 2, log: [1], role: 'leader' });
     expect(change(elected, [voter('a'), voter('b')])).toBe('not-in-control');
   });

@@ -155,6 +155,7 @@ describe('a read barrier', () => {
 
   it('is refused by every server but the leader', () => {
     expect(new CoreHarness({ term: 2, leader: 'b' }).read()).toBe(0);
+    expect(new CoreHarness({ term: 0 }).read()).toBe(0);
   });
 
   it('starts a round at once if the last is old enough, and shares it among all barriers', () => {
