@@ -1,5 +1,6 @@
 // Keeps one Vitest worker alive, and runs the tests that `worker.mjs` asks for, with one fault switched on.
 import { connect } from 'node:net';
+import { performance } from 'node:perf_hooks';
 import { createInterface } from 'node:readline';
 import { startTests, type Test } from '@vitest/runner';
 import { TestRunner, vi } from 'vitest';
@@ -15,6 +16,7 @@ let deadlineMs = Number.POSITIVE_INFINITY;
 let choices = 0;
 const reached = new Set<number>();
 const takeReached = (): number[] => [...reached].filter((id) => reached.delete(id));
+const fail = (cause: unknown): string => (reply.failure ??= String(cause));
 const checkDeadline = (): boolean => spentMs() > deadlineMs && killProcessGroup();
 
 /** A test reaches a fault only where the fault would change a value. */
@@ -33,13 +35,13 @@ export default class extends TestRunner {
   override onBeforeRunTask(test: Test): Promise<void> {
     reply.reached.push(...takeReached());
     if (request.tests !== undefined) deadlineMs = spentMs() + 1500 + 5 * (request.tests[test.id] ?? 0);
-    if (reply.hasFailed) test.mode = 'skip';
+    if (reply.failure !== undefined) test.mode = 'skip';
     return super.onBeforeRunTask(test);
   }
 
   override onAfterRunTask({ id, result }: Test): void {
     reply.tests.push({ id, ms: result?.duration ?? 0, reached: takeReached() });
-    reply.hasFailed ||= result?.state === 'fail';
+    if (result?.state === 'fail') fail(result.errors?.[0]?.message);
   }
 
   async onBeforeCollect(): Promise<void> {
@@ -48,19 +50,20 @@ export default class extends TestRunner {
     for (const hook of hooks) Reflect.set(this, hook, undefined);
     Object.assign(globalThis, { chooseValue });
     setInterval(checkDeadline, 100);
-    for (const event of ['uncaughtException', 'unhandledRejection']) process.on(event, () => (reply.hasFailed = true));
+    for (const event of ['uncaughtException', 'unhandledRejection']) process.on(event, fail);
     const socket = connect(`${process.env.TMPDIR}/socket`).on('close', killProcessGroup);
     for await (const line of createInterface(socket)) {
       request = JSON.parse(line) as Request;
-      reply = { tests: [], reached: [], hasFailed: false };
+      reply = { tests: [], reached: [] };
       deadlineMs = spentMs() + (request.tests === undefined ? 600_000 : 20_000);
       const testIds = request.tests && Object.keys(request.tests);
       const [file] = await startTests([{ filepath: request.file, testIds }], this);
       reply.reached.push(...takeReached());
+      if (file?.result?.state === 'fail') fail(file.result.errors?.[0]?.message);
       vi.restoreAllMocks();
       await new Promise(setImmediate);
       deadlineMs = Number.POSITIVE_INFINITY;
-      socket.write(`${JSON.stringify({ ...reply, hasFailed: reply.hasFailed || file?.result?.state === 'fail' })}\n`);
+      socket.write(`${JSON.stringify(reply)}\n`);
     }
   }
 }

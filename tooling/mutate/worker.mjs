@@ -9,14 +9,17 @@ import { StepError, stopSignal } from '../workspace/process.mjs';
 
 /** @typedef {{ file: string; fault?: number; tests?: Record<string, number> }} Request `tests` maps ids to usual times. */
 /** @typedef {{ id: string; ms: number; reached: number[] }} TestResult */
-/** @typedef {{ tests: TestResult[]; reached: number[]; hasFailed: boolean }} Reply `reached` is outside any test. */
+/** @typedef {{ tests: TestResult[]; reached: number[]; failure?: string }} Reply `reached` is outside any test. */
+
+/** The failure of a worker that has hung or crashed. */
+export const noAnswer = 'The tests did not finish.';
 
 /** Each process gets 4 GiB of memory, files of 2 GiB and an hour of CPU time, even if this process is killed. */
 const withinLimits = ['-c', 'ulimit -d 4194304; ulimit -f 4194304; ulimit -t 3600; exec "$@"', 'sh'];
 
-/** @param {string} copy Of the repository. @param {string} directory */
-export const startWorker = async (copy, directory) => {
-  const [cwd, TMPDIR] = [join(copy, directory), mkdtempSync(`${copy}-`)];
+/** @param {string} copy @param {string} cwd */
+const startVitest = async (copy, cwd) => {
+  const TMPDIR = mkdtempSync(`${copy}-`);
   const server = createServer().listen(join(TMPDIR, 'socket'));
   const vitest = [join(copy, 'node_modules/.bin/vitest'), 'run', '-c', join(copy, 'tooling/mutate/vitest.config.ts')];
   const args = [...withinLimits, ...vitest, '--tags-filter=!slow', '--maxWorkers=1', '--disableConsoleIntercept'];
@@ -24,21 +27,31 @@ export const startWorker = async (copy, directory) => {
   const exited = once(child, 'exit');
   const [socket] = await Promise.race([once(server, 'connection'), exited.then(() => [])]);
   server.close();
-  if (socket === undefined) throw new StepError(`Vitest did not start in ${directory}.`);
-  const replies = createInterface(socket.on('error', () => {}))[Symbol.asyncIterator]();
-  const stop = async () => {
+  if (socket === undefined) throw new StepError(`Vitest did not start in ${cwd}.`);
+  const kill = async () => {
     await Promise.all([once(spawn('sh', ['-c', `kill -KILL -${child.pid}`], { stdio: 'ignore' }), 'exit'), exited]);
     rmSync(TMPDIR, { recursive: true, force: true, maxRetries: 5 });
   };
-  /** Resolves to `undefined` if the worker hung or crashed. @param {Request} request @returns {Promise<Reply | undefined>} */
+  return { socket, replies: createInterface(socket)[Symbol.asyncIterator](), kill };
+};
+
+/** The process starts with the first `run`, and again after `stop`. @param {string} copy @param {string} directory */
+export const createWorker = (copy, directory) => {
+  /** @type {Awaited<ReturnType<typeof startVitest>> | undefined} */
+  let vitest;
+  const stop = async () => vitest?.kill().then(() => (vitest = undefined));
+  /** @param {Request} request @returns {Promise<Reply>} */
   const run = async (request) => {
     if (stopSignal().aborted) throw new StepError('Interrupted.');
+    vitest ??= await startVitest(copy, join(copy, directory));
     // The worker keeps a much shorter deadline itself, except in an endless loop that passes no fault.
-    const watchdog = setTimeout(stop, request.tests === undefined ? 900_000 : 120_000);
-    socket.write(`${JSON.stringify({ ...request, file: join(cwd, request.file) })}\n`);
-    const { value } = await replies.next().catch(() => ({ value: undefined }));
+    const watchdog = setTimeout(vitest.kill, request.tests === undefined ? 900_000 : 120_000);
+    vitest.socket.write(`${JSON.stringify({ ...request, file: join(copy, directory, request.file) })}\n`);
+    const { value } = await vitest.replies.next().catch(() => ({ value: undefined }));
     clearTimeout(watchdog);
-    return value && JSON.parse(value);
+    if (value !== undefined) return JSON.parse(value);
+    await stop();
+    return { tests: [], reached: [], failure: noAnswer };
   };
   return { run, stop };
 };
