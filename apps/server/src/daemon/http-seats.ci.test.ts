@@ -128,6 +128,7 @@ it.each([
   ['a wrong secret', { secret: 'A'.repeat(43) }, 'REFUSED'],
   ['an epoch that the session never had', { epoch: 9 }, 'SUPERSEDED'],
   ['too many lost requests', { seq: 35 }, 'REFUSED'],
+  ['the number of an earlier request', { seq: 1 }, 'REFUSED'],
   ['no sequence number', { seq: undefined }, 'BAD_MESSAGE'],
 ])('ends no session for a goodbye with %s', async (_, change, code) => {
   expect((await post('goodbye', { ...(await openSession()), ...change })).body).toMatchObject({ code });

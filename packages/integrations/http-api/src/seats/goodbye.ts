@@ -1,9 +1,13 @@
+import { LicError } from '@lic/interfaces';
 import { goodbyeSchema, resumeSchema } from '@lic/protocol';
 import * as z from 'zod';
 import { type Conversation, errorOf } from './conversation.ts';
 
 /** How many of a session's last requests may have been lost with its connection. Each costs a log entry. */
 const lostRequestsMax = 32;
+
+/** A number that an earlier request has used gets that request's answer again. */
+const repeatedAnswers = ['granted', 'queued', 'denied', 'borrowed', 'consumed'] as const;
 
 /** The declaration of the route, in the form of `seatVerbs`. */
 export const goodbyeVerb = {
@@ -25,8 +29,14 @@ export async function goodbye(
   // first number that is accepted is the session's next.
   const lowestSeq = Math.max(1, highestSeq - lostRequestsMax);
   for (let seq = highestSeq; ; seq--) {
-    const reply = await server.ask({ t: 'goodbye', ...envelope, seq, awaited: seq }, 'done', 'error');
+    const request = { t: 'goodbye', ...envelope, seq, awaited: seq } as const;
+    const reply = await server.ask(request, 'done', 'error', ...repeatedAnswers);
     if (reply.t === 'done') return {};
+    if (reply.t !== 'error')
+      throw new LicError(
+        'REFUSED',
+        `Sequence number ${seq} was used by an earlier request. Send the session's next number.`,
+      );
     if (reply.code !== 'REFUSED' || seq === lowestSeq) throw errorOf(reply);
   }
 }

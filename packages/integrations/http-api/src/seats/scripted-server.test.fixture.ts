@@ -15,7 +15,7 @@ export const queueing = (leaseMs: number): Script => ({
 });
 
 /** The server's answer to each type of message. */
-type Script = Partial<Record<ClientMessage['t'], ServerMessage>>;
+type Script = Partial<Record<ClientMessage['t'], ServerMessage | ((message: ClientMessage) => ServerMessage)>>;
 
 /** The plug-in on virtual time, with a server that answers by a script. Requests get the answers in `first` first. */
 export function serverWith(script: Script, first: ServerMessage[] = []) {
@@ -26,7 +26,8 @@ export function serverWith(script: Script, first: ServerMessage[] = []) {
     connection.onFrame((frame) => {
       const message = decodeClientMessage(String(frame));
       seen.messages.push(message);
-      const reply = message.t === 'hello' ? welcome : (first.shift() ?? script[message.t]);
+      const next = message.t === 'hello' ? welcome : (first.shift() ?? script[message.t]);
+      const reply = typeof next === 'function' ? next(message) : next;
       if (reply !== undefined) connection.send(encodeServerMessage(reply));
     });
   });

@@ -70,6 +70,20 @@ it('does not blame an election if another instance may have the seats', async ()
   expect([status, JSON.parse(body.toString())]).toMatchObject([503, { message: 'Elsewhere.', details }]);
 });
 
+it.each([
+  ['NOT_IN_CONTROL', 'A leader election is in progress. Retry the request on any server.'],
+  ['BUSY', 'From the server.'],
+] as const)('explains %s with "%s"', async (code, message) => {
+  const resume = { t: 'error', id: 1, code, message: 'From the server.', retryable: true } as const;
+  const { body } = await serverWith({ resume }).post('renew');
+  expect(JSON.parse(body.toString())).toMatchObject({ code, message });
+});
+
+it('names the missing field of an empty body', async () => {
+  const { body } = await serverWith({}).answer('/api/v1/renew', { method: 'POST' });
+  expect(JSON.parse(body.toString())).toMatchObject({ code: 'BAD_MESSAGE', message: expect.stringContaining('key') });
+});
+
 it('ends the connection at once when a waiting caller has gone', async () => {
   const { world, seen, checkout } = serverWith(queueing(60_000));
   (await checkout()).gone.abort();
