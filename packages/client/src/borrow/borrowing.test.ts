@@ -2,10 +2,11 @@ import { readFileSync } from 'node:fs';
 import { readdir, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { hourMs } from '@lic/interfaces';
+import { ed25519Scheme } from '@lic/core';
+import { hourMs, LicError } from '@lic/interfaces';
 import { protocolLimits } from '@lic/protocol';
 import fc from 'fast-check';
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createClient } from '../client.ts';
 import type { Client } from '../client-interface.ts';
 import { DenialError } from '../errors/errors.ts';
@@ -178,6 +179,19 @@ describe('a client that borrows', () => {
       code: 'BORROW_EXISTS',
       message: expect.stringMatching(/borrowed for host laptop .* Return it first/),
     });
+    expect([store.text, seatsOf(served)]).toEqual([kept, 1]);
+  });
+
+  test("keeps a stored borrow that the platform can't verify, and does not call it damaged", async () => {
+    const served = await serving();
+    const [client, store] = [clientOf(served), delayedStore(served.world)];
+    await served.run(client.borrow('compare', { store, for: hourMs }));
+    const kept = store.text;
+    const unsupported = new LicError('CRYPTO_UNSUPPORTED', 'No Ed25519.');
+    const verify = vi.spyOn(ed25519Scheme, 'verify').mockRejectedValue(unsupported);
+    onTestFinished(() => verify.mockRestore());
+    const again = served.run(client.borrow('compare', { store, for: hourMs }));
+    await expect(again).rejects.toMatchObject({ code: 'CRYPTO_UNSUPPORTED' });
     expect([store.text, seatsOf(served)]).toEqual([kept, 1]);
   });
 

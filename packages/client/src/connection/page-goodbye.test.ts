@@ -21,7 +21,8 @@ async function pageWithSeat() {
       },
       beacon: {
         isConnectionClosed: () => browser.state === 'closed',
-        send: (path: string, body: string) => void beacons.push({ path, ...JSON.parse(body) }),
+        send: (path: string, body: string) =>
+          void beacons.push({ to: connection.remote.address, path, ...JSON.parse(body) }),
         onUnload(listener: () => void) {
           onUnload.add(listener);
           return () => void onUnload.delete(listener);
@@ -61,4 +62,13 @@ test('a page that has lost its connection sends a beacon only when it closes its
   expect(beacons).toEqual([]);
   void client.close();
   expect(beacons).toHaveLength(1);
+});
+
+test('a page that unloads without a close sends its beacon to the last server that it has used', async () => {
+  const { served, beacons, grant, unload } = await pageWithSeat();
+  served.kill(1);
+  served.triad.setLeader(2);
+  await served.run(new Promise((resolve) => grant.on('resumed', resolve)));
+  unload();
+  expect(beacons).toMatchObject([{ to: served.addresses[1], epoch: 2, seq: 2 }]);
 });

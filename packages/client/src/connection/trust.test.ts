@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
+import { ed25519Scheme } from '@lic/core';
+import { LicError } from '@lic/interfaces';
 import type { WelcomeMessage } from '@lic/protocol';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { checkCertificate, vendorTrust } from './trust.ts';
 
 interface Vector {
@@ -23,6 +25,21 @@ it.each(vectors)('a welcome $name: trusted $isTrusted', async ({ vendorKey, nonc
       message: expect.not.stringContaining('..') as string,
     });
 });
+
+it.each(['welcome', 'license'])(
+  "neither trusts nor blames a server whose %s the platform can't verify",
+  async (what) => {
+    const { vendorKey, nonce, welcome } = vectors.find(({ isTrusted }) => isTrusted)!;
+    const verify = vi
+      .spyOn(ed25519Scheme, 'verify')
+      .mockRejectedValue(new LicError('CRYPTO_UNSUPPORTED', 'No Ed25519.'));
+    onTestFinished(() => verify.mockRestore());
+    if (what === 'license') verify.mockResolvedValueOnce(true);
+    const trust = vendorTrust(vendorKey);
+    await expect(trust.check(welcome, welcome, nonce)).rejects.toMatchObject({ code: 'CRYPTO_UNSUPPORTED' });
+    expect(trust.licensesOf(welcome.server.key)).toEqual([]);
+  },
+);
 
 const [own, other] = ['aa'.repeat(32), 'bb'.repeat(32)];
 it.each([

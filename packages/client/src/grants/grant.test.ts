@@ -3,6 +3,7 @@ import { silentLogger } from '@lic/interfaces';
 import { describe, expect, test, vi } from 'vitest';
 import { createClient } from '../client.ts';
 import { servedProduct } from '../testing/product.ts';
+import { deferAcknowledgement } from './grant.ts';
 
 describe('the signal of a grant agrees with holds', () => {
   test.each<[string, (signal: AbortSignal) => void]>([
@@ -59,4 +60,19 @@ test('the logger is warned of a lost seat, and not of a checkin', async () => {
   runtime.work(leaseMs);
   expect(signal.aborted).toBe(true);
   expect(warn.mock.calls).toMatchObject([[expect.any(String), { feature: 'compare', type: 'lost' }]]);
+});
+
+test('a revoked grant with a deferred acknowledgement keeps its seat until its checkin, also after a failover', async () => {
+  const { client, run, triad, world, kill } = await servedProduct();
+  const grant = await run(client.checkout('compare'));
+  deferAcknowledgement(grant);
+  triad.apply({ kind: 'revoke', grants: [grant.id], reason: 'maintenance' });
+  await world.run({ forMs: 50 });
+  kill(1);
+  triad.setLeader(2);
+  await world.run({ forMs: 1_000 });
+  expect([grant.holds, triad.ledger.summary().grants, triad.received.get('resume')]).toEqual([false, 1, 1]);
+  await run(grant.checkin());
+  await world.run({ forMs: 50 });
+  expect(triad.ledger.summary().grants).toBe(0);
 });

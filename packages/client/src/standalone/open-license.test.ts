@@ -460,6 +460,16 @@ describe('refusals', () => {
     expect(await codeOf(start(0, { text }))).toBe('HOST_ID_UNKNOWN');
   });
 
+  test.each([
+    [{ machineId: 'b2' }, 'is for another machine'],
+    [{ unreadable: 'too many open files' }, "can't be identified: too many open files"],
+  ])('a license for a host, on a machine with the facts %j', async (facts, why) => {
+    const { start, store } = await machineWith({});
+    const text = await sign([{}], { hostId: hostBindingOf({ machineId: 'a1' }) });
+    const machine = { ...thisMachine, hostFacts: async () => facts };
+    await expect(start(0, { text, store: { ...store, machine } })).rejects.toThrow(why);
+  });
+
   test('a license for another laptop, but not for this one outside its dock', async () => {
     const { start, store } = await machineWith({});
     const [dock, wifi] = ['3c:fd:fe:00:00:d0', '3c:fd:fe:00:00:f1'];

@@ -19,6 +19,11 @@ it.each([
     { otherLine: 5, kind: 'exclude', subject: 'covered' },
     ['exclude: [{ group: team }]', 'max: [{ user: ann, count: 1 }]'],
   ],
+  [
+    'SUBJECT_EXCLUDED',
+    { otherLine: 5, kind: 'exclude', subject: 'covered' },
+    ['exclude: [{ user: "*" }]', 'max: [{ user: ann, count: 1 }]'],
+  ],
   ['SUBJECT_NOT_INCLUDED', { otherLine: 5 }, ['include: [{ user: bob }]', 'max: [{ user: ann, count: 1 }]']],
   ['LIMIT_REDUNDANT', { otherLine: 6, limit: 1 }, ['max:', '- { group: team, count: 1 }', '- { user: ann, count: 2 }']],
   ['LIMIT_OUT_OF_REACH', { total: 2 }, ['max: [{ user: "*", count: 1 }, { group: team, count: 3 }]']],
@@ -39,6 +44,13 @@ it.each([
   ],
 ])('reports %s with %o', (code, values, rules) => {
   expect(causesOf(...rules)).toEqual([{ code, values }]);
+});
+
+it('accepts reservations that exceed the seats, with a remark', () => {
+  const policy = parsePolicy(
+    'policy: 1\nfeatures: { cad: { reserve: [{ user: ann, count: 3 }, { user: bob, count: 3 }] } }',
+  );
+  expect(checkPolicy(policy, features)).toMatchObject([{ isRemark: true }]);
 });
 
 it('words a cause with the lines of another file', () => {

@@ -1,5 +1,6 @@
+import { LicError } from '@lic/interfaces';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ed25519Scheme } from '#crypto';
 import { createLedger } from '../ledger/create-ledger.ts';
 import { eventArbitrary, RandomRun } from '../ledger/testing/random-run.ts';
@@ -277,4 +278,10 @@ it('passes every line to the callback, also after an error', async () => {
   const { broken } = await check(spliced(2, 1, 'x'), { visit: (record) => seen.push(record?.n) });
   expect(broken).toMatchObject({ code: 'NO_RECORD', line: 3 });
   expect(seen).toEqual([1, 2, undefined, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15]);
+});
+
+it("does not call a license invalid that the platform can't verify", async () => {
+  const verify = vi.spyOn(ed25519Scheme, 'verify').mockRejectedValue(new LicError('CRYPTO_UNSUPPORTED', 'No Ed25519.'));
+  onTestFinished(() => verify.mockRestore());
+  await expect(check(lines)).rejects.toMatchObject({ code: 'CRYPTO_UNSUPPORTED' });
 });

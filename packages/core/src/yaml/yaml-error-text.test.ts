@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { parsePolicy } from '../policy/parse-policy.ts';
 import { parseYaml } from './parse-yaml.ts';
+import { yamlPlaceText } from './yaml-error-text.ts';
 
 function messageOf(parse: () => unknown): string | undefined {
   try {
@@ -29,6 +30,16 @@ it.each([
     expect(message).toContain(`line ${line}: `);
     expect(message).toMatch(expected);
   }
+});
+
+it('marks a quoted line as cut only if it is', () => {
+  const side = 'x'.repeat(40);
+  expect(yamlPlaceText(side + side, 40, 41)).toBe(`See column 41 of "${side}${side}".`);
+  expect(yamlPlaceText(`x${side}${side}x`, 41, 42)).toBe(`See column 42 of "…${side}${side}…".`);
+});
+
+it('points to the lines above an error in an empty line', () => {
+  expect(yamlPlaceText('a: [\n\nb: 1', 5, 1)).toBe('Check the lines above it.');
 });
 
 it('does not quote a file that has secrets', () => {

@@ -9,6 +9,10 @@ const lacking = new LicError('UNKNOWN_FEATURE', 'The feature is not licensed.');
 const foreign = new LicError('SERVER_NOT_TRUSTED', "The servers are another vendor's.", {
   details: { servers: [{ code: 'SERVER_NOT_TRUSTED', vendor: 'other' }] },
 });
+const unverifiable = new LicError('CRYPTO_UNSUPPORTED', "The platform can't verify signatures.", {
+  details: { servers: [{ code: 'CRYPTO_UNSUPPORTED', vendor: 'acme' }] },
+});
+const refusedKey = new LicError('LICENSE_KEY_REVOKED', 'The license key was revoked.');
 
 const outageEndMs = 60_000;
 
@@ -73,11 +77,13 @@ test.for<[string, Entry[], Step<Source>, Partial<Progress<Source>>?]>([
   ['the trial starts without any source', [], startTrial],
   ['a call without a trial ends', [failed(file, lacking)], end, { trial: 'none' }],
   ["the vendor's own servers rule out the trial", [failed(site, lacking)], end],
+  ["so do those that can't be verified", [failed(down, unverifiable)], end],
   ['hosted seats that lack the feature do not', [failed(hosted, lacking)], startTrial],
   ['a trial that has begun goes before postponed servers', [postponed(down)], begunTrial],
   ['an unused trial does not', [postponed(down)], ask(down), unused],
   ['the trial is asked once', [postponed(down), failed(trial, full)], ask(down)],
   ['an answer of other servers spares postponed ones', [postponed(down), failed(site, full)], end],
+  ['a refused license key does not', [postponed(down), failed(hosted, refusedKey)], ask(down), unused],
   ['postponed hosted seats are asked anyway', [postponed(hostedDown), failed(site, full)], ask(hostedDown)],
   ['postponed servers are asked in a row', [failedLast(down, foreign), postponed(alsoDown)], ask(alsoDown)],
   ["another vendor's servers let the trial start at last", [failedLast(down, foreign)], startTrial, unused],

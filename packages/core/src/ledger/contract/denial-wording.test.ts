@@ -15,6 +15,12 @@ it('shows each stored denial and refusal in plain words', async () => {
   await expect(lines.join('')).toMatchFileSnapshot('../testing/shown-denials.txt');
 });
 
+it('keeps the time from which a named seat can be reassigned', () => {
+  const stored =
+    'A seat of "cad" 1.0 is free, but 1 of 1 changes of this month are used: it can go to another user from 2026-07-01T00:00:00.000Z on.';
+  expect(wordedText(stored)).toContain('(1 of 1 used). It can be reassigned from 2026-07-01T00:00:00.000Z.');
+});
+
 it('recognizes the stored denial that blames the queue', () => {
   const stored = ['Others wait for "cad" already.', '2 of 2 seats of "cad" are in use.'];
   expect(stored.map((text) => blamesQueue(wordedText(text)))).toEqual([true, false]);

@@ -50,3 +50,35 @@ it('frees no seat of a named user for others', () => {
   fixture.run({ kind: 'settle', grants });
   expect(newClient(fixture, 'bob').checkout('cad').kind).toBe('denied');
 });
+
+const borrowable = {
+  name: 'cad',
+  count: 9,
+  sharedBy: ['user', 'host'],
+  lingerSeconds: 60,
+  borrow: { longestSeconds: 86_400, countMax: 9 },
+} as const;
+
+it.each<[string, (fixture: LedgerFixture) => unknown, number]>([
+  ['at once', () => {}, 2],
+  [
+    'when the linger ends',
+    (fixture) => {
+      fixture.atMs += 60_000;
+      fixture.run({ kind: 'tick' });
+    },
+    0,
+  ],
+  ['after the feature was removed', (fixture) => fixture.install([{ name: 'cam', count: 1 }]), 0],
+])('tells shared seats from those that linger, for a borrow that is returned %s', (_, happen, lingering) => {
+  const fixture = new LedgerFixture([borrowable]);
+  const ann = fixture.client('ann');
+  const grant = ann.take('cad', { count: 2 });
+  ann.borrow('cad', { count: 3 });
+  const borrows = [...fixture.ledger.grants()].filter(({ state }) => state === 'borrowed').map(({ id }) => id);
+  expect(fixture.ledger.seatsAtEnd?.(borrows)).toEqual({ freed: 1, shared: 2, lingering: 0, assigned: 0 });
+  ann.checkin(grant);
+  happen(fixture);
+  const seats = fixture.ledger.seatsAtEnd?.([...borrows, grant]);
+  expect(seats).toEqual({ freed: 3 - lingering, shared: 0, lingering, assigned: 0 });
+});

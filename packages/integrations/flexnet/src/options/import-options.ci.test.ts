@@ -1,5 +1,5 @@
 import { ruleText } from '@lic/core';
-import { checkPolicy, PolicyLookup, parsePolicy } from '@lic/core/policy-text';
+import { PolicyLookup, parsePolicy } from '@lic/core/policy-text';
 import { describe, expect, it } from 'vitest';
 import { importLicense } from '../license/import-license.ts';
 import { importOptions } from './import-options.ts';
@@ -294,18 +294,6 @@ it('notes reservations that work together differently than in FlexNet', () => {
 });
 
 it.each([
-  [['RESERVE 9 cad GROUP g', 'MAX 4 cad USER ALL_USERS'], 'group g 8'],
-  [['RESERVE 9 cad GROUP g', 'MAX 5 cad GROUP g'], 'group g 5'],
-  [['RESERVE 9 cad GROUP g', 'MAX 7 cad GROUP g', 'MAX 3 cad USER ALL_USERS'], 'group g 6'],
-  [['RESERVE 9 cad USER ann', 'MAX 2 cad USER ann'], 'user ann 2'],
-  [['RESERVE 9 cad HOST n1', 'MAX 3 cad HOST n1'], 'host n1 3'],
-])('keeps as much of a reservation as the limits allow: %j', (lines, rule) => {
-  const { rules, whys } = imported(...lines, 'GROUP g ann bob');
-  expect(rules).toContain(`cad: reserve ${rule}`);
-  expect(whys.match(/reserves \d+ of the \d+/g)).toEqual([`reserves ${rule.at(-1)} of the 9`]);
-});
-
-it.each([
   [4000, (at: number) => `EXCLUDE cad USER ${'u'.repeat(100)}${at}`, /has \d+ characters, but at most 400000/],
   [1001, (at: number) => `EXCLUDE cad USER u${at}*`, /1000/],
 ])('says that the converted policy exceeds a limit, with %i lines', (length, lineAt, limit) => {
@@ -321,35 +309,9 @@ it('says which limit applies in place of one that a policy refuses', () => {
   expect(imported(...lines, 'MAX 1 cad USER ALL_USERS').rules).toContain('cad: max user ann 3');
 });
 
-it("keeps a group's limit that its members can't reach yet, also without a license", () => {
-  const { policy } = importOptions('GROUP g ann\nMAX 1 cad ALL_USERS\nMAX 2 cad GROUP g')!;
-  expect(parsePolicy(policy).rules.map(ruleText)).toContain('cad: max group g 2');
-});
-
-it('keeps rules that have no effect under this license only, and the check accepts them', () => {
-  const small = importLicense('FEATURE cad acme 1.0 permanent 3 SIGN=0')!;
-  const lines = ['MAX 10 cad USER ann', 'BORROW_LOWWATER cad 2', 'MAX_OVERDRAFT cad 1', 'RESERVE 5 cad USER bob'];
-  const { policy, notes } = importOptions(lines.join('\n'), small)!;
-  expect(parsePolicy(policy).rules).toHaveLength(4);
-  expect(checkPolicy(parsePolicy(policy), small.terms.features).filter(({ isRemark }) => isRemark !== true)).toEqual(
-    [],
-  );
-  for (const line of [1, 2, 3, 4])
-    expect(notes).toContainEqual({
-      line,
-      keyword: expect.any(String),
-      why: expect.stringMatching(lines[line - 1]?.startsWith('RESERVE') ? /served first/ : /^no effect in "cad"/),
-    });
-});
-
 it('says once that packages are not known without a license', () => {
   const found = importOptions('EXCLUDE office USER ann\nEXCLUDE cad USER ann')!;
   expect(found.notes).toEqual([{ line: 1, keyword: 'EXCLUDE', why: expect.stringContaining('--license FILE') }]);
-});
-
-it('names the lines of the options file where rules contradict each other', () => {
-  const { whys } = imported('# Who may', 'INCLUDE cad USER ann', 'INCLUDE cad USER bob', 'EXCLUDEALL USER ann');
-  expect(whys).toContain('line 4 excludes the same');
 });
 
 it('accepts an empty options file, and refuses a file of another kind', () => {
