@@ -28,6 +28,8 @@ export interface FormingServer {
   failure: unknown;
   /** The reasons for waiting, in order. */
   readonly reasons: string[];
+  /** The code of the last reason's cause. */
+  cause: string | undefined;
   /** This server's `lic form`. */
   readonly override: FormationOverride;
   abort(): void;
@@ -58,6 +60,7 @@ export async function startForming(options: FormingOptions): Promise<FormingServ
     joined: undefined,
     failure: undefined,
     reasons: [],
+    cause: undefined,
     override,
     abort: () => stopping.abort(),
   };
@@ -74,7 +77,10 @@ export async function startForming(options: FormingOptions): Promise<FormingServ
       isNew: options.isNew ?? true,
       override,
       signal: stopping.signal,
-      onWaiting: (reason) => server.reasons.push(reason),
+      onWaiting: (reason, cause) => {
+        server.reasons.push(reason);
+        server.cause = cause?.code;
+      },
     });
   form().then(
     (joined) => {

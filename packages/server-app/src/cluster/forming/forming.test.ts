@@ -158,6 +158,7 @@ describe('forming', () => {
     expect(triad.servers.get(2)?.reasons.at(-1)).toMatch(
       /^a \(.*PEER_SAYS_UNKNOWN_KEY: .* and b \(.*PEER_SAYS_UNKNOWN_KEY/,
     );
+    expect(triad.server(2).cause).toBe('OTHER');
   });
 
   it('stops when aborted', async () => {
@@ -176,6 +177,7 @@ describe('forming', () => {
     triad.disk(1).isFull = true;
     await triad.world.run({ forMs: 5_000 });
     expect(triad.servers.get(0)?.reasons.at(-1)).toMatch(/^b has not agreed yet/);
+    expect(triad.server(2).cause).toBe('FORMING');
     triad.disk(1).isFull = false;
     await triad.until(() => triad.allJoined());
     expectOneTriad(triad);

@@ -9,8 +9,10 @@ import type { MemberContext } from '../replica/context.ts';
 export interface RivalWatchParts
   extends Pick<
     MemberContext,
-    'runtime' | 'logger' | 'timing' | 'ledger' | 'status' | 'roster' | 'propose' | 'sightings' | 'self' | 'peers'
+    'runtime' | 'logger' | 'timing' | 'ledger' | 'roster' | 'propose' | 'sightings' | 'self'
   > {
+  readonly status: Pick<MemberContext['status'], 'view'>;
+  readonly peers: Pick<MemberContext['peers'], 'peers' | 'isUp' | 'lastContactMs'>;
   /**
    * Raises the ledger version as far as the members of this instance know it. The rival's servers would be waited for
    * in vain.

@@ -41,3 +41,17 @@ it.each([
   const states = { quorum: false, servers: [isolated('birch', code)] };
   for (const about of [aboutTriad, aboutBirch]) expect(sharedLogAdvice(about, states)).toMatch(advice);
 });
+
+it('advises a repair of a fenced server if there is a quorum, and says where else to look', () => {
+  const fenced = { name: 'birch', state: 'fenced' } as Server;
+  expect(sharedLogAdvice(aboutBirch, { quorum: true, servers: [fenced] })).toContain(
+    'run `lic repair birch`. Otherwise, check the log output on birch',
+  );
+  const replaced = isolated('birch', 'SHARED_LOG_REPLACED');
+  expect(sharedLogAdvice(aboutBirch, { quorum: true, servers: [replaced] })).toContain('the original cluster');
+});
+
+it('does not blame the service if no server is cut off from it', () => {
+  const servers = [{ name: 'birch', state: 'learner' } as Server];
+  expect(sharedLogAdvice(aboutBirch, { quorum: true, servers })).toBeUndefined();
+});

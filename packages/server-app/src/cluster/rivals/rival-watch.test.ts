@@ -1,0 +1,173 @@
+import { LedgerFixture } from '@lic/core/internal/testing';
+import { type PeerId, silentLogger } from '@lic/interfaces';
+import { createVirtualWorld } from '@lic/testkit';
+import { describe, expect, it } from 'vitest';
+import type { RivalPriority } from '../peers/rival-priority.ts';
+import { RivalSightings } from '../peers/rival-sightings.ts';
+import { viewIn } from '../replica/server-status.test.fixture.ts';
+import { PeerRoster } from '../roster/peer-roster.ts';
+import { RivalWatch } from './rival-watch.ts';
+
+/** The longest hold of the ledger, and the time after which a silent rival counts as gone. */
+const holdMs = 61_600;
+const goneMs = 10_000;
+const theirs: RivalPriority = { vendor: '', instance: 'other', serial: 1, rank: 3, servedMs: 0, isYielding: false };
+
+/** The server `ash`, which has been up for a while. It has a link to `birch`, and has lost that to `cedar`. */
+async function setUp(feature: { readonly leaseSeconds?: number } = {}) {
+  const world = createVirtualWorld({ seed: 1 });
+  const runtime = world.runtime('ash');
+  const settings = { leaseMs: 1_000 * (feature.leaseSeconds ?? 60), drift: 0.01, marginMs: 1_000 };
+  const fixture = new LedgerFixture([{ name: 'cad', count: 9 }], { settings: { ...settings, allowShortLeases: true } });
+  const roster = new PeerRoster(() => {});
+  roster.licensed(['ash', 'birch', 'cedar'].map((id, at) => ({ id, name: id, rank: at + 1, addresses: [] })));
+  const sightings = new RivalSightings(runtime);
+  const links = new Map<PeerId, 'up' | 'lost' | 'never'>([['cedar', 'lost']]);
+  const link = (peer: PeerId): void => {
+    links.set(peer, 'up');
+    sightings.noteLink(peer);
+  };
+  link('birch');
+  const watch = new RivalWatch({
+    runtime,
+    logger: silentLogger,
+    timing: { roundMs: 100, electionTimeoutMinMs: 500, electionTimeoutMaxMs: 1_000 },
+    self: 'ash',
+    ledger: fixture.ledger,
+    status: { view: () => viewIn('in-control') },
+    roster,
+    sightings,
+    peers: {
+      peers: () => ['birch', 'cedar'],
+      isUp: (peer) => links.get(peer) === 'up',
+      lastContactMs: (peer) => (links.get(peer) === 'never' ? undefined : 0),
+    },
+    propose: async (command) => fixture.run(command),
+    raiseVersion: async () => {},
+  });
+  const pass = (forMs: number) => world.run({ forMs });
+  await pass(1_000_000);
+  let clients = 0;
+  return {
+    watch,
+    links,
+    link,
+    pass,
+    meet(outcome: 'won' | 'lost') {
+      sightings.note('cedar', theirs.instance, theirs);
+      watch.met({ peer: 'cedar', theirs, isLost: outcome === 'lost' });
+      return world.settle();
+    },
+    grants: () => fixture.client(`user${++clients}`).checkout('cad').kind === 'granted',
+    notices: () => watch.notices().map(({ text }) => text),
+  };
+}
+
+describe('an instance that has lost a meeting', () => {
+  it.each([
+    [60, holdMs],
+    [2, goneMs],
+  ])('with leases of %i s grants nothing for %i ms after the last one', async (leaseSeconds, waitMs) => {
+    const { watch, pass, meet, grants } = await setUp({ leaseSeconds });
+    void watch.lead();
+    await meet('lost');
+    await pass(5_000);
+    await meet('lost');
+    await pass(waitMs - 1);
+    expect(grants()).toBe(false);
+    await pass(1);
+    expect(grants()).toBe(true);
+  });
+
+  it('tells the rest of its wait once the rival has missed a meeting', async () => {
+    const { watch, pass, meet } = await setUp();
+    void watch.lead();
+    expect(watch.yielding()).toBeUndefined();
+    await meet('lost');
+    await pass(2_999);
+    expect(watch.yielding()).toEqual({ waitMs: holdMs, leftMs: undefined });
+    await pass(1);
+    expect(watch.yielding()).toEqual({ waitMs: holdMs, leftMs: holdMs - 3_000 });
+  });
+
+  it('stops reporting a rival that has joined it, but still waits for the seats of that rival', async () => {
+    const { watch, link, pass, meet, grants, notices } = await setUp();
+    void watch.lead();
+    await meet('lost');
+    expect(notices()).toEqual([expect.stringMatching(/served by cedar.*denies new checkouts/)]);
+    await pass(1_000);
+    link('cedar');
+    expect(notices()).toEqual([]);
+    expect(watch.yielding()).toEqual({ waitMs: holdMs, leftMs: holdMs - 1_000 });
+    expect(watch.possibleRival()).toBeUndefined();
+    expect(grants()).toBe(false);
+  });
+
+  it('reports a rival that is gone until it grants again', async () => {
+    const { watch, pass, meet, notices } = await setUp();
+    void watch.lead();
+    await meet('lost');
+    await pass(goneMs);
+    expect(notices()).toEqual([expect.stringMatching(/^Another instance was recently granting/)]);
+    await pass(holdMs);
+    expect(notices()).toEqual([]);
+  });
+
+  it('begins its wait again under a new leader, which expects the rival wherever it has no link', async () => {
+    const { watch, pass, meet, grants } = await setUp();
+    void watch.lead();
+    await meet('lost');
+    watch.stop();
+    await pass(2 * holdMs);
+    expect(watch.yielding()).toBeUndefined();
+    void watch.lead();
+    await pass(holdMs - 1);
+    expect([grants(), watch.possibleRival()]).toEqual([false, 'cedar']);
+    await pass(1);
+    expect([grants(), watch.possibleRival()]).toEqual([true, undefined]);
+  });
+});
+
+describe('another instance may hold sessions', () => {
+  it.each([
+    ['has lost a meeting', undefined],
+    ['has made an offer', theirs],
+    ['is too old for meetings', 'unknown'],
+  ] as const)('for one longest hold after it %s', async (_what, offer) => {
+    const { watch, pass, meet, grants } = await setUp();
+    void watch.lead();
+    if (offer === undefined) await meet('won');
+    else watch.answered('cedar', offer);
+    await pass(holdMs - 1);
+    expect([grants(), watch.possibleRival()]).toEqual([true, 'cedar']);
+    await pass(1);
+    expect(watch.possibleRival()).toBeUndefined();
+  });
+
+  it('unless it has no leader', async () => {
+    const { watch } = await setUp();
+    void watch.lead();
+    watch.answered('cedar', 'none');
+    expect(watch.possibleRival()).toBeUndefined();
+  });
+
+  it('in the first 10 s as leader, at a peer that was never reached', async () => {
+    const { watch, links, pass } = await setUp();
+    links.set('birch', 'lost').set('cedar', 'never');
+    void watch.lead();
+    await pass(goneMs - 1);
+    expect(watch.possibleRival()).toBe('cedar');
+    watch.stop();
+    void watch.lead();
+    await pass(1);
+    expect(watch.possibleRival()).toBeUndefined();
+  });
+
+  it('but not at the absent peers of a server that was just recovered', async () => {
+    const { watch, links } = await setUp();
+    links.set('cedar', 'never');
+    watch.recoveredMs = 0;
+    void watch.lead();
+    expect(watch.possibleRival()).toBeUndefined();
+  });
+});
