@@ -40,9 +40,3 @@ export async function startBeside(triad: TestTriad, name: string, { machine = na
   await triad.during(server.start());
   return server;
 }
-
-/** Sends an admin request to the server on `machine`, and returns the answer or the refusal. */
-export async function askAt(triad: TestTriad, machine: string, request: Parameters<TestTriad['admin']>[0]) {
-  const link = await triad.connect({ host: 'admin', to: machine });
-  return link.send({ t: 'admin', id: link.nextId(), token: 'admin-token', request }).wait();
-}

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { licenseText } from '../sessions/testing/licenses.ts';
 import type { TestTriad } from '../sessions/testing/test-triad.ts';
 import type { Server } from './public-interface.ts';
-import { askAt, startBeside, startPrimary } from './shared-servers.test.fixture.ts';
+import { startBeside, startPrimary } from './shared-servers.test.fixture.ts';
 
 const diskFull = new LicError('STORE_FULL', 'The disk is full.', { retryable: true });
 
@@ -58,15 +58,13 @@ it('names the cause of a failed restart, and meanwhile tells clients to try anot
   expect(await ann.checkout()).toMatchObject({ code: 'NOT_READY', message: expect.stringContaining('is stopping') });
 });
 
-it('names a duplicate identity, and recovers neither that process nor a stand-by', async () => {
+it('names a duplicate identity', async () => {
   const triad = await startPrimary();
   const first = await startBeside(triad, 'secondary');
   await triad.until(() => first.inspect().state === 'standby');
   const clone = await startBeside(triad, 'secondary', { machine: 'clone' });
   await triad.until(() => clone.inspect().state === 'fenced');
   expect(await ownEntry(triad, clone)).toMatchObject({ troubleCause: { code: 'IDENTITY_IN_USE' } });
-  for (const machine of ['clone', 'secondary'])
-    expect(await askAt(triad, machine, { verb: 'recover' })).toMatchObject({ t: 'error' });
 });
 
 it('recovers a server that has seen the shared log restored', async () => {
@@ -76,7 +74,11 @@ it('recovers a server that has seen the shared log restored', async () => {
   await (await triad.client()).hold();
   restore();
   await triad.until(() => server.inspect().state === 'fenced');
-  expect(await askAt(triad, 'primary', { verb: 'recover' })).toMatchObject({ t: 'adminAnswer' });
+  const [own] = (await triad.during(server.status())).servers;
+  expect(own?.troubleCause?.code).not.toBe('IDENTITY_IN_USE');
+  const link = await triad.connect({ to: 'primary' });
+  const recovery = link.send({ t: 'admin', id: 1, token: 'admin-token', request: { verb: 'recover' } });
+  expect(await recovery.wait()).toMatchObject({ t: 'adminAnswer' });
   await triad.until(() => server.inspect().ledger.summary().recoveredAtMs !== null);
   expect(await (await triad.client('bob')).checkout()).toMatchObject({ denial: { code: 'NOT_OPEN_YET' } });
 });

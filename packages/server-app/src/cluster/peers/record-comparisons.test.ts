@@ -5,7 +5,7 @@ import { createMemoryNetwork, createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';
 import { consumptionLimits, firstConsumptions } from './first-consumptions.ts';
 import { makeMembers, startPeers } from './peer-triad.test.fixture.ts';
-import { RecordComparisons } from './record-comparisons.ts';
+import { type Fork, RecordComparisons } from './record-comparisons.ts';
 import type { RivalHandler } from './rival-exchange.ts';
 
 const { inAnswerMax, comparedMax } = consumptionLimits;
@@ -107,7 +107,9 @@ it('compares over the network, and both sides see the offer of the other', async
     return { ...server, id };
   };
   const [b, a] = [await start(1, 'b'), await start(0, 'a')];
-  const [fork] = await Promise.all([a.comparisons.compareWith(b.id), world.run({ forMs: timing.roundMs })]);
+  let fork: Fork | undefined;
+  void a.comparisons.compareWith(b.id).then((found) => (fork = found));
+  await world.run({ forMs: 2 * timing.roundMs, until: () => fork !== undefined });
   expect(fork).toMatchObject({ low: 2, consumptions: b.ownConsumptions() });
   expect([...seen]).toEqual([`b sees "none" of ${'a'.repeat(22)}`, `a sees "unknown" of ${'b'.repeat(22)}`]);
 });

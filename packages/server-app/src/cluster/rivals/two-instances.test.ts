@@ -78,9 +78,15 @@ it('a leader describes its instance in each offer, and reports a rival only unti
     (await triad.during(triad.leader.server.status())).noticeDetails?.map(({ code }) => code);
   await triad.during(peers.stop());
   triad.network.killHost('tertiary');
-  expect(await noticeCodes()).toContain('OTHER_INSTANCE');
+  // A change of another link says nothing about the rival, so the wait for its seats has not begun.
+  triad.network.resetAll('primary', 'secondary');
+  await triad.pass();
+  const beforeJoining = await noticeCodes();
+  expect(beforeJoining).toContain('OTHER_INSTANCE');
+  expect(beforeJoining).not.toContain('CHECKOUTS_CLOSED');
   const joined = await startBeside(triad, 'tertiary');
   await triad.until(() => joined.inspect().state === 'standby');
-  expect(await noticeCodes()).not.toContain('OTHER_INSTANCE');
-  expect(await noticeCodes()).toContain('CHECKOUTS_CLOSED');
+  const afterJoining = await noticeCodes();
+  expect(afterJoining).not.toContain('OTHER_INSTANCE');
+  expect(afterJoining).toContain('CHECKOUTS_CLOSED');
 });
