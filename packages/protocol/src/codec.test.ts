@@ -76,6 +76,20 @@ describe('the codec', () => {
     expect(decodeClientMessage(`${' '.repeat(most)}{"t":"status","id":1}`)).toEqual({ t: 'status', id: 1 });
   });
 
+  test('refuses a long message of a client that is nested deeply or has very many parts, before it parses', () => {
+    const { messageDepthMax, messagePartsMax } = protocolLimits;
+    const limitOf = (text: string) => failureOf(() => decodeClientMessage(text)).details.limit;
+    expect(limitOf('['.repeat(messageDepthMax + 1).padEnd(messagePartsMax))).toBe(messageDepthMax);
+    expect(limitOf(`[${','.repeat(messagePartsMax)}`)).toBe(messagePartsMax);
+  });
+
+  test('mentions a field only if the fault is in one', () => {
+    expect(failureOf(() => decodeClientMessage(JSON.stringify({ ...checkout, count: 0 }))).message).toContain(
+      '"count"',
+    );
+    expect(failureOf(() => decodeClientMessage('17')).message).not.toContain('Field');
+  });
+
   test('reads the sender from the beginning of a long admin message, and of no other message', () => {
     const { messageBytesMax, reloadBytesMax } = protocolLimits;
     const reload = (token: string, license: string) =>

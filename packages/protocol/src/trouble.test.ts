@@ -12,6 +12,7 @@ test('the cause decides, whatever the sentence says', () => {
   expect(isDiskFull({ trouble: 'No space left', troubleCause: { code: 'OTHER' } })).toBe(false);
   const troubleCause = { code: 'DISK_FAILED', values: { reason: 'noSpace' } };
   expect(isDiskFull({ trouble: 'Reworded.', troubleCause })).toBe(true);
+  expect(isDiskFull({ trouble: 'Reworded.', troubleCause: { ...troubleCause, code: 'LOG_DAMAGED' } })).toBe(false);
 });
 
 test.each(['FLOODED', 'constructor'])('the unknown code %s parses, and counts as OTHER', (code) => {

@@ -55,7 +55,7 @@ export function joiningSteps(situation: TriadSituation, kept: InstanceSituation)
     const reached = kept.serving.find((member) => !isCut(situation, name, member));
     const step: Step = { ...rejoin, server: name, other: reached ?? other, why: 'otherInstance' };
     // This server has just met both, so only a link between the two others can be known to have failed.
-    const needsLink = reached === undefined && isCut(situation, name, other) && ![name, other].includes(self);
+    const needsLink = reached === undefined && ![name, other].includes(self);
     return needsLink
       ? [{ action: 'reconnect', server: other, other: name, why: 'linkFailed', heardBy: self }, step]
       : [step];
@@ -89,10 +89,7 @@ function isCut({ servers }: TriadSituation, one: string, other: string): boolean
 
 /** Instances with equally old recoveries are ordered by the number of their running servers, and then by rank. */
 function newestFirst({ servers, own, others }: TriadSituation): readonly InstanceSituation[] {
-  const rankOf = ({ running }: InstanceSituation): number => {
-    const at = servers.findIndex(({ name }) => running.includes(name));
-    return at < 0 ? servers.length : at;
-  };
+  const rankOf = ({ running }: InstanceSituation): number => servers.findIndex(({ name }) => running.includes(name));
   return [own, ...others].sort(
     (a, b) => recoveryOrderOf(b) - recoveryOrderOf(a) || b.running.length - a.running.length || rankOf(a) - rankOf(b),
   );

@@ -59,6 +59,23 @@ describe('within one instance', () => {
     ['one is being resynced', triad(leader, empty, standby), ['wait birch (catchingUp)']],
     ['one is empty, and there is no leader', triad(isolated, empty, down), ['start cedar (unreachable)']],
     ['two are empty', triad(empty, isolated, empty), ['recover birch (onlyData)']],
+    [
+      'two are empty, and the third campaigns',
+      triad(empty, empty, { state: 'candidate' }),
+      ['recover cedar (onlyData)'],
+    ],
+    ['two are empty, and the third is down', triad(empty, down, empty), ['start birch (unreachable)']],
+    ['all are empty', triad(empty, empty, empty), []],
+    [
+      'one log is damaged, and one is empty',
+      triad(empty, damaged, isolated),
+      ['recover cedar (onlyCompleteLog)', 'rejoin birch cedar (logDamaged)'],
+    ],
+    [
+      'two logs are outdated, and one of their servers is fenced',
+      triad({ ...outdated, state: 'fenced' }, outdated, isolated),
+      ['recover cedar (onlyCompleteLog)'],
+    ],
     ['a disk has failed', triad(leader, diskFailed, standby), ['repair birch (diskFailed)']],
     ['a log is damaged', triad(leader, damaged, standby), ['repair birch (needsResync)']],
     [
@@ -162,6 +179,11 @@ describe('after the recovery of cedar', () => {
       ['recover cedar (noLeader)'],
     ],
     [
+      'the link to the silent cedar has a fault',
+      seenBy('ash', [old('ash', 'birch'), recovered({ running: [], serving: [] })], { cedar: linkFault }),
+      ['reconnect cedar ash (linkFault)'],
+    ],
+    [
       'only the link to the last old server has a fault',
       seenBy('cedar', [instance(['birch', 'cedar'], { recoveredAtMs })], { ash: linkFault }),
       ['reconnect ash cedar (linkFault)', 'rejoin ash birch (notJoined)'],
@@ -233,6 +255,16 @@ describe('the steps that follow', () => {
       afterRejoin(triad({ state: 'forming' }, leader, standby), 'birch'),
       ['wait ash (catchingUp)'],
     ],
+    [
+      'the rejoin of the recovered server to an instance that yields',
+      afterRejoin(seenBy('cedar', [{ ...old('ash', 'birch'), yielding: { waitMs: 1 } }, recovered()]), 'birch'),
+      ['wait cedar (catchingUp)', 'wait ash (yielding)'],
+    ],
+    [
+      'the rejoin of a server that was resyncing its partner',
+      afterRejoin(seenBy('ash', split, { birch: empty }), 'cedar'),
+      ['wait ash (catchingUp)', 'rejoin birch cedar (otherInstance)'],
+    ],
     ['a resync', afterRepair(triad(damaged, leader, standby)), ['wait ash (catchingUp)']],
     [
       'the resync of another history',
@@ -241,11 +273,30 @@ describe('the steps that follow', () => {
     ],
     ['the reopening of a log', afterRepair(triad(diskFailed, leader, standby)), []],
     [
+      'the reopening of a log on a full disk',
+      afterRepair(triad({ ...isolated, trouble: 'DISK_FULL' }, leader, standby)),
+      [],
+    ],
+    [
+      'the reopening of the only complete log',
+      afterRepair(triad(diskFailed, outdated, outdated)),
+      ['recover ash (onlyCompleteLog)'],
+    ],
+    [
+      'the resync of another history without a leader',
+      afterRepair({ ...triad({ state: 'fenced' }, isolated, isolated), history: diverged }),
+      [],
+    ],
+    [
       'the reopening of a log that completes a quorum',
       afterRepair(triad(diskFailed, damaged, isolated)),
       ['repair birch (needsResync)'],
     ],
   ])('%s', expectSteps);
+
+  it('the reopening of a log beside a leader lets the third server resync at once', () => {
+    expect(textOf(afterRepair(triad(diskFailed, leader, damaged)))).toMatch(/^Run `lic repair cedar`/);
+  });
 });
 
 it('quotes names in commands, and numbers each alternative from 1', () => {

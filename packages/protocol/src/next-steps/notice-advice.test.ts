@@ -14,6 +14,7 @@ import {
   leader,
   names,
   old,
+  outdated,
   recovered,
   seenBy,
   standby,
@@ -35,6 +36,9 @@ const sides = [
   { names: ['birch', 'cedar'], hasQuorum: true },
 ];
 const diverged: TriadSituation = { ...triad(isolated, leader, standby), history: { kind: 'diverged', sides } };
+const linkFault = { ...down, hasLinkFault: true };
+const oneDown = triad(leader, standby, down);
+const otherInstance = notice('OTHER_INSTANCE', '');
 
 describe('a notice keeps its own advice', () => {
   it.each<Case>([
@@ -45,6 +49,27 @@ describe('a notice keeps its own advice', () => {
     ['for a full disk of a server that has to rejoin', about('ash', 'DISK_FULL'), loneOld],
     ['for a full disk of a server that has to be recovered', about('cedar', 'DISK_FULL'), onlyCompleteLog],
     ['for a full disk of a server with another history', about('ash', 'DISK_FULL'), diverged],
+    ['without a quorum, if a link has a fault', noQuorum, triad(isolated, linkFault, down)],
+    ['without a quorum, if a disk has failed', noQuorum, triad(diskFailed, isolated, down)],
+    ['without a quorum, if a resync has to wait', noQuorum, triad(damaged, isolated, down)],
+    ['for another instance, if no step joins it', otherInstance, oneDown],
+    ['for the link to another instance, if no step joins it', refused('OTHER_INSTANCE'), oneDown],
+    ['for a trouble that no step ends', about('ash', 'SERVER_TROUBLE'), oneDown],
+    [
+      'for a member that is down while an old server has to rejoin',
+      about('birch', 'SERVER_LOST'),
+      seenBy('cedar', [recovered({ members: ['birch', 'cedar'] })]),
+    ],
+    [
+      'for a server that is down while the logs differ',
+      about('cedar', 'SERVER_LOST'),
+      { ...triad(isolated, leader, down), history: diverged.history },
+    ],
+    [
+      'for closed checkouts, if only one of two alternatives has a wait',
+      notice('CHECKOUTS_CLOSED', ''),
+      seenBy('ash', [old('ash', 'birch'), recovered({ yielding: { waitMs: 1 } })]),
+    ],
     ['if the steps are not its remedy', about('ash', 'CLOCK_OFF'), loneOld],
   ])('%s', (_, one, situation) => {
     expect(withNextSteps(one, nextSteps(situation))).toEqual(one);
@@ -54,7 +79,15 @@ describe('a notice keeps its own advice', () => {
 describe('a notice refers to all steps', () => {
   it.each<Case>([
     ['without a quorum beside another instance', noQuorum, loneOld],
-    ['for another instance', notice('OTHER_INSTANCE', ''), loneOld],
+    ['for another instance', otherInstance, loneOld],
+    ['for another instance whose servers all run', otherInstance, seenBy('ash', [old('ash', 'birch'), recovered()])],
+    ['for another instance whose servers have stopped', otherInstance, seenBy('cedar', [recovered()])],
+    ['for a trouble of a server that has to rejoin', about('ash', 'SERVER_TROUBLE'), loneOld],
+    [
+      'for an old server that is down, if the link to the other one has a fault',
+      about('birch', 'SERVER_LOST'),
+      seenBy('cedar', [recovered()], { ash: linkFault }),
+    ],
     ['for the link to another instance', refused('OTHER_INSTANCE'), loneOld],
     ['for an old server that is down', about('birch', 'SERVER_LOST'), loneOld],
     ['for a running server of the instance to keep', about('cedar', 'SERVER_LOST'), loneOld],
@@ -84,6 +117,38 @@ describe('a notice has one step as its advice', () => {
       /^Once the disk/,
     ],
     ['for the wait after yielding', notice('CHECKOUTS_CLOSED', ''), yielding, /restarts this wait/],
+    ['for the instance that this one has yielded to', otherInstance, yielding, /restarts this wait/],
+    [
+      'for a newer instance that is silent',
+      otherInstance,
+      seenBy('ash', [old('ash', 'birch'), recovered({ running: [], serving: [] })]),
+      /^Start cedar/,
+    ],
+    [
+      'for a newer instance without a leader',
+      otherInstance,
+      seenBy('ash', [old('ash'), instance(['birch', 'cedar'], { serving: [] })]),
+      /^Wait until birch has a leader/,
+    ],
+    [
+      'for a failed link beside a failed disk',
+      about('birch', 'SERVER_LOST'),
+      triad(diskFailed, { ...down, heardBy: 'cedar' }, isolated),
+      /^Restore the link/,
+    ],
+    ['for a failed disk', about('ash', 'SERVER_TROUBLE'), triad(diskFailed, down, down), /`lic repair ash`/],
+    [
+      'for an older copy beside the only complete log',
+      about('ash', 'SERVER_TROUBLE'),
+      triad(outdated, outdated, isolated),
+      /`lic recover cedar`/,
+    ],
+    [
+      "for an older copy beside the newest server, which can't be elected",
+      about('ash', 'SERVER_TROUBLE'),
+      { ...triad(outdated, isolated, isolated), history: { kind: 'unelected', newest: 'birch' } },
+      /`lic recover birch`/,
+    ],
   ])('%s', (_, one, situation, advice) => {
     expect(withNextSteps(one, nextSteps(situation))).toEqual({ ...one, advice: expect.stringMatching(advice) });
   });
@@ -91,7 +156,7 @@ describe('a notice has one step as its advice', () => {
 
 it('keeps the remedy of a faulty link in front of the steps', () => {
   const lost = noticeAt('ash', notice('SERVER_LOST', '', { advice: 'Correct the certificate.' }));
-  const situation = seenBy('cedar', [instance(['birch', 'cedar'])], { ash: { ...down, hasLinkFault: true } });
+  const situation = seenBy('cedar', [instance(['birch', 'cedar'])], { ash: linkFault });
   expect(withNextSteps(lost, nextSteps(situation)).advice).toMatch(
     /^Correct the certificate\. On ash, run `lic repair/,
   );
