@@ -15,6 +15,14 @@ it('limits pending dry runs, and lets an apply pass them', async () => {
   await expect(reviewer.readForCheck(request)).resolves.toMatchObject({ errors: [] });
 });
 
+it('accepts a rule for a feature that has expired, with a remark on its line', async () => {
+  const text = 'policy: 1\nfeatures:\n  cad: { idle: 1h }\n  cam: { idle: 1h }';
+  const cad = { name: 'cad', version: '1.0', count: 1 };
+  const features = [cad, { ...cad, name: 'cam', expiresAt: '2020-01-01T00:00:00Z' }];
+  const reviewed = await reviewer.readForCheck({ text, features, timeMs: Date.UTC(2026, 0) });
+  expect(reviewed).toMatchObject({ errors: [], remarks: [{ line: 4 }] });
+});
+
 it('refuses a policy that no log entry can hold, and takes the same users as a group', { tags: 'slow' }, async () => {
   const name = 'f'.repeat(64);
   const users = Array.from({ length: 11_000 }, (_, at) => `u${at}`);

@@ -1,4 +1,5 @@
 import type { GrantView } from '@lic/core';
+import { LedgerFixture } from '@lic/core/internal/testing';
 import type { Query } from '@lic/protocol';
 import { expect, it } from 'vitest';
 import { publicAnswer } from './public-answers.ts';
@@ -18,9 +19,9 @@ const ledgerWith = (grants: readonly GrantView[]) => ({
 function pageOf(
   grants: readonly GrantView[],
   query: Omit<Query<'grants'>, 'verb'>,
-  { role = null, seesNames = true, activity }: Partial<Reader & Pick<GrantSources, 'activity'>> = {},
+  { role = null, seesNames = true, activity, ledger = ledgerWith(grants) }: Partial<Reader & GrantSources> = {},
 ) {
-  const work = grantPage({ ledger: ledgerWith(grants), activity }, { verb: 'grants', ...query }, { role, seesNames });
+  const work = grantPage({ ledger, activity }, { verb: 'grants', ...query }, { role, seesNames });
   for (let steps = 1; ; steps++) {
     const step = work.next();
     if (step.done === true) return { ...step.value, steps };
@@ -82,4 +83,14 @@ it('reveals masked names and groups neither by a filter nor by an order', () => 
   expect(pageOf(grants, { user: 'user-g3' }, { seesNames: false }).total).toBe(0);
   for (const sort of ['user', '-host', 'group'] as const)
     expect(idsOf(pageOf(grants, { sort }, { seesNames: false }))).toEqual(['g2', 'g3', 'g1']);
+});
+
+it('says of a shared seat that it would stay in use without its grant', () => {
+  const fixture = new LedgerFixture([
+    { name: 'cad', count: 1, sharedBy: ['user'] },
+    { name: 'cam', count: 1 },
+  ]);
+  for (const [at, feature] of ['cad', 'cad', 'cam'].entries()) fixture.client(`c${at}`, { user: 'ann' }).take(feature);
+  const kept = { shared: 1, lingering: 0, assigned: 0 };
+  expect(pageOf([], {}, { ledger: fixture.ledger }).rows.map((row) => row.kept)).toEqual([kept, kept, undefined]);
 });

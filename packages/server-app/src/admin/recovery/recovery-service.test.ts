@@ -1,10 +1,11 @@
-import { silentLogger } from '@lic/interfaces';
+import { LicError, silentLogger } from '@lic/interfaces';
+import type { NextStep } from '@lic/protocol';
 import { oneInstance, type TriadSituation } from '@lic/protocol/internal';
-import { expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { PeerCalls } from '../../cluster/peers/peer-calls.ts';
 import { Departures } from '../../cluster/replica/departures.ts';
 import { checkResync } from './recovery-checks.ts';
-import { partsOfAsh } from './recovery-parts.test.fixture.ts';
+import { cedar, partsOfAsh } from './recovery-parts.test.fixture.ts';
 import { RecoveryService } from './recovery-service.ts';
 import type { RecoveryVerbs } from './recovery-verbs.ts';
 
@@ -15,23 +16,24 @@ function startService(names = ['ash', 'birch', 'cedar']) {
   const handlers = new Map<string, Parameters<PeerCalls['handle']>[1]>();
   const calls: PeerCalls = { ...ash.calls, handle: (method, handler) => void handlers.set(method, handler) };
   const rejoin = vi.fn<RecoveryVerbs['rejoin']>();
-  const repair: RecoveryVerbs['repair'] = async ({ name, others, stepsAfterRepair }) => {
+  const repair = vi.fn<RecoveryVerbs['repair']>(async ({ name, others, stepsAfterRepair }) => {
     const nextSteps = await stepsAfterRepair();
     checkResync(name, await others());
     return { message: '', result: { nextSteps } };
-  };
+  });
+  const recover = vi.fn<RecoveryVerbs['recover']>();
   const situation = vi.fn<() => Promise<TriadSituation | undefined>>();
   const service = new RecoveryService({
     ...ash,
     calls,
     logger: silentLogger,
     roster: { ...ash.roster, servers },
-    verbs: { rejoin, repair, recover: vi.fn(), form: vi.fn() },
+    verbs: { rejoin, repair, recover, form: vi.fn() },
     departures: new Departures({ ...ash, calls, roster: { voters: names } }),
     situation,
     keepProcess: vi.fn(),
   });
-  return { service, handlers, rejoin, situation };
+  return { service, handlers, rejoin, repair, recover, situation };
 }
 
 it('does not let a peer make this server give up its data', async () => {
@@ -80,4 +82,47 @@ it('refers a single server to `lic recover` if its trouble has no next step', as
   const { service, situation } = startService(['ash']);
   situation.mockResolvedValue(oneInstance([{ name: 'ash', state: 'forming', trouble: 'OTHER' }]));
   await expect(service.run({ verb: 'repair' })).rejects.toThrow(/only copy of the data\. .*`lic recover`/);
+});
+
+describe('the steps after a command', () => {
+  const damaged = oneInstance([
+    { name: 'ash', state: 'learner', trouble: 'LOG_DAMAGED' },
+    { name: 'birch', state: 'standby' },
+    { name: 'cedar', state: 'in-control' },
+  ]);
+
+  it.each([
+    ['follow from its outcome', damaged, [{ action: 'wait', server: 'ash', why: 'catchingUp' }]],
+    ['are empty on a shared log', undefined, []],
+  ])('%s', async (_, now, nextSteps) => {
+    const { service, rejoin, repair, situation } = startService();
+    situation.mockResolvedValue(now);
+    const outcomeOf = async (steps: Promise<NextStep[]>) => ({ message: '', result: { nextSteps: await steps } });
+    rejoin.mockImplementation(({ stepsAfter }) => outcomeOf(stepsAfter({ server: cedar, instance: 'new' })));
+    repair.mockImplementation(({ stepsAfterRepair }) => outcomeOf(stepsAfterRepair()));
+    expect(await service.rejoin({ verb: 'rejoin', join: 'cedar' }, vi.fn())).toMatchObject({ result: { nextSteps } });
+    expect(await service.run({ verb: 'repair' })).toMatchObject({ result: { nextSteps } });
+  });
+});
+
+describe('a refusal gets no advice', () => {
+  const alone = oneInstance([
+    { name: 'ash', state: 'isolated' },
+    { name: 'birch', state: 'unreachable' },
+  ]);
+
+  it.each([
+    ['if it does not depend on the other servers', new LicError('RECOVER_NOT_POSSIBLE', 'No data.'), alone],
+    ['if it is an unexpected error', new Error('Failed.'), alone],
+    [
+      'to recover if a recovery is what was refused',
+      new LicError('RECOVER_NOT_NEEDED', 'There is a quorum.', { details: { others: [] } }),
+      undefined,
+    ],
+  ])('%s', async (_, refusal, now) => {
+    const { service, recover, situation } = startService();
+    situation.mockResolvedValue(now);
+    recover.mockRejectedValue(refusal);
+    await expect(service.run({ verb: 'recover' })).rejects.toBe(refusal);
+  });
 });

@@ -1,8 +1,10 @@
 import type { GrantView } from '@lic/core';
+import { absentIncarnation } from '@lic/interfaces';
 import type { ServerState } from '@lic/protocol';
 import { expect, it, vi } from 'vitest';
-import type { ForkSearch } from '../../cluster/peers/fork-search.ts';
-import { viewIn } from '../../cluster/replica/server-status.test.fixture.ts';
+import { firstConsumptions } from '../../cluster/peers/first-consumptions.ts';
+import type { Fork } from '../../cluster/peers/record-comparisons.ts';
+import { consensusIn, viewIn } from '../../cluster/replica/server-status.test.fixture.ts';
 import { givenUpLines } from './given-up-lines.ts';
 import { cedar, partsOfAsh } from './recovery-parts.test.fixture.ts';
 import { findGivenUp, type RejoinPreviewParts } from './rejoin-preview.ts';
@@ -32,7 +34,7 @@ interface Server {
 }
 
 /** The preview of a server whose comparison has this outcome. */
-function givenUpAfter(fork: ForkSearch | undefined, { usage, state = 'in-control', grants = [] }: Server = {}) {
+function givenUpAfter(fork: Fork | undefined, { usage, state = 'in-control', grants = [] }: Server = {}) {
   const parts: RejoinPreviewParts = {
     ...partsOfAsh(),
     ledger: { grants: () => grants.values() },
@@ -136,4 +138,47 @@ it('does not claim that units were listed before, since the other server may hav
   const givenUp = { ...(await givenUpAfter(sharedFork)), consumed, listedBefore: 'yes' as const };
   const text = givenUpLines(givenUp, { server: 'ash', join: 'cedar' }).join('\n');
   expect(text).toMatch(/Don't record them a second time.* unless it had lost its data/s);
+});
+
+it('leaves out a consumption that the other instance has counted too', async () => {
+  const head = { at: '2027-01-01T00:00:00.000Z', hash: '0'.repeat(64), kind: 'consumed', host: 'desk' };
+  const units = { feature: 'render', version: '1.0', left: 90 };
+  const lineOf = (n: number, count: number) => JSON.stringify({ n, ...head, user: 'ann', ...units, count });
+  const usage = { read: async () => ({ first: 1, records: 12, lines: [lineOf(11, 2), lineOf(12, 7)] }) };
+  const consumptions = firstConsumptions([lineOf(11, 2)]);
+  expect((await givenUpAfter({ ...sharedFork, consumptions }, { usage })).consumed?.first).toEqual(['render 1.0: 7']);
+});
+
+it.each<[string, string[], Record<string, string>, string | undefined]>([
+  ['no other server has joined its instance', ['ash'], { cedar: 'new' }, undefined],
+  ['birch has not rejoined', ['ash', 'birch', 'cedar'], { cedar: 'new' }, 'possibly'],
+  ['birch is in a third instance', ['ash', 'birch', 'cedar'], { birch: 'third', cedar: 'new' }, 'possibly'],
+  ['both others are in the instance to join', ['ash', 'birch', 'cedar'], { birch: 'new', cedar: 'new' }, 'yes'],
+])('says whether another server has listed the same entries if %s', async (_, joined, seenIn, listedBefore) => {
+  const ash = partsOfAsh();
+  for (const [id, instance] of Object.entries(seenIn)) ash.sightings.note(id, instance, 'none');
+  const members = ['ash', 'birch', 'cedar'].map((id) => ({
+    id,
+    incarnation: joined.includes(id) ? 'first' : absentIncarnation,
+    voter: true,
+  }));
+  const engine = consensusIn('isolated');
+  const status = { ...ash.status, consensus: { ...engine, status: () => ({ ...engine.status(), members }) } };
+  const givenUp = await findGivenUp({ ...ash, status }, { server: cedar, instance: 'new' });
+  expect(givenUp.listedBefore).toBe(listedBefore);
+});
+
+it.each([
+  [undefined, ['record the consumption again']],
+  ['possibly', ['record the consumption again', 'only once']],
+  ['yes', ["Don't record", 'already rejoined']],
+] as const)('has units recorded again only once (listed before: %s)', async (listedBefore, advice) => {
+  const { listedBefore: _, ...nothing } = await givenUpAfter(sharedFork);
+  const adviceOn = (lists: object) =>
+    givenUpLines({ ...nothing, ...lists, ...(listedBefore && { listedBefore }) }, { server: 'ash', join: 'cedar' })
+      .join('\n')
+      .match(/record the consumption again|only once|Don't record|already rejoined/g);
+  const one = { count: 1, first: ['an entry'] };
+  expect(adviceOn({ borrows: one, consumed: one })).toEqual(advice);
+  expect(adviceOn({})).toBeNull();
 });

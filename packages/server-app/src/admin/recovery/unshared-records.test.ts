@@ -60,3 +60,13 @@ it.each([
   const { licenses } = listsOf({ kind: 'license', files: Array.from({ length }, () => 'x') });
   expect(licenses.first).toEqual([expect.stringContaining(text)]);
 });
+
+it('lists the return of a borrow only if the other instance knows the borrow', () => {
+  const { returned } = listsOf(
+    { kind: 'borrowed', grant: 'b3', until: 'Monday', ...seats },
+    { kind: 'borrowEnded', grant: 'b1', reason: 'returned', ...seats },
+    { kind: 'borrowEnded', grant: 'b2', reason: 'expired', ...seats },
+    { kind: 'borrowEnded', grant: 'b3', reason: 'returned', ...seats },
+  );
+  expect(returned).toEqual({ count: 1, first: [expect.stringContaining('`lic return b1`')] });
+});

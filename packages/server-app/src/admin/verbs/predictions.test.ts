@@ -32,6 +32,22 @@ it('a revocation says that a shared seat stays in use, unless it ends all sharer
   expect(all.message).toContain('The seats will be freed');
 });
 
+it('a revocation says which seats stay in use, and when the others are freed', async () => {
+  const fixture = new LedgerFixture([{ name: 'cad', count: 5, sharedBy: ['user'] }]);
+  const grants = [fixture.client('one', ann).take('cad', { count: 3 })];
+  fixture.client('two', ann).take('cad');
+  const { message } = await revoke(contextOf(fixture), { verb: 'revoke', grants, reason: '' }, 'olga');
+  expect(message).toMatch(/1 seat stays in use .* The other seats will be freed/);
+});
+
+it('a return says that the seats are free at once', async () => {
+  const fixture = new LedgerFixture([{ name: 'cad', count: 5, borrow: { longestSeconds: 86_400, countMax: 2 } }]);
+  fixture.client('one', ann).borrow('cad');
+  const [{ id = '' } = {}] = fixture.ledger.grants();
+  const { message } = await returnBorrow(contextOf(fixture), { verb: 'return', borrow: id }, 'olga');
+  expect(message).toContain('The seats are now free.');
+});
+
 it('a return says that seats linger', async () => {
   const borrow = { longestSeconds: 86_400, countMax: 2 };
   const fixture = new LedgerFixture([{ name: 'cad', count: 5, sharedBy: ['user', 'host'], lingerSeconds: 60, borrow }]);
@@ -55,6 +71,16 @@ it('freeing a named seat promises it to others only if a reassignment is left', 
   expect(fixture.client('cy').checkout('cad').kind).toBe('denied');
 });
 
+it('a reassignment that is left for another version does not count', async () => {
+  const versions = ['1.0', '2.0'].map((version) => ({ name: 'cad', version, count: 1 }));
+  const fixture = new LedgerFixture(versions.map((one) => ({ ...one, named: { changesMax: 1, per: 'year' } })));
+  const seat = { feature: 'cad', version: '2.0' };
+  for (const change of [{ user: 'ann' }, { free: 'ann', user: 'bob' }])
+    fixture.run({ kind: 'name', ...seat, ...change });
+  const { message } = await name(contextOf(fixture), { verb: 'name', ...seat, free: 'bob' }, 'olga');
+  expect(message).toContain('no other user can get the seat');
+});
+
 it('the preview of a policy cautions about idle limits, and about a queued checkout that reservations end', () => {
   const fixture = new LedgerFixture([{ name: 'cad', count: 2 }]);
   const grant = fixture.client('one').take('cad');
@@ -71,4 +97,20 @@ it('the preview of a policy cautions about idle limits, and about a queued check
   expect(fixture.pool('cad')?.queued).toBe(0);
   expect(fixture.ledger.idleMsFor(grant)).toBe(3_600_000);
   expect(cautionsOf(fixture.ledger, document)).toEqual([]);
+});
+
+it.each([
+  ['removes the idle limit', 'cad: { max: [{ user: bob, count: 1 }] }', []],
+  ['keeps the idle limit', 'cad: { idle: 1h, max: [{ user: bob, count: 1 }] }', []],
+  ['changes the idle limit', 'cad: { idle: 2h }', [expect.stringContaining('idle limits')]],
+  ['reserves seats', 'cad: { reserve: [{ user: boss, count: 1 }] }', [expect.stringContaining('queued checkout')]],
+  ['restricts the overdraft', 'cad: { overdraft: 0 }', [expect.stringContaining('queued checkout')]],
+])('the preview cautions only about what applies if a policy %s', (_, rules, cautions) => {
+  const textOf = (features: string) => `policy: 1\nfeatures:\n  ${features}`;
+  const fixture = new LedgerFixture([{ name: 'cad', count: 1 }]);
+  const text = textOf('cad: { idle: 1h }');
+  fixture.run({ kind: 'policy', text, document: parsePolicy(text) });
+  fixture.client('one').take('cad');
+  fixture.client('two').checkout('cad', { waitMs: 60_000 });
+  expect(cautionsOf(fixture.ledger, parsePolicy(textOf(rules)))).toEqual(cautions);
 });

@@ -16,3 +16,8 @@ it('a higher severity is another cause, and a critical notice about the service 
   expect(causeOf(ended)).not.toBe(causeOf(ending));
   expect([ending, ended, notice('FEATURE_ENDED', '')].map(mayBeAcknowledged)).toEqual([true, false, true]);
 });
+
+it('any other change of the text is another cause', () => {
+  const causeFor = (server: string) => causeOf(notice('LINK_DOWN', `The server is not connected to ${server}.`));
+  expect(causeFor('lic2')).not.toBe(causeFor('lic3'));
+});

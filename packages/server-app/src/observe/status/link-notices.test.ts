@@ -58,3 +58,17 @@ it('prefers the failure that shows that the server runs, and among equal ones th
 it('shows a reason of a newer server by its detail', () => {
   expect(linkDownNotice('lic3', { reason: 'toString', address, detail: 'eclipse' }).text).toContain('fail (eclipse)');
 });
+
+it.each([
+  ['PEER_UNREACHABLE', undefined, 'NO_CONNECTION'],
+  ['PEER_UNREACHABLE', 'refused', 'NO_CONNECTION'],
+  ['PEER_UNREACHABLE', 'certificate', 'OTHER'],
+  ['PEER_TIMEOUT', undefined, 'OTHER'],
+] as const)('a server that is lost with %s after the failure %s has the cause %s', (code, reason, cause) => {
+  const failure = reason && { reason, address, detail: '' };
+  expect(lostNotice('lic3', { error: new LicError(code, ''), waitedMs: 0, failure }).cause).toEqual({ code: cause });
+});
+
+it('gives the remedy of a rejected certificate also if both servers answer', () => {
+  expect(linkDownNotice('lic3', { reason: 'certificate', address, detail: '' }).advice).toContain('`tls.cert` on lic3');
+});

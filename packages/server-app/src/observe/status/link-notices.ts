@@ -1,6 +1,6 @@
 import { errorCode, errorMessage } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
-import type { LinkFailureReason } from '../../cluster/peers/link-failure.ts';
+import { isNetworkFailure, type LinkFailureReason } from '../../cluster/peers/link-failure.ts';
 import type { ReportedFailure } from '../../cluster/replica/server-facts.ts';
 
 interface Explanation {
@@ -51,8 +51,6 @@ export function explainFailure(failure: ReportedFailure, server: string): Explan
   return explanations[reason](failure, server);
 }
 
-const isNetworkFailure = ({ reason }: ReportedFailure): boolean => ['refused', 'timeout', 'other'].includes(reason);
-
 /** Why a server is missing from a report. */
 export interface Silence {
   /** The error of the call for its facts. */
@@ -70,7 +68,8 @@ export function lostNotice(server: string, { error, waitedMs, failure }: Silence
   });
   if (failure !== undefined) {
     const { text, advice } = explainFailure(failure, server);
-    return lost(`The server does not answer. ${text}`, advice, isNetworkFailure(failure) ? 'NO_CONNECTION' : 'OTHER');
+    const cause = isNetworkFailure(failure.reason) ? 'NO_CONNECTION' : 'OTHER';
+    return lost(`The server does not answer. ${text}`, advice, cause);
   }
   const code = errorCode(error);
   if (code === 'PEER_UNREACHABLE')
@@ -92,5 +91,8 @@ export function linkDownNotice(peer: string, failure: ReportedFailure | undefine
   if (failure === undefined) return notice('LINK_DOWN', text, { about: peer });
   // "Start the server" would be wrong: both servers run.
   const { text: why, advice } = explainFailure(failure, peer);
-  return notice('LINK_DOWN', `${text} ${why}`, { about: peer, ...(isNetworkFailure(failure) ? {} : { advice }) });
+  return notice('LINK_DOWN', `${text} ${why}`, {
+    about: peer,
+    ...(isNetworkFailure(failure.reason) ? {} : { advice }),
+  });
 }

@@ -115,7 +115,7 @@ export class ServerSurvey {
       stateHash: facts.stateHash,
       hashIndex: facts.lastApplied,
       drained: ledger.summary().drained.includes(endpoint.id),
-      ...(endpoint.id === peers.self || offset === undefined ? {} : { clockOffsetMs: Math.round(offset) }),
+      ...(offset === undefined ? {} : { clockOffsetMs: Math.round(offset) }),
       clockAlarm: facts.clockAlarm,
       ...(facts.clients === undefined ? {} : { clients: facts.clients }),
       ...(facts.diskFreeBytes === undefined ? {} : { diskFreeBytes: facts.diskFreeBytes }),
