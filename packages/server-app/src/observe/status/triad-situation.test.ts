@@ -84,6 +84,11 @@ describe('a silent server', () => {
   });
 });
 
+it('an empty server is resynced by the leader of the others, although it knows no voters yet', async () => {
+  const facts = { [ash]: factsIn('learner', { lastApplied: 0 }), [birch]: leader, [cedar]: standby };
+  expect(outline(await reportIn({ facts, consensus: { members: [] } }))).toEqual(['wait ash (catchingUp)']);
+});
+
 describe('after a failed dial to cedar', () => {
   const withBirch = (reason: LinkFailureReason, changes: Partial<ServerFacts>): Scene => ({
     facts: { [ash]: leader, [birch]: factsIn('standby', changes) },
