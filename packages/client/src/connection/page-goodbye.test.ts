@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import { createClient } from '../client.ts';
 import { servedProduct } from '../testing/product.ts';
 
-/** A client that holds a seat in a page. `browser` says what becomes of the frames that it sends. */
-async function pageWithSeat() {
+/** A client in a page. `browser` says what becomes of the frames that it sends. */
+async function page() {
   const served = await servedProduct();
   const browser = { state: 'open' as 'open' | 'closed' | 'aborting' };
   const beacons: unknown[] = [];
@@ -35,8 +35,12 @@ async function pageWithSeat() {
     return { ...memory, dial: (address, options) => memory.dial(address, options).then(inPage) };
   };
   const client = createClient({ ...served.options, transports: [transport] });
-  const grant = await served.run(client.checkout('compare'));
-  return { served, browser, beacons, client, grant, unload };
+  return { served, browser, beacons, client, unload };
+}
+
+async function pageWithSeat() {
+  const opened = await page();
+  return { ...opened, grant: await opened.served.run(opened.client.checkout('compare')) };
 }
 
 test('a page sends no beacon if its connection carries the goodbye', async () => {
@@ -71,4 +75,11 @@ test('a page that unloads without a close sends its beacon to the last server th
   await served.run(new Promise((resolve) => grant.on('resumed', resolve)));
   unload();
   expect(beacons).toMatchObject([{ to: served.addresses[1], epoch: 2, seq: 2 }]);
+});
+
+test('a page whose only checkout was denied sends no beacon', async () => {
+  const { served, beacons, client, unload } = await page();
+  await expect(served.run(client.checkout('unlicensed'))).rejects.toMatchObject({ code: 'UNKNOWN_FEATURE' });
+  unload();
+  expect(beacons).toEqual([]);
 });

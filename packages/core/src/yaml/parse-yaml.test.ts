@@ -52,3 +52,7 @@ it('accepts a small price, explains a decimal comma, and limits its warnings', (
   const features = Array.from({ length: 101 }, (_, at) => `f${at}: { overdraft: 1.000 }`);
   expect(reviewPolicy(`policy: 1\nfeatures: { ${features.join()} }`).warnings).toHaveLength(100);
 });
+
+it('merges the keys of an alias', () => {
+  expect(parseYaml('a: &base { x: 1 }\nb: { <<: *base, y: 2 }')).toMatchObject({ b: { x: 1, y: 2 } });
+});

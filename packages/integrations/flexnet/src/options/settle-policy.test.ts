@@ -50,6 +50,6 @@ it('names the lines of the options file where rules contradict each other', () =
 });
 
 it('keeps a rule that only an omitted rule contradicts', () => {
-  const lines = ['EXCLUDE cad USER ann', 'INCLUDE cad USER bob', 'INCLUDE cad USER ann', 'MAX 2 cad USER bob'];
+  const lines = ['INCLUDE cad USER ann', 'EXCLUDE cad USER ann', 'MAX 2 cad USER bob'];
   expect(imported(...lines).rules).toContain('cad: max user bob 2');
 });

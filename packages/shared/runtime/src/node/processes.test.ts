@@ -49,6 +49,7 @@ test.each([
   ['product', 'Z', 1, true],
   ['product', 'Z', 3, false],
   ['a) Z 1 (b', 'S', 1, false],
+  ['worker', 'X', 1, true],
 ])('the process %j in the state %s with %d threads is a zombie: %s', (name, state, threads, isZombie) => {
   expect(parseStat(`71 (${name}) ${state} 1 71 71 0 -1 4227084 92 0 0 0 0 0 0 0 20 0 ${threads} 0 5 0`).isZombie).toBe(
     isZombie,
