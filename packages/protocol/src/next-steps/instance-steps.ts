@@ -55,7 +55,7 @@ export function joiningSteps(situation: TriadSituation, kept: InstanceSituation)
     const reached = kept.serving.find((member) => !isCut(situation, name, member));
     const step: Step = { ...rejoin, server: name, other: reached ?? other, why: 'otherInstance' };
     // This server has just met both, so only a link between the two others can be known to have failed.
-    const needsLink = reached === undefined && ![name, other].includes(self);
+    const needsLink = reached === undefined && isCut(situation, name, other) && ![name, other].includes(self);
     return needsLink
       ? [{ action: 'reconnect', server: other, other: name, why: 'linkFailed', heardBy: self }, step]
       : [step];
