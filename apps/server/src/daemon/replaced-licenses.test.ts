@@ -1,6 +1,7 @@
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
+import { fakeServiceManager } from '../testing/fake-service-manager.ts';
 import { replacedLicensesMax, replaceLicenseFile } from './replaced-licenses.ts';
 
 it('keeps only the newest versions of a license file', async () => {
@@ -21,4 +22,12 @@ it('leaves the file alone if its copy cannot be written', async () => {
   await mkdir(directory.at('.a.lic.replaced-1.new'));
   await expect(replaceLicenseFile(directory.at('a.lic'), 'second')).rejects.toThrow('EISDIR');
   expect(await readFile(directory.at('a.lic'), 'utf8')).toBe('first');
+});
+
+it("keeps a replaced file readable for the other vendors' services", async () => {
+  await using directory = await TemporaryDirectory.make();
+  const readable: string[] = [];
+  fakeServiceManager({ keepReadable: async (path) => void readable.push(await readFile(path, 'utf8')) });
+  await replaceLicenseFile(directory.at('license.lic'), 'new');
+  expect(readable).toEqual(['new']);
 });

@@ -1,4 +1,4 @@
-import { readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { open, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   describeTimeline,
@@ -96,19 +96,30 @@ async function save(files: Files, out: string): Promise<readonly string[]> {
   const targets = isDirectory
     ? files.map(({ license, text }) => ({ path: join(out, fileNameOf(license.id)), text }))
     : [{ path: out, text: textOf(files) }];
-  for (const { path, text } of targets)
-    try {
-      await writeFile(path, text, { flag: 'wx' });
-    } catch (error) {
-      if (errorCode(error) !== 'EEXIST') {
-        // An incomplete file would block the next attempt.
-        await rm(path, { force: true }).catch(() => {});
-        throw usageError(`${path} can't be written: ${errorMessage(error)}`);
-      }
-      if ((await readFile(path, 'utf8')) !== text)
-        throw usageError(`${path} already exists with different content. Choose another path.`);
-    }
+  for (const { path, text } of targets) {
+    const isNew = await create(path, text).catch((error: unknown) => {
+      throw usageError(`${path} can't be written: ${errorMessage(error)}`);
+    });
+    if (!isNew && (await readFile(path, 'utf8')) !== text)
+      throw usageError(`${path} already exists with different content. Choose another path.`);
+  }
   return targets.map(({ path }) => path);
+}
+
+/** Returns false if the file exists. */
+async function create(path: string, text: string): Promise<boolean> {
+  const file = await open(path, 'wx').catch((error: unknown) => {
+    if (errorCode(error) !== 'EEXIST') throw error;
+  });
+  if (file === undefined) return false;
+  try {
+    await writeFile(file, text).finally(() => file.close());
+  } catch (error) {
+    // An incomplete file would block the next attempt.
+    await rm(path, { force: true }).catch(() => {});
+    throw error;
+  }
+  return true;
 }
 
 /** An id is any text, so all that a path or a shell would interpret is escaped. */

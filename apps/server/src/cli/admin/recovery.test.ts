@@ -20,6 +20,8 @@ beforeAll(async () => {
 
 afterAll(() => triad[Symbol.asyncDispose]());
 
+const refusal = { t: 'error', code: 'ADMIN_FAILED', message: 'No.', retryable: false };
+
 /** Runs a command on `lic1` through a relay, which answers the admin requests itself. */
 async function withAnswer(answer: object, ...args: readonly string[]) {
   const requests: unknown[] = [];
@@ -81,6 +83,10 @@ describe('lic recover', () => {
     expect((await triad.lic('recover', 'lic1', '--yes')).stderr).toContain('RECOVER_NOT_NEEDED');
   });
 
+  it('--keep names no server if none has two processes', async () => {
+    expect((await withAnswer(refusal, 'recover', '--keep')).requests).toEqual([{ verb: 'recover', keep: true }]);
+  });
+
   it('--rolled-back asks the leader, and warns of the silent server', async () => {
     const leader = (await triad.status()).servers.find(({ state }) => state === 'in-control');
     const { code, stderr } = await triad.lic('recover', '--rolled-back');
@@ -127,6 +133,14 @@ describe('lic repair --join', { tags: 'slow' }, () => {
     await split.until('lic1 to follow lic3', ({ servers: [first] }) => first?.state === 'standby');
     expect(await copies()).toHaveLength(1);
   });
+});
+
+it('lic repair --join asks only for a preview, unless it has --yes', async () => {
+  const requestsWith = async (...more: readonly string[]) =>
+    (await withAnswer(refusal, 'repair', 'lic1', '--join', 'lic2', ...more)).requests;
+  const request = { verb: 'rejoin', server: 'lic1', join: 'lic2' };
+  expect(await requestsWith()).toEqual([{ ...request, dryRun: true }]);
+  expect(await requestsWith('--yes')).toEqual([request]);
 });
 
 it('lic repair takes --yes only with --join', async () => {

@@ -29,9 +29,11 @@ async function changeOf(line: string, exitCode = 0): Promise<string | undefined>
 it.each([
   ['admin add ana --role viewer -o ana.secret', 'the secret is in ana.secret'],
   ['user add ana', '--replace -o FILE'],
-  ['office key acme --replace', 'run `lic office key acme`.'],
+  ['office key acme --replace', 'The key was replaced. To print it, run `lic office key acme`.'],
+  ['office admin-secret acme --replace', 'The secret was replaced'],
+  ['restore backup.gz -c lic.yaml --yes', 'Do not restore any other server'],
   ['license add a.lic', 'The change was made'],
-  ['borrow cad --for 1h', 'were borrowed'],
+  ['borrow cad --for 1h', 'were borrowed, and saved on this machine'],
   ['time accept', 'was accepted'],
   ['name cad ana', 'The change was made'],
   ['name cad --free ana', 'The change was made'],
@@ -49,6 +51,9 @@ it.each([
   'name cad',
   'office import a.csv',
   'office catalog',
+  'office admin-secret acme',
+  'borrow cad --present',
+  'restore backup.gz --check',
 ])('claims no change for lic %s', async (line) => expect(await changeOf(line)).toBeUndefined());
 
 it('reports a usage error of every command as JSON, unless the output belongs to a program', async () => {

@@ -36,7 +36,10 @@ export async function writeBackup<Verified>(
   pages: AsyncIterable<readonly string[]>,
   verify: (draft: string) => Promise<Verified>,
 ): Promise<Verified> {
-  const found = await stat(path).catch(() => undefined);
+  const found = await stat(path).catch((cause: unknown) => {
+    if (failureCause(cause) === 'system')
+      throw new LicError(errorCode(cause), `${path} can't be written: ${errorMessage(cause)}`, { cause });
+  });
   const isFree = found === undefined || (found.isFile() && found.size === 0);
   if (!isFree)
     await readBackupHead(path).catch((error: unknown) => {

@@ -1,0 +1,80 @@
+// No program is started here: each test answers for the system's own.
+import childProcess from 'node:child_process';
+import { syncBuiltinESMExports } from 'node:module';
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { systemd } from './systemd.ts';
+import { windowsServices } from './windows.ts';
+
+afterEach(() => {
+  vi.restoreAllMocks();
+  syncBuiltinESMExports();
+});
+
+/** `answer` returns the output of a program, or throws its error message. */
+function answerPrograms(answer: (args: readonly string[]) => string): void {
+  vi.spyOn(childProcess, 'spawnSync').mockImplementation((_program, args) => {
+    const result = { pid: 0, output: [], signal: null, status: 0, stdout: '', stderr: '' };
+    try {
+      return { ...result, stdout: answer(args ?? []) };
+    } catch (error) {
+      return { ...result, status: 1, stderr: String(error) };
+    }
+  });
+  syncBuiltinESMExports();
+}
+
+describe('on Windows', () => {
+  const services = windowsServices('C:\\ProgramData');
+  const config = 'C:\\ProgramData\\lic\\globex\\config.yaml';
+  const ownProgram = '"C:\\Program Files\\lic\\lic-service-host.exe" run';
+
+  /** The states of two services, which the host changes. */
+  function hostWith(program: string, { canStop = true } = {}): Record<string, string> {
+    const states: Record<string, string> = { lic: 'running', 'lic-globex': 'running' };
+    answerPrograms(([command, name = '']) => {
+      if (command === 'query') return `${states[name]}\n${program} ${name}\n`;
+      if (states[name] === 'absent' || (command === 'stop' && !canStop)) throw new Error('refused');
+      if (command === 'stop') states[name] = 'stopped';
+      // A service that is removed goes on running until it is stopped.
+      if (command === 'uninstall' && states[name] === 'stopped') states[name] = 'absent';
+      return '';
+    });
+    return states;
+  }
+
+  it("one vendor's service is stopped and removed, which can be repeated", () => {
+    const states = hostWith(ownProgram);
+    services.uninstall(config);
+    expect(states).toEqual({ lic: 'running', 'lic-globex': 'absent' });
+    expect(() => services.uninstall(config)).not.toThrow();
+  });
+
+  it('a service that does not stop is reported', () => {
+    hostWith(ownProgram, { canStop: false });
+    expect(() => services.uninstall(config)).toThrow(/^The service lic-globex did not stop: .*refused/);
+  });
+
+  it.each(['prepare', 'install', 'stop', 'uninstall'] as const)("%s refuses another program's service", (change) => {
+    const states = hostWith('"C:\\ProgramData\\lic\\lic-service.exe"');
+    expect(() => services[change](config)).toThrow('lic did not install it');
+    expect(() => services[change]('C:\\lic\\config.yaml')).toThrow('No Windows service uses');
+    expect(states).toEqual({ lic: 'running', 'lic-globex': 'running' });
+  });
+});
+
+describe('with systemd', () => {
+  it("stops only the unit of the vendor's configuration", () => {
+    const running = new Set(['lic', 'lic@globex']);
+    answerPrograms(([verb, unit = '']) => String(verb === 'stop' && running.delete(unit)));
+    systemd.stop('/etc/lic/globex/config.yaml');
+    expect(() => systemd.stop('/srv/lic/config.yaml')).toThrow('No systemd unit uses');
+    expect([...running]).toEqual(['lic']);
+  });
+
+  it('reports a unit that does not stop, so that its data is not moved', () => {
+    answerPrograms(() => {
+      throw new Error('timed out');
+    });
+    expect(() => systemd.stop('/etc/lic/config.yaml')).toThrow('The service lic did not stop.');
+  });
+});
