@@ -1,7 +1,7 @@
 import { type SharedConsensus, silentLogger } from '@lic/interfaces';
 import type { CommonServerOptions } from '../options/server-options.ts';
-import { licenseText, namedServers, vendors } from '../sessions/testing/licenses.ts';
-import { leaseMs, TestTriad } from '../sessions/testing/test-triad.ts';
+import { licenseText } from '../sessions/testing/licenses.ts';
+import { TestTriad } from '../sessions/testing/test-triad.ts';
 import { createServer } from './factory.ts';
 
 const license = await licenseText({ servers: 3 });
@@ -20,21 +20,11 @@ interface FurtherServer extends Partial<CommonServerOptions> {
 
 /** Starts a further server of that license in the world of `triad`, which does not know of it. */
 export async function startBeside(triad: TestTriad, name: string, { machine = name, ...more }: FurtherServer = {}) {
-  const { identity } = namedServers.find((server) => server.name === name)!;
   const server = createServer({
+    ...triad.serverOptions(name, machine),
     runtime: triad.world.runtime(`${machine} at ${triad.world.nowMs}`),
     logger: silentLogger,
-    transports: [triad.network.transport(machine)],
     consensus: triad.service.engine(machine),
-    identity,
-    vendorKey: vendors.first.publicKey,
-    readLicense: async () => license,
-    listen: [`mem://${machine}:7411`],
-    isNew: true,
-    adminToken: 'admin-token',
-    timing: { roundMs: 500, electionTimeoutMinMs: 1_000, electionTimeoutMaxMs: 2_000 },
-    failback: 'sticky',
-    settings: { leaseMs, allowShortLeases: true },
     ...more,
   });
   await triad.during(server.start());

@@ -76,9 +76,7 @@ it('recovers a server that has seen the shared log restored', async () => {
   await triad.until(() => server.inspect().state === 'fenced');
   const [own] = (await triad.during(server.status())).servers;
   expect(own?.troubleCause?.code).not.toBe('IDENTITY_IN_USE');
-  const link = await triad.connect({ to: 'primary' });
-  const recovery = link.send({ t: 'admin', id: 1, token: 'admin-token', request: { verb: 'recover' } });
-  expect(await recovery.wait()).toMatchObject({ t: 'adminAnswer' });
+  await triad.admin({ verb: 'recover' }, 'primary');
   await triad.until(() => server.inspect().ledger.summary().recoveredAtMs !== null);
   expect(await (await triad.client('bob')).checkout()).toMatchObject({ denial: { code: 'NOT_OPEN_YET' } });
 });

@@ -1,7 +1,7 @@
 import type { CloseReason, Connection } from '@lic/interfaces';
 import { type ClientMessage, decodeServerMessage, encodeClientMessage, type ServerMessage } from '@lic/protocol';
 
-export type Received<Type extends ServerMessage['t']> = Extract<ServerMessage, { t: Type }>;
+type Received<Type extends ServerMessage['t']> = Extract<ServerMessage, { t: Type }>;
 
 /** Lets virtual time pass until `find` returns something. Throws if it does not within `withinMs`. */
 export type Until = <Found>(find: () => Found | undefined | false, withinMs?: number) => Promise<Found>;

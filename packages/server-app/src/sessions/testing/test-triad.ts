@@ -41,7 +41,7 @@ export interface TriadOptions extends LicenseOptions {
   readonly host?: Partial<ServerHost>;
 }
 
-export interface LinkOptions extends Pick<HelloMessage, 'process' | 'receipt' | 'relay'> {
+interface LinkOptions extends Pick<HelloMessage, 'process' | 'receipt' | 'relay'> {
   /** The host that connects. */
   readonly host?: string;
   /** The name of the server. Default: the leader. */
@@ -59,7 +59,7 @@ interface Process {
 
 /**
  * Real servers on a shared log in memory, and on virtual time. A message takes 1 ms, and a commit 2 ms. Time passes only
- * while a test awaits something, and a test fails if a server logs an unexpected error.
+ * while a test awaits something, and a test fails if a server logs an exception.
  */
 export class TestTriad {
   readonly world = createVirtualWorld({ seed: 1 });
@@ -89,7 +89,8 @@ export class TestTriad {
     triad.licenseFile = await licenseText(options);
     for (const { name } of namedServers.slice(0, options.servers ?? 1)) await triad.startServer(name);
     await triad.serving();
-    if (options.policy !== undefined) await triad.applyPolicy(options.policy);
+    if (options.policy !== undefined)
+      await triad.admin({ verb: 'policyApply', text: JSON.stringify({ policy: 1, ...options.policy }) });
     return triad;
   }
 
@@ -147,30 +148,21 @@ export class TestTriad {
     return new TestClient(await this.connect({ host, ...link }), this.runtime, { user, host });
   }
 
-  /** Sends an admin request on a connection of its own, and returns the result. Throws if it is refused. */
-  async admin(request: AdminRequest): Promise<Record<string, unknown>> {
-    const answer = await (await this.sendAdmin(request)).wait();
+  /** Sends an admin request to a server, by default the leader, and returns the result. Throws if it is refused. */
+  async admin(request: AdminRequest, to = this.leader.name): Promise<Record<string, unknown>> {
+    const link = await this.connect({ host: 'admin', to });
+    const answer = await link.send({ t: 'admin', id: link.nextId(), token: adminToken, request }).wait();
     if (answer.t !== 'adminAnswer') throw new Error(`The request was answered with ${JSON.stringify(answer)}.`);
     return answer.result;
   }
 
-  /** Like `admin`, but does not wait for the answer. */
-  async sendAdmin(request: AdminRequest) {
-    const link = await this.connect({ host: 'admin' });
-    return link.send({ t: 'admin', id: link.nextId(), token: adminToken, request });
-  }
-
-  async applyPolicy(policy: object): Promise<void> {
-    await this.admin({ verb: 'policyApply', text: JSON.stringify({ policy: 1, ...policy }) });
-  }
-
-  /** Puts another license into force. */
+  /** Activates another license. */
   async reload(license: LicenseOptions): Promise<void> {
     this.licenseFile = await licenseText({ ...this.#options, id: 'license-2', ...license });
     await this.admin({ verb: 'reload', license: this.licenseFile });
   }
 
-  /** Ends the leader's term at once. Its connections stay open, and a single server then wins the next term. */
+  /** Ends the leader's term immediately. Its connections stay open, and a single server then wins the next term. */
   endTerm(): void {
     const { engine } = this.leader;
     engine?.suspend('a test has ended the term');
@@ -194,9 +186,6 @@ export class TestTriad {
   }
 
   async startServer(name: string): Promise<void> {
-    const { settings, server: more, host } = this.#options;
-    const named = namedServers.find((server) => server.name === name);
-    if (named === undefined) throw new Error(`No license names ${name}.`);
     const runtime = this.world.runtime(`${name} ${++this.#starts}`);
     const shared = this.service.engine(name);
     const consensus: SharedConsensus = {
@@ -207,26 +196,31 @@ export class TestTriad {
         return engine;
       },
     };
-    const server = createServer({
-      runtime,
-      logger: this.#logger(),
-      transports: [this.#transport(name)],
-      consensus,
-      identity: named.identity,
-      vendorKey: Object.values(vendors).map(({ publicKey }) => publicKey),
-      readLicense: async () => this.licenseFile,
-      listen: [named.address],
-      isNew: true,
-      adminToken,
-      timing,
-      failback: 'sticky',
-      settings: { leaseMs, allowShortLeases: true, ...settings },
-      host: host && { ...lenientHost, ...host },
-      ...more,
-    });
+    const server = createServer({ ...this.serverOptions(name), runtime, logger: this.#logger(), consensus });
     const process: Process = { name, server, runtime };
     this.#processes.set(name, process);
     await this.during(server.start());
+  }
+
+  /** The options of the server `name` on `machine`, without its runtime, logger and log. */
+  serverOptions(name: string, machine = name) {
+    const { settings, server, host } = this.#options;
+    const named = namedServers.find((one) => one.name === name);
+    if (named === undefined) throw new Error(`No license names ${name}.`);
+    return {
+      transports: [this.#transport(machine)],
+      identity: named.identity,
+      vendorKey: Object.values(vendors).map(({ publicKey }) => publicKey),
+      readLicense: async () => this.licenseFile,
+      listen: [`mem://${machine}:7411`],
+      isNew: true,
+      adminToken,
+      timing,
+      failback: 'sticky' as const,
+      settings: { leaseMs, allowShortLeases: true, ...settings },
+      host: host && { ...lenientHost, ...host },
+      ...server,
+    };
   }
 
   #findLeader(): Process | undefined {
