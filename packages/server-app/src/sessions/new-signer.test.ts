@@ -1,5 +1,6 @@
 // Guarantee C2 Verified licenses, for the seats that the ledger grants from the queue.
 import { expect, it } from 'vitest';
+import { borrow, consume } from './testing/seat-requests.ts';
 import { TestTriad } from './testing/test-triad.ts';
 
 const outdated = { t: 'error', code: 'BUSY', details: { reason: 'OUTDATED' } };
@@ -106,8 +107,8 @@ it('names the license in force in each answer that gives seats or units', async 
   expect([
     await ann.checkout(),
     await ann.resume(),
-    await ann.ask({ t: 'consume', consumption: ann.session, feature: 'pages', count: 3 }),
-    await ann.ask({ t: 'borrow', borrow: 'A'.repeat(22), feature: 'cad', count: 1, ends: { inMs: 60_000 } }),
+    await ann.ask({ ...consume, count: 3 }),
+    await ann.ask(borrow),
   ]).toMatchObject([
     { t: 'granted', licenseHash },
     { t: 'resumed', licenseHash },

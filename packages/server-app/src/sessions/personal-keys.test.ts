@@ -1,6 +1,7 @@
 // Guarantee Q4 Personal keys.
 import { expect, it } from 'vitest';
 import { keyPair } from './testing/licenses.ts';
+import { borrow, checkout, consume } from './testing/seat-requests.ts';
 import { holdMs, TestTriad } from './testing/test-triad.ts';
 
 const { publicKey: personalKey } = await keyPair(50);
@@ -18,21 +19,20 @@ async function start() {
   return { triad, withKey, ann: await triad.client('ann', withKey) };
 }
 
-it.each([
-  { t: 'checkout', feature: 'cad', count: 1 },
-  { t: 'borrow', feature: 'cad', count: 1, borrow: 'A'.repeat(22), ends: { inMs: 60_000 } },
-  { t: 'consume', feature: 'pages', count: 1, consumption: 'A'.repeat(22) },
-] as const)('lets a client show a newer key before it denies a $t to an expired one', async (request) => {
-  const { triad, ann, withKey } = await start();
-  await ann.hold();
-  await triad.pass(validMs);
-  const sent = ann.send(request);
-  await triad.until(() => ann.link.end);
-  expect(sent.answer()).toBeUndefined();
-  await ann.resume(await triad.connect(withKey));
-  expect(await ann.repeat(sent).wait()).toMatchObject({ t: 'denied', denial: { code: 'KEY_EXPIRED' } });
-  await triad.until(() => ann.link.end, 20);
-});
+it.each([checkout, borrow, consume])(
+  'lets a client show a newer key before it denies a $t to an expired one',
+  async (request) => {
+    const { triad, ann, withKey } = await start();
+    await ann.hold();
+    await triad.pass(validMs);
+    const sent = ann.send(request);
+    await triad.until(() => ann.link.end);
+    expect(sent.answer()).toBeUndefined();
+    await ann.resume(await triad.connect(withKey));
+    expect(await ann.repeat(sent).wait()).toMatchObject({ t: 'denied', denial: { code: 'KEY_EXPIRED' } });
+    await triad.until(() => ann.link.end, 20);
+  },
+);
 
 it('closes the connection after it has denied a queued checkout of a removed key', async () => {
   const { triad, ann } = await start();
@@ -67,12 +67,12 @@ it('counts the heartbeats of an expired key whose checkout from before is in fli
   const { triad, ann } = await start();
   await ann.checkin(await ann.hold());
   const release = triad.log.hold();
-  const checkout = ann.sendCheckout();
+  const sent = ann.sendCheckout();
   ann.keepAlive();
   await triad.pass(holdMs + 500);
   release();
   await triad.pass();
-  expect(checkout.answer()).toMatchObject({ t: 'granted' });
+  expect(sent.answer()).toMatchObject({ t: 'granted' });
   expect(triad.ledger.grantsOf(ann.session)).toHaveLength(1);
 });
 

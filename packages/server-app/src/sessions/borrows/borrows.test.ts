@@ -1,11 +1,11 @@
 import { type BorrowTokenFields, signBorrowToken, signLicense, verifyBorrowToken } from '@lic/core';
+import { hourMs } from '@lic/interfaces';
 import { limits } from '@lic/overload';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { keyPair, namedServers, vendors } from '../testing/licenses.ts';
 import { randomText } from '../testing/test-client.ts';
 import { holdMs, TestTriad, type TriadOptions } from '../testing/test-triad.ts';
 
-const hourMs = 3_600_000;
 const terms = { longestSeconds: 86_400, countMax: 5 };
 const cad = { name: 'cad', count: 5, borrow: terms };
 const request = { t: 'borrow', feature: 'cad', count: 2, ends: { inMs: hourMs } } as const;
@@ -63,8 +63,7 @@ describe('a borrow', () => {
     const release = triad.log.hold('results');
     const sent = ann.send({ ...request, borrow: randomText(triad.runtime) });
     await triad.pass();
-    // Only the borrow's result stays held.
-    triad.log.hold('results')();
+    triad.log.holdNoMore('results');
     await triad.reload({ servers: 2 });
     release();
     expect(await sent.wait()).toMatchObject({

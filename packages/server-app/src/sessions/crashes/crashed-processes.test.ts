@@ -1,9 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { cam, camHoldMs, expectEnd } from '../testing/grant-ends.ts';
-import type { TestClient } from '../testing/test-client.ts';
+import type { TestClient, Wanted } from '../testing/test-client.ts';
 import { holdMs, TestTriad, type TriadOptions } from '../testing/test-triad.ts';
-
-type Wanted = Parameters<TestClient['hold']>[0];
 
 const machine = 'A'.repeat(43);
 const noSeats = { t: 'denied', denial: { code: 'NO_SEATS' } };

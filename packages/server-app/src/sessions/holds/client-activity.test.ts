@@ -92,8 +92,7 @@ it('does not take a client whose resume is in flight for one that has stopped re
   triad.log.hold('results');
   ann.sendResume();
   await triad.pass(3_000);
-  // Only the resume's result stays held.
-  triad.log.hold('results')();
+  triad.log.holdNoMore('results');
   await triad.admin({ verb: 'revoke', grants: [id], reason: 'audit' });
   const [{ until = '' } = {}] = await rowsOf(triad);
   expect(Date.parse(until) - triad.runtime.now()).toBeCloseTo(holdMs, -3);

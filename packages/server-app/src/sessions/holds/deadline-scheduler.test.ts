@@ -1,12 +1,11 @@
 import { LedgerFixture } from '@lic/core/internal/testing';
-import { silentLogger } from '@lic/interfaces';
+import { hourMs, silentLogger } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';
 import { DeadlineScheduler } from './deadline-scheduler.ts';
 
 const commitMs = 100;
-const hourMs = 3_600_000;
 
 /** A leader whose only seat is taken. `ticks` has the time of each proposal, in ms since the term began. */
 function leader({ idleMsMax = Infinity, inheritedWaitMs = 0 } = {}) {

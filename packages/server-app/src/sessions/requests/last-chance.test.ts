@@ -1,7 +1,9 @@
+import { hourMs } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
 import type { HostControls } from '../../options/server-host.ts';
 import { type LicenseOptions, licenseText } from '../testing/licenses.ts';
-import type { TestClient } from '../testing/test-client.ts';
+import { borrow, consume, id } from '../testing/seat-requests.ts';
+import type { Request } from '../testing/test-client.ts';
 import { TestTriad, type TriadOptions } from '../testing/test-triad.ts';
 
 const borrowing = { longestSeconds: 3_600, countMax: 5 };
@@ -10,9 +12,6 @@ const featuresWith = (count: number) => [
   { name: 'pages', count, metered: 'once' as const },
   { name: 'viewer', count: 5 },
 ];
-const id = 'A'.repeat(22);
-const borrow = { t: 'borrow', borrow: id, feature: 'cad', count: 1, ends: { inMs: 60_000 } } as const;
-const consume = { t: 'consume', consumption: id, feature: 'pages', count: 1 } as const;
 
 describe('a hosted server whose customer has bought more', () => {
   const orderMs = 500;
@@ -43,13 +42,10 @@ describe('a hosted server whose customer has bought more', () => {
     [{ t: 'checkout', feature: 'viewer', count: 1, more: [{ feature: 'cad', count: 2 }] }, 'granted'],
     [{ ...borrow, count: 2 }, 'borrowed'],
     [{ ...consume, count: 2 }, 'consumed'],
-  ] satisfies [Parameters<TestClient['ask']>[0], string][])(
-    'answers %j with %s at the first try',
-    async (request, t) => {
-      const { ann } = await start();
-      expect(await ann.ask(request)).toMatchObject({ t });
-    },
-  );
+  ] satisfies [Request, string][])('answers %j with %s at the first try', async (request, t) => {
+    const { ann } = await start();
+    expect(await ann.ask(request)).toMatchObject({ t });
+  });
 
   it.each(['checkout', 'borrow'])('fetches the license for a %s that finds all seats taken', async (kind) => {
     const { triad, ann } = await start();
@@ -167,7 +163,7 @@ describe('a program that is restarted after a crash', () => {
     [{ t: 'checkout', feature: 'cad', count: 1, waitMs: 60_000 }, 'granted'],
     [{ t: 'checkout', feature: 'viewer', count: 1, more: [{ feature: 'cad', count: 1 }] }, 'granted'],
     [borrow, 'borrowed'],
-  ] satisfies [Parameters<TestClient['ask']>[0], string][])('has its first %j %s', async (request, t) => {
+  ] satisfies [Request, string][])('has its first %j %s', async (request, t) => {
     const { restarted, confirmCrash } = await start(1);
     const sent = restarted.send(request);
     await confirmCrash();
@@ -220,7 +216,7 @@ describe('a program that is restarted after a crash', () => {
 
   it('is asked nothing before a denial that no free seat would avert', async () => {
     const { restarted } = await start(1);
-    const answer = await restarted.ask({ ...borrow, ends: { inMs: 2 * 3_600_000 } });
+    const answer = await restarted.ask({ ...borrow, ends: { inMs: 2 * hourMs } });
     expect([answer.t, restarted.link.pushed('checkProcesses')]).toEqual(['denied', []]);
   });
 

@@ -2,15 +2,10 @@ import { bookingsVersion, ledgerVersions, recoverVersion, termsVersion } from '@
 import { consensusErrors } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
 import { namedServers } from '../testing/licenses.ts';
-import type { TestClient } from '../testing/test-client.ts';
+import { borrow, checkout, consume, id } from '../testing/seat-requests.ts';
+import type { Request } from '../testing/test-client.ts';
 import { TestTriad } from '../testing/test-triad.ts';
 
-type Request = Parameters<TestClient['ask']>[0];
-
-const id = 'A'.repeat(22);
-const checkout = { t: 'checkout', feature: 'cad', count: 1 } as const;
-const borrow = { t: 'borrow', borrow: id, feature: 'cad', count: 1, ends: { inMs: 600_000 } } as const;
-const consume = { t: 'consume', consumption: id, feature: 'pages', count: 1 } as const;
 const features = [
   { name: 'cad', count: 3, borrow: { longestSeconds: 3_600, countMax: 3 } },
   { name: 'pages', count: 10, metered: 'once' as const },

@@ -1,16 +1,12 @@
+import { hourMs } from '@lic/interfaces';
 import { virtualEpochMs } from '@lic/testkit';
 import { expect, it } from 'vitest';
-import { TestClient } from '../testing/test-client.ts';
+import { borrow, checkout, consume, id } from '../testing/seat-requests.ts';
+import { type Request, TestClient } from '../testing/test-client.ts';
 import { TestTriad } from '../testing/test-triad.ts';
 import { forecastDenial, isSeatRequest, type Supposition } from './seat-request.ts';
 
-type Request = Parameters<TestClient['ask']>[0];
-
-const id = 'A'.repeat(22);
-const checkout = { t: 'checkout', feature: 'cad', count: 1 } as const;
-const borrow = { t: 'borrow', borrow: id, feature: 'cad', count: 1, ends: { inMs: 60_000 } } as const;
-const consume = { t: 'consume', consumption: id, feature: 'pages', count: 1 } as const;
-const twoHoursMs = 2 * 3_600_000;
+const twoHoursMs = 2 * hourMs;
 const supposed: Supposition = {
   address: 'desk',
   credential: undefined,

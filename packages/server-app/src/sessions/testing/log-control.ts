@@ -9,14 +9,13 @@ const decoder = new TextDecoder();
 
 /** Delays and fails what the servers ask of consensus. The leader keeps its term meanwhile. */
 export class LogControl {
-  /** All commands that were proposed, also those that are held or have failed. */
-  readonly proposed: LedgerCommand[] = [];
+  readonly #proposed: LedgerCommand[] = [];
   readonly #held = new Map<Step, (() => void)[]>();
   readonly #failures = new Map<Kind | 'barrier', Error>();
 
-  /** The proposed commands of one kind. */
+  /** The proposed commands of one kind, also those that are held or have failed. */
   proposals<Of extends Kind>(kind: Of): Extract<LedgerCommand, { kind: Of }>[] {
-    return this.proposed.filter((command): command is Extract<LedgerCommand, { kind: Of }> => command.kind === kind);
+    return this.#proposed.filter((command): command is Extract<LedgerCommand, { kind: Of }> => command.kind === kind);
   }
 
   /** Holds this step from now on. The returned function lets all go on in order: held commits form one batch. */
@@ -24,9 +23,14 @@ export class LogControl {
     const waiting: (() => void)[] = [];
     this.#held.set(step, waiting);
     return () => {
-      this.#held.delete(step);
+      this.holdNoMore(step);
       for (const resume of waiting.splice(0)) resume();
     };
+  }
+
+  /** Lets this step pass from now on. What is held already stays held until it is released. */
+  holdNoMore(step: Step): void {
+    this.#held.delete(step);
   }
 
   /** Fails commands of this kind instead of committing them, or read barriers, until the returned function is called. */
@@ -41,7 +45,7 @@ export class LogControl {
     const readBarrier = engine.readBarrier.bind(engine);
     engine.propose = async (bytes, options) => {
       const command = JSON.parse(decoder.decode(bytes)) as LedgerCommand;
-      this.proposed.push(command);
+      this.#proposed.push(command);
       await this.#pass('commits');
       this.#throwIfFailing(command.kind);
       const applied = await propose(bytes, options);

@@ -4,11 +4,11 @@ import type { Sent, TestLink } from './test-link.ts';
 
 type Numbering = 'id' | 'session' | 'seq' | 'awaited' | 'attempt' | 'epoch';
 /** A request whose numbering the client fills in, unless it is given. */
-type Request<Message = SessionMessage> = Message extends SessionMessage
+export type Request<Message = SessionMessage> = Message extends SessionMessage
   ? Omit<Message, Numbering> & Partial<Pick<Message, Numbering>>
   : never;
 /** The fields of a checkout. Default: one seat of `cad`. */
-type Wanted = Partial<Omit<CheckoutMessage, 't'>>;
+export type Wanted = Partial<Omit<CheckoutMessage, 't'>>;
 type Opening = NonNullable<CheckoutMessage['opening']>;
 
 const keepAliveMs = 1_000;
