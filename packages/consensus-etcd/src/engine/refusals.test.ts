@@ -39,7 +39,7 @@ async function setUp(fault?: Fault) {
 
 const refused = { state: 'isolated', troubleCause: { code: 'SHARED_LOG_REFUSED' } };
 
-it('a leader whose write is refused steps down, says why, and leads again when etcd takes writes', async () => {
+it('a leader whose write is refused steps down, says why, and leads again when etcd accepts writes', async () => {
   await using place = await setUp();
   const { cluster, servers, consensus, reports } = place;
   await servers.decided();

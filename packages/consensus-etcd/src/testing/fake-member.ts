@@ -45,11 +45,11 @@ export async function fakeMember(answer: (request: GatewayRequest) => GatewayAns
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** The longest pause between two attempts, ms. */
-const pauseMsMax = 500;
+/** The longest backoff between two attempts, ms. */
+const backoffMsMax = 500;
 
 /**
- * A clock for calls over real sockets. Pauses pass at once, and longer timers never fire, so a busy machine causes no
+ * A clock for calls over real sockets. Backoffs pass immediately, and longer timers never fire, so a busy machine causes no
  * timeout. `stall` is the answer of a member that is silent for a while.
  */
 export function steppedClock(): { readonly runtime: Runtime; readonly stall: (forMs: number) => GatewayAnswer } {
@@ -60,12 +60,12 @@ export function steppedClock(): { readonly runtime: Runtime; readonly stall: (fo
       monotonic: () => nowMs,
       random: (byteCount) => new Uint8Array(byteCount),
       setTimer(delayMs, fire) {
-        if (delayMs > pauseMsMax) return { cancel() {} };
-        const pause = setImmediate(() => {
+        if (delayMs > backoffMsMax) return { cancel() {} };
+        const backoff = setImmediate(() => {
           nowMs += delayMs;
           fire();
         });
-        return { cancel: () => clearImmediate(pause) };
+        return { cancel: () => clearImmediate(backoff) };
       },
     },
     stall(forMs) {

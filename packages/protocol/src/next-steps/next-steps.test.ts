@@ -294,7 +294,7 @@ describe('the steps that follow', () => {
     ],
   ])('%s', expectSteps);
 
-  it('the reopening of a log beside a leader lets the third server resync at once', () => {
+  it('the reopening of a log beside a leader lets the third server resync immediately', () => {
     expect(textOf(afterRepair(triad(diskFailed, leader, damaged)))).toMatch(/^Run `lic repair cedar`/);
   });
 });

@@ -48,7 +48,7 @@ it('steps without an alternative have no heading', () => {
   expect(stepLists(steps)).toStrictEqual([{ steps }]);
 });
 
-it('the first old server starts at once, and the last keeps no other stopped', () => {
+it('the first old server starts immediately, and the last keeps no other stopped', () => {
   const [first, , last] = textsOf(seenBy('cedar', [recovered()]));
   expect(first).not.toContain('only after');
   expect(last).not.toContain('Keep');

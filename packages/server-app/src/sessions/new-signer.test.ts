@@ -86,7 +86,7 @@ it('serves other clients while a grant is being taken back', async () => {
   expect(await ann.checkin(await ann.hold({ feature: 'viewer' }))).toMatchObject({ t: 'done' });
 });
 
-it('does not withhold resumes for ever if the revocation fails', async () => {
+it('does not withhold resumes forever if the revocation fails', async () => {
   const { triad, ann, grant, second } = await afterReload('second');
   second.link.cut();
   triad.log.fail('revoke');
@@ -95,7 +95,7 @@ it('does not withhold resumes for ever if the revocation fails', async () => {
   expect(await second.resume(await triad.connect())).toMatchObject({ t: 'resumed' });
 });
 
-it('names the license in force in each answer that gives seats or units', async () => {
+it('names the active license in each answer that gives seats or units', async () => {
   const features = [
     { name: 'cad', count: 2, borrow: { longestSeconds: 3_600, countMax: 1 } },
     { name: 'pages', count: 10, metered: 'once' as const },

@@ -46,7 +46,7 @@ describe('a booking', () => {
     expect(seats(fixture)).toBe('1 in use, 1 booked');
   });
 
-  it('frees its seats at once, even if the license lets seats linger', () => {
+  it('frees its seats immediately, even if the license lets seats linger', () => {
     const fixture = new LedgerFixture([{ ...cad, lingerSeconds: 60 }]);
     const booker = fixture.client('booker');
     booker.checkin(booker.take('cad', book));

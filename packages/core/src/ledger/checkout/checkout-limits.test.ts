@@ -13,7 +13,7 @@ const tooMany = { denial: { code: 'TOO_MANY_GRANTS' } };
 /** A ledger version without a usage record, whose lines are most of the cost of a command. */
 const unrecorded = { ledgerVersion: recoverVersion };
 
-/** Checks out `features` uncounted features at once. */
+/** Checks out `features` uncounted features in one request. */
 function checkOut(client: TestClient, features: number, request: CheckoutOptions = {}) {
   const more = uncounted.slice(1, features).map(({ name }) => ({ feature: name, count: 1 }));
   return client.checkout('f0', { more, ...request });

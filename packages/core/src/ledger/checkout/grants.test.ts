@@ -85,7 +85,7 @@ describe('the end of a grant', () => {
     expect([...fixture.ledger.grants()]).toMatchObject([{ state: 'lingering' }]);
   });
 
-  it('lets no seat linger in a pool that is not in force', () => {
+  it('lets no seat linger in a pool that has not begun', () => {
     const fixture = new LedgerFixture([cad]);
     const ann = fixture.client('ann');
     const grant = ann.take('cad');

@@ -60,7 +60,7 @@ const borrowable = {
 } as const;
 
 it.each<[string, (fixture: LedgerFixture) => unknown, number]>([
-  ['at once', () => {}, 2],
+  ['immediately', () => {}, 2],
   [
     'when the linger ends',
     (fixture) => {

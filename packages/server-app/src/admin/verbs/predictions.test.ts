@@ -40,7 +40,7 @@ it('a revocation says which seats stay in use, and when the others are freed', a
   expect(message).toMatch(/1 seat stays in use .* The other seats will be freed/);
 });
 
-it('a return says that the seats are free at once', async () => {
+it('a return says that the seats are free immediately', async () => {
   const fixture = new LedgerFixture([{ name: 'cad', count: 5, borrow: { longestSeconds: 86_400, countMax: 2 } }]);
   fixture.client('one', ann).borrow('cad');
   const [{ id = '' } = {}] = fixture.ledger.grants();

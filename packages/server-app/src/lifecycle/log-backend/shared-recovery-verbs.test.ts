@@ -6,7 +6,7 @@ import { SharedRecoveryVerbs } from './shared-recovery-verbs.ts';
 const unused = () => Promise.reject(new Error('A recovery does not need this.'));
 
 it.each([
-  ['only can not reach the log', 'isolated', false],
+  ['is merely cut off from the log', 'isolated', false],
   ['shares its identity with another process', 'fenced', true],
 ] as const)('does not recover a server that %s', async (_why, state, isDuplicated) => {
   const consensus = consensusIn(state);

@@ -203,7 +203,7 @@ describe('on the recovered ash', () => {
       ['rejoin birch ash (otherInstance)', 'rejoin cedar ash (otherInstance)'],
     ],
     [
-      'an old leader is no choice once its stand-by has rejoined',
+      'an old leader is no choice once its standby has rejoined',
       afterRejoinOfBirch({ ...old, rank: 3 }),
       ['rejoin cedar ash (otherInstance)'],
     ],
@@ -213,7 +213,7 @@ describe('on the recovered ash', () => {
       ['rejoin cedar ash (otherInstance)'],
     ],
     [
-      "a stand-by is joined if only its leader can't reach ash",
+      "a standby is joined if only its leader can't reach ash",
       beside([birch, { ...old, cutFrom: [1] }], [cedar, { ...old, cutFrom: [1] }]),
       [...keepAsh, 'birch+cedar: rejoin ash cedar (otherInstance)'],
     ],
@@ -263,7 +263,7 @@ describe('when the logs differ', () => {
       [keepCedar, ...keepQuorum('ash+birch')],
     ],
     [
-      'so does a leader whose stand-by compares no histories',
+      'so does a leader whose standby compares no histories',
       { facts: { [ash]: against('in-control', cedar), [birch]: standby, [cedar]: against('fenced', ash) } },
       [keepCedar, ...keepQuorum('ash')],
     ],

@@ -78,10 +78,10 @@ describe('a return', () => {
   it('is confirmed only once it is committed, and may be repeated', async () => {
     const { triad, borrow, giveBack, inUse } = await start();
     const { borrowId } = await borrow();
-    const mend = triad.log.fail('return');
+    const stopFailing = triad.log.fail('return');
     expect(await giveBack(borrowId)).toMatchObject({ t: 'error', code: 'BUSY', retryable: true });
     expect(inUse()).toBe(2);
-    mend();
+    stopFailing();
     for (let time = 0; time < 2; time++) {
       expect(await giveBack(borrowId)).toMatchObject({ t: 'returned' });
       expect(inUse()).toBe(0);
@@ -127,9 +127,9 @@ describe('a token that is presented after a recovery', () => {
   it('has its lost seats counted again, once that is committed', async () => {
     const token = await lostToken();
     const { triad, present, inUse } = await recovered();
-    const mend = triad.log.fail('acceptBorrow');
+    const stopFailing = triad.log.fail('acceptBorrow');
     expect(await present(token)).toMatchObject({ t: 'error', code: 'BUSY' });
-    mend();
+    stopFailing();
     for (let time = 0; time < 2; time++) {
       expect(await present(token)).toMatchObject({ t: 'presented' });
       expect(inUse()).toBe(2);

@@ -50,9 +50,9 @@ it("a heartbeat's answer lists the session's ending grants until each is acknowl
 
 it('a settlement that fails is retried', async () => {
   const { triad, grant } = await revoked('cad');
-  const mend = triad.log.fail('settle');
+  const stopFailing = triad.log.fail('settle');
   await triad.pass(holdMs + 500);
-  mend();
+  stopFailing();
   await triad.pass(250);
   expect(triad.ledger.grant(grant.id)).toBeUndefined();
 });
@@ -95,9 +95,9 @@ it('an idle grant is ended by the next heartbeat if the first attempt has failed
   const ann = await triad.client();
   const { id } = await ann.hold();
   const idle = [{ grant: id, ms: 31 * 60_000 }];
-  const mend = triad.log.fail('revoke');
+  const stopFailing = triad.log.fail('revoke');
   await ann.sendHeartbeat({ idle }).wait();
-  mend();
+  stopFailing();
   ann.sendHeartbeat({ idle });
   expect(await ann.link.next('ending')).toMatchObject({ grants: [{ grant: id, reason: 'idle' }] });
 });

@@ -101,19 +101,19 @@ describe('a reclaim', () => {
 
   it('that fails is retried after a backoff', async () => {
     const { triad, grant } = await holder();
-    const mend = triad.log.fail('reclaim');
+    const stopFailing = triad.log.fail('reclaim');
     await triad.pass(holdMs + 1_100);
     expect(triad.log.proposals('reclaim').length).toBeLessThan(10);
-    mend();
+    stopFailing();
     await triad.pass(250);
     expect(triad.ledger.grant(grant.id)).toBeUndefined();
   });
 
   it('that has failed is not retried if the client has resumed', async () => {
     const { triad, ann, grant } = await holder();
-    const mend = triad.log.fail('reclaim');
+    const stopFailing = triad.log.fail('reclaim');
     await triad.pass(holdMs + 100);
-    mend();
+    stopFailing();
     expect(await ann.resume()).toMatchObject({ grants: [grant] });
     const heartbeat = ann.sendHeartbeat();
     await expectEnd(triad, grant, holdMs);
@@ -125,10 +125,10 @@ describe('a reclaim', () => {
     const release = triad.log.hold();
     await triad.pass(holdMs + 100);
     triad.endTerm();
-    const mend = triad.log.fail('reclaim');
+    const stopFailing = triad.log.fail('reclaim');
     release();
     await triad.serving();
-    mend();
+    stopFailing();
     await expectEnd(triad, grant, holdMs);
   });
 });

@@ -88,21 +88,21 @@ describe('a freed seat', () => {
 
   it('is assigned again after a failure', async () => {
     const { triad, ann, grant, holders } = await queued();
-    const mend = triad.log.fail('assign');
+    const stopFailing = triad.log.fail('assign');
     await ann.checkin(grant);
     await triad.pass(250);
     expect(triad.log.proposals('assign').length).toBeLessThan(5);
-    mend();
+    stopFailing();
     await triad.pass(100);
     expect(await holders()).toEqual(['bob']);
   });
 
   it('is not assigned by the retry of a term that has ended', async () => {
     const { triad, ann, grant, holders } = await queued();
-    const mend = triad.log.fail('assign');
+    const stopFailing = triad.log.fail('assign');
     await ann.checkin(grant);
     triad.endTerm();
-    mend();
+    stopFailing();
     await triad.serving();
     await triad.pass(headMs);
     expect(triad.log.proposals('assign')).toHaveLength(1);
@@ -155,7 +155,7 @@ describe('a new checkout', () => {
     expect(await holders(di)).toEqual(['bob']);
   });
 
-  it('does not overtake a checkout in flight, after an earlier one has been answered', async () => {
+  it('does not overtake a resume in flight, after an earlier checkout has been answered', async () => {
     const { triad, ann, bob, di, holders } = await abandoned();
     const answer = triad.log.hold('results');
     const denied = ann.sendCheckout({ count: 2, waitMs });

@@ -68,7 +68,7 @@ describe('a hosted server whose customer has bought more', () => {
     expect(await hasFetched()).toBe(false);
   });
 
-  it('queues a checkout that may wait at once, and serves it from the new license', async () => {
+  it('immediately queues a checkout that may wait, and serves it from the new license', async () => {
     const { triad, ann } = await start();
     await (await triad.client('bob')).hold();
     expect(await ann.checkout({ waitMs: 60_000 })).toMatchObject({ t: 'queued' });
@@ -90,7 +90,7 @@ describe('a hosted server whose customer has bought more', () => {
     expect(await checkout.wait()).toMatchObject({ t });
   });
 
-  it('denies a borrow for its terms at once, and has the license for the next attempt', async () => {
+  it('immediately denies a borrow for its terms, and has the license for the next attempt', async () => {
     const { triad, ann, hasFetched } = await start();
     const sent = ann.send({ ...borrow, feature: 'viewer' });
     await triad.pass();
@@ -221,9 +221,9 @@ describe('a program that is restarted after a crash', () => {
   });
 
   it.each([
-    ['that was refused', 'A'.repeat(43), false],
-    ['by another process', undefined, true],
-  ])('leaves the seat after a resume %s: %s', async (_what, secret, keepsSeat) => {
+    ['that was refused', false, 'A'.repeat(43)],
+    ['by another process', true, undefined],
+  ])('leaves the seat after a resume %s: %s', async (_what, keepsSeat, secret) => {
     const { triad, crashed, restarted, confirmCrash, hasSeat } = await start(1);
     const other = await triad.connect();
     restarted.sendCheckout();

@@ -16,7 +16,7 @@ it.each<[string, Request, number, number]>([
   ['several features', { ...checkout, more: [{ feature: 'viewer', count: 1 }] }, recoverVersion, termsVersion],
   ['a borrow', borrow, recoverVersion, termsVersion],
   ['a consumption', consume, recoverVersion, termsVersion],
-])('postpones %s until its ledger version is in force', async (_what, request, earlier, version) => {
+])('postpones %s until its ledger version is active', async (_what, request, earlier, version) => {
   const answersUnder = async (max: number) => {
     const triad = await TestTriad.start({ server: { ledgerVersions: { ...ledgerVersions, max } } });
     const ann = await triad.client();
@@ -31,13 +31,17 @@ it.each<[string, Request, number, number]>([
 it('says why a commit has failed, names the next leader, and leaves the number free for the repeat', async () => {
   const triad = await TestTriad.start({ servers: 2 });
   const ann = await triad.client();
-  const heal = triad.log.fail('checkout', consensusErrors.notInControl(namedServers[1]?.identity.publicKey ?? null));
+  const stopFailing = triad.log.fail(
+    'checkout',
+    consensusErrors.notInControl(namedServers[1]?.identity.publicKey ?? null),
+  );
   const sent = ann.sendCheckout();
   expect(await sent.wait()).toMatchObject({ t: 'error', code: 'NOT_IN_CONTROL', control: { name: 'secondary' } });
-  heal();
+  stopFailing();
   expect(await ann.repeat(sent).wait()).toMatchObject({ t: 'granted' });
   triad.log.fail('resume');
   expect(await ann.resume()).toMatchObject({ t: 'error', code: 'BUSY' });
+  // This fails if the leader has logged the failure as an exception.
   await triad.pass();
 });
 
