@@ -1,5 +1,5 @@
 import { type LedgerResult, leaseExtensionVersion } from '@lic/core';
-import { silentLogger } from '@lic/interfaces';
+import { hourMs, silentLogger } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
@@ -7,6 +7,15 @@ import { extensionFor, LeaseExtender } from './lease-extender.ts';
 
 const leaseMs = 60_000;
 const holdMs = 73_000;
+const stepMs = 10_000;
+
+/** The license's longest hold before and after a reload, and the hold of the only session. Default: `holdMs`. */
+interface Holds {
+  readonly fromMs?: number;
+  readonly toMs?: number;
+  readonly reloadAtMs?: number;
+  readonly sessionHoldMs?: number;
+}
 
 /** An extender whose proposals are applied after `commitMs`. `proposed` has their extensions. */
 function extender({ commitMs = 0, ledgerVersion = leaseExtensionVersion } = {}) {
@@ -115,36 +124,29 @@ describe('the extension of leases', () => {
     expect(proposed).toEqual(expected);
   });
 
-  it.each([
-    ['shortens', 600_000, holdMs, 380_000],
-    ['lengthens', holdMs, 600_000, 100_000],
-  ])('outlasts the leases that have it, if a reload %s the longest hold meanwhile', async (_, fromMs, toMs, atMs) => {
+  it.each<[string, Holds]>([
+    ['a reload shortens the longest hold meanwhile', { fromMs: 600_000, reloadAtMs: 380_000 }],
+    ['a reload lengthens the longest hold meanwhile', { toMs: 600_000, reloadAtMs: 100_000 }],
+    ['a grant from before a reload has a longer hold', { sessionHoldMs: 300_000 }],
+    ['a grant from before a reload has a much longer hold', { sessionHoldMs: 1_000_000 }],
+  ])('is lowered only after the last lease that has it, if %s', async (_, holds) => {
+    const { fromMs = holdMs, toMs = holdMs, reloadAtMs, sessionHoldMs = holdMs } = holds;
     const { world, clients, ledger, leases } = extender();
     ledger.holdMs = fromMs;
-    clients.returnMs = 40_000;
-    await world.run({ forMs: 2_000 });
-    clients.returnMs = 0;
-    let heldUntilMs = 0;
-    for (let nowMs = 0; ledger.extensionMs > 0; nowMs += 10_000) {
-      if (nowMs === atMs) ledger.holdMs = toMs;
-      if (leases.extensionMs > 0) heldUntilMs = Math.max(heldUntilMs, nowMs + ledger.holdMs + leases.extensionMs);
-      await world.run({ forMs: 10_000 });
-      if (ledger.extensionMs === 0) expect(nowMs + 10_000).toBeGreaterThanOrEqual(heldUntilMs);
-    }
-  });
-
-  it.each([300_000, 1_000_000])('outlasts a grant with a hold of %i ms from before a reload', async (sessionHoldMs) => {
-    const { world, clients, ledger, leases } = extender();
     ledger.sessionHoldMs = sessionHoldMs;
     clients.returnMs = 40_000;
     await world.run({ forMs: 2_000 });
     clients.returnMs = 0;
     let nowMs = 0;
     let heldUntilMs = 0;
-    for (; ledger.extensionMs > 0; nowMs += 10_000) {
-      if (leases.extensionMs > 0) heldUntilMs = nowMs + sessionHoldMs + leases.extensionMs;
-      await world.run({ forMs: 10_000 });
+    for (; ledger.extensionMs > 0 && nowMs < hourMs; nowMs += stepMs) {
+      if (nowMs === reloadAtMs) ledger.holdMs = toMs;
+      const answeredHoldMs = Math.max(ledger.holdMs, sessionHoldMs) + leases.extensionMs;
+      if (leases.extensionMs > 0) heldUntilMs = Math.max(heldUntilMs, nowMs + answeredHoldMs);
+      await world.run({ forMs: stepMs });
     }
+    expect(ledger.extensionMs).toBe(0);
+    expect(heldUntilMs).toBeGreaterThan(0);
     expect(nowMs).toBeGreaterThanOrEqual(heldUntilMs);
   });
 });

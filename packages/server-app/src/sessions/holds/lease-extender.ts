@@ -70,7 +70,10 @@ export class LeaseExtender extends PeriodicTask {
       if (neededMs > inForceMs) void this.#extend(neededMs);
     } else if (this.#lowering === undefined || neededMs > this.#lowering.toMs || holdMs > this.#lowering.holdMs) {
       this.#lowering = { toMs: neededMs, sinceMs: runtime.monotonic(), holdMs };
-    } else if (this.#holdsSince(this.#lowering) >= 2) this.#lower(this.#lowering);
+    } else if (this.#holdsSince(this.#lowering) >= 2) {
+      // Answers carried the longer extension during the first hold, and their leases have expired during the second.
+      this.#lower(this.#lowering);
+    }
   }
 
   /** Logs the shorter extension, unless a grant has kept a longer lease from before a reload. O(sessions). */
@@ -82,6 +85,7 @@ export class LeaseExtender extends PeriodicTask {
     else void this.#extend(lowering.toMs);
   }
 
+  /** How many of its holds have passed since the lowering began. */
   #holdsSince({ sinceMs, holdMs }: Lowering): number {
     return (this.#parts.runtime.monotonic() - sinceMs) / holdMs;
   }
