@@ -180,3 +180,14 @@ it('keeps the modes of existing directories', async () => {
   await signedDirectory(directory);
   expect(await modeOf(directory.at('t'))).toBe(0o750);
 });
+
+it('tells a missing identity key from a damaged one, and replaces neither', async () => {
+  await using directory = await TemporaryDirectory.make();
+  await signedDirectory(directory);
+  const path = directory.at('t', 'primary', 'identity.key');
+  await writeFile(path, 'damaged');
+  await expect(signedDirectory(directory)).rejects.toMatchObject({ code: 'KEY_INVALID' });
+  expect(await readFile(path, 'utf8')).toBe('damaged');
+  await rm(path);
+  await expect(signedDirectory(directory)).rejects.toMatchObject({ code: 'IDENTITY_MISSING' });
+});

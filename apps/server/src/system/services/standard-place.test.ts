@@ -87,19 +87,36 @@ describe('lic setup', { tags: 'slow' }, () => {
     expect(prepared).toEqual([]);
     expect(await readdir(root)).toEqual(['lic.yaml']);
   });
+});
 
-  it('keeps using a server in the working directory', async () => {
+describe('the place of a new server', () => {
+  it('is the directory that the user has named', () => {
+    expect(firstConfigIn('elsewhere')).toBe(join(process.cwd(), 'elsewhere', 'config.yaml'));
+  });
+
+  it("is the standard place if a package's sample is there, whatever the working directory has", async () => {
+    fakeServiceManager({ isSelfInstalled: false });
+    await create('lic-server/config.yaml');
+    expect(firstConfigIn(undefined)).toBe(join(process.cwd(), 'lic-server', 'config.yaml'));
+    await create(services.firstConfig);
+    expect(firstConfigIn(undefined)).toBe(services.firstConfig);
+    expect(firstConfigPath(join(root, 'acme', 'config.yaml'), {})).toBe(services.firstConfig);
+  });
+
+  it('stays the working directory if a server is there', async () => {
     expect(firstConfigIn(undefined)).toBe(services.firstConfig);
     await create('lic-server/config.yaml');
     expect(firstConfigIn(undefined)).toBe(join(process.cwd(), 'lic-server', 'config.yaml'));
   });
 
-  it('uses the working directory if the installation has no services', () => {
+  it('is the working directory if the installation has no services, unless a server is in the standard place', async () => {
     fakeServiceManager({ isPackaged: false });
     expect(firstConfigIn(undefined)).toBe(join(process.cwd(), 'lic-server', 'config.yaml'));
+    await create(services.firstConfig);
+    expect(firstConfigIn(undefined)).toBe(services.firstConfig);
   });
 
-  it('does not move a server in a subdirectory of the standard place to another site', () => {
+  it('in a subdirectory of the standard place belongs to no other site', () => {
     const config = join(root, 'acme', 'config.yaml');
     expect(firstConfigPath(config, {})).toBe(config);
   });
@@ -109,6 +126,11 @@ it('lic request prepares the directory before it writes the identity key', { tag
   expect(await lic('request', '--identity', root, '--address', '127.0.0.1', '-o', 'request.json')).toMatchObject({
     code: 0,
   });
+  expect(prepared).toEqual([[root, []]]);
+});
+
+it('lic identity prepares the directory before it writes the identity key', async () => {
+  expect(await lic('identity', '-o', root)).toMatchObject({ code: 0 });
   expect(prepared).toEqual([[root, []]]);
 });
 
