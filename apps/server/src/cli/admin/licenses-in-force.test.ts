@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { failAt } from '../../testing/failing-files.ts';
 import { compare, InProcessTriad } from '../../testing/in-process-triad.ts';
 
-it('lic license get never changes or removes a file that is there', async () => {
+it('lic license get never changes or removes a file that is there', { tags: 'slow' }, async () => {
   await using site = await InProcessTriad.start([compare], {}, { isSingle: true });
   const save = (path: string) => site.lic('license', 'get', '-o', path);
   const saved = site.folder.at('saved.lic');

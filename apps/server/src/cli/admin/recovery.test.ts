@@ -83,7 +83,7 @@ describe('lic recover', () => {
     expect((await triad.lic('recover', 'lic1', '--yes')).stderr).toContain('RECOVER_NOT_NEEDED');
   });
 
-  it('--keep names no server if none has two processes', async () => {
+  it('--keep names no server if none has two processes', { tags: 'slow' }, async () => {
     expect((await withAnswer(refusal, 'recover', '--keep')).requests).toEqual([{ verb: 'recover', keep: true }]);
   });
 
