@@ -34,9 +34,13 @@ export const fileNamedBy = (variable) => {
  */
 export const inTemporaryDirectory = async (work) => {
   const directory = mkdtempSync(join(tmpdir(), 'lic-release-'));
+  const remove = () => rmSync(directory, { recursive: true, force: true });
+  // After Ctrl-C, `capture` exits without running the `finally` block.
+  process.once('exit', remove);
   try {
     return await work(directory);
   } finally {
-    rmSync(directory, { recursive: true, force: true });
+    process.off('exit', remove);
+    remove();
   }
 };
