@@ -23,8 +23,9 @@ const measureReach = async (worker, home) => {
   const helpers = paths.filter((path) => /\/testing\/.*\.ts$|\.test\.\w+\.ts$/.test(path));
   const files = [];
   for (const file of paths.filter((path) => /(?<!\.ci|\.long)\.test\.ts$/.test(path))) {
-    const [reply, text] = [await worker.run({ file }), read(file)];
+    const reply = await worker.run({ file });
     if (reply.failure !== undefined) throw new StepError(`${file} fails without a fault: ${reply.failure}`);
+    const text = read(file);
     const key = keyOf(text, helpers.filter((path) => text.includes(`/${basename(path, '.ts')}.`)).map(read));
     const tests = reply.tests.map((test) => ({ ...test, reached: new Set([...test.reached, ...reply.reached]) }));
     // What a second import doesn't reach again runs only once in a process.
@@ -32,6 +33,25 @@ const measureReach = async (worker, home) => {
     files.push({ file, key, tests, runOnce: reply.reached.filter((id) => !again.reached.includes(id)) });
   }
   return files;
+};
+
+/**
+ * A failure or a timeout counts only if the same tests pass without the fault. In a shared process it must also happen
+ * again, because an earlier fault may have damaged a module's state or left work running.
+ *
+ * @param {Worker} worker @param {Required<import('./worker.mjs').Request>} request @param {boolean} isAlone
+ * @returns {Promise<Verdict | 'unconfirmed'>}
+ */
+export const tryFault = async (worker, request, isAlone) => {
+  const { failure, tests: ran } = await worker.run(request);
+  if (failure === undefined) return 'survived';
+  if (isAlone) await worker.stop();
+  const last = isAlone ? undefined : ran.at(-1);
+  const retry = { ...request, tests: last ? { [last.id]: request.tests[last.id] ?? last.ms } : request.tests };
+  const control = (await worker.run({ ...retry, fault: -1 })).failure;
+  if (isAlone && control !== undefined) throw new StepError(`${request.file} fails without a fault: ${control}`);
+  if (!isAlone && (control !== undefined || (await worker.run(retry)).failure === undefined)) return 'unconfirmed';
+  return failure === noAnswer ? 'timed out' : 'caught';
 };
 
 /**
@@ -56,14 +76,8 @@ export const sweep = async (copy, directory, sites, onVerdict) => {
     if (runs.length === 0) return 'not reached';
     const untried = runs.filter(({ key }) => !known.has(key)).sort((one, other) => one.ms - other.ms);
     for (const { file, key, tests } of known.has(siteKey) ? [] : untried) {
-      const { failure, tests: ran } = await worker.run({ file, tests, fault: site.id });
-      const verdict = failure === undefined ? 'survived' : failure === noAnswer ? 'timed out' : 'caught';
-      if (verdict === 'caught' && !isAlone) {
-        // The test must pass without the fault. Otherwise, this or an earlier fault has damaged a module's state.
-        const { id = '', ms = 0 } = ran.at(-1) ?? {};
-        const control = await worker.run({ file, tests: { [id]: tests[id] ?? ms }, fault: -1 });
-        if (control.failure !== undefined) return judgeAlone(worker, site);
-      }
+      const verdict = await tryFault(worker, { file, tests, fault: site.id }, isAlone);
+      if (verdict === 'unconfirmed') return judgeAlone(worker, site);
       appendFileSync(journal, `${verdict === 'survived' ? key : siteKey}\t${verdict}\n`);
       if (verdict !== 'survived') return verdict;
     }
@@ -73,14 +87,17 @@ export const sweep = async (copy, directory, sites, onVerdict) => {
   /** @type {(worker: Worker, site: Site) => Promise<Verdict>} */
   const judgeAlone = (worker, site) => worker.stop().then(() => judge(worker, site, true).finally(worker.stop));
 
-  const queue = sites.values();
+  const queue = [...sites];
   const work = async (/** @type {Worker} */ worker) => {
-    for (const site of queue) {
+    for (let site = queue.shift(); site !== undefined; site = queue.shift()) {
       const verdict = await judge(worker, site, false);
       const runsOnImport = files.some(({ runOnce }) => runOnce.includes(site.id));
       onVerdict(site, verdict === 'survived' && runsOnImport ? await judgeAlone(worker, site) : verdict);
     }
   };
   const workers = Array.from({ length: availableParallelism() }, () => createWorker(copy, directory));
-  await Promise.all(workers.map((worker) => work(worker).finally(worker.stop)));
+  const jobs = workers.map((worker) => work(worker).finally(worker.stop));
+  // After an error, the other workers finish their faults first. Their tests would fail once the copy is removed.
+  await Promise.all(jobs).catch(() => queue.splice(0));
+  await Promise.allSettled(jobs).then(() => Promise.all(jobs));
 };

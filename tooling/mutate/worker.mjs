@@ -18,38 +18,48 @@ export const noAnswer = 'The tests did not finish.';
 const withinLimits = ['-c', 'ulimit -d 4194304; ulimit -f 4194304; ulimit -t 3600; exec "$@"', 'sh'];
 
 /** @param {string} copy @param {string} cwd */
-const startVitest = async (copy, cwd) => {
+const startVitest = (copy, cwd) => {
   const TMPDIR = mkdtempSync(`${copy}-`);
   const server = createServer().listen(join(TMPDIR, 'socket'));
   const vitest = [join(copy, 'node_modules/.bin/vitest'), 'run', '-c', join(copy, 'tooling/mutate/vitest.config.ts')];
   const args = [...withinLimits, ...vitest, '--tags-filter=!slow', '--maxWorkers=1', '--disableConsoleIntercept'];
+  // Detached, so that one signal reaches Vitest and all that its tests start, and Ctrl-C reaches none of them.
   const child = spawn('sh', args, { cwd, env: { ...process.env, TMPDIR }, stdio: 'ignore', detached: true });
   const exited = once(child, 'exit');
-  const [socket] = await Promise.race([once(server, 'connection'), exited.then(() => [])]);
-  server.close();
-  if (socket === undefined) throw new StepError(`Vitest did not start in ${cwd}.`);
+  const connection = Promise.race([once(server, 'connection'), exited.then(() => [])]).finally(() => server.close());
+  const replies = connection.then(([socket]) => socket && createInterface(socket)[Symbol.asyncIterator]());
+  /** Resolves to the reply, or to undefined if the process ends first. @param {string} line */
+  const ask = async (line) => {
+    const [socket] = await connection;
+    if (socket === undefined) throw new StepError(`Vitest did not start in ${cwd}.`);
+    socket.write(`${line}\n`);
+    return (await (await replies).next().catch(() => undefined))?.value;
+  };
   const kill = async () => {
-    await Promise.all([once(spawn('sh', ['-c', `kill -KILL -${child.pid}`], { stdio: 'ignore' }), 'exit'), exited]);
+    const killer = spawn('sh', ['-c', `kill -KILL -${child.pid}`], { stdio: 'ignore', detached: true });
+    await Promise.all([once(killer, 'exit'), exited]);
     rmSync(TMPDIR, { recursive: true, force: true, maxRetries: 5 });
   };
-  return { socket, replies: createInterface(socket)[Symbol.asyncIterator](), kill };
+  return { ask, kill };
 };
 
 /** The process starts with the first `run`, and again after `stop`. @param {string} copy @param {string} directory */
 export const createWorker = (copy, directory) => {
-  /** @type {Awaited<ReturnType<typeof startVitest>> | undefined} */
+  /** @type {ReturnType<typeof startVitest> | undefined} */
   let vitest;
   const stop = async () => vitest?.kill().then(() => (vitest = undefined));
-  /** @param {Request} request @returns {Promise<Reply>} */
+  /** Throws after Ctrl-C, so that an interrupted run gets no verdict. @param {Request} request @returns {Promise<Reply>} */
   const run = async (request) => {
-    if (stopSignal().aborted) throw new StepError('Interrupted.');
-    vitest ??= await startVitest(copy, join(copy, directory));
+    vitest ??= startVitest(copy, join(copy, directory));
+    const { ask, kill } = vitest;
     // The worker keeps a much shorter deadline itself, except in an endless loop that passes no fault.
-    const watchdog = setTimeout(vitest.kill, request.tests === undefined ? 900_000 : 120_000);
-    vitest.socket.write(`${JSON.stringify({ ...request, file: join(copy, directory, request.file) })}\n`);
-    const { value } = await vitest.replies.next().catch(() => ({ value: undefined }));
-    clearTimeout(watchdog);
-    if (value !== undefined) return JSON.parse(value);
+    const deadlineMs = performance.now() + (request.tests === undefined ? 900_000 : 120_000);
+    const watchdog = setInterval(() => (stopSignal().aborted || performance.now() > deadlineMs) && kill(), 500);
+    const answer = await ask(JSON.stringify({ ...request, file: join(copy, directory, request.file) })).finally(() => {
+      clearInterval(watchdog);
+      if (stopSignal().aborted) throw new StepError('Interrupted.');
+    });
+    if (answer !== undefined) return JSON.parse(answer);
     await stop();
     return { tests: [], reached: [], failure: noAnswer };
   };
