@@ -215,7 +215,7 @@ describe('a transfer', () => {
     expect(c.state).toMatchObject({ role: 'follower', term: 2 });
   });
 
-  it('fails at once before the leader is active, or during another transfer', () => {
+  it('fails immediately before the leader is active, or during another transfer', () => {
     const elected = new CoreHarness({ term: 2, log: [1], role: 'leader' });
     elected.transfer('b');
     expect(elected.wishes).toMatchObject([{ transferFailed: true }]);
@@ -230,7 +230,7 @@ describe('a transfer', () => {
     const a = activeLeader();
     a.propose();
     a.transfer('b');
-    // The harness would apply the entry at once.
+    // The harness would apply the entry immediately.
     const sentAfter = (input: RaftInput) => {
       a.core.step(input, a.now);
       return a.core.ready().messages.map(({ message }) => message.type);

@@ -134,7 +134,7 @@ describe('a read barrier', () => {
     const a = activeLeader();
     a.propose('x');
     a.read();
-    // The harness would apply the entry at once.
+    // The harness would apply the entry immediately.
     const { core } = a;
     core.step(
       { kind: 'message', from: 'b', message: { type: 'appendReply', term: 2, match: 3, incarnation: 'b-1' } },
@@ -203,7 +203,7 @@ describe('rounds', () => {
   it('of a single server are not repeated while a read waits for an entry to be applied', () => {
     const a = activeLeader({ members: ['a'], disk: 'manual' });
     a.propose('x');
-    // The harness would apply the entry at once.
+    // The harness would apply the entry immediately.
     a.core.step({ kind: 'stored', id: a.write!.id }, 0);
     a.core.read(0);
     expect(a.core.ready().readsThrough).toBe(0);

@@ -1,6 +1,7 @@
 import type { SnapshotMeta } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness, harnessEntry } from '../harness/core-harness.ts';
+import { ack } from '../testing/core-messages.ts';
 import { encodeConfiguration } from '../wire/configuration.ts';
 import type { RaftInput } from './inputs.ts';
 import { configuration } from './membership.ts';
@@ -47,7 +48,7 @@ describe('a leader', () => {
     const a = compacted();
     a.deliver('b', refused());
     a.takeAll();
-    a.deliver('b', { type: 'appendReply', term: 2, match: 4, incarnation: 'b-1' });
+    a.deliver('b', ack('b', 4, 2));
     expect(a.take('b', 'append')).toMatchObject([{ prevIndex: 4, entries: [{ index: 5 }, { index: 6 }] }]);
   });
 
@@ -77,17 +78,17 @@ describe('a leader', () => {
   it('begins no second transfer because of late replies to appends', () => {
     const a = compacted();
     a.deliver('b', refused());
-    a.deliver('b', refused(), { type: 'appendReply', term: 2, match: 2, incarnation: 'b-1' });
+    a.deliver('b', refused(), ack('b', 2, 2));
     expect(a.wishes).toHaveLength(1);
   });
 
   it('sends a snapshot to a follower that has acknowledged only compacted entries', () => {
     const a = compacted();
-    a.deliver('b', { type: 'appendReply', term: 2, match: 2, incarnation: 'b-1' });
+    a.deliver('b', ack('b', 2, 2));
     expect(a.wishes).toMatchObject([{ snapshotsFor: ['b'] }]);
   });
 
-  it('tries again at once over a new link', () => {
+  it('tries again immediately over a new link', () => {
     const a = compacted();
     a.deliver('b', refused());
     a.step({ kind: 'snapshotFailed', to: 'b' });
@@ -103,7 +104,7 @@ describe('a leader', () => {
     { kind: 'compact', through: 2 },
   ])('is not disturbed by a late $kind', (input) => {
     const a = compacted();
-    a.deliver('b', { type: 'appendReply', term: 2, match: 6, incarnation: 'b-1' });
+    a.deliver('b', ack('b', 6, 2));
     a.takeAll();
     a.step(input);
     a.propose('x');
@@ -114,7 +115,7 @@ describe('a leader', () => {
   it('keeps sending to the others meanwhile', () => {
     const a = compacted();
     a.deliver('b', refused());
-    a.deliver('c', { type: 'appendReply', term: 2, match: 6, incarnation: 'c-1' });
+    a.deliver('c', ack('c', 6, 2));
     expect(a.core.role()).toBe('in-control');
   });
 });

@@ -22,7 +22,7 @@ describe('a leader that was replaced while it was paused', () => {
 });
 
 describe('a leader that learns of a newer term', () => {
-  it('tells its listeners at once, without waiting for its write of that term', async () => {
+  it('tells its listeners immediately, without waiting for its write of that term', async () => {
     const { triad, a } = await watchedTriad();
     a.disk.stall();
     triad.hub.inject('b', 'a', encodeMessage({ type: 'newerTerm', term: 2 }));

@@ -19,7 +19,7 @@ const append: Append = {
 };
 const newerTerm: Message = { type: 'newerTerm', term: 3 };
 
-/** The links of server `a`, on a network that delivers at once, and what its peer `b` receives. */
+/** The links of server `a`, on a network that delivers synchronously, and what its peer `b` receives. */
 function setUp() {
   const hub = new MemoryPeerHub({ schedule: (deliver) => deliver() });
   const told: string[] = [];

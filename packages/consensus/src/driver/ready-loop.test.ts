@@ -6,7 +6,7 @@ import type { Ready } from '../core/inputs.ts';
 import { timing } from '../testing/test-triad.ts';
 import { ReadyLoop } from './ready-loop.ts';
 
-/** The loop of an idle single server that leads. Its disk and its state machine answer at once. */
+/** The loop of an idle single server that leads. Its disk and its state machine answer immediately. */
 async function leading() {
   const world = createVirtualWorld({ seed: 'ready loop' });
   const self = { id: 'a', incarnation: 'a-1' };
@@ -51,7 +51,7 @@ describe('the loop', () => {
     expect(world.events - events).toBe(1);
   });
 
-  it('flushes at once on request, but never while it carries out earlier work', async () => {
+  it('flushes immediately on request, but never while it carries out earlier work', async () => {
     const { loop, performed, hooks, propose, written } = await leading();
     hooks.onReady = ({ committed }) => {
       if (committed[0]?.index !== 2) return;

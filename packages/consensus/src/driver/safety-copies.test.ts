@@ -20,7 +20,7 @@ function copyingStore(disk: MemoryDisk) {
   return { store, kept, room };
 }
 
-it('a server keeps its log until it has a copy, if it can not check the snapshot that replaces it', async () => {
+it('a server keeps its log until it has a copy, if it cannot check the snapshot that replaces it', async () => {
   const triad = await TestTriad.start('safety copy', { snapshotEntries: 4, keepEntries: 0 });
   const leader = await triad.decided();
   const proposeTen = async (): Promise<void> => {

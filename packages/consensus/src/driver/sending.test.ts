@@ -23,8 +23,8 @@ describe('a leader', () => {
   });
 });
 
-describe('a snapshot that is under way', () => {
-  async function underWay() {
+describe('a snapshot that is in flight', () => {
+  async function inFlight() {
     const watched = await watchedTriad({ snapshotEntries: 4, keepEntries: 0 });
     const { triad, c, sent } = watched;
     triad.kill(c);
@@ -36,21 +36,21 @@ describe('a snapshot that is under way', () => {
   }
 
   it('continues over a new link, and the later entries follow without a timeout', async () => {
-    const { triad, c } = await underWay();
+    const { triad, c } = await inFlight();
     triad.hub.open('a', 'c');
     await triad.until(() => c.machine.list.length === 5, 200);
   });
 
   it("no longer keeps the leader's log from being compacted once its link has closed", async () => {
-    const { triad, a, c } = await underWay();
+    const { triad, a, c } = await inFlight();
     triad.kill(c);
     // The store keeps the entries after its second newest snapshot.
     await commit(triad, 6);
     expect(a.disk.image.base.index).toBe(8);
   });
 
-  it('is given up at once by a receiver that is suspended, which catches up after it is resumed', async () => {
-    const { triad, c, logger } = await underWay();
+  it('is given up immediately by a receiver that is suspended, which catches up after it is resumed', async () => {
+    const { triad, c, logger } = await inFlight();
     c.consensus.suspend('wait');
     await triad.run(50);
     expect(logger.lines).toContainEqual(expect.stringMatching(/^warn: .*snapshot/));

@@ -41,7 +41,7 @@ async function setUp({ errors = [] as Error[], chunkMs = 0, isFollower = false, 
   return { runtime, machine, restorer, restore, told };
 }
 
-it('a snapshot that can not be read for now is tried each second, and restored once it can be', async () => {
+it('a snapshot that cannot be read for now is tried each second, and restored once it can be', async () => {
   const { runtime, machine, restore, told } = await setUp({ errors: [blocked, blocked] });
   expect(await restore()).toBe(2);
   expect([machine.list, machine.restores, runtime.monotonic()]).toEqual([saved.list, 1, 2_000]);

@@ -121,7 +121,7 @@ describe('a snapshot that is sent', () => {
     expect(ends).toEqual(['the peer stopped responding']);
   });
 
-  it('fails at once if the peer rejects it', async () => {
+  it('fails immediately if the peer rejects it', async () => {
     const { reply, ends } = await begin({ reads: 1 });
     await reply(1, { ok: false });
     expect(ends).toEqual(['the peer rejected it']);

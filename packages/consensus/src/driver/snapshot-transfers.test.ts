@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { Message, SnapshotChunk } from '../core/messages.ts';
 import { CoreHarness, type CoreHarnessOptions } from '../harness/core-harness.ts';
 import { harnessSnapshot } from '../harness/harness-entries.ts';
+import { ack } from '../testing/core-messages.ts';
 import { decodeMessage } from '../wire/codec.ts';
 import { snapshotResendMs } from './snapshot-sender.ts';
 import { SnapshotTransfers } from './snapshot-transfers.ts';
@@ -88,8 +89,7 @@ describe('a leader', () => {
       'the follower is removed',
       ({ core }) => {
         core.changeMembers(['a', 'b']);
-        for (const id of ['b', 'c'])
-          core.deliver(id, { type: 'appendReply', term: 2, match: 11, incarnation: `${id}-1` });
+        for (const id of ['b', 'c']) core.deliver(id, ack(id, 11, 2));
       },
     ],
     ['it stops', ({ transfers }) => transfers.stop()],
@@ -157,7 +157,7 @@ describe('a follower', () => {
     ],
     ['it is suspended', ({ transfers }) => transfers.abortReceiving('this server is suspended')],
     ['it stops', ({ transfers }) => transfers.stop()],
-  ])('drops an incomplete snapshot at once when %s', async (_, act) => {
+  ])('drops an incomplete snapshot immediately when %s', async (_, act) => {
     const a = await setUp(following);
     a.transfers.onChunk('b', first);
     await a.pass();

@@ -172,7 +172,7 @@ describe('the log', () => {
     expect([saved, compacted]).toEqual([[200], [200]]);
   });
 
-  it('that can not be compacted causes a warning', async () => {
+  it('that cannot be compacted causes a warning', async () => {
     const { store, reach, warnings } = await setUp(ofSize(1));
     store.compact = () => Promise.reject(new LicError('STORE_BLOCKED', 'EMFILE'));
     await reach(100);

@@ -6,7 +6,7 @@ import { type TestServer, TestTriad, type TestTriadOptions } from '../testing/te
 import { decodeMessage } from '../wire/codec.ts';
 
 /** A frame that a server has sent. */
-export interface Sent {
+interface Sent {
   readonly from: PeerId;
   readonly to: PeerId;
   readonly message: Message | (HistoryReport & { readonly type: 'report' });

@@ -1,9 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { entriesOf, GuardedCore, ScriptedPeer } from '../testing/guarded-core.ts';
+import { b, c, entriesOf, GuardedCore, ScriptedPeer } from '../testing/guarded-core.ts';
 
 const own = '1x 1 2y 2';
-const b = (log: string, commit = 0): ScriptedPeer => new ScriptedPeer('b', log, commit);
-const c = (log: string, commit = 0): ScriptedPeer => new ScriptedPeer('c', log, commit);
 
 describe('two servers have two histories', () => {
   it.each([

@@ -1,9 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { GuardedCore, historyIn, ScriptedPeer } from '../testing/guarded-core.ts';
+import { b, c, GuardedCore, historyIn } from '../testing/guarded-core.ts';
 
 const own = '1x 1 2y 2';
-const b = (log: string, commit = 0): ScriptedPeer => new ScriptedPeer('b', log, commit);
-const c = (log: string, commit = 0): ScriptedPeer => new ScriptedPeer('c', log, commit);
 
 describe('a candidate with a newer term whose log forks at entry 3', () => {
   const candidate = b('1x 1 3z', 2);
@@ -26,7 +24,8 @@ describe('a candidate with a newer term whose log forks at entry 3', () => {
 });
 
 it('a candidate gets no vote if it lacks an entry that was committed in the same event-loop iteration', () => {
-  const [leader, candidate] = [b('1x 1 2y', 3), c('1x 1 1 3z', 2)];
+  const leader = b('1x 1 2y', 3);
+  const candidate = c('1x 1 1 3z', 2);
   const a = new GuardedCore('1x 1', 2).link('b').meet(candidate);
   a.take('b', leader.append(2));
   expect(a.votesFor(candidate)).toBe(false);

@@ -1,9 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Message } from '../core/messages.ts';
-import { entriesOf, GuardedCore, historyIn, ScriptedPeer } from '../testing/guarded-core.ts';
+import { b, c, entriesOf, GuardedCore, historyIn, type ScriptedPeer } from '../testing/guarded-core.ts';
 
 const own = '1x 1 2y 2 2';
-const b = (log: string, commit = 0): ScriptedPeer => new ScriptedPeer('b', log, commit);
 
 describe('a leader that has sent a report', () => {
   it.each([
@@ -23,7 +22,7 @@ describe('a leader that has sent a report', () => {
     [own, '1x 1 2z 2 2'],
     [own, '1x 1 1 2z 2'],
     ['1x 1 2y', '1x 1 2z'],
-  ])('can not commit the tail of %s for its own entries of the same term in %s', (log, leaderLog) => {
+  ])('cannot commit the tail of %s for its own entries of the same term in %s', (log, leaderLog) => {
     const last = entriesOf(log).length;
     const leader = b(leaderLog, last);
     const a = new GuardedCore(log, 2).meet(leader);
@@ -140,7 +139,7 @@ describe('the refusal of a leader', () => {
   it.each<[string, (a: GuardedCore) => unknown]>([
     ['their link closes', (a) => a.link('b', false)],
     ['it leads a later term with the committed entries', (a) => a.receive('b', b(`${own} 4z`, 4).append(5))],
-    ['this server follows another leader', (a) => a.receive('c', new ScriptedPeer('c', `${own} 4z`).append(5))],
+    ['this server follows another leader', (a) => a.receive('c', c(`${own} 4z`).append(5))],
     ['this server leads', (a) => a.isElected()],
   ])('ends when %s', (_, end) => {
     const a = refusing();
@@ -154,7 +153,7 @@ describe('the refusal of a leader', () => {
 
   it('does not fence a server that follows another leader', () => {
     const a = new GuardedCore(own, 4).link('b').link('c');
-    a.receive('c', new ScriptedPeer('c', `${own} 3w`, 4).append(5));
+    a.receive('c', c(`${own} 3w`, 4).append(5));
     expect(a.receive('b', b('1x 1 3z', 3).round())).toBe(false);
     expect([a.core.state.leader, a.refusals]).toEqual(['c', []]);
   });

@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { GuardedCore, historyIn, ScriptedPeer } from '../testing/guarded-core.ts';
+import { b, GuardedCore, historyIn } from '../testing/guarded-core.ts';
 
 const own = '1x 1 2y 2';
-const b = (log: string, commit = 0): ScriptedPeer => new ScriptedPeer('b', log, commit);
 
 describe('a snapshot can be checked', () => {
   it.each([

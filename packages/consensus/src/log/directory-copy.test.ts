@@ -103,7 +103,12 @@ describe('copies of a store', () => {
   it('get their name only after the names of their files are durable', async () => {
     const { disk, store } = await simulated();
     const calls: string[] = [];
-    disk.faults.inject({ meets: ({ kind, name }) => calls.push(`${kind} ${name}`) === 0 });
+    disk.faults.inject({
+      meets: ({ kind, name }) => {
+        calls.push(`${kind} ${name}`);
+        return false;
+      },
+    });
     await store.keepCopy('aside');
     expect(calls.slice(-3)).toEqual(['syncFolder store-copy.tmp', 'rename store-aside', 'syncFolder ']);
   });

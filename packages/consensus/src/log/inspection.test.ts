@@ -4,10 +4,8 @@ import { segmentName } from './segment-files.ts';
 import { segmentHeaderBytes } from './segment-header.ts';
 import { inspectSegment } from './segment-inspection.ts';
 import { inspectSnapshot } from './snapshot-files.ts';
-import { chunks, meta, range, snapshotName, storedLog } from './testing/stored-log.ts';
+import { batchBytes, chunks, entryBytes, meta, range, snapshotName, storedLog } from './testing/stored-log.ts';
 
-const entryBytes = 1_032;
-const batchBytes = entryBytes + 32;
 const threeBatches = async (): Promise<Uint8Array> => (await storedLog(3)).read(segmentName(1));
 const indexesIn = (bytes: Uint8Array) => inspectSegment(bytes)?.entries.map(({ index }) => index);
 

@@ -13,11 +13,10 @@ import {
   saveSnapshot,
   segmentBytes,
   snapshotName,
+  snapshotsOn,
   storedLog,
   storeOn,
 } from './testing/stored-log.ts';
-
-const snapshotsOn = (disk: SimulatedDisk): string[] => disk.names().filter((name) => name.startsWith('snapshot'));
 
 /** Replaces a segment's bytes from `offset` on by zeros, as if they had never reached the disk. */
 function unwrite(disk: SimulatedDisk, segment: number, offset: number): void {
@@ -197,7 +196,7 @@ describe('a power cut at any call of a snapshot', () => {
     });
   });
 
-  it('whose name is not synced leaves the log, and the refused snapshot is gone at once', async () => {
+  it('whose name is not synced leaves the log, and the refused snapshot is gone immediately', async () => {
     await cutPowerAtEachCall({
       disk: await storedLog(1),
       work: async (store, disk) => {

@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
+import type { LogEntry } from '@lic/interfaces';
 import { RecordEncoder } from '@lic/replication/internal';
 import type { DiskCall, SimulatedDisk } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
@@ -7,25 +8,24 @@ import { segmentHeaderBytes } from './segment-header.ts';
 import { inspectSegment, type SegmentInspection } from './segment-inspection.ts';
 import {
   append,
+  batchBytes,
   changeStore,
   contentsOf,
   entry,
+  entryBytes,
   indexes,
   meta,
   range,
   type Store,
   saveSnapshot,
   segmentBytes,
+  segmentsOn,
   storedLog,
   storeOn,
 } from './testing/stored-log.ts';
 
-const entryBytes = 1_032;
-const batchBytes = entryBytes + 32;
-const segmentsOn = (disk: SimulatedDisk): string[] => disk.names().filter((name) => name.endsWith('.seg'));
-
 /** Adds a batch to a segment, as no current store would. It takes the place of the seal. */
-function addBatch(disk: SimulatedDisk, segment: number, ...added: ReturnType<typeof entry>[]): void {
+function addBatch(disk: SimulatedDisk, segment: number, ...added: LogEntry[]): void {
   const bytes = disk.read(segmentName(segment));
   const { offset, batch, chain } = inspectSegment(bytes) as SegmentInspection;
   const encoder = new RecordEncoder();
@@ -80,7 +80,8 @@ describe('damage in a log of several segments', () => {
   });
 
   it('is reported for a segment of another log, although its numbers fit', async () => {
-    const [disk, other] = [await storedLog(3, (store) => append(store, 4, 4)), await storedLog(2)];
+    const disk = await storedLog(4);
+    const other = await storedLog(2);
     await changeStore(other, (store) => append(store, 3, 4, 2));
     // Without its seal, nothing but the header tells that this is no torn batch.
     disk.restore(segmentName(2), other.read(segmentName(2)).fill(0, segmentHeaderBytes + batchBytes));

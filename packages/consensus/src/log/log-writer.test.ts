@@ -4,14 +4,12 @@ import { describe, expect, it } from 'vitest';
 import { segmentName } from './segment-files.ts';
 import { decodeSegmentHeader, segmentHeaderBytes, votedForCharactersMax } from './segment-header.ts';
 import { SimulatedMachine } from './testing/simulated-machine.ts';
-import { metaAt, StrictMachine, saveSnapshot, segmentFillBytes, writeOf } from './testing/strict-machine.ts';
+import { indexes, meta, saveSnapshot, segmentsOn, snapshotsOn } from './testing/stored-log.ts';
+import { StrictMachine, segmentFillBytes, writeOf } from './testing/strict-machine.ts';
 
 const full = { code: 'STORE_FULL' };
 const inDoubt = { code: 'STORE_FAILED', retryable: true };
 const longestVote = { vote: { term: 9, votedFor: '€'.repeat(votedForCharactersMax) } };
-
-const segments = ({ disk }: StrictMachine): string[] => disk.names().filter((name) => name.endsWith('.seg'));
-const indexes = ({ entries }: StoreContents): number[] => entries.map(({ index }) => index);
 
 function afterCrash(machine: StrictMachine, lose: 'nothing' | 'all-unsynced' = 'all-unsynced'): Promise<StoreContents> {
   machine.disk.crash({ lose });
@@ -62,7 +60,7 @@ describe('writes', () => {
     const store = machine.makeStore({ ...inner, open });
     await store.open();
     await saveSnapshot(store, 1);
-    await store.resetTo(metaAt(1));
+    await store.resetTo(meta(1));
     await Promise.all([false, true, false].map((inPlace, at) => store.write({ ...writeOf(at + 2), inPlace })));
     expect(hasBlocked).toBe(false);
     await store.write({ ...writeOf(5), inPlace: true });
@@ -107,7 +105,7 @@ describe('writes', () => {
     }
     for (const write of writes) await store.write(write);
     await store.close();
-    for (const name of segments(machine)) {
+    for (const name of segmentsOn(machine.disk)) {
       const bytes = machine.disk.read(name);
       const decoded = decodeSegmentHeader(bytes);
       if (decoded !== undefined) expect(decoded, name).toMatchObject({ header: { sizeBytes: bytes.byteLength } });
@@ -129,11 +127,11 @@ describe('a full disk takes writes into the allocated segments', () => {
       machine.disk.isFull = true;
       await store.open();
     },
-    'a large write was refused': async (machine, store) => {
+    'the refusal of a large write': async (machine, store) => {
       machine.disk.isFull = true;
       await expect(store.write(writeOf(2, 9_000))).rejects.toMatchObject(full);
     },
-    'the log has recovered from a failed sync': async (machine, store) => {
+    'a failed sync': async (machine, store) => {
       machine.failNext('sync', /1\.seg$/, 'ENOSPC');
       await expect(store.write(writeOf(2))).rejects.toMatchObject(inDoubt);
       await store.write(writeOf(2));
@@ -325,7 +323,7 @@ describe('compaction', () => {
     await store.compact(2);
     await expect(store.write(writeOf(2))).rejects.toMatchObject({ code: 'STORE_GAP' });
     machine.disk.crash();
-    expect(segments(machine)).toEqual([segmentName(3), segmentName(4)]);
+    expect(segmentsOn(machine.disk)).toEqual([segmentName(3), segmentName(4)]);
     expect(await machine.makeStore().open()).toMatchObject({ damage: undefined, ...longestVote });
   });
 
@@ -345,9 +343,9 @@ describe('a reset', () => {
     const store = await machine.storeWith(8);
     await saveSnapshot(store, 1);
     await saveSnapshot(store, 9);
-    await store.resetTo(metaAt(9));
-    expect(segments(machine)).not.toContain(segmentName(1));
-    expect(machine.disk.names().filter((name) => name.endsWith('.snap'))).toHaveLength(1);
+    await store.resetTo(meta(9));
+    expect(segmentsOn(machine.disk)).not.toContain(segmentName(1));
+    expect(snapshotsOn(machine.disk)).toHaveLength(1);
   });
 
   it('that fails accepts no entry that would leave a gap', async () => {
@@ -355,7 +353,7 @@ describe('a reset', () => {
     const store = await machine.storeWith(8);
     await saveSnapshot(store, 9);
     machine.failNext('write', /2\.seg$/, 'ENOSPC');
-    await expect(store.resetTo(metaAt(9))).rejects.toMatchObject(full);
+    await expect(store.resetTo(meta(9))).rejects.toMatchObject(full);
     await expect(store.write(writeOf(10))).rejects.toMatchObject({ code: 'STORE_GAP' });
   });
 });

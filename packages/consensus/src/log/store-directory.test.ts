@@ -8,6 +8,7 @@ import {
   meta,
   saveSnapshot,
   snapshotName,
+  snapshotsOn,
   storedLog,
   storeOn,
 } from './testing/stored-log.ts';
@@ -96,11 +97,12 @@ it('an old snapshot that is busy is removed with the next one', async () => {
   await changeStore(disk, async (store) => {
     for (const index of [1, 2, 3, 4]) await saveSnapshot(store, index);
   });
-  expect(disk.names().filter((name) => name.endsWith('.snap'))).toEqual([snapshotName(3), snapshotName(4)]);
+  expect(snapshotsOn(disk)).toEqual([snapshotName(3), snapshotName(4)]);
 });
 
 describe('the history of a snapshot', () => {
-  const [first, second] = [Uint8Array.of(7), Uint8Array.of(8)];
+  const first = Uint8Array.of(7);
+  const second = Uint8Array.of(8);
   const withHistory = () => storedLog(3, (store) => store.saveSnapshot(meta(1), chunks(), first));
 
   it('replaces a different one', async () => {

@@ -1,20 +1,26 @@
-import type { FileSystem } from '@lic/interfaces';
+import type { FileSystem, LogStore } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
 import { type FileLogStoreOptions, fileLogStore } from './file-log-store.ts';
 import { segmentName } from './segment-files.ts';
 import { SimulatedMachine } from './testing/simulated-machine.ts';
-import { StrictMachine, saveSnapshot, writeOf } from './testing/strict-machine.ts';
+import { meta, saveSnapshot } from './testing/stored-log.ts';
+import { StrictMachine, writeOf } from './testing/strict-machine.ts';
 
 const record = Uint8Array.of(1);
 const final = { code: 'STORE_FAILED', retryable: false };
 const blocked = { code: 'STORE_BLOCKED', retryable: true };
 
-function gate(): { readonly opened: Promise<void>; readonly open: () => void } {
-  let open = (): void => {};
-  const opened = new Promise<void>((resolve) => {
-    open = resolve;
+/** Begins to save a snapshot, whose only chunk waits for `finish`. */
+function beginSnapshot(store: LogStore, index: number): { readonly saved: Promise<void>; readonly finish: () => void } {
+  let finish = (): void => {};
+  const finished = new Promise<void>((resolve) => {
+    finish = resolve;
   });
-  return { opened, open };
+  async function* chunks(): AsyncGenerator<Uint8Array> {
+    await finished;
+    yield Uint8Array.of(index);
+  }
+  return { saved: store.saveSnapshot(meta(index), chunks()), finish };
 }
 
 it.for<[unknown, string]>([
@@ -58,17 +64,16 @@ describe('closing', () => {
   it('waits for every snapshot that was called before, and refuses later ones immediately', async () => {
     const machine = new StrictMachine();
     const store = await machine.storeWith(8, 8, 8);
-    const { opened, open } = gate();
     const first = saveSnapshot(store, 1);
-    const second = saveSnapshot(store, 2, opened);
+    const second = beginSnapshot(store, 2);
     await first;
     await machine.world.settle();
     const closing = store.close();
     await expect(saveSnapshot(store, 3)).rejects.toMatchObject({ code: 'STORE_CLOSED' });
     await machine.world.settle();
     await expect(machine.makeStore().open()).rejects.toMatchObject({ code: 'STORE_IN_USE' });
-    open();
-    await Promise.all([second, closing]);
+    second.finish();
+    await Promise.all([second.saved, closing]);
     expect(await store.open()).toMatchObject({ snapshot: { index: 2 } });
   });
 });
@@ -77,7 +82,7 @@ describe('a snapshot', () => {
   it("that is being saved delays neither the owner's record nor writes", async () => {
     const machine = new StrictMachine();
     const store = await machine.storeWith(8);
-    void saveSnapshot(store, 1, gate().opened);
+    beginSnapshot(store, 1);
     await machine.world.run({ forMs: 1_000 });
     const { isDone } = await machine.runNewestFirst(async () => {
       await store.saveOwner(record);

@@ -1,7 +1,8 @@
 import type { LogStore } from '@lic/interfaces';
 import { seededRandom } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
-import { metaAt, StrictMachine, saveSnapshot, segmentFillBytes, writeOf } from './testing/strict-machine.ts';
+import { meta, saveSnapshot } from './testing/stored-log.ts';
+import { StrictMachine, segmentFillBytes, writeOf } from './testing/strict-machine.ts';
 
 const largeBytes = 9_000;
 
@@ -47,7 +48,7 @@ const scenarios: Record<string, Scenario> = {
   'a write after a reset that could not remove the old segments': async ({ machine, store, write }) => {
     await saveSnapshot(store, 9);
     machine.failNext('remove', /1\.seg$/, 'EBUSY');
-    await refused(store.resetTo(metaAt(9)));
+    await refused(store.resetTo(meta(9)));
     await write(store, 10);
   },
 };
@@ -93,7 +94,7 @@ describe('on a disk that answers the newest call first', () => {
       await saveSnapshot(store, 2);
       await store.compact(2);
       await saveSnapshot(store, 9);
-      await store.resetTo(metaAt(9));
+      await store.resetTo(meta(9));
       for await (const chunk of (await store.readSnapshot())?.chunks ?? []) expect(chunk).toEqual(Uint8Array.of(9));
       await store.readSnapshot();
       store.noteCommit?.(9);

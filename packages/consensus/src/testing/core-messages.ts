@@ -68,7 +68,7 @@ export const round = (fields: Partial<Round> = {}): Round => ({
 });
 
 /** Acknowledges the latest round of `leader`. */
-export const roundReply = (from: PeerId, { state }: CoreHarness): RoundReply => ({
+const roundReply = (from: PeerId, { state }: CoreHarness): RoundReply => ({
   type: 'roundReply',
   term: state.term,
   round: state.round,

@@ -88,6 +88,10 @@ export class ScriptedPeer {
   }
 }
 
+/** The peers of a {@link GuardedCore}. */
+export const b = (log: string, commit = 0): ScriptedPeer => new ScriptedPeer('b', log, commit);
+export const c = (log: string, commit = 0): ScriptedPeer => new ScriptedPeer('c', log, commit);
+
 interface GuardedCoreOptions extends Pick<CoreHarnessOptions, 'role' | 'incarnation' | 'members'> {
   /** A snapshot has replaced the entries through this index. */
   readonly compacted?: number;

@@ -7,7 +7,7 @@ type CallName = keyof FileSystem | keyof OpenFile;
 type Call = (...args: never[]) => Promise<unknown>;
 
 /** Work on a store, which is interrupted at each of its calls in turn. */
-export interface InterruptedWork {
+interface InterruptedWork {
   /** Each run begins with the durable files of this disk. */
   readonly disk: SimulatedDisk;
   /** What happens before, such as the death of an earlier process. */
@@ -103,6 +103,7 @@ function hangingAt(fileSystem: FileSystem, hangs: (call: CallName) => boolean): 
   return {
     ...fileSystem,
     makeFolder: watch('makeFolder', fileSystem.makeFolder),
+    // The simulated disk has no empty directories.
     removeFolder: watch('removeFolder', () => Promise.resolve()),
     rename: watch('rename', fileSystem.rename),
     remove: watch('remove', fileSystem.remove),

@@ -1,6 +1,6 @@
 import type { LogStore } from '@lic/interfaces';
-import { createVirtualWorld, SimulatedDisk } from '@lic/testkit';
-import { fileLogStore } from '../file-log-store.ts';
+import { SimulatedDisk } from '@lic/testkit';
+import { storeOn } from './stored-log.ts';
 
 /** A simulated disk with the processes that use it one after the other. */
 export class SimulatedMachine {
@@ -13,14 +13,7 @@ export class SimulatedMachine {
 
   /** Creates a store for the current process. */
   makeStore(fileSystem = this.disk.fileSystem()): LogStore {
-    return fileLogStore({
-      directory: '/store',
-      segmentBytes: this.#segmentBytes,
-      // Its time stands still, so no timer writes to the disk at a random moment.
-      runtime: createVirtualWorld({ seed: 1 }).runtime('store'),
-      fileSystem,
-      process: this.disk.process(),
-    });
+    return storeOn(this.disk, { segmentBytes: this.#segmentBytes, fileSystem });
   }
 
   /** SIGKILL: what was written is in the page cache. */

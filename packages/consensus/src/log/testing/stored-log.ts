@@ -1,24 +1,23 @@
 import { setImmediate } from 'node:timers/promises';
-import type { FileSystem, LogEntry, LogStore, SnapshotMeta, StoreContents } from '@lic/interfaces';
+import type { LogEntry, LogStore, SnapshotMeta, StoreContents } from '@lic/interfaces';
 import { createVirtualWorld, SimulatedDisk, seededRandom } from '@lic/testkit';
-import { fileLogStore } from '../file-log-store.ts';
+import { type FileLogStoreOptions, fileLogStore } from '../file-log-store.ts';
 
 export type Store = Required<LogStore>;
 
 export const segmentBytes = 8_192;
-/** Its time stands still, so no timer writes to the disk. */
-const runtime = createVirtualWorld({ seed: 1 }).runtime('store');
+/** The record of an {@link entry}, and a batch with only that record. */
+export const entryBytes = 1_032;
+export const batchBytes = entryBytes + 32;
 
 /** A disk on which a power cut keeps each unsynced change of a directory, or loses it, regardless of their order. */
 export function unorderedDisk(): SimulatedDisk {
   return new SimulatedDisk({ ...seededRandom(1), chance: () => false });
 }
 
-/** Creates a store for the disk's current process. */
-export function storeOn(
-  disk: SimulatedDisk,
-  options: { readonly fileSystem?: FileSystem; readonly directory?: string; readonly segmentBytes?: number } = {},
-): Store {
+/** Creates a store for the disk's current process. By default its time stands still, so no timer writes to the disk. */
+export function storeOn(disk: SimulatedDisk, options: Partial<FileLogStoreOptions> = {}): Store {
+  const runtime = options.runtime ?? createVirtualWorld({ seed: 1 }).runtime('store');
   const defaults = { directory: '/store', segmentBytes, runtime, fileSystem: disk.fileSystem() };
   return fileLogStore({ ...defaults, process: disk.process(), ...options }) as Store;
 }
@@ -30,6 +29,14 @@ export function entry(index: number, term = 1): LogEntry {
 
 export function indexes({ entries }: StoreContents): number[] {
   return entries.map(({ index }) => index);
+}
+
+export function segmentsOn(disk: SimulatedDisk): string[] {
+  return disk.names().filter((name) => name.endsWith('.seg'));
+}
+
+export function snapshotsOn(disk: SimulatedDisk): string[] {
+  return disk.names().filter((name) => name.startsWith('snapshot'));
 }
 
 export function range(from: number, to: number): number[] {

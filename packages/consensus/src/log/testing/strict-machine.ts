@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
-import type { FileSystem, LogEntry, LogStore, LogWrite, OpenFile, SnapshotMeta } from '@lic/interfaces';
+import type { FileSystem, LogEntry, LogStore, LogWrite, OpenFile } from '@lic/interfaces';
 import { type CallKind, createVirtualWorld, SimulatedDisk, seededRandom } from '@lic/testkit';
-import { fileLogStore } from '../file-log-store.ts';
+import { segmentBytes, storeOn } from './stored-log.ts';
 
 /** The entry at `index`, with a vote in the term of the same number. */
 export function writeOf(index: number, dataBytes = 8): LogWrite & { readonly entries: readonly LogEntry[] } {
@@ -12,20 +12,9 @@ export function writeOf(index: number, dataBytes = 8): LogWrite & { readonly ent
 /** A segment of 8 KiB takes one entry of this size, and a few small ones. */
 export const segmentFillBytes = 3_000;
 
-export const metaAt = (index: number): SnapshotMeta => ({ index, term: 1, config: new Uint8Array(0) });
-
-/** Saves a small snapshot, whose last chunk waits for `end`. */
-export function saveSnapshot(store: LogStore, index: number, end?: Promise<void>): Promise<void> {
-  async function* chunks(): AsyncGenerator<Uint8Array> {
-    await end;
-    yield Uint8Array.of(index);
-  }
-  return store.saveSnapshot(metaAt(index), chunks());
-}
-
 /**
  * A simulated machine whose disk calls can be answered one by one. It notices files that are lost, and records each
- * use of a file that some system does not forgive.
+ * use of a file that is unsafe on some operating system.
  */
 export class StrictMachine {
   readonly disk: SimulatedDisk;
@@ -39,9 +28,9 @@ export class StrictMachine {
   }
 
   /** Creates a store for the current process. */
-  makeStore(segmentBytes = 8_192): LogStore {
-    const parts = { runtime: this.world.runtime('store'), process: this.disk.process() };
-    return fileLogStore({ directory: '/store', segmentBytes, fileSystem: this.#fileSystem(), ...parts });
+  makeStore(bytes = segmentBytes): LogStore {
+    const runtime = this.world.runtime('store');
+    return storeOn(this.disk, { segmentBytes: bytes, runtime, fileSystem: this.#fileSystem() });
   }
 
   /** Opens a store, writes an entry of each size from index 1 on, and waits until the next segment is prepared. */
