@@ -1,15 +1,28 @@
+import type { EventEmitter } from 'node:events';
 import { constants } from 'node:os';
 import { getSystemErrorName } from 'node:util';
-import { runtime } from '@lic/runtime';
+import type { Runtime } from '@lic/interfaces';
 import { signalCode } from '../../system/interrupted.ts';
 import { processFacts } from '../../system/process-facts.ts';
 import { originalArguments, originalEnvironment, ownStrings } from './original-bytes.ts';
-import type { PerlParent } from './perl-parent.ts';
+import type { ParentEvents, PerlParent } from './perl-parent.ts';
+import type { ProcessTable } from './process-table.ts';
 import type { Program, ProgramEnd, ProgramRequest } from './program.ts';
 import { SignalPairs } from './signal-pairs.ts';
 
+type Parent = EventEmitter<ParentEvents> & Pick<PerlParent, 'pid' | 'start' | 'flush'>;
+
+interface System {
+  readonly runtime: Runtime;
+  readonly table: Pick<ProcessTable, 'signal'>;
+}
+
 /** Starts a program as a child of `parent`. Rejects with the system's error. */
-export function startThrough(parent: PerlParent, { command, env, ignored }: ProgramRequest): Promise<Program> {
+export function startThrough(
+  parent: Parent,
+  { command, env, ignored }: ProgramRequest,
+  system: System,
+): Promise<Program> {
   parent.start({
     command: originalArguments(command, ownStrings('cmdline')),
     variables: originalEnvironment(env, ownStrings('environ')),
@@ -17,7 +30,7 @@ export function startThrough(parent: PerlParent, { command, env, ignored }: Prog
   });
   return new Promise((resolve, reject) => {
     const fail = (code: string): void => reject(Object.assign(new Error(code), { code }));
-    parent.once('started', (pid) => resolve(new ParentedProgram(parent, pid)));
+    parent.once('started', (pid) => resolve(new ParentedProgram(parent, pid, system)));
     parent.once('failed', (errno) => fail(getSystemErrorName(-errno)));
     parent.once('gone', (signal) => fail(signal ?? 'PERL_FAILED'));
   });
@@ -26,13 +39,15 @@ export function startThrough(parent: PerlParent, { command, env, ignored }: Prog
 class ParentedProgram implements Program {
   readonly pid: number;
   readonly ended: Promise<ProgramEnd>;
-  readonly #parent: PerlParent;
+  readonly #parent: Parent;
+  readonly #table: System['table'];
   readonly #pairs: SignalPairs;
   #hasEnded = false;
 
-  constructor(parent: PerlParent, pid: number) {
+  constructor(parent: Parent, pid: number, { runtime, table }: System) {
     this.pid = pid;
     this.#parent = parent;
+    this.#table = table;
     this.#pairs = new SignalPairs(runtime, () => parent.flush());
     // `pkill -P` takes the parent for the program.
     parent.on('signal', (signal) => {
@@ -67,11 +82,8 @@ class ParentedProgram implements Program {
   }
 
   #send(signal: NodeJS.Signals): void {
-    try {
-      if (!this.#hasEnded) process.kill(this.pid, signal);
-    } catch {
-      // The program has just ended, or belongs to another user now.
-    }
+    // This fails if the program has just ended, or belongs to another user now.
+    if (!this.#hasEnded) this.#table.signal(this.pid, signal);
   }
 }
 

@@ -72,7 +72,8 @@ interface ParentRequest {
   readonly ignored: readonly NodeJS.Signals[];
 }
 
-interface ParentEvents {
+/** What the parent reports. */
+export interface ParentEvents {
   started: [pid: number];
   failed: [errno: number];
   /** The parent has received a signal. This never comes before `started`. */

@@ -48,6 +48,32 @@ it('does not suspend itself if SIGCONT has come before SIGTSTP was relayed', asy
   expect(kill.mock.calls).toEqual([[process.pid, 'SIGSTOP']]);
 });
 
+it('suspends itself once, after the program has got SIGTSTP, whichever signals come meanwhile', async () => {
+  using kill = vi.spyOn(process, 'kill').mockReturnValue(true);
+  using relay = new SignalRelay();
+  let deliver = (): void => {};
+  const delivered = new Promise<void>((resolve) => (deliver = resolve));
+  await relay.passTo(Promise.resolve({ ...fakeProgram(), relay: () => delivered }));
+  process.emit('SIGTSTP', 'SIGTSTP');
+  process.emit('SIGWINCH', 'SIGWINCH');
+  await setImmediate();
+  expect(kill).not.toHaveBeenCalled();
+  deliver();
+  await setImmediate();
+  expect(kill.mock.calls).toEqual([[process.pid, 'SIGSTOP']]);
+});
+
+it('leaves a SIGTERM during the start to the program, which gets it once', async () => {
+  using relay = new SignalRelay();
+  const program = fakeProgram();
+  const started = relay.passTo(Promise.resolve(program));
+  process.emit('SIGTERM', 'SIGTERM');
+  await started;
+  await setImmediate();
+  expect([program.relay.mock.calls, program.signal.mock.calls]).toEqual([[['SIGTERM']], []]);
+  expect([relay.ended.aborted, relay.wasInterrupted]).toEqual([false, false]);
+});
+
 it('forwards every signal while the program runs, and forces an exit only after that', async () => {
   const setTimer = vi.fn(() => ({ cancel() {} }));
   using relay = new SignalRelay({ ...runtime, setTimer });

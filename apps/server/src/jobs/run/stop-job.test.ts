@@ -12,6 +12,8 @@ interface FakeProcess {
   ignoresTerm?: boolean;
   isDenied?: boolean;
   isHidden?: boolean;
+  /** In uninterruptible sleep, SIGSTOP has no effect yet. */
+  isAsleep?: boolean;
   /** Runs just before a signal arrives. */
   before?(signal: NodeJS.Signals): void;
 }
@@ -47,7 +49,7 @@ function machineWith(initial: Record<number, FakeProcess>, scanMs = 0) {
       if (signal === 0) return 'sent';
       fake.before?.(signal);
       signals.push(`${signal} ${pid}`);
-      if (signal === 'SIGSTOP') fake.state = 'stopped';
+      if (signal === 'SIGSTOP' && !fake.isAsleep) fake.state = 'stopped';
       if (signal === 'SIGCONT') fake.state = 'running';
       const isAsked = signal === 'SIGCONT' && signals.includes(`SIGTERM ${pid}`);
       if (signal === 'SIGKILL' || (isAsked && !fake.ignoresTerm)) exit(pid);
@@ -124,6 +126,23 @@ it.each(['stop', 'kill'] as const)('%s finds a child that is forked just before 
   await machine.run(2 * graceMs);
   expect(nextPid).toBeGreaterThan(100);
   expect([...machine.processes.keys()]).toEqual([stranger]);
+});
+
+it('waits until a process has stopped, since it can fork until then', async () => {
+  const machine = machineWith({ [program]: { parent: 1, isAsleep: true } });
+  machine.start('stop');
+  await machine.run(30);
+  machine.processes.set(solver, { parent: program });
+  machine.processes.get(program)!.state = 'stopped';
+  await machine.run();
+  expect([[...machine.processes.keys()], machine.stop.isOver]).toEqual([[stranger], true]);
+});
+
+it('asks a process that never stops only once, and then kills it', async () => {
+  const machine = machineWith({ [program]: { parent: 1, isAsleep: true, ignoresTerm: true } });
+  machine.start('kill');
+  await machine.run(2 * graceMs);
+  expect(machine.signalsTo(program).filter((name) => name !== 'SIGSTOP')).toEqual(['SIGTERM', 'SIGCONT', 'SIGKILL']);
 });
 
 it('leaves a new child to its parent, which may be writing a checkpoint, until that parent exits', async () => {

@@ -1,0 +1,59 @@
+import { runtime } from '@lic/runtime';
+import { until } from '@lic/support/waiting';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { InProcessTriad } from '../../testing/in-process-triad.ts';
+import { Agent } from '../agent/agent.ts';
+import { listenForJobs } from '../agent/listen.ts';
+import { takeFromAgent } from '../seats/agent-seats.ts';
+import { agentAddress } from '../seats/agent-socket-path.ts';
+import { isHeld } from '../seats/held-seats.ts';
+import type { SeatRequest } from '../seats/seat-options.ts';
+import { SeatSupervisor } from './seat-supervisor.ts';
+
+let triad: InProcessTriad;
+
+beforeAll(async () => {
+  const features = ['solver', 'mesher'].map((name) => ({ name, version: '1.0', count: 1 }));
+  triad = await InProcessTriad.start(features, {}, { isSingle: true });
+});
+afterAll(() => triad[Symbol.asyncDispose]());
+
+/** Supervises a job that has its seat from an agent, and returns when the job has learned that the seat is revoked. */
+async function revokedJob(feature: string, stopsProgram: boolean) {
+  const agent = new Agent({ runtime, keepMs: 0, clientFor: () => triad.client('ann') });
+  const path = agentAddress(triad.folder.at(`${feature}.sock`));
+  const server = await listenForJobs(agent, path);
+  const wanted: SeatRequest = { features: [feature], count: 1 };
+  const take = () => takeFromAgent(path, wanted, { signal: new AbortController().signal, onQueued() {} });
+  const seats = await take();
+  if (!isHeld(seats)) throw new Error(seats.message);
+  const source = { take, [Symbol.asyncDispose]: async () => {} };
+  let isLost = false;
+  const news = { warn() {}, note() {}, lost: () => (isLost = true) };
+  const supervisor = new SeatSupervisor({ runtime, source, wanted, stopsProgram, ...news }, seats);
+  expect(await triad.lic('revoke', seats.grants[0]?.id ?? '')).toMatchObject({ code: 0 });
+  await until('the seat is lost', () => isLost);
+  return {
+    supervisor,
+    connection: seats.connection,
+    take,
+    async [Symbol.asyncDispose]() {
+      server.close();
+      await agent.stop(AbortSignal.abort());
+    },
+  };
+}
+
+it('keeps a revoked seat taken until the job that is being stopped gives it back', async () => {
+  await using job = await revokedJob('solver', true);
+  expect(await job.take()).toMatchObject({ code: 'NO_SEATS' });
+  await job.supervisor.giveBack();
+  expect(job.connection?.writable).toBe(false);
+  await until('the seat is free', async () => isHeld(await job.take()));
+});
+
+it('frees a revoked seat immediately if the program continues without it', async () => {
+  await using job = await revokedJob('mesher', false);
+  expect(job.connection?.writable).toBe(false);
+  await until('the seat is free', async () => isHeld(await job.take()));
+});
