@@ -114,7 +114,8 @@ describe('when lic run is killed', { timeout }, () => {
   beforeAll(startAgent, timeout);
 
   it("its agent's seat stays taken until the solver has ended", async () => {
-    const { run, finish } = await startJob([]);
+    // Only `--on-lost kill` has a grace period.
+    const { run, finish } = await startJob(['--grace', '0']);
     await killGuarded(run);
     await run.line('solver got TERM');
     expect(await grants()).toHaveLength(1);

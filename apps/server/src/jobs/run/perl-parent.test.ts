@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { constants } from 'node:os';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { PerlParent } from './perl-parent.ts';
 
 const bytesOf = (texts: readonly string[]): Buffer[] => texts.map((text) => Buffer.from(text, 'latin1'));
@@ -28,6 +28,12 @@ describe.skipIf(!hasPerl)('the parent (needs Linux and Perl)', () => {
       ['ended', 3 << 8],
       ['gone', null],
     ]);
+  });
+
+  it('is not used with the /proc of another namespace, where its child could not be identified', () => {
+    const { ppid } = process;
+    using _inNamespace = vi.spyOn(process, 'ppid', 'get').mockReturnValue(ppid + 1);
+    expect(PerlParent.spawn(['inherit', 'inherit', 'inherit'], [])).toBeUndefined();
   });
 
   it('reports no start of a program that is missing', async () => {

@@ -3,7 +3,7 @@ import { runtime } from '@lic/runtime';
 import { RunningProcess } from '@lic/support/lic-process';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { procTable, psTable } from './process-table.ts';
 import { stopJob } from './stop-job.ts';
 
@@ -46,4 +46,17 @@ describe.for([
     // Any survivor would keep the output open.
     expect(await job.ended()).toBeNull();
   });
+});
+
+it('shows nothing from the /proc of another namespace, whose ids are those of other processes', () => {
+  const { pid } = process;
+  using _inNamespace = vi.spyOn(process, 'pid', 'get').mockReturnValue(pid + 1);
+  expect([procTable.list(), procTable.find(pid)]).toEqual([[], undefined]);
+});
+
+it('does not take a process of another user for one that has ended', () => {
+  using _kill = vi.spyOn(process, 'kill').mockImplementation(() => {
+    throw Object.assign(new Error('kill EPERM'), { code: 'EPERM' });
+  });
+  expect(procTable.signal(process.pid, 0)).toBe('denied');
 });
