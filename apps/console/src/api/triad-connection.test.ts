@@ -10,7 +10,16 @@ const { silenceMs, withoutQuorumMs } = connectionLimits;
 function setUp(origins = ['https://a', 'https://b', 'https://c'], hosted?: object, refusal?: object) {
   const world = createVirtualWorld({ seed: 1 });
   const clock = world.runtime('page');
-  const servers = origins.map((origin) => ({ origin, quorum: true, isSilent: false, knowsToken: true, tokensSeen: 0 }));
+  const servers = origins.map((origin) => ({
+    origin,
+    quorum: true,
+    isSilent: false,
+    isClosing: false,
+    knowsToken: true,
+    tokensSeen: 0,
+    /** The error for a request without a token. */
+    anonymousError: undefined as { code: string; message: string } | undefined,
+  }));
   const requests: string[] = [];
   const streamOf = (server: (typeof servers)[number], signal?: AbortSignal | null) =>
     new ReadableStream<Uint8Array>({
@@ -18,6 +27,7 @@ function setUp(origins = ['https://a', 'https://b', 'https://c'], hosted?: objec
         signal?.addEventListener('abort', () => controller.error(signal.reason));
         const send = () => {
           if (signal?.aborted || server.isSilent) return;
+          if (server.isClosing) return controller.close();
           controller.enqueue(
             new TextEncoder().encode(`event: status\ndata: {"quorum":${server.quorum},"pools":[]}\n\n`),
           );
@@ -35,6 +45,7 @@ function setUp(origins = ['https://a', 'https://b', 'https://c'], hosted?: objec
       requests.push(new URL(url).pathname);
       if (hasToken) server.tokensSeen++;
       if (hasToken && !server.knowsToken) return Response.json({ code: 'UNAUTHORIZED', ...refusal }, { status: 401 });
+      if (!hasToken && server.anonymousError) return Response.json(server.anonymousError, { status: 401 });
       return url.endsWith('/me')
         ? Response.json({ server: server.origin, origins, hosted, role: hasToken ? 'admin' : null })
         : new Response(streamOf(server, signal));
@@ -72,6 +83,40 @@ it('marks its report as old soon after all servers stop responding', async () =>
   first.isSilent = false;
   await world.run({ forMs: 3 * silenceMs });
   expect(connection.outage.value).toBeUndefined();
+});
+
+it('switches without an outage when its server ends the stream', async () => {
+  const { world, connection, first } = setUp();
+  connection.start();
+  await world.run({ forMs: 500 });
+  first.isClosing = true;
+  const outages: unknown[] = [];
+  connection.outage.subscribe((outage) => outage && outages.push(outage));
+  await world.run({ forMs: 1_000 });
+  expect(connection.current.me.server).toBe('https://b');
+  expect(outages).toEqual([]);
+});
+
+const noSecret = { code: 'UNAUTHORIZED', message: 'No secret.' };
+
+it.each([
+  ['drops its data if `lic console` refuses the secret', ['https://a'], noSecret, 'Wrong secret.', true],
+  [
+    'keeps its data if the only server fails',
+    ['https://a'],
+    { code: 'INTERNAL', message: 'Broken.' },
+    'Broken.',
+    false,
+  ],
+  ['keeps its data if several servers refuse it', ['https://a', 'https://b'], noSecret, 'Wrong secret.', false],
+])('%s, and says why', async (_, origins, anonymousError, reason, isRefused) => {
+  const { world, connection, servers } = setUp(origins, undefined, { message: 'Wrong secret.' });
+  connection.setToken('secret');
+  await world.run({ forMs: 500 });
+  for (const server of servers) Object.assign(server, { knowsToken: false, isClosing: true, anonymousError });
+  await world.run({ forMs: 1_000 });
+  expect(connection.outage.value).toMatchObject({ reason, isRefused });
+  expect(connection.status.value === undefined).toBe(isRefused);
 });
 
 it('sends no token to a server of the triad without TLS', async () => {

@@ -33,3 +33,28 @@ it('says what happens to the other credential of someone who has a secret and a 
   expect(removalText(ann, roster, null)).toContain('will also be signed out');
   expect(signOutText('ann', roster)).toContain('The secret for ann keeps working.');
 });
+
+const temporary: Administrator = { name: 'ann', role: 'admin', key: '', until };
+const other: Administrator = { ...temporary, name: 'bob' };
+
+it('does not count an admin whose role has expired', () => {
+  const beside = (hasEnded: boolean) => removalText(temporary, { administrators: [{ ...other, hasEnded }] }, null);
+  expect(beside(true)).toContain('will be refused');
+  expect(beside(false)).not.toContain('will be refused');
+});
+
+it('says that an expiry is refused only for the last permanent admin', () => {
+  const roster = { administrators: [] };
+  expect(replacementText({ ...temporary, until: undefined }, roster)).toContain('or an expiry will be refused');
+  expect(replacementText(temporary, roster)).toContain('another role will be refused');
+});
+
+it('announces a sign-out only to admins who remove themselves, or about someone who is signed in', () => {
+  const roster = { administrators: [temporary, other], signIns: [{ ...other, subject: '1', until }] };
+  expect(removalText(temporary, roster, 'ann')).toContain('you will be signed out');
+  expect(removalText(temporary, roster, 'bob')).not.toContain('signed out');
+});
+
+it("promises neither an expired secret nor someone else's after a sign-out", () => {
+  expect(signOutText('ann', { administrators: [{ ...temporary, hasEnded: true }, other] })).not.toContain('secret');
+});

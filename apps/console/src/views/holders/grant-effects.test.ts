@@ -5,6 +5,8 @@ import { type Grant, poolOf, returnText, revocationText } from './grant-effects.
 import { assignmentText, freeingText } from './named-seat-effects.ts';
 
 const ann = { user: 'ann', host: 'desk' };
+const twoSeats: Grant = { ...ann, id: 'g1', feature: 'cad', version: '1', count: 2, since: '', state: 'active' };
+const threeSeats: Pool = { feature: 'cad', version: '1', count: 3, inUse: 2, free: 1, queued: 0 };
 const iso = (ms: number | undefined) => (ms === undefined ? undefined : new Date(ms).toISOString());
 
 /** The ledger's pools, with the fields of a report that the texts read. */
@@ -41,12 +43,42 @@ it('counts only the seats that no other checkout shares', () => {
   for (const [at, count] of [3, 1, 1].entries()) fixture.client(`c${at}`, ann).take('cad', { count });
   expect(endOldest(fixture)).toEqual(outcome(2, /2 seats will be freed.* 1 seat is shared/));
   expect(endOldest(fixture)).toEqual(outcome(0, /No seat will be freed\. 1 seat is shared/));
-  expect(endOldest(fixture)).toEqual(outcome(1, /1 seat will be freed [^.]+\.$/));
+  expect(endOldest(fixture)).toEqual(outcome(1, /^The application that ann .* desk .* 1 seat will be freed [^.]+\.$/));
 });
 
 it('promises no number of shared seats for an older server', () => {
-  const grant = { ...ann, id: 'g1', feature: 'cad', version: '1', count: 2, since: '', share: 'g1' };
-  expect(revocationText({ ...grant, state: 'active' }, undefined)).toContain('Up to 2 seats');
+  expect(revocationText({ ...twoSeats, share: 'g1' }, undefined)).toContain('Up to 2 seats');
+  expect(revocationText(twoSeats, undefined)).toContain('. 2 seats will be freed');
+});
+
+it.each([
+  [{ lingering: 1 }, /\. 1 seat will be freed.* 1 seat will linger/],
+  [{ lingering: 2 }, /No seat will be freed\. 2 seats will linger/],
+])('does not count lingering seats as freed: %j', (kept, text) => {
+  const grant = { ...twoSeats, kept: { shared: 0, assigned: 0, ...kept } };
+  expect(revocationText(grant, undefined)).toMatch(text);
+});
+
+it.each<[Partial<Pool>, number, boolean]>([
+  [{ inUse: 6, overdraft: 2 }, 0, false],
+  [{ inUse: 7, overdraft: 2 }, 0, true],
+  [{ inUse: 7, count: 'uncounted' }, 0, false],
+  [{ inUse: 3 }, 2, false],
+])('warns of a pool that stays exceeded, with its overdraft: %j, %i shared', (change, shared, isExceeded) => {
+  const grant = { ...twoSeats, kept: { shared, lingering: 0, assigned: 0 } };
+  expect(revocationText(grant, { ...threeSeats, ...change }).includes('no one else can check out')).toBe(isExceeded);
+});
+
+it('counts a return as early only before the borrow ends, and only if the license has a limit', () => {
+  const until = '2030-01-01T00:00:00.000Z';
+  const borrow: Grant = { ...twoSeats, state: 'borrowed', until };
+  const endMs = Date.parse(until);
+  const limited = { ...threeSeats, earlyReturns: { left: 1, until } };
+  expect(returnText(borrow, limited, endMs - 1)).toMatch(/1 more early return.* needs 2.* refused/);
+  for (const text of [returnText(borrow, limited, endMs), returnText(borrow, threeSeats, endMs - 1)]) {
+    expect(text).toContain('2 seats will be freed');
+    expect(text).not.toContain('early');
+  }
 });
 
 it('counts tokens', () => {
@@ -97,4 +129,16 @@ it('says who can get a named seat', () => {
   expect(name({ free: 'ann', user: 'bob' })).toBe('ok');
   expect(freeingText(pool(), 'bob')).toContain('only bob can get the seat');
   expect([name({ free: 'bob' }), name({ user: 'cy' }), name({ user: 'bob' })]).toEqual(['ok', 'rejected', 'ok']);
+});
+
+it.each([
+  [0, /only a seat that was never assigned/],
+  [2, /counts as a reassignment.* 2 more/],
+])('offers an unassigned seat while %i reassignments are left', (changesLeft, text) => {
+  expect(assignmentText({ ...threeSeats, named: { seats: 2, changesLeft, until: '' } })).toMatch(text);
+});
+
+it('warns that a named seat cannot be freed while it is borrowed, if the pool has borrows', () => {
+  expect(freeingText({ ...threeSeats, borrowed: 1 }, 'ann')).toContain('refused');
+  expect(freeingText(threeSeats, 'ann')).not.toContain('refused');
 });

@@ -53,3 +53,13 @@ it.each([verdictOn, hostedVerdictOn])('mentions critical notices that were ackno
     text: expect.stringContaining('1 acknowledged critical notice'),
   });
 });
+
+it('is plainly healthy without notices, or with acknowledged warnings', () => {
+  for (const noticeDetails of [[], [{ ...notice('NO_TLS', ''), acknowledged }]])
+    expect(verdictOn({ ...healthy, noticeDetails }, true).title).toBe('Healthy');
+});
+
+it('does not call an open critical notice acknowledged', () => {
+  const noticeDetails = [notice('FEATURE_ENDED', '')];
+  expect(verdictOn({ ...healthy, noticeDetails }, true).text).not.toContain('acknowledged');
+});

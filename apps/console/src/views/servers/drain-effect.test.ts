@@ -10,3 +10,8 @@ it.each([
 ])('promises a new leader only if one can take over (the standby is drained: %s)', (drained, text) => {
   expect(drainText(leader, [leader, { name: 'birch', state: 'standby', drained }, lost])).toContain(text);
 });
+
+it('announces no change of leader when a standby is drained', () => {
+  const standby = { name: 'birch', state: 'standby' } as const;
+  expect(drainText(standby, [leader, standby, lost])).toMatch(/^birch will still vote/);
+});

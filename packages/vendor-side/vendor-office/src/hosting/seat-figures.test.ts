@@ -47,12 +47,23 @@ it('sums up the last 30 days, also if the figures are older', async () => {
   });
 });
 
-it("leaves out the feature of a cancellation's file", async () => {
+it("leaves out the feature of a cancellation's file, but none that was sold", async () => {
   await using office = await figuresOffice();
   const writer = office.newWriter();
-  writer.offer(label, { atMs: office.nowMs, features: [{ feature: 'cancelled', licensed: 0, inUse: 0, days: [] }] });
+  const use = (feature: string, licensed: number, peak: number) => ({
+    feature,
+    licensed,
+    inUse: 0,
+    days: [{ day: dateOf(dayAt(office.nowMs)), peak, denials: 0 }],
+  });
+  const features = [use('cancelled', 0, 0), use('design', 0, 0), use('cancelled', 1, 0), use('cancelled', 0, 1)];
+  writer.offer(label, { atMs: office.nowMs, features });
   await writer.idle();
-  expect((await readSeatUse(office.store, label))?.features).toEqual([]);
+  expect((await readSeatUse(office.store, label))?.features).toMatchObject([
+    { feature: 'design' },
+    { licensed: 1 },
+    { peak: 1 },
+  ]);
 });
 
 it('takes no lock for the same figures, and never stores older ones', async () => {

@@ -72,11 +72,13 @@ it('says how an order reaches each kind of customer', async () => {
   await office.sample.issue({ customer: 'seat', hostId: 'host:m0000000000000009', ...year });
   await office.sample.issue({ customer: 'site', requests: machines, ...year });
   await office.local('sell', { customer: 'pending', ...year });
+  await office.local('sell', { customer: 'desktop', ...year, machines: 1 });
   await office.local('sell', { customer: 'team', ...year, hosted: true });
   const outcomes = {
     seat: 'recorded. Send the customer the latest file.',
     site: 'a reduction needs the approval',
     pending: 'when they are set up with the key',
+    desktop: 'machines will download the updated license',
     team: 'will receive the updated license within ten minutes',
   };
   for (const [customer, expected] of Object.entries(outcomes))
