@@ -38,5 +38,6 @@ it.each([
   await sample.issue({ customer, products: { compare: 1 }, for: '1y', sale: true, ...first });
   const { text, hidden } = await browser.open('/order', { step: 'preview', customer, kind: 'cancel' });
   expect(text).toContain('Products compare × 1 until 2027-01-10 nothing');
+  expect(text).toContain('1 seat until 2027-01-10 nothing');
   expect((await browser.open('/order', { ...hidden, step: 'confirm' })).text).toContain(end);
 });

@@ -55,7 +55,9 @@ it('says before a release when another machine can activate', async () => {
   await using office = await served({ activation: { earlyMoves: 1 } });
   const { key } = await office.local('sell', { customer: 'solo', ...year, machines: 1 });
   await office.activate(key, 'first');
-  expect(await office.release()).toMatch(/keep working until 2026-02-09, .* another machine immediately/);
+  expect(await office.release()).toMatch(
+    /keep working until 2026-02-09, .* early moves .* another machine immediately/,
+  );
   expect((await office.activate(key, 'second')).status).toBe(200);
 
   expect(await office.release()).toContain('activate another machine before 2026-02-10, unless you add a desktop');
@@ -65,6 +67,22 @@ it('says before a release when another machine can activate', async () => {
 
   await office.order({ customer: 'solo', kind: 'cancel' });
   expect(await office.release()).toContain('The license is no longer active');
+});
+
+it('says that a permanent file blocks its place for good, and takes the confirmation twice', async () => {
+  await using office = await served({ activation: { earlyMoves: 0, wholeTerm: true } });
+  const { key } = await office.local('sell', { customer: 'solo', ...year, for: 'permanent', machines: 1 });
+  await office.activate(key, 'first');
+  const { sale } = await office.local('customer', { customer: 'solo' });
+  const fields = { customer: 'solo', machine: sale?.machines[0]?.id ?? '' };
+  const { text, hidden } = await office.browser.open('/release', fields);
+  expect(text).toMatch(/keep working permanently\. .* another machine unless you add a desktop/);
+
+  const confirm = async () => (await office.browser.open('/release', { ...hidden, confirmed: 'yes' })).text;
+  expect(await confirm()).toContain('The machine was released');
+  expect(await confirm()).toContain('The machine was released');
+  expect((await office.browser.open('/release', fields)).target).toBe('/customer?customer=solo');
+  expect((await office.activate(key, 'second')).body.error.code).toBe('NO_PLACES');
 });
 
 it('says how an order reaches each kind of customer', async () => {
