@@ -27,4 +27,8 @@ it('lists the products that an order sells, with their periods', async () => {
   expect((await productsOf(renewal))[0]).toBe('compare=2 from 2026-01-12 until 2026-01-31');
   sample.today = '2026-01-31';
   expect(await productsOf(renewal)).toEqual(['compare=2 until 2026-01-31', 'compare=2 until 2026-02-28']);
+  expect(describePlan(await sample.office.plan({ customer: 'acme', cancel: true }), 'command')?.blocks).toMatchObject([
+    { subjects: ['Products'], after: 'nothing' },
+    { before: '2 seats until 2026-01-31', after: 'nothing' },
+  ]);
 });

@@ -106,6 +106,7 @@ it('says how an order reaches each kind of customer', async () => {
   expect(text).toContain('except those who have a personal key');
   const { outcome } = await office.order({ customer: 'team', kind: 'cancel' });
   expect(outcome).toContain('The license was cancelled. The hosted server will disconnect its clients');
+  expect((await office.order({ customer: 'desktop', kind: 'cancel' })).outcome).toContain('already sent remain valid');
 });
 
 it('says that a period stays recorded if its reduction is dismissed', async () => {
