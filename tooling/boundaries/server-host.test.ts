@@ -8,7 +8,7 @@ const source = 'packages/server-app/src/';
 
 function filesWith(pattern: RegExp): string[] {
   return sourceFiles(/\.ts$/)
-    .filter((path) => path.startsWith(source) && !path.includes('.test.'))
+    .filter((path) => path.startsWith(source) && !/\.test\.|\/testing\//.test(path))
     .filter((path) => pattern.test(readFileSync(join(root, path), 'utf8')))
     .map((path) => path.slice(source.length));
 }
