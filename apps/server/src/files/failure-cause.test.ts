@@ -10,3 +10,11 @@ it.each([
 ])('finds the cause of %s', (_, error, cause) => {
   expect(failureCause(error)).toBe(cause);
 });
+
+it.each(['Unknown system error -116', 'UNKNOWN'])(
+  'takes %s for a failure of the system only after a system call',
+  (code) => {
+    expect(failureCause(Object.assign(new Error(code), { code, syscall: 'read' }))).toBe('system');
+    expect(failureCause(Object.assign(new Error(code), { code }))).toBe('contents');
+  },
+);

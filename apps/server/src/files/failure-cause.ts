@@ -23,6 +23,8 @@ export function failureCause(error: unknown): FailureCause {
     if (code === 'ERR_SYSTEM_ERROR') return 'unrelated';
     if (absentCodes.has(code)) return 'absent';
     if (/^E[A-Z]+$/.test(code) && !wrongKindCodes.has(code)) return 'system';
+    // Node has no name for some errors, such as a stale NFS handle.
+    if ('syscall' in at && /^unknown/i.test(code)) return 'system';
   }
   return 'contents';
 }

@@ -19,12 +19,13 @@ it('a backup is written to a new or an empty file', async () => {
   }
 });
 
-it('a backup overwrites no other file, even if the system fails to say what is there', async () => {
+// Node has no name for some errors, such as a stale NFS handle.
+it.each(['EIO', 'Unknown system error -116'])('a backup overwrites no other file, even after %s', async (code) => {
   await using directory = await TemporaryDirectory.make();
   const path = directory.at('identity.key');
   await writeFile(path, 'key');
   await expect(backUpTo(path)).rejects.toThrow('exists and is not a backup');
-  failAt(path, 'stat', 'EIO');
-  await expect(backUpTo(path)).rejects.toMatchObject({ code: 'EIO' });
+  failAt(path, 'stat', code);
+  await expect(backUpTo(path)).rejects.toThrow(`${path} can't be written`);
   expect(await readFile(path, 'utf8')).toBe('key');
 });

@@ -37,7 +37,7 @@ export async function writeBackup<Verified>(
   verify: (draft: string) => Promise<Verified>,
 ): Promise<Verified> {
   const found = await stat(path).catch((cause: unknown) => {
-    if (failureCause(cause) === 'system')
+    if (failureCause(cause) !== 'absent')
       throw new LicError(errorCode(cause), `${path} can't be written: ${errorMessage(cause)}`, { cause });
   });
   const isFree = found === undefined || (found.isFile() && found.size === 0);

@@ -7,11 +7,14 @@ import { windowsServices } from './windows.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();
+  vi.unstubAllEnvs();
   syncBuiltinESMExports();
 });
 
 /** `answer` returns the output of a program, or throws its error message. */
 function answerPrograms(answer: (args: readonly string[]) => string): void {
+  // No other way of starting a program may find the real `systemctl`.
+  vi.stubEnv('PATH', '/nonexistent');
   vi.spyOn(childProcess, 'spawnSync').mockImplementation((_program, args) => {
     const result = { pid: 0, output: [], signal: null, status: 0, stdout: '', stderr: '' };
     try {
