@@ -188,8 +188,8 @@ describe('while two instances have a leader', { tags: 'slow' }, () => {
     const session = await cluster.session(cluster.server(3));
     const { id } = await session.hold();
     expect(await session.resume(await cluster.link(leader))).toMatchObject({ ...sentAway, control: { rank: 3 } });
-    // The clients for C, Java and Python leave a server only after this announcement.
-    expect(await session.link.next('control')).toMatchObject({ state: 'standby', control: { rank: 3 } });
+    // The clients for C, Java and Python leave a server only after this announcement. It may arrive with the refusal.
+    expect(await session.link.next('control', { from: 0 })).toMatchObject({ state: 'standby', control: { rank: 3 } });
     session.beat();
     expect(await session.link.next('heartbeatRefused')).toMatchObject({ code: 'NOT_IN_CONTROL' });
     expect(await session.checkin(id)).toMatchObject(sentAway);
