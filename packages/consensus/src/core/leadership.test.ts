@@ -91,15 +91,7 @@ describe('a disk that hangs or fails', () => {
 
   it('keeps a server from campaigning and from granting pre-votes', () => {
     const a = new CoreHarness({ term: 1, log: [1], disk: 'manual' });
-    a.deliver('b', {
-      type: 'vote',
-      term: 2,
-      lastIndex: 1,
-      lastTerm: 1,
-      target: 'a-1',
-      transfer: false,
-      incarnation: 'b-1',
-    });
+    a.deliver('b', vote());
     a.advance(5_000);
     expect(a.take('b', 'preVote').length).toBeLessThanOrEqual(2);
     a.deliver('c', { type: 'preVote', term: 3, lastIndex: 9, lastTerm: 2, target: 'a-1', position: 2 });

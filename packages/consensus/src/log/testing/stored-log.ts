@@ -15,7 +15,7 @@ export function unorderedDisk(): SimulatedDisk {
   return new SimulatedDisk({ ...seededRandom(1), chance: () => false });
 }
 
-/** Creates a store for the disk's current process. By default its time stands still, so no timer writes to the disk. */
+/** Creates a store for the disk's current process. By default its clock is frozen, so no timer writes to the disk. */
 export function storeOn(disk: SimulatedDisk, options: Partial<FileLogStoreOptions> = {}): Store {
   const runtime = options.runtime ?? createVirtualWorld({ seed: 1 }).runtime('store');
   const defaults = { directory: '/store', segmentBytes, runtime, fileSystem: disk.fileSystem() };

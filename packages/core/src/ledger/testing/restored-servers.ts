@@ -22,7 +22,8 @@ export async function expectRestoredServersAgree({ log }: LedgerFixture): Promis
   const restored: Ledger[] = [];
   for (let index = 2; index <= log.length; index++) {
     const bytes = log[index - 1]!;
-    const [hash, chunks] = [steady.hash(), steady.snapshot()];
+    const hash = steady.hash();
+    const chunks = steady.snapshot();
     const outcome = [steady.apply(index, bytes), viewsOf(steady)];
     const newest = newServer();
     await newest.restore(chunks);

@@ -12,7 +12,9 @@ import { consensusIn } from '../../cluster/replica/server-status.test.fixture.ts
 import { StatusService, type StatusServiceParts } from './status-service.ts';
 
 export const timing = timingProfiles.lan;
-export const [ash, birch, cedar] = ['key-1', 'key-2', 'key-3'];
+export const ash = 'key-1';
+export const birch = 'key-2';
+export const cedar = 'key-3';
 const servers = ['ash', 'birch', 'cedar'].map((name, at) => ({
   id: `key-${at + 1}`,
   name,

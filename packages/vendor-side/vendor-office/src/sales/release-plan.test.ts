@@ -45,7 +45,7 @@ it('predicts the first day on which another machine can activate', async () => {
   await shop.activate('new');
 });
 
-it('predicts that permanent files use up the early moves for good', async () => {
+it('predicts that permanent files use up the early moves permanently', async () => {
   await using shop = await soldDesktop('permanent', { earlyMoves: 1, wholeTerm: true });
   await shop.activate('first');
   expect(await shop.planOf('first')).toMatchObject({ heldUntil: null, held: 0, successor: { when: 'now' } });

@@ -69,7 +69,7 @@ it('says before a release when another machine can activate', async () => {
   expect(await office.release()).toContain('The license is no longer active');
 });
 
-it('says that a permanent file blocks its place for good, and takes the confirmation twice', async () => {
+it('says that a permanent file never frees its place, and takes the confirmation twice', async () => {
   await using office = await served({ activation: { earlyMoves: 0, wholeTerm: true } });
   const { key } = await office.local('sell', { customer: 'solo', ...year, for: 'permanent', machines: 1 });
   await office.activate(key, 'first');
