@@ -37,7 +37,7 @@ export {
   publicKeyOfAccessId,
 } from './hosting/personal-key.ts';
 export { storedExplanation } from './ledger/contract/denial-wording.ts';
-export { frozenWaitVersion } from './ledger/contract/ledger-versions.ts';
+export { frozenWaitVersion, oldestReleaseFor } from './ledger/contract/ledger-versions.ts';
 export { blamesQueue, wordedText } from './ledger/contract/legacy-wording.ts';
 export type { SeatsAtEnd, SurplusView } from './ledger/contract/views.ts';
 export type { Holding, HoldingViews, Shortage } from './ledger/queries/holdings.ts';

@@ -29,6 +29,7 @@ export {
   tablePageSchema,
 } from './api/renewal.ts';
 export { describeReservations } from './api/reservations.ts';
+export { describeRollback } from './api/rollback.ts';
 export {
   type ActPage,
   actPageSchema,

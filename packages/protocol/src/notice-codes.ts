@@ -419,6 +419,14 @@ export const noticeCodes = {
     meaning: 'One address has sent many administrative requests with an invalid secret.',
     advice: 'Correct the secret on that machine, or block the address.',
   },
+  UPGRADE_HELD: {
+    severity: 'info',
+    isPublic: true,
+    meaning:
+      'A server has `holdUpgrade` and supports a newer ledger version than the active one. The new rules are not in effect yet, and the servers can still be rolled back.',
+    advice:
+      'To make the upgrade final, remove `holdUpgrade` from each server that has it, and run `lic serve --reread -c CONFIG` there.',
+  },
   SECRET_SENT: {
     severity: 'info',
     meaning:

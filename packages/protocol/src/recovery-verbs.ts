@@ -57,6 +57,7 @@ export const recoveryRequestSchema = /* @__PURE__ */ ifUsed(() =>
           server: z.string(),
           join: z.string(),
           instance: z.string().describe('the instance that is joined'),
+          rollback: z.string().optional().describe('a warning, if the rejoin limits a rollback of the server'),
           copies: facts.texts().optional().describe('the directories of the copies; absent in a dry run'),
           givenUp: givenUp()
             .optional()

@@ -213,6 +213,10 @@ export const statusReportSchema = z.object({
   controlChanges: z.array(controlChangeSchema).optional(),
   /** The current Raft term. */
   term: z.int(),
+  /** The active ledger version. Absent if the report is `stale`. */
+  ledgerVersion: z.int().optional(),
+  /** The oldest release of lic that supports `ledgerVersion`, and so the furthest that the servers can be rolled back. */
+  oldestRelease: z.string().optional(),
   /** The hash of the licenses in force, or null if there are none. */
   licenseHash: z.string().nullable(),
   /** The present license time, which the next command would get, in ISO format. */
@@ -236,6 +240,8 @@ export const statusReportSchema = z.object({
       addresses: z.array(z.string()),
       pid: z.int().optional(),
       version: z.string().optional(),
+      /** Set if the server's configuration has `holdUpgrade`. */
+      holdsUpgrade: z.boolean().optional(),
       lastApplied: z.int().optional(),
       stateHash: z.string().optional(),
       hashIndex: z.int().optional(),

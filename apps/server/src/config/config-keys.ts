@@ -219,6 +219,12 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
         description:
           'How long a higher-ranked server must be healthy before leadership returns to it. The default is 100 heartbeat rounds, which is `10s` with the `lan` profile.',
       }),
+      holdUpgrade: z
+        .boolean()
+        .default(false)
+        .describe(
+          'Whether to keep the triad at its active ledger version, so that an upgrade can be [rolled back](../operations/maintenance.md#rolling-back). With etcd, set it on all servers.',
+        ),
       snapshotEntries: z.int().min(10).optional().meta({
         default: '16 384',
         description:

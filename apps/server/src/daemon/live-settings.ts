@@ -19,7 +19,7 @@ import { readSignIn } from './read-sign-in.ts';
 
 /**
  * Settings that a running server rereads on request: the admin token, its certificate, the web pages that may connect,
- * its alerts, its directory and sign-in.
+ * its alerts, its directory, sign-in, and whether it holds upgrades.
  */
 export class LiveSettings {
   readonly transports: readonly TransportFactory[];
@@ -32,6 +32,7 @@ export class LiveSettings {
   directory: DirectoryOptions | undefined;
   diskFreeMiB: number;
   signIn: SignInOptions | undefined;
+  holdUpgrade: boolean;
 
   private constructor(
     config: ServerConfig,
@@ -43,6 +44,7 @@ export class LiveSettings {
     this.alerts = alerts;
     this.directory = directory;
     this.diskFreeMiB = config.alerts.diskFreeMiB;
+    this.holdUpgrade = config.holdUpgrade;
     this.signIn = signIn;
     this.#tls = new RenewableTls(tls);
     const trustedProxies = config.trustedProxies && parseAddressRanges(config.trustedProxies);
@@ -72,6 +74,7 @@ export class LiveSettings {
     this.alerts = alerts;
     this.directory = directory;
     this.diskFreeMiB = config.alerts.diskFreeMiB;
+    this.holdUpgrade = config.holdUpgrade;
   }
 }
 

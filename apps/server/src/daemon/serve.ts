@@ -175,6 +175,9 @@ export async function composeServer(
     get signIn() {
       return live.signIn;
     },
+    get holdUpgrade() {
+      return live.holdUpgrade;
+    },
     areNamesPublic: config.public === 'names',
     timing: config.profile,
     settings: ledgerSettingsOf(config),

@@ -78,6 +78,11 @@ export function describeLastWithoutRecoveryPreview(define: DefineTests): void {
   describeReleases(between('0.9.0', '0.9.0'), define);
 }
 
+/** Defines tests of 0.9.0, the last release with an earlier ledger version than today's. */
+export function describeLastWithEarlierLedger(define: DefineTests): void {
+  describeReleases(between('0.9.0', '0.9.0'), define);
+}
+
 /** Defines tests of the releases whose clients activate with a license key. */
 export function describeActivatingReleases(define: DefineTests): void {
   describeReleases(between('0.5.0'), define);

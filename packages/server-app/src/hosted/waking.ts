@@ -1,9 +1,9 @@
-import { ledgerVersions } from '@lic/core';
 import { errorMessage, LicError } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
 import type { VerifiedLicense } from '../cluster/license/license-service.ts';
 import { licensesOf } from '../cluster/license/licenses-of.ts';
 import { shortenedWait } from '../cluster/license/shortened-wait.ts';
+import { allowedVersion } from '../cluster/members/upgrade-hold.ts';
 import type { MemberContext } from '../cluster/replica/context.ts';
 import type { ServerHost } from '../options/server-host.ts';
 import type { UsageSigner } from '../usage/usage-signer.ts';
@@ -41,7 +41,7 @@ export class Waking {
   async catchUp(): Promise<void> {
     const { options, runtime, ledger, license, clock, propose } = this.#parts;
     // There is no peer to wait for, and the license file may need the newest version.
-    const { max: ledgerVersion } = options.ledgerVersions ?? ledgerVersions;
+    const ledgerVersion = allowedVersion({ options, ledger });
     if (ledger.summary().ledgerVersion < ledgerVersion) await propose({ kind: 'raiseVersion', ledgerVersion });
 
     const missed = [...this.#missedInstall(await license.read()), ...this.#missedReclaims()];

@@ -84,6 +84,7 @@ const otherOptions = {
   acceptsPlain: z.boolean(),
   areNamesPublic: z.boolean(),
   checksAddresses: z.boolean(),
+  holdUpgrade: z.boolean(),
   retriesStart: z.boolean(),
   clientLimits: anyObject,
   host: anyObject,

@@ -180,6 +180,11 @@ export interface CommonServerOptions extends LimitedOptions {
    */
   readonly failbackAfterMs?: number;
   /**
+   * Keeps the triad at its active ledger version, so that its servers can be rolled back to an earlier release. A new
+   * triad still starts at the newest version. May be a getter: it is read each time. Default: false.
+   */
+  readonly holdUpgrade?: boolean | undefined;
+  /**
    * The ledger versions that this server knows. Default: all that it implements. For tests of upgrades, and for a host,
    * whose `max` rises once all its processes are upgraded.
    */

@@ -60,7 +60,7 @@ function linkFor({ code, feature, server }: Notice) {
   if (code === 'SEATS_LAPSED') return <RenewLink>Renew</RenewLink>;
   if (isLicenseNotice({ code }) && renewUrl() !== undefined) return <RenewLink>Renew</RenewLink>;
   if (isLicenseNotice({ code })) return <a href={linkTo('license')}>View licenses</a>;
-  return server !== undefined && <a href={linkTo('servers')}>View servers</a>;
+  return (server !== undefined || code === 'UPGRADE_HELD') && <a href={linkTo('servers')}>View servers</a>;
 }
 
 const acknowledge = (notice: Notice): Action => ({

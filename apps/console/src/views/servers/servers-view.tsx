@@ -1,10 +1,10 @@
 import type { StatusEvent } from '@lic/http-api';
-import { describeForming } from '@lic/protocol/api';
+import { describeForming, describeRollback } from '@lic/protocol/api';
 import { type ComponentChildren, Fragment } from 'preact';
 import { connection, hasRole } from '../../page/connection.ts';
 import { Callout } from '../../parts/blocks.tsx';
 import { type Action, ActionButton, send } from '../../parts/confirmation.tsx';
-import { Message } from '../../parts/texts.tsx';
+import { Message, Name } from '../../parts/texts.tsx';
 import { bytesText, numberText } from '../../text/numbers.ts';
 import { drainText } from './drain-effect.ts';
 import { LastContact, OutageCause } from './outage.tsx';
@@ -14,8 +14,14 @@ import { UserSetting } from './user-setting.tsx';
 export function ServersView({ status }: { readonly status: StatusEvent }) {
   const { servers, quorum } = status;
   const isForming = describeForming(status) !== undefined;
+  const rollback = describeRollback(status);
   return (
     <>
+      {rollback !== undefined && (
+        <Callout tone="info">
+          <Name text={rollback} />
+        </Callout>
+      )}
       <div class="triad">
         {servers.map((server) => (
           <ServerCard key={server.name} server={server}>

@@ -2,11 +2,12 @@ import { dirname } from 'node:path';
 import { runtime } from '@lic/runtime';
 import { usageDirectory } from '../../config/data-paths.ts';
 import { readServerConfig } from '../../config/server-config.ts';
-import { plain, print, printError } from '../../output/print.ts';
+import { plain, print, printError, style } from '../../output/print.ts';
 import { consequencesOf } from '../../site/backup/consequences.ts';
 import { fillDataDirectory } from '../../site/backup/fill-data-directory.ts';
 import { planRestore } from '../../site/backup/plan-restore.ts';
 import { backupFacts, outcomeOf, printBackup, readBackup, warnOfDamage } from '../../site/backup/read-backup.ts';
+import { rollbackAfterRestore } from '../../site/backup/restore-rollback.ts';
 import { withOtherMachineAdvice } from '../../site/by-key/other-machine.ts';
 import { startCommand } from '../../site/setup/start-command.ts';
 import { prepareDirectory, serviceOf } from '../../system/services/standard-place.ts';
@@ -38,6 +39,7 @@ export async function restore(file: string, options: RestoreOptions): Promise<nu
   });
   const facts = backupFacts(backup);
   const consequences = consequencesOf(backup, plan.license, runtime.now());
+  const rollback = rollbackAfterRestore(backup, plan.license, config);
   if (yes) prepareDirectory(dirname(path));
   const { setAside } = yes ? await fillDataDirectory(config.data, { file, backup, plan }) : { setAside: [] };
 
@@ -45,12 +47,15 @@ export async function restore(file: string, options: RestoreOptions): Promise<nu
   const advice = newInstanceAdvice({ silent: plan.silent, founder: plan.name, service: serviceOf(options.config) });
   if (json) {
     const outcome = yes ? { ok: true, next, setAside } : { ok: false, code: 'NOT_CONFIRMED' };
-    print(JSON.stringify({ ...outcome, server: plan.name, ...facts, consequences, ...advice }));
+    print(
+      JSON.stringify({ ...outcome, server: plan.name, ...facts, consequences, rollback: rollback?.text, ...advice }),
+    );
   } else {
     print(`${plan.name} ${yes ? 'begins' : 'would begin'} a new triad instance from ${file}:`);
     printBackup(facts);
     print('\nChanges made after the backup are lost:');
     for (const consequence of consequences) print(`  - ${plain(consequence)}`);
+    if (rollback !== undefined) print(`\n${style('bold', rollback.text)}`);
     if (setAside.length > 0)
       print(
         `\nUsage records that are damaged or were already in ${usageDirectory(config.data)} are preserved there as:`,

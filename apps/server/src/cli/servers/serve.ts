@@ -156,6 +156,7 @@ const rereadKeys: ReadonlySet<keyof ServerConfig> = new Set([
   'alerts',
   'directory',
   'signIn',
+  'holdUpgrade',
 ]);
 
 /** Never rejects: an invalid configuration changes nothing. */

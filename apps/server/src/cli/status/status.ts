@@ -1,7 +1,7 @@
 import { endText } from '@lic/core';
 import { plural, pluralForm } from '@lic/interfaces';
 import { controlReasonText, type Notice, noticesOf, noticeText, type StatusReport } from '@lic/protocol';
-import { describeForming, describePool, describeReservations } from '@lic/protocol/api';
+import { describeForming, describePool, describeReservations, describeRollback } from '@lic/protocol/api';
 import { stepLines } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
 import { coverageTexts } from '../../output/coverage.ts';
@@ -92,6 +92,8 @@ export function showStatus(report: StatusReport, setting?: string): void {
       plain(server.version ?? '-'),
     ]),
   );
+  const rollback = describeRollback(report);
+  if (rollback !== undefined) print(plain(rollback));
   for (const text of connectionTexts(report.servers)) print(style('dim', text));
   if (setting !== undefined) print(`${style('dim', 'Setting for users:')} ${plain(setting)}`);
   if (report.pools.length > 0) {

@@ -69,6 +69,14 @@ export async function restoreDataFolder(options: RestoreOptions): Promise<Restor
   }
 }
 
+/** The ledger version that a restore activates. Usually it is the backup's. */
+export function restoredLedgerVersion(ledger: RestoreOptions['ledger'], license: VerifiedLicenses): number {
+  const { licenseHash, ledgerVersion } = ledger.summary();
+  // An earlier ledger version would wait only for the new, shorter leases.
+  const needsFrozenWait = licenseHash !== license.hash && ledger.shortensSingleWait?.(license.license) === true;
+  return needsFrozenWait ? frozenWaitVersion : ledgerVersion;
+}
+
 /** Replaces the backup's license, whose leases still count for the wait. Returns the new lines of the usage record. */
 function install(ledger: RestoreOptions['ledger'], license: VerifiedLicenses): readonly AddedLine[] {
   const { licenseHash, licenseTimeMs: at } = ledger.summary();
@@ -78,9 +86,9 @@ function install(ledger: RestoreOptions['ledger'], license: VerifiedLicenses): r
     if (reply.kind === 'rejected') throw new LicError(reply.code, reply.message);
     return lines;
   };
-  // An earlier ledger version would wait only for the new, shorter leases.
-  const needsFrozenWait = ledger.shortensSingleWait?.(license.license) === true;
-  const raised = needsFrozenWait ? apply({ kind: 'raiseVersion', at, ledgerVersion: frozenWaitVersion }) : [];
+  const ledgerVersion = restoredLedgerVersion(ledger, license);
+  const isRaised = ledgerVersion > ledger.summary().ledgerVersion;
+  const raised = isRaised ? apply({ kind: 'raiseVersion', at, ledgerVersion }) : [];
   return [
     ...raised,
     ...apply({ kind: 'install', at, ...licensesOf(license), anyServers: true, precedesRecovery: true }),

@@ -26,6 +26,7 @@ function startService(names = ['ash', 'birch', 'cedar']) {
   const service = new RecoveryService({
     ...ash,
     calls,
+    options: {},
     logger: silentLogger,
     roster: { ...ash.roster, servers },
     verbs: { rejoin, repair, recover, form: vi.fn() },

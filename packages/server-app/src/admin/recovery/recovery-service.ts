@@ -2,6 +2,7 @@ import { isLicError, LicError, type PeerId } from '@lic/interfaces';
 import { type RecoveryRequest, recoveryRequestSchema } from '@lic/protocol';
 import { afterRejoin, afterRepair, nextSteps, stepsText, type TriadSituation } from '@lic/protocol/internal';
 import * as z from 'zod';
+import type { UpgradeHoldParts } from '../../cluster/members/upgrade-hold.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { serverFactsSchema } from '../../cluster/replica/server-facts.ts';
 import { findEndpoint } from '../verbs/find-endpoint.ts';
@@ -10,13 +11,14 @@ import { givenUpLines } from './given-up-lines.ts';
 import type { OtherServer, RecoveredPeer } from './recovery-checks.ts';
 import type { RecoveryVerbs } from './recovery-verbs.ts';
 import { findGivenUp, type RejoinPreviewParts } from './rejoin-preview.ts';
+import { rejoinRollbackWarning } from './rejoin-rollback.ts';
 import { findRejoinTarget, type RejoinTarget, type RejoinTargetParts, rejoinRefusal } from './rejoin-target.ts';
 
 type RejoinRequest = Extract<RecoveryRequest, { verb: 'rejoin' }>;
 type ForwardableRequest = Exclude<RecoveryRequest, RejoinRequest>;
 
 export interface RecoveryServiceParts
-  extends Omit<RejoinTargetParts & RejoinPreviewParts, 'roster'>,
+  extends Omit<RejoinTargetParts & RejoinPreviewParts & UpgradeHoldParts, 'roster'>,
     Pick<ServerContext, 'logger'> {
   readonly roster: Pick<ServerContext['roster'], 'servers' | 'nameOf'>;
   readonly departures: Pick<ServerContext['departures'], 'leave'>;
@@ -97,8 +99,9 @@ export class RecoveryService {
       const now = await situation();
       return now === undefined ? [] : nextSteps(afterRejoin(now, target.server.name));
     };
+    const rollbackWarning = (target: RejoinTarget) => rejoinRollbackWarning(this.#parts, name, target);
     const isDryRun = dryRun === true;
-    const run = () => verbs.rejoin({ name, isDryRun, findTarget, preview, stepsAfter, record });
+    const run = () => verbs.rejoin({ name, isDryRun, findTarget, preview, stepsAfter, rollbackWarning, record });
     return isDryRun ? run() : departures.leave(run);
   }
 

@@ -35,6 +35,8 @@ export interface AskedRejoin {
   preview(target: RejoinTarget): Promise<Pick<VerbResult<'rejoin'>, 'givenUp' | 'lines'>>;
   /** The steps that would follow the rejoin. */
   stepsAfter(target: RejoinTarget): Promise<NextStep[]>;
+  /** How the rejoin limits a rollback of this server, if it does. */
+  rollbackWarning(target: RejoinTarget): string | undefined;
   /** Keeps the action for the usage record of the joined instance. */
   record(): Promise<void>;
 }

@@ -16,6 +16,8 @@ export interface RejoinTargetParts extends Pick<ServerContext, 'runtime' | 'timi
 export interface RejoinTarget {
   readonly server: PeerEndpoint;
   readonly instance: string;
+  /** Servers up to 1.0.0 don't report it. */
+  readonly ledgerVersion?: number | undefined;
 }
 
 /** Servers without a link dial each other at least every 10 rounds. The command waits 15 s for its answer. */
@@ -77,7 +79,8 @@ function fromMeeting(parts: RejoinTargetParts, server: PeerEndpoint, sinceMs: nu
     const why = `the server that responds as ${server.name} serves another vendor's license. Correct its address in \`servers\`.`;
     throw rejoinRefusal(roster.nameOf(self), 'OTHER_VENDOR', why);
   }
-  return priority.isDissolving === true ? undefined : { server, instance: priority.instance };
+  const { instance, ledgerVersion, isDissolving } = priority;
+  return isDissolving === true ? undefined : { server, instance, ledgerVersion };
 }
 
 /** Two servers have a link if they belong to the same instance, or if one of them belongs to none. */
@@ -89,8 +92,8 @@ async function overLink(parts: RejoinTargetParts, server: PeerEndpoint): Promise
   if (instance === peers.instance)
     throw sameInstance(own, `${own} and ${server.name} already belong to the same instance. See \`lic status\`.`);
   const facts = await calls.call(server.id, 'status.facts', null, factsTimeoutMs(timing)).catch(() => undefined);
-  const state = serverFactsSchema.safeParse(facts).data?.state;
-  return state === 'in-control' || state === 'standby' ? { server, instance } : undefined;
+  const { state, ledgerVersion } = serverFactsSchema.safeParse(facts).data ?? {};
+  return state === 'in-control' || state === 'standby' ? { server, instance, ledgerVersion } : undefined;
 }
 
 function sameInstance(server: string, message: string): LicError {

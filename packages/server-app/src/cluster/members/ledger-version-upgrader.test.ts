@@ -49,7 +49,7 @@ async function proposalsOf(
     },
     self: 'a',
     roster: { servers: [endpoint('a'), endpoint('b')], links: ['a', ...Object.keys(others)].map(endpoint) },
-    versionMax: 3,
+    options: { ledgerVersions: { min: 1, max: 3 } },
     absentMsMax,
     timing,
   });

@@ -1,17 +1,16 @@
-import type { Ledger, LedgerResult } from '@lic/core';
+import type { LedgerResult } from '@lic/core';
 import { absentIncarnation, type Consensus, errorMessage, type PeerId } from '@lic/interfaces';
 import { PeriodicTask } from '@lic/runtime/internal/async';
 import type { MemberContext } from '../replica/context.ts';
-import { factsTimeoutMs, serverFactsSchema } from '../replica/server-facts.ts';
+import { factsTimeoutMs, type ServerFacts, serverFactsSchema } from '../replica/server-facts.ts';
 import type { PeerRoster } from '../roster/peer-roster.ts';
+import { allowedVersion, supportedVersion, type UpgradeHoldParts } from './upgrade-hold.ts';
 
 export interface LedgerVersionUpgraderParts
-  extends Pick<MemberContext, 'runtime' | 'logger' | 'propose' | 'calls' | 'self' | 'timing'> {
-  readonly ledger: Pick<Ledger, 'summary'>;
+  extends Pick<MemberContext, 'runtime' | 'logger' | 'propose' | 'calls' | 'self' | 'timing'>,
+    UpgradeHoldParts {
   readonly consensus: Pick<Consensus<LedgerResult>, 'status'>;
   readonly roster: Pick<PeerRoster, 'servers' | 'links'>;
-  /** The highest ledger version that this server knows. */
-  readonly versionMax: number;
   /**
    * How long a server that does not answer is waited for, ms. If it comes back later, it is fenced until it is updated.
    */
@@ -21,10 +20,17 @@ export interface LedgerVersionUpgraderParts
 /** How often the others are asked while this server knows a higher version than the one in force, in rounds. */
 const everyRounds = 20;
 
+type Servers = readonly { readonly id: PeerId }[];
+
+/** The highest ledger version that another server has reported; undefined if it has reported none. */
+type VersionOf = (facts: ServerFacts) => number | undefined;
+const allowedBy: VersionOf = ({ ledgerVersionMax }) => ledgerVersionMax;
+const supportedBy: VersionOf = ({ upgradeHold, ledgerVersionMax }) => upgradeHold?.supportedVersion ?? ledgerVersionMax;
+
 /**
  * Raises the ledger version in force to the highest that all servers know, while this server is the leader
  * (guarantee M8 Ledger versions). A server that can't be reached, or does not announce a version,
- * is waited for: otherwise it could not apply further entries.
+ * is waited for: otherwise it could not apply further entries. So is a server that holds the upgrade.
  */
 export class LedgerVersionUpgrader extends PeriodicTask {
   readonly #parts: LedgerVersionUpgraderParts;
@@ -37,12 +43,12 @@ export class LedgerVersionUpgrader extends PeriodicTask {
   }
 
   /**
-   * The highest version that all servers know; null if a server does not report its version. Servers that have not
-   * answered for `absentMsMax` are left out.
+   * The version for a new triad: the highest that all servers support, even if they hold upgrades. Null if a server
+   * does not report its version. Servers that have not answered for `absentMsMax` are left out.
    */
-  knownByAll(absentMsMax = this.#parts.absentMsMax): Promise<number | null> {
+  supportedByAll(absentMsMax: number): Promise<number | null> {
     const { servers, links } = this.#parts.roster;
-    return this.#knownBy([...servers, ...links], absentMsMax);
+    return this.#lowestOf([...servers, ...links], supportedBy, absentMsMax);
   }
 
   /**
@@ -50,16 +56,15 @@ export class LedgerVersionUpgrader extends PeriodicTask {
    * that belong to another one.
    */
   async raiseAmongMembers(): Promise<void> {
-    const { consensus, absentMsMax } = this.#parts;
-    const members = consensus
+    const members = this.#parts.consensus
       .status()
       .members.filter(({ voter, incarnation }) => voter || incarnation !== absentIncarnation);
-    const known = await this.#knownBy(members, absentMsMax);
-    if (known !== null && this.#mayRaiseTo(known)) await this.#raiseTo(known);
+    await this.#raiseAmong(members);
   }
 
-  async #knownBy(servers: readonly { readonly id: PeerId }[], absentMsMax: number): Promise<number | null> {
-    const { calls, runtime, self, versionMax } = this.#parts;
+  async #lowestOf(servers: Servers, versionOf: VersionOf, absentMsMax: number): Promise<number | null> {
+    const { calls, runtime, self, options } = this.#parts;
+    const versionMax = supportedVersion(options);
     const others = [...new Set(servers.map(({ id }) => id))].filter((id) => id !== self);
     const answers = await Promise.all(
       others.map(async (id) => {
@@ -68,7 +73,7 @@ export class LedgerVersionUpgrader extends PeriodicTask {
             await calls.call(id, 'status.facts', null, factsTimeoutMs(this.#parts.timing)),
           );
           this.#unresponsiveSinceMs.delete(id);
-          return facts.ledgerVersionMax ?? null;
+          return versionOf(facts) ?? null;
         } catch {
           const nowMs = runtime.monotonic();
           const sinceMs = this.#unresponsiveSinceMs.get(id) ?? nowMs;
@@ -86,25 +91,26 @@ export class LedgerVersionUpgrader extends PeriodicTask {
   }
 
   async #tryToRaise(): Promise<void> {
-    const { logger, versionMax } = this.#parts;
+    const { logger, options, roster } = this.#parts;
     try {
-      if (this.#mayRaiseTo(versionMax)) {
-        const known = await this.knownByAll();
-        if (known !== null && this.#mayRaiseTo(known)) await this.#raiseTo(known);
-      }
+      if (this.#mayRaiseTo(supportedVersion(options))) await this.#raiseAmong([...roster.servers, ...roster.links]);
     } catch (error) {
       logger.debug('could not upgrade the ledger version yet', { reason: errorMessage(error) });
     }
   }
 
+  async #raiseAmong(servers: Servers): Promise<void> {
+    const { absentMsMax, propose, logger } = this.#parts;
+    const ledgerVersion = await this.#lowestOf(servers, allowedBy, absentMsMax);
+    if (ledgerVersion === null || !this.#mayRaiseTo(ledgerVersion)) return;
+    const { reply } = await propose({ kind: 'raiseVersion', ledgerVersion });
+    if (reply.kind === 'ok') logger.info('upgraded the ledger version', { ledgerVersion });
+  }
+
   #mayRaiseTo(version: number): boolean {
     const { consensus, ledger } = this.#parts;
     const { licenseHash, ledgerVersion } = ledger.summary();
-    return licenseHash !== null && ledgerVersion < version && consensus.status().state === 'in-control';
-  }
-
-  async #raiseTo(ledgerVersion: number): Promise<void> {
-    const { reply } = await this.#parts.propose({ kind: 'raiseVersion', ledgerVersion });
-    if (reply.kind === 'ok') this.#parts.logger.info('upgraded the ledger version', { ledgerVersion });
+    const isAllowed = ledgerVersion < version && version <= allowedVersion(this.#parts);
+    return isAllowed && licenseHash !== null && consensus.status().state === 'in-control';
   }
 }

@@ -22,6 +22,7 @@ export const prioritySchema = z.object({
   /** The ranks of the servers that have joined it, and of its voters. */
   members: z.array(z.int()).optional(),
   voters: z.array(z.int()).optional(),
+  ledgerVersion: z.int().optional(),
   /** The ranks of the servers that its leader can't reach over the network. */
   cutFrom: z.array(z.int()).optional(),
   /** If it yields: how long it goes on yielding once its rival is gone, ms. */

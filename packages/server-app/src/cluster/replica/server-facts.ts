@@ -42,11 +42,12 @@ export const serverFactsSchema = z.object({
   hostId: z.string().optional(),
   clients: z.int().optional(),
   diskFreeBytes: z.number().optional(),
-  /**
-   * The highest ledger version that the server knows. Servers without the field know only the ledger version of their
-   * own release.
-   */
+  /** The ledger version of the entries that the server has applied; 0 if it has applied none. */
+  ledgerVersion: z.int().optional(),
+  /** The highest ledger version that the server accepts. While a server omits it, the version is not raised. */
   ledgerVersionMax: z.int().optional(),
+  /** Present if the server has `holdUpgrade`, with the `ledgerVersionMax` that it would announce otherwise. */
+  upgradeHold: z.object({ supportedVersion: z.int() }).optional(),
   /** The connections without TLS at addresses that offer TLS. Servers are listed by key. */
   plain: z.object({ clients: z.int(), servers: z.array(z.string()).readonly() }).optional(),
   /**

@@ -173,6 +173,7 @@ export class RivalMeetings implements RivalHandler {
       isYielding: watch.isYielding,
       ...(atMs !== null && { recovery: { atMs, agoMs } }),
       ...(consensus && { members: ranksOf(joinedMembers(consensus)), voters: ranksOf(roster.voters) }),
+      ledgerVersion: ledger.summary().ledgerVersion,
       cutFrom: ranksOf(peers.peers().filter((peer) => isNetworkFailure(peers.failureOf(peer)?.reason))),
       ...(yielding && { quietMs: Math.ceil(yielding.waitMs) }),
       ...(!keepsQuorum && { isDissolving: true }),

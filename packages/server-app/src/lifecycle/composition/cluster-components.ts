@@ -1,4 +1,4 @@
-import { createLedger, ledgerVersions } from '@lic/core';
+import { createLedger } from '@lic/core';
 import { notice } from '@lic/protocol';
 import { generateId } from '../../cluster/forming/directory-record.ts';
 import { FailbackController } from '../../cluster/leadership/failback-controller.ts';
@@ -121,7 +121,7 @@ export function composeMemberCluster(
   { backend, supervisor, recovery }: ServerParts,
   isAwaitingHolders: () => boolean,
 ): MemberClusterComponents {
-  const { options, logRules, peers, status, consensus } = context;
+  const { logRules, peers, status, consensus } = context;
   const suspensions = new Suspensions(consensus);
   const checkIdentity = (): void => suspensions.set('identity', peers.identityInUse ? identityInUseText : null);
   peers.onChange(checkIdentity);
@@ -136,13 +136,7 @@ export function composeMemberCluster(
     },
     ...context,
   });
-  const versions = new LedgerVersionUpgrader({
-    get versionMax() {
-      return (options.ledgerVersions ?? ledgerVersions).max;
-    },
-    absentMsMax: logRules.versionWaitMs.upgrade,
-    ...context,
-  });
+  const versions = new LedgerVersionUpgrader({ absentMsMax: logRules.versionWaitMs.upgrade, ...context });
   const rivals = new RivalWatch({ raiseVersion: () => versions.raiseAmongMembers(), ...context });
   const duplicates = new DuplicateIdentityDetector({
     onConflict: (why) => {

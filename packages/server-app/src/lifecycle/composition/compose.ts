@@ -1,5 +1,6 @@
 import { ledgerVersions } from '@lic/core';
 import { DirectorySync } from '../../admin/directory/directory-sync.ts';
+import { supportedVersion } from '../../cluster/members/upgrade-hold.ts';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import { AcknowledgementSweeper } from '../../observe/status/acknowledgement-sweeper.ts';
 import { DiskWatch } from '../../observe/watchers/disk-watch.ts';
@@ -100,7 +101,7 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
   const readiness = new Readiness(context, disk);
   const logFiles = new LogFilesWatch({ store: options.store, ...context });
   const sweeper = new AcknowledgementSweeper({ reports, demand, ...context });
-  const awaitsUpgrade = (options.ledgerVersions ?? ledgerVersions).max < ledgerVersions.max;
+  const awaitsUpgrade = options.holdUpgrade === true || supportedVersion(options) < ledgerVersions.max;
   const tasks = behaviour.chooseTasks({
     // A server that starts during an upgrade has to raise the ledger version later.
     essential: () => [members, term, signer, localActions, sweeper, rollbacks, ...(awaitsUpgrade ? [versions] : [])],

@@ -41,7 +41,7 @@ export function composeTerm(
     recovery,
     losses,
     hooks,
-    versionKnownByAll: () => versions.knownByAll(context.logRules.versionWaitMs.initial),
+    versionKnownByAll: () => versions.supportedByAll(context.logRules.versionWaitMs.initial),
     ...context,
   });
   return term;

@@ -57,6 +57,7 @@ describe('a rejoin', () => {
     findTarget: async () => cedar,
     preview: async () => ({ lines: ['Held seats'] }),
     stepsAfter: async () => [],
+    rollbackWarning: () => undefined,
     record: async () => {},
   };
 

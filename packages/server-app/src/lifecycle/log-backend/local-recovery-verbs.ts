@@ -60,7 +60,7 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
   }
 
   async rejoin(asked: AskedRejoin): Promise<OutcomeOf<'rejoin'>> {
-    const { name: server, isDryRun, findTarget, preview, stepsAfter, record } = asked;
+    const { name: server, isDryRun, findTarget, preview, stepsAfter, rollbackWarning, record } = asked;
     const { restart, store, runtime, options } = this.#parts;
     await this.#checkRejoin(server);
     const target = await findTarget();
@@ -69,12 +69,14 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
       instance,
       server: { name: join },
     } = target;
+    const rollback = rollbackWarning(target);
+    const warning = rollback === undefined ? '' : ` ${rollback}`;
     if (isDryRun) {
-      const message = `${server} would set its log and usage files aside as a copy, and join the instance of ${join}.`;
+      const message = `${server} would set its log and usage files aside as a copy, and join the instance of ${join}.${warning}`;
       const [found, nextSteps] = await Promise.all([preview(target), stepsAfter(target)]);
-      return { message, result: { server, join, instance, ...found, nextSteps } };
+      return { message, result: { server, join, instance, rollback, ...found, nextSteps } };
     }
-    const result = { server, join, instance, nextSteps: await stepsAfter(target) };
+    const result = { server, join, instance, rollback, nextSteps: await stepsAfter(target) };
     await record();
     const copyName = asideName(runtime.now());
     const why = `${server} is setting its data aside and joining the instance of ${join}, as requested by an operator.`;
@@ -83,7 +85,7 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     const usage = options.usage && recordsAsidePath(options.usage, copyName);
     const kept = `The server keeps its log as ${log} in its data directory${usage === undefined ? '' : `, and its usage files in ${usage}`}.`;
     return {
-      message: `${server} is joining the instance of ${join}. ${kept}`,
+      message: `${server} is joining the instance of ${join}. ${kept}${warning}`,
       result: { ...result, copies: usage === undefined ? [log] : [log, usage] },
     };
   }

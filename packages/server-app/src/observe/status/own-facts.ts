@@ -1,10 +1,11 @@
-import { ledgerVersions } from '@lic/core';
 import type { Cause, PeerId, TroubleCode } from '@lic/interfaces';
 import { type Notice, notice, noticeLine } from '@lic/protocol';
+import { versionFacts } from '../../cluster/members/upgrade-hold.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { LedgerStateMachine } from '../../cluster/replica/ledger-state-machine.ts';
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
 import type { ConnectionCounts } from '../../edge/clients/connection-counts.ts';
+import { heldUpgradeNotices } from './held-upgrade.ts';
 import { historyFacts, notFollowingNotices } from './histories.ts';
 import { refusalNotices } from './refusal-notices.ts';
 
@@ -53,7 +54,7 @@ export async function ownFacts(
     clients: counts.all,
     listen: options.listen,
     diskFreeBytes: options.diskFreeBytes?.(),
-    ledgerVersionMax: (options.ledgerVersions ?? ledgerVersions).max,
+    ...versionFacts(context),
     unlinked: unlinked.map((peer) => ({ peer, failure: peers.failureOf(peer) })),
     heard: peers.peers().filter((peer) => peers.isHeard(peer)),
     ...measured,
@@ -70,10 +71,13 @@ function causeOfQuotedError(trouble: string): Cause<TroubleCode> {
 }
 
 async function ownNotices(parts: OwnFactsParts): Promise<readonly Notice[]> {
-  const { license, clock, peers, roster } = parts;
+  const { license, clock, peers, roster, ledger, status } = parts;
   const notices = [...(await license.notices()), ...notFollowingNotices(parts)];
   const leapMs = clock.pendingLeapMs();
   if (leapMs !== null)
     notices.push(notice('TIME_LEAP', `The clocks are ${Math.round(leapMs / 60_000)} min ahead of license time.`));
+  // In other states, this server may not have applied the entry that activated the current version.
+  if (['standby', 'in-control'].includes(status.view().state))
+    notices.push(...heldUpgradeNotices(ledger.summary().ledgerVersion, [versionFacts(parts)]));
   return [...notices, ...refusalNotices(peers.refusals(), roster, peers)];
 }

@@ -20,6 +20,7 @@ const publicReportFields: PublicFields<StatusReport> = {
   asOf: true,
   control: { since: true, reason: true, from: true },
   controlChanges: { server: true, since: true, reason: true, from: true },
+  oldestRelease: true,
   licenseHash: true,
   licenseTime: true,
   stateHash: true,

@@ -10,7 +10,10 @@ export interface KnownServer extends ServerFacts, AddressFindings {}
 export function noticesOfServer(server: KnownServer, inForce: string | null): readonly Notice[] {
   const { noticeDetails = server.notices.map(noticeFromSentence), licenseHash, closed, refusal } = server;
   // A server that still reads the log compares its file with an earlier license.
-  const own = noticeDetails.filter(({ code }) => code !== 'LICENSE_NOT_LOADED' || licenseHash === inForce);
+  const own = noticeDetails
+    .filter(({ code }) => code !== 'LICENSE_NOT_LOADED' || licenseHash === inForce)
+    // The report has one such notice for all servers.
+    .filter(({ code }) => code !== 'UPGRADE_HELD');
   const notices: Notice[] = [];
   if (closed.length > 0) notices.push(unreachableNotice(server));
   if (refusal !== undefined) {

@@ -111,6 +111,7 @@ export class ServerSurvey {
       state: facts.state,
       ...(facts.pid === null ? {} : { pid: facts.pid }),
       ...(facts.version === null ? {} : { version: facts.version }),
+      ...(facts.upgradeHold && { holdsUpgrade: true }),
       lastApplied: facts.lastApplied,
       stateHash: facts.stateHash,
       hashIndex: facts.lastApplied,

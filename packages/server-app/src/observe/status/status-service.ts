@@ -1,5 +1,5 @@
 import type { GrantView } from '@lic/core';
-import { isCancellationMark } from '@lic/core/internal';
+import { isCancellationMark, oldestReleaseFor } from '@lic/core/internal';
 import type { ConsensusTiming, PeerId } from '@lic/interfaces';
 import { SharedWork } from '@lic/overload';
 import {
@@ -23,6 +23,7 @@ import type { PeerRoster } from '../../cluster/roster/peer-roster.ts';
 import type { AdminHooks } from '../../options/admin-hooks.ts';
 import { withAcknowledgements } from './acknowledgements.ts';
 import { frequentElectionNotices } from './frequent-elections.ts';
+import { heldUpgradeNotices } from './held-upgrade.ts';
 import { pathsOf, withMtuAdvice } from './path-notices.ts';
 import { redundancyOf } from './redundancy.ts';
 import { RenderedReport } from './rendered-report.ts';
@@ -235,6 +236,7 @@ export class StatusService {
       grants.push(grantInReport(grant, { relayedBy: nameOf(relayedBy(grant.session)), endingUntilMs }));
     }
     const control = isFresh ? this.#parts.control() : undefined;
+    const oldestRelease = isFresh ? oldestReleaseFor(summary.ledgerVersion) : undefined;
     const controlChanges = this.#parts.controlChanges?.() ?? [];
     // Nothing listens at a replaced machine's address, of course, and the notice about that address has the edit to make.
     const isOutdated = ({ code }: Notice, name: string): boolean =>
@@ -251,6 +253,7 @@ export class StatusService {
       })),
       ...reservationNotices(ledger),
       ...staleRuleNotices(ledger, timeMs),
+      ...(isFresh ? heldUpgradeNotices(summary.ledgerVersion, [...gathered.values()]) : []),
       ...this.#parts.notices(),
       ...redundancy.notices,
       ...this.#electionNotices(controlChanges, gathered),
@@ -284,6 +287,7 @@ export class StatusService {
       ...(control && { control }),
       ...(controlChanges.length > 0 && { controlChanges }),
       term,
+      ...(oldestRelease !== undefined && { ledgerVersion: summary.ledgerVersion, oldestRelease }),
       licenseHash: summary.licenseHash,
       licenseTime: summary.licenseHash === null ? null : new Date(presentMs).toISOString(),
       open: summary.isOpen && !summary.isYielding,

@@ -70,6 +70,8 @@ export class ClusterServer {
   vendorKey: VendorKeys = vendor.publicKey;
   /** The ledger rules that the next process knows; undefined: those of the code. */
   ledgerVersions: LedgerVersionRange | undefined;
+  /** Whether its configuration has `holdUpgrade`. A change takes effect immediately, as after a reread. */
+  holdsUpgrade = false;
   /** Where the next process sends alerts; undefined: nowhere. */
   alerts: ServerOptions['alerts'];
   /** The directory of the next process; undefined: none. */
@@ -157,6 +159,7 @@ export class ClusterServer {
     this.#boots++;
     const runtime = world.runtime(`${this.name}#${this.#boots}`, this.clock);
     this.#runtime = runtime;
+    const holdsUpgrade = (): boolean => this.holdsUpgrade;
     this.#server = createServer({
       runtime,
       logger: this.logger,
@@ -186,6 +189,9 @@ export class ClusterServer {
       timing,
       settings,
       ...(this.ledgerVersions && { ledgerVersions: this.ledgerVersions }),
+      get holdUpgrade() {
+        return holdsUpgrade();
+      },
       ...(this.alerts && { alerts: this.alerts }),
       ...(this.directory && { directory: this.directory }),
       ...(this.probeDisk && { probeDisk: this.probeDisk }),

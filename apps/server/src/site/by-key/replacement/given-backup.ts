@@ -1,5 +1,6 @@
 import { type FileHandle, open, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { readServerConfig } from '../../../config/server-config.ts';
 import { makeDirectory } from '../../../files/make-directory.ts';
@@ -9,6 +10,7 @@ import { consequencesOf } from '../../backup/consequences.ts';
 import { fillDataDirectory } from '../../backup/fill-data-directory.ts';
 import { planRestore } from '../../backup/plan-restore.ts';
 import { backupFacts, printBackup, readBackup, warnOfDamage } from '../../backup/read-backup.ts';
+import { rollbackAfterRestore } from '../../backup/restore-rollback.ts';
 
 const chunkBytes = 1 << 20;
 
@@ -49,12 +51,19 @@ export class GivenBackup implements AsyncDisposable {
     const plan = await planRestore(backup, config);
     const facts = backupFacts(backup);
     const consequences = consequencesOf(backup, plan.license, runtime.now());
+    const rollback = rollbackAfterRestore(backup, plan.license, config);
+    if (rollback?.isRaised === true && config.holdUpgrade)
+      throw new LicError(
+        'RESTORE_NOT_POSSIBLE',
+        `${rollback.text} To proceed, remove \`holdUpgrade\` from ${path}, and rerun the command.`,
+      );
     await fillDataDirectory(config.data, { file, backup, plan });
     await rm(file);
     print(plain(`${plan.name} starts the new triad from ${this.#file}:`));
     printBackup(facts);
     print('Changes made after the backup are lost:');
     for (const consequence of consequences) print(`  - ${plain(consequence)}`);
+    if (rollback !== undefined) print(rollback.text);
     warnOfDamage(facts);
   }
 

@@ -1,0 +1,103 @@
+// The procedure of docs/operations/maintenance.md, on real servers: upgrade all three, work, and roll all three back.
+import { readdir, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { firstBackupVersion, ledgerVersions } from '@lic/core';
+import { oldestReleaseFor } from '@lic/core/internal';
+import { hourMs } from '@lic/interfaces';
+import { runLic } from '@lic/support/run-lic';
+import { serverNames, TriadUnderTest } from '@lic/support/triad-under-test';
+import { until } from '@lic/support/waiting';
+import { expect, it } from 'vitest';
+import { GrantWatch } from '../grant-watch.ts';
+import { Load } from '../load.ts';
+import { describeEachRelease } from './each-release.ts';
+import { releases, today, type Version } from './releases.ts';
+import { restartAs } from './rolling-upgrade.ts';
+import { clientOf, features } from './seats.ts';
+
+const ranks = [1, 2, 3];
+
+/** Runs a command of some version, which must succeed, and returns its output. */
+async function run({ lic }: Version, ...args: readonly string[]): Promise<string> {
+  const { code, stdout, stderr } = await runLic(args, {}, '', lic);
+  expect(code, `lic ${args.join(' ')}: ${stdout}${stderr}`).toBe(0);
+  return stdout;
+}
+
+const snapshotsOf = async (triad: TriadUnderTest, name: string): Promise<readonly string[]> =>
+  (await readdir(join(triad.dataOf(name), 'log'))).filter((file) => file.endsWith('.snap'));
+
+/** Waits until each server has only snapshots that it has written after this call. */
+async function replaceSnapshots(triad: TriadUnderTest): Promise<void> {
+  const waits = serverNames.map(async (name) => {
+    const before = await snapshotsOf(triad, name);
+    await until(`${name} has replaced its snapshots`, async () => {
+      const now = await snapshotsOf(triad, name);
+      return (now.length > 0 && !now.some((file) => before.includes(file))) || undefined;
+    });
+  });
+  await Promise.all(waits);
+}
+
+it('the oldest release for a rollback is the first that supports the ledger version', () => {
+  for (let version = 1; version <= ledgerVersions.max; version++)
+    expect(oldestReleaseFor(version)).toBe(releases.find(({ ledgerVersion }) => ledgerVersion >= version)?.version);
+});
+
+describeEachRelease((released, { ledgerVersion }) => {
+  const isHeld = ledgerVersion < ledgerVersions.max;
+
+  it(`is upgraded ${isHeld ? 'with' : 'without'} a hold and rolled back under load, and no seat is lost`, {
+    timeout: 240_000,
+  }, async () => {
+    const settings = ['failback=sticky', 'snapshotEntries=40'];
+    await using triad = await TriadUnderTest.start(features, settings, 'tcp', {}, released().lic);
+    const ask = (version: Version, ...args: readonly string[]) => run(version, ...args, '--dir', triad.triadPath);
+    await using ann = clientOf(released(), triad, 'tcp', 'ann');
+    await using ben = clientOf(today, triad, 'tcp', 'ben');
+    const watch = new GrantWatch();
+    for (const client of [ann, ben]) watch.add(await client.checkout('compare'));
+    // Both clients share one seat, so that any double grant shows.
+    const load = new Load([ann, ben], { holdMs: 20, checkout: { wait: 60_000 } });
+
+    const oldLeader = await triad.healthyLeader();
+    for (const rank of ranks.filter((one) => one !== oldLeader)) await restartAs(triad, rank, today, { isHeld });
+    const mixed = await ask(today, 'status');
+    expect(mixed.includes('is on hold'), `an older leader shows the hold:\n${mixed}`).toBe(isHeld);
+    await restartAs(triad, oldLeader, today, { isHeld });
+
+    const store = today.library.fileBorrowStore(join(triad.directory, 'laptop', 'compare.borrow'));
+    await ben.borrow('compare', { store, for: hourMs });
+    const policy = join(triad.directory, 'policy.yaml');
+    await writeFile(policy, 'policy: 1\nfeatures:\n  compare:\n    reserve:\n      - { user: eve, count: 1 }\n');
+    await ask(today, 'policy', 'apply', policy);
+    await replaceSnapshots(triad);
+    const killed = await triad.healthyLeader();
+    await watch.resumeAfter(() => triad.stopServer(killed, 'SIGKILL'));
+    // The server also loses its disk, so all its data is written by today's release.
+    await rm(join(triad.dataOf(serverNames[killed - 1] ?? ''), 'log'), { recursive: true });
+    triad.startServer(killed);
+    await triad.healthyLeader();
+    await load.completes(10);
+    const backup = join(triad.directory, 'backup.gz');
+    await ask(today, 'backup', backup);
+    expect(await triad.status()).toMatchObject({ ledgerVersion, oldestRelease: oldestReleaseFor(ledgerVersion) });
+
+    for (const rank of ranks) {
+      await restartAs(triad, rank, released());
+      await load.completes(4);
+    }
+    await load.stop();
+    expect([watch.losses, load.errors, load.denials, load.atOnceMax]).toEqual([[], [], [], 1]);
+    const { grants, pools, servers } = await triad.agreed();
+    expect(servers.map(({ state }) => state).sort()).toEqual(['in-control', 'standby', 'standby']);
+    expect(grants.filter(({ state }) => state === 'active').map(({ id }) => id)).toEqual(
+      watch.grants.map(({ id }) => id),
+    );
+    expect(pools[0]).toMatchObject({ feature: 'compare', inUse: 3 });
+    expect(await ask(released(), 'policy', 'show')).toContain('eve');
+    await ben.returnBorrow(store);
+    expect(JSON.parse(await ask(released(), 'report', 'verify', '--json'))).toMatchObject({ holds: true });
+    if (ledgerVersion >= firstBackupVersion) await run(released(), 'restore', backup, '--check');
+  });
+});

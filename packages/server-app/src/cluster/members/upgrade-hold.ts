@@ -1,0 +1,35 @@
+// The option `holdUpgrade` keeps the ledger version where it is, so that the servers can be rolled back (guarantee M8
+// Ledger versions).
+import { type Ledger, ledgerVersions } from '@lic/core';
+import type { ServerOptions } from '../../options/server-options.ts';
+import type { ServerFacts } from '../replica/server-facts.ts';
+
+export interface UpgradeHoldParts {
+  readonly options: Pick<ServerOptions, 'holdUpgrade' | 'ledgerVersions'>;
+  readonly ledger: Pick<Ledger, 'summary'>;
+}
+
+/** The highest ledger version that a server can apply, whether or not it holds the upgrade. */
+export function supportedVersion(options: UpgradeHoldParts['options']): number {
+  return (options.ledgerVersions ?? ledgerVersions).max;
+}
+
+/** The highest ledger version that a server may activate as the leader. */
+export function allowedVersion({ options, ledger }: UpgradeHoldParts): number {
+  return options.holdUpgrade === true ? ledger.summary().ledgerVersion : supportedVersion(options);
+}
+
+/**
+ * What a server tells the others about ledger versions. Leaders of all releases respect `ledgerVersionMax`, and wait
+ * for a server that omits it. A server that holds the upgrade omits it until it has learned the active version.
+ */
+export function versionFacts(
+  parts: UpgradeHoldParts,
+): Pick<ServerFacts, 'ledgerVersion' | 'ledgerVersionMax' | 'upgradeHold'> {
+  const { options, ledger } = parts;
+  return {
+    ledgerVersion: ledger.summary().ledgerVersion,
+    ledgerVersionMax: allowedVersion(parts) || undefined,
+    ...(options.holdUpgrade === true && { upgradeHold: { supportedVersion: supportedVersion(options) } }),
+  };
+}

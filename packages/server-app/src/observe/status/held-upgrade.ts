@@ -1,0 +1,18 @@
+import { oldestReleaseFor } from '@lic/core/internal';
+import { type Notice, notice } from '@lic/protocol';
+import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
+
+/**
+ * The notice for servers that hold back a newer ledger version than the active one. Each such server also reports it
+ * as its own, because a leader of an older release shows nothing else about the hold.
+ */
+export function heldUpgradeNotices(
+  activeVersion: number,
+  servers: readonly Pick<ServerFacts, 'upgradeHold'>[],
+): readonly Notice[] {
+  const heldVersion = Math.max(0, ...servers.map(({ upgradeHold }) => upgradeHold?.supportedVersion ?? 0));
+  const release = oldestReleaseFor(activeVersion);
+  if (heldVersion <= activeVersion || release === undefined) return [];
+  const text = `The upgrade from ledger version ${activeVersion} to ${heldVersion} is on hold, so the servers can still be rolled back to lic ${release}.`;
+  return [notice('UPGRADE_HELD', text)];
+}
