@@ -1,3 +1,4 @@
 // Code that only lic's own packages use. It may change in any version.
 export { firstIndexIn, keysOf } from './keys.ts';
 export { decodeBatch } from './log/batch.ts';
+export { peekLog } from './log/peek-log.ts';

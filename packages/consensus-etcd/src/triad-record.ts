@@ -56,7 +56,8 @@ function denial({ message }: EtcdRefusal, { namespace }: EtcdSettings): string {
   return `etcd denied access to this server: ${message}. Its user must be able to read and write "${namespace}/".`;
 }
 
-function recordIn(value: Buffer | undefined, namespace: string): Uint8Array {
+/** The record under the triad's key. Throws `CONSENSUS_REFUSED` if the namespace has another format. */
+export function recordIn(value: Buffer | undefined, namespace: string): Uint8Array {
   if (value?.[0] === formatVersion) return new Uint8Array(value.subarray(1));
   throw refused(
     `The data under "${namespace}/" in etcd has format ${value?.[0] ?? 'unknown'}; this version supports format ${formatVersion}. Use a later version, ` +

@@ -64,7 +64,8 @@ function unusable(kind: string, reason: string, cause?: unknown): LicError {
   return unusableConfig(`consensus (kind: ${kind}): ${reason}`, cause);
 }
 
-async function etcdOptions(config: EtcdConfig): Promise<EtcdOptions> {
+/** Reads the files that the settings for etcd name. Throws `CONFIG_INVALID`. */
+export async function etcdOptions(config: EtcdConfig): Promise<EtcdOptions> {
   const { endpoints, namespace, username, password, passwordFile, tls } = config;
   const secret =
     passwordFile === undefined

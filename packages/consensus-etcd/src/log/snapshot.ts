@@ -65,7 +65,7 @@ export async function restoreSnapshot<Result>(
  * Yields the chunks as of `revision`, since a newer snapshot may replace them meanwhile. The last one comes after the
  * hash of all was checked.
  */
-async function* readSnapshot(
+export async function* readSnapshot(
   place: SnapshotPlace,
   record: SnapshotRecord,
   revision: number,

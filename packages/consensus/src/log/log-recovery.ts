@@ -75,8 +75,8 @@ export async function recoverLog(
   directory: string,
   numbers: readonly number[],
 ): Promise<RecoveredLog> {
-  const lastRun = numbers.findLastIndex((number, position) => numbers[position - 1] !== number - 1);
-  const recovery = await readSegments(fileSystem, directory, numbers.slice(Math.max(0, lastRun)));
+  const firstLive = startOfLastRun(numbers);
+  const recovery = await readSegments(fileSystem, directory, numbers.slice(firstLive));
   const { vote, base, entries, commitIndex, damage, segments } = recovery;
   let { tail, preparedSegment } = recovery;
   if (damage === undefined && tail !== undefined && !tail.isSealed) {
@@ -96,8 +96,23 @@ export async function recoverLog(
     segments,
     tail,
     preparedSegment,
-    obsolete: [...numbers.slice(0, Math.max(0, lastRun)), ...recovery.obsolete],
+    obsolete: [...numbers.slice(0, firstLive), ...recovery.obsolete],
   };
+}
+
+/** The entries that {@link recoverLog} would find. It writes nothing. Throws `STORE_VERSION`. */
+export async function readEntries(
+  fileSystem: FileSystem,
+  directory: string,
+  numbers: readonly number[],
+): Promise<readonly LogEntry[]> {
+  return (await readSegments(fileSystem, directory, numbers.slice(startOfLastRun(numbers)))).entries;
+}
+
+/** The position after the last gap in the segment numbers. The segments before a gap are obsolete. */
+function startOfLastRun(numbers: readonly number[]): number {
+  const position = numbers.findLastIndex((number, at) => numbers[at - 1] !== number - 1);
+  return Math.max(0, position);
 }
 
 async function readSegments(fileSystem: FileSystem, directory: string, numbers: readonly number[]): Promise<Recovery> {

@@ -19,6 +19,7 @@ import { certificatePath } from '../../keys/certificate.ts';
 import { type IdentityFile, readIdentity, readVendorKey } from '../../keys/key-files.ts';
 import { readLicenses } from '../../keys/license-input.ts';
 import { checkData } from './check-data.ts';
+import { checkDataVersion } from './check-data-version.ts';
 import { checkFirewall } from './check-firewall.ts';
 import { checkListening, checkServers } from './check-network.ts';
 import { type Finding, failed, passed, warning } from './finding.ts';
@@ -52,7 +53,8 @@ export async function checkServer(config: ServerConfig, licenseText?: string): P
   const identity = await attempt('identity', readIdentity(config.identity));
   if (identity !== undefined) await check('identity', checkIdentity(identity, license));
   await check('data', checkData(config));
-  await attempt('consensus', logOptions(config));
+  const log = await attempt('consensus', logOptions(config));
+  if (log !== undefined) findings.push(...(await checkDataVersion(config)));
   await attempt('alerts', readAlerts(config.alerts));
   if (config.signIn !== undefined) await attempt('signIn', readSignIn(config.signIn));
   await check('directory', checkDirectory(config));

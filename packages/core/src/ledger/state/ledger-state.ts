@@ -432,7 +432,7 @@ export function streamGlobals(stream: FieldStream, state: LedgerState): void {
   state.version = stream.uint(state.version);
   const { version, known } = state;
   if (stream.known !== undefined && version !== 0 && !knowsVersion(known, version))
-    throw unknownSnapshot(`ledger version ${version}`);
+    throw unknownSnapshot(`ledger version ${version}`, { version });
   state.serial = stream.uint(state.serial);
   state.timeMs = stream.uint(state.timeMs);
   state.isOpen = flag(stream, state.isOpen);
@@ -467,6 +467,8 @@ export function streamGlobals(stream: FieldStream, state: LedgerState): void {
 }
 
 /** The error for a snapshot that a newer server has written. */
-export function unknownSnapshot(what: string): LicError {
-  return new LicError('LEDGER_VERSION', `The snapshot is of ${what}, which this server does not know: update it.`);
+export function unknownSnapshot(what: string, details: { readonly version?: number } = {}): LicError {
+  return new LicError('LEDGER_VERSION', `The snapshot is of ${what}, which this server does not know: update it.`, {
+    details,
+  });
 }

@@ -1,0 +1,56 @@
+import type { Logger, Runtime, StateMachine } from '@lic/interfaces';
+import { Gateway } from '../gateway/gateway.ts';
+import { read, transact } from '../gateway/transaction.ts';
+import { firstIndexIn, keysOf } from '../keys.ts';
+import { type EtcdOptions, settingsOf } from '../options.ts';
+import { recordIn } from '../triad-record.ts';
+import { decodeBatch } from './batch.ts';
+import { readSnapshot, snapshotRecordIn } from './snapshot.ts';
+
+const pageBatches = 256;
+/** How long etcd may take to answer one request, ms. */
+const answerMs = 3_000;
+
+export interface PeekContext {
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Shows the log in etcd to a state machine without applying it: the machine restores the snapshot, and prepares each
+ * later command. Nothing is written.
+ *
+ * @throws `CONSENSUS_REFUSED` and `LOG_DAMAGED` for an unknown format, the errors of the machine, and those of etcd.
+ */
+export async function peekLog(
+  options: EtcdOptions,
+  machine: Pick<StateMachine<unknown>, 'restore' | 'prepare'>,
+  { runtime, logger, signal }: PeekContext,
+): Promise<void> {
+  const settings = settingsOf(options);
+  const keys = keysOf(settings.namespace);
+  const gateway = new Gateway(settings, runtime, logger);
+  const get = (...success: ReturnType<typeof read>[]) =>
+    transact(gateway, { compare: [], success }, { signal, forMs: answerMs });
+  try {
+    const { reads, revision } = await get(read(keys.triad), read(keys.snapshot));
+    const [triad, snapshot] = reads.map(({ found }) => found[0]?.value);
+    if (triad === undefined) return;
+    recordIn(triad, settings.namespace);
+    const record = snapshot && snapshotRecordIn(snapshot);
+    if (record !== undefined) await machine.restore(readSnapshot({ gateway, keys, signal }, record, revision));
+
+    for (let next = (record?.index ?? 0) + 1, hasMore = true; hasMore; ) {
+      const [page] = (await get(read(keys.batch(next), { end: keys.log.end, limit: pageBatches, revision }))).reads;
+      for (const { key, value } of page?.found ?? [])
+        for (const { index, kind, data } of decodeBatch(firstIndexIn(key), value)) {
+          if (kind === 'command') await machine.prepare?.(data);
+          next = index + 1;
+        }
+      hasMore = page?.more === true;
+    }
+  } finally {
+    gateway.close();
+  }
+}
