@@ -28,7 +28,8 @@ async function launch(plugIns) {
     await bundle.exports.preload();
     writeCache(cachePath, script.createCachedData());
   }
-  await bundle.exports.start(plugIns);
+  // With `await`, this function would keep the bytes of the cache for as long as a server runs.
+  return bundle.exports.start(plugIns);
 }
 
 /** A cache fits only the V8 flags that it was made with, so a start with flags writes none. */
