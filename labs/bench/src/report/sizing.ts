@@ -4,7 +4,7 @@ import { type RowQuery, type Run, rowOf } from './run.ts';
 
 /** The name of each cost in docs/operations/sizing.md, with its unit and its meaning. */
 const meanings = [
-  ['server', 'MB', 'memory of a server without clients'],
+  ['server', 'MB', 'peak memory of a server without clients'],
   ['idle', 'ms', 'CPU time per second of a server without clients'],
   ['client', 'kB', 'memory for each connected client'],
   ['heartbeat', 'ms', 'CPU time per second for each client, at the default lease'],

@@ -1,5 +1,5 @@
 import type { Client } from '@lic/client';
-import { cpuMs, residentBytes } from '@lic/support/process-usage';
+import { cpuMs, peakResidentBytes, residentBytes } from '@lic/support/process-usage';
 import { spread } from '@lic/support/quantiles';
 import type { TriadUnderTest } from '@lic/support/triad-under-test';
 import { sleep } from '@lic/support/waiting';
@@ -31,7 +31,11 @@ export async function measureUnitCosts({ clients: wanted, periodMs }: SizingPlan
 
   const aloneMs = await cpuMsPerSecond(pid, periodMs);
   add('CPU time of a server without clients', aloneMs, 'ms/s');
-  add('memory of a server without clients', residentBytes(pid) / 1e6, 'MB');
+  // V8 enlarges its young generation during the start, and returns that memory 30 to 40 s later. A reading taken in
+  // that interval could be either figure, so wait until the first minute is over.
+  await sleep(2 * periodMs);
+  add('memory of a server without clients', peakResidentBytes(pid) / 1e6, 'MB');
+  add('memory of a server without clients, once settled', residentBytes(pid) / 1e6, 'MB');
 
   await checkOutAndIn(triad);
   const { log, usage } = await commandBytes(triad);
