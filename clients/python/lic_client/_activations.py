@@ -142,7 +142,8 @@ class Activations:
     def _note_hosted(self, record: HostedRecord, attempt: Message) -> None:
         """Carries over only the pause of the last hour. That of an outage long ago must not start again."""
         last = Attempt(self.records.attempts.read(record.id), record.fields, self._clock().wall_ms)
-        self.records.attempts.write(record.id, attempt if last.has_hour else {"pauseMs": None, **attempt})
+        keeps_pause = last.has_hour and last.pause_ms > 0
+        self.records.attempts.write(record.id, attempt if keeps_pause else {"pauseMs": None, **attempt})
 
     def _activate_desktop(self, record: Record) -> Activation:
         self.records.attempts.forget(record.id)

@@ -189,7 +189,7 @@ class ActivatedKey(HostedKey):
         if record is None or attempt:
             code = attempt.get("code", "ACTIVATION_UNAVAILABLE")
             self.error = LicenseError(code, attempt.get("message", "It did not respond."))
-        left_ms = PAUSE_MS_MIN if has_asked else attempt.pause_ms - attempt.age_ms
+        left_ms = PAUSE_MS_MIN if has_asked else attempt.pause_left_ms
         self._error_until = self._parts.clock().monotonic + left_ms / 1000
         return has_asked
 

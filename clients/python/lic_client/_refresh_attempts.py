@@ -46,7 +46,9 @@ class Attempt(dict[str, Any]):
         super().__init__(whole if record and whole.get("issuedAtMs") == record["issuedAtMs"] else {})
         self.whole = whole
         self.age_ms: float = now_ms - whole.get("atMs", math.inf)
-        self.pause_ms: int = whole.get("pauseMs", 0)
+        pause_ms = whole.get("pauseMs", 0)
+        is_too_long = "addresses" in record and pause_ms > PAUSE_MS_MAX
+        self.pause_ms: int = 0 if is_too_long or self.age_ms < 0 else pause_ms
 
     @property
     def has_hour(self) -> bool:
@@ -55,6 +57,10 @@ class Attempt(dict[str, Any]):
     @property
     def is_paused(self) -> bool:
         return 0 <= self.age_ms < self.pause_ms
+
+    @property
+    def pause_left_ms(self) -> float:
+        return self.pause_ms - self.age_ms if self.is_paused else 0
 
     @property
     def is_recent(self) -> bool:
@@ -151,6 +157,7 @@ class Attempts:
             if (
                 all(type(fields[name]) is _TYPES[name] for name in fields)
                 and abs(fields.get("atMs", 2**53)) < 2**53
+                and 0 <= fields.get("pauseMs", 0) <= HOUR_MS
             ):
                 return fields
         return {}

@@ -6,7 +6,7 @@
 #include "json/write.h"
 #include "license/license.h"
 
-enum { PAUSE_MS_MIN = 10000, PAUSE_MS_MAX = 300000 };
+enum { PAUSE_MS_MIN = 10000 };
 
 static const struct field shape[] = {
     {"licensee", FIELD_TEXT, FIELD_REQUIRED, NULL},     {"token", FIELD_TEXT, FIELD_REQUIRED, NULL},
@@ -77,10 +77,10 @@ int64_t hosted_record_next_pause_ms(const struct last_attempt *last, int64_t wal
   if (hosted_record_is_moving(last)) return with_jitter(PAUSE_MS_MIN);
   if (last_attempt_is_paused(last, wall_ms)) return last->pause_ms;
   // The last pause has its own jitter, which must not add up with this one.
-  int64_t least_ms = lesser(2 * hosted_record_kept_pause_ms(last, wall_ms), PAUSE_MS_MAX);
+  int64_t least_ms = lesser(2 * hosted_record_kept_pause_ms(last, wall_ms), HOSTED_PAUSE_MS_MAX);
   int64_t full_ms = PAUSE_MS_MIN;
   while (full_ms < least_ms) full_ms *= 2;
-  return with_jitter(lesser(full_ms, PAUSE_MS_MAX));
+  return with_jitter(lesser(full_ms, HOSTED_PAUSE_MS_MAX));
 }
 
 bool hosted_record_is_moving(const struct last_attempt *last) { return text_equal(last->code, "NEEDS_CLERK"); }

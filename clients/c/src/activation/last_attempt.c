@@ -6,7 +6,7 @@
 enum { FIRST_PAUSE_MS = 60000, HOUR_MS = 3600000, RUNNING_MS_MAX = 40000 };
 
 static const struct field shape[] = {
-    {"atMs", FIELD_NUMBER, FIELD_REQUIRED, NULL},       {"pauseMs", FIELD_NUMBER, FIELD_OPTIONAL, NULL},
+    {"atMs", FIELD_NUMBER, FIELD_REQUIRED, NULL},       {"pauseMs", FIELD_WHOLE, FIELD_OPTIONAL, NULL},
     {"issuedAtMs", FIELD_NUMBER, FIELD_OPTIONAL, NULL}, {"processId", FIELD_TEXT, FIELD_OPTIONAL, NULL},
     {"code", FIELD_TEXT, FIELD_OPTIONAL, NULL},         {"message", FIELD_TEXT, FIELD_OPTIONAL, NULL},
     {"refusal", FIELD_TEXT, FIELD_OPTIONAL, NULL},      {0},
@@ -15,9 +15,10 @@ static const struct field shape[] = {
 struct last_attempt last_attempt_parse(const struct buffer *text, const struct record *record) {
   struct json fields;
   json_parse(&fields, buffer_text(text), text->length, JSON_MESSAGE);
-  if (!json_has_shape(&fields, shape)) json_free(&fields);
+  if (!json_has_shape(&fields, shape) || json_whole(&fields, "pauseMs") > HOUR_MS) json_free(&fields);
   struct last_attempt attempt = {.at_ms = json_whole_or(&fields, "atMs", LONG_AGO_MS)};
   attempt.pause_ms = json_whole_or(&fields, "pauseMs", 0);
+  if (record->is_hosted && attempt.pause_ms > HOSTED_PAUSE_MS_MAX) attempt.pause_ms = 0;
   attempt.is_unsuccessful = json_whole_or(&fields, "issuedAtMs", NEVER_MS) == record_issued_ms(record);
   if (!attempt.is_unsuccessful) json_free(&fields);
   text_copy(attempt.process_id, sizeof attempt.process_id, json_text(&fields, "processId"));

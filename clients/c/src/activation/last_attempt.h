@@ -9,6 +9,9 @@
 /** How long a call waits for a request that it does not depend on. */
 enum { REFRESH_WAIT_MS = 5000 };
 
+/** The longest pause of a hosted record. That of a desktop's record is an hour. */
+enum { HOSTED_PAUSE_MS_MAX = 300000 };
+
 /** Absent texts are empty. */
 struct last_attempt {
   /** By the wall clock; LONG_AGO_MS if there was none. */
@@ -23,6 +26,7 @@ struct last_attempt {
   char refusal[64];
 };
 
+/** A damaged text counts as no attempt. */
 struct last_attempt last_attempt_parse(const struct buffer *text, const struct record *record);
 void last_attempt_write(struct buffer *text, const struct last_attempt *attempt, const struct record *record);
 

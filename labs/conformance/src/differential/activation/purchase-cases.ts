@@ -1,5 +1,6 @@
 // Denials that a purchase could end.
-import { dayMs, minuteMs } from '@lic/interfaces';
+import { writeFileSync } from 'node:fs';
+import { dayMs, hourMs, minuteMs } from '@lic/interfaces';
 import { expectEqual, expectError, Refusal } from '../../runner/expectations.ts';
 import type { Product } from '../../runner/product.ts';
 import { orRefusal } from '../desk.ts';
@@ -22,6 +23,29 @@ const probe = (ann: Customer): Promise<Refusal> =>
     ann.run((one) => one.checkout('cam')),
     'UNKNOWN_FEATURE',
   );
+
+/** Values of `pauseMs` that no client writes, as JSON. Some overflow an integer of 32 or 64 bits, or a double. */
+const damagedPauses = [
+  '86400000',
+  '3600001',
+  '4294967296',
+  '9007199254740991',
+  '9223372036854775807',
+  '1e300',
+  '1e999',
+  '-1',
+  '-9223372036854775808',
+  '90000.5',
+  '"86400000"',
+  'true',
+];
+
+/** Replaces the last attempt, and expects that the next denial causes a request with the first pause. */
+async function expectIgnored(ann: Customer, attempt: string): Promise<void> {
+  writeFileSync(ann.files('.attempt')[0]!, attempt);
+  await probe(ann);
+  expectEqual(`the pause after ${attempt}`, ann.attempt()?.pauseMs, minuteMs);
+}
 
 export const purchaseCases = activationCases({
   async 'a user is denied, pays, starts again, and is granted'(ann) {
@@ -48,6 +72,15 @@ export const purchaseCases = activationCases({
     }
     await ann.activate();
     expectEqual('the pause after the key was entered', ann.attempt()?.pauseMs, undefined);
+  },
+
+  async 'a damaged attempt causes no pause'(ann) {
+    await ann.activate();
+    await probe(ann);
+    const atMs = ann.nowMs() - 2 * hourMs;
+    for (const pauseMs of damagedPauses) await expectIgnored(ann, `{"atMs":${atMs},"pauseMs":${pauseMs}}`);
+    for (const futureMs of [ann.nowMs() + dayMs, '9007199254740991', '9223372036854775807', '1e999'])
+      await expectIgnored(ann, `{"atMs":${futureMs},"pauseMs":${hourMs}}`);
   },
 
   async 'a silent vendor does not hold up a denial'(ann) {

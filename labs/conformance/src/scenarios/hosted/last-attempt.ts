@@ -21,12 +21,12 @@ async function pathsOf({ laptop, hosting }: Customer): Promise<{ record: string;
 
 const jsonIn = async (path: string): Promise<unknown> => JSON.parse(await readFile(path, 'utf8'));
 
-/** Writes an attempt that has failed `agoMs` ago, in a long outage, and has left the longest pause. */
-export async function rememberOutage(customer: Customer, agoMs: number): Promise<void> {
+/** Writes an attempt that has failed `agoMs` ago, in a long outage, and has left a pause. */
+export async function rememberOutage(customer: Customer, agoMs: number, pauseMs = longestPauseMs): Promise<void> {
   const paths = await pathsOf(customer);
   const { issuedAtMs } = recordSchema.parse(await jsonIn(paths.record));
   const error = { code: 'ACTIVATION_UNAVAILABLE', message: 'The network was down.' };
-  const attempt = { atMs: Date.now() - agoMs, pauseMs: longestPauseMs, issuedAtMs, ...error };
+  const attempt = { atMs: Date.now() - agoMs, pauseMs, issuedAtMs, ...error };
   await writeFile(paths.attempt, JSON.stringify(attempt));
 }
 

@@ -59,6 +59,17 @@ export const outageScenarios: readonly FakeScenario[] = [
     expectThat(message.includes('are paused.'), `The message does not explain the move: ${message}`);
   }),
 
+  scenario('a damaged attempt does not extend the pause of an outage', async (customer) => {
+    const { hosting, server } = customer;
+    const product = await customer.activated(shortWait);
+    await rememberOutage(customer, longestPauseMs + minuteMs, hourMs);
+    server.goDown();
+    await expectError(product.checkout('compare'), 'NO_SERVER');
+    expectEqual('the number of refreshes', hosting.requests.length - 1, 1);
+    const pauseMs = (await pauseMsOf(customer)) ?? 0;
+    expectThat(pauseMs <= restMs, `Expected the first pause, but it is ${pauseMs} ms.`);
+  }),
+
   scenario('during the pause of an outage, only a refused call asks the service', async (customer) => {
     const { hosting, server } = customer;
     const product = await customer.activated(shortWait);

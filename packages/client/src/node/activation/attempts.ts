@@ -10,6 +10,9 @@ const runningMsMax = 40_000;
 /** How long a request may be unanswered before it counts as a problem, ms. */
 const unansweredMsMax = 5000;
 
+/** The longest pause of a hosted record, ms. That of a desktop's record is an hour. */
+export const hostedPauseMsMax = 300_000;
+
 /** What identifies the record of a desktop's or a hosted activation. */
 type Refreshed = Pick<ActivationRecord, 'licenseId' | 'issuedAtMs'>;
 
@@ -29,12 +32,17 @@ export interface Attempt {
   readonly refusal?: string | undefined;
 }
 
-/** Reads an attempt, without the fields that concern an earlier record. */
+/** Whether a client can have written this `pauseMs`. */
+const isPause = (value: unknown): value is number =>
+  typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= hourMs;
+
+/** Reads an attempt, without the fields that concern an earlier record. A damaged one counts as none. */
 function parseAttempt(text: string, record: Refreshed): Attempt {
   const fields = fieldsIn(text);
   const { atMs, issuedAtMs } = fields;
-  if (typeof atMs !== 'number') return {};
-  const pauseMs = typeof fields['pauseMs'] === 'number' && fields['pauseMs'] > 0 ? fields['pauseMs'] : undefined;
+  const storedMs = fields['pauseMs'] ?? 0;
+  if (typeof atMs !== 'number' || !isPause(storedMs)) return {};
+  const pauseMs = storedMs === 0 ? undefined : storedMs;
   if (issuedAtMs !== record.issuedAtMs) return { atMs, pauseMs };
   const texts = ['processId', 'code', 'message', 'refusal'].filter((name) => typeof fields[name] === 'string');
   return { ...Object.fromEntries(texts.map((name) => [name, fields[name]])), atMs, pauseMs, issuedAtMs };
@@ -120,11 +128,14 @@ export class Attempts {
     });
   }
 
-  /** A hosted record's pause is dropped after an hour, or else the next request would start it again. */
+  /** Drops a pause that does not count, or else the next request would start it again. */
   #parse(text: string, record: Refreshed): Attempt {
     const attempt = parseAttempt(text, record);
     const isHosted = 'addresses' in record;
-    return isHosted && !this.isWithin(attempt, hourMs) ? { ...attempt, pauseMs: undefined } : attempt;
+    const isKept = isHosted
+      ? this.isWithin(attempt, hourMs) && (attempt.pauseMs ?? 0) <= hostedPauseMsMax
+      : this.isWithin(attempt, Infinity);
+    return isKept ? attempt : { ...attempt, pauseMs: undefined };
   }
 
   /** Replaces the attempt, unless `change` returns none. Returns whether it did. */

@@ -2,6 +2,7 @@ import { errorCode, errorMessage, isLicError, LicError, type Runtime } from '@li
 import { serversVariable } from '@lic/protocol';
 import { backoffAfter } from '@lic/runtime/internal/async';
 import { ClientError } from '../../errors/errors.ts';
+import { hostedPauseMsMax } from './attempts.ts';
 import type { HostedRecord } from './hosted-record.ts';
 import { refreshTiming } from './refresh-schedule.ts';
 
@@ -15,7 +16,7 @@ export const hostedTiming = {
   /** The time for a request in the background. The network may have swallowed it, and be back soon. */
   backgroundRequestMsMax: 10_000,
   pauseMsMin: 10_000,
-  pauseMsMax: 300_000,
+  pauseMsMax: hostedPauseMsMax,
 } as const;
 
 /**

@@ -34,10 +34,16 @@ record Attempt(JsonObject fields) {
   static Attempt parse(JsonObject fields) {
     boolean isWellFormed =
         fields.value("atMs") instanceof Number
-            && (!fields.has("pauseMs") || fields.value("pauseMs") instanceof Number)
+            && (!fields.has("pauseMs") || isPause(fields.value("pauseMs")))
             && Stream.of("processId", "code", "message", "refusal")
                 .allMatch(name -> !fields.has(name) || fields.value(name) instanceof String);
     return new Attempt(isWellFormed ? fields : JsonObject.EMPTY);
+  }
+
+  /** Whether a client can have written this {@code pauseMs}. */
+  private static boolean isPause(Object value) {
+    double pauseMs = value instanceof Number number ? number.doubleValue() : Double.NaN;
+    return pauseMs >= 0 && pauseMs <= HOUR_MS && pauseMs % 1 == 0;
   }
 
   static boolean isFinalRefusal(LicenseException error) {
@@ -55,9 +61,13 @@ record Attempt(JsonObject fields) {
                 .with("pauseMs", fields.value("pauseMs")));
   }
 
-  /** For hosted seats: drops the pause after an hour, or else the next request would restart it. */
+  /**
+   * For hosted seats: drops the pause after an hour, or else the next request would restart it.
+   * Also drops one that is longer than an outage can cause.
+   */
   Attempt withoutOldPause(double nowMs) {
-    return takesHour(nowMs) ? this : new Attempt(fields.without("pauseMs"));
+    boolean isKept = takesHour(nowMs) && pauseMs(nowMs) <= OUTAGE_PAUSE_MS_MAX;
+    return isKept ? this : new Attempt(fields.without("pauseMs"));
   }
 
   /** Returns an attempt that has succeeded. It keeps the pause. */
