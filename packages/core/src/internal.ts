@@ -38,7 +38,7 @@ export {
 } from './hosting/personal-key.ts';
 export { storedExplanation } from './ledger/contract/denial-wording.ts';
 export { frozenWaitVersion, oldestReleaseFor } from './ledger/contract/ledger-versions.ts';
-export { blamesQueue, wordedText } from './ledger/contract/legacy-wording.ts';
+export { blamesQueue, refusalError, wordedRefusal, wordedText } from './ledger/contract/legacy-wording.ts';
 export type { SeatsAtEnd, SurplusView } from './ledger/contract/views.ts';
 export type { Holding, HoldingViews, Shortage } from './ledger/queries/holdings.ts';
 export { describeOpeningTimes, durationText } from './ledger/queries/opening-text.ts';

@@ -14,7 +14,8 @@ import {
   type SessionRequest,
   sha256Hex,
 } from '@lic/core';
-import { LicError, type Runtime } from '@lic/interfaces';
+import { refusalError } from '@lic/core/internal';
+import type { Runtime } from '@lic/interfaces';
 import type { Identity } from '../options/options.ts';
 import type { Holder, LedgerRecord, Machine, StoredSession } from './license-store.ts';
 
@@ -108,7 +109,7 @@ export class LedgerTransaction {
   /** Applies a command. Throws if the ledger rejects or refuses it, but returns a denial as a reply. */
   apply(command: Without<LedgerCommand, 'at'>): LedgerReply {
     const { reply } = this.ledger.apply(1, encodeCommand({ ...command, at: this.atMs }));
-    if (reply.kind === 'rejected' || reply.kind === 'refused') throw new LicError(reply.code, reply.message);
+    if (reply.kind === 'rejected' || reply.kind === 'refused') throw refusalError(reply);
     return reply;
   }
 

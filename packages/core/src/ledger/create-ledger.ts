@@ -324,13 +324,16 @@ async function verify(options: LedgerOptions, command: InitializeCommand | Insta
   if (hashes.length === 0) return;
   const found = licenseSetHash(hashes);
   if (found !== licenseHash)
-    throw new LicError('LICENSE_HASH', `The log names a license with hash ${licenseHash}, its text has ${found}.`);
+    throw new LicError(
+      'LICENSE_HASH',
+      `A license in the log does not match its hash (expected: ${licenseHash}, found: ${found}).`,
+    );
 }
 
 function unknownVersion(version: number, { min, max }: LedgerVersionRange): LicError {
   return new LicError(
     'LEDGER_VERSION',
-    `Ledger version ${version} is in force, this server knows ${min} to ${max}. It applies nothing until it is updated.`,
+    `Ledger version ${version} is active, but this server knows ${min} to ${max}. It can't apply log entries until it is updated.`,
     { details: { version, min, max } },
   );
 }

@@ -1,3 +1,4 @@
+import { wordedRefusal } from '@lic/core/internal';
 import { errorMessage, LicError } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
 import type { VerifiedLicense } from '../cluster/license/license-service.ts';
@@ -103,7 +104,7 @@ export class Waking {
     const { reply } = await signerGuard.installing(file.hash, file.licenses, () =>
       propose({ kind: 'install', ...licensesOf(file), ...logRules.installFields, ...recovery }),
     );
-    if (reply.kind === 'rejected') throw new LicError('LICENSE_REFUSED', reply.message);
+    if (reply.kind === 'rejected') throw new LicError('LICENSE_REFUSED', wordedRefusal(reply.message));
   }
 
   async #passUntil(endMs: number): Promise<void> {

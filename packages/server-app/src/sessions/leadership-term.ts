@@ -1,4 +1,5 @@
 import { type Denial, parseLicense, recoverVersion, type VerifiedLicenses, versionNeededBy } from '@lic/core';
+import { refusalError } from '@lic/core/internal';
 import { errorCode, LicError, type Timer } from '@lic/interfaces';
 import type { Notice } from '@lic/protocol';
 import { licensesOf } from '../cluster/license/licenses-of.ts';
@@ -238,7 +239,7 @@ export class LeadershipTerm<Sessions extends TermSessions = SessionService> {
     if (ledger.summary().ledgerVersion < recoverVersion)
       await propose({ kind: 'raiseVersion', ledgerVersion: recoverVersion });
     const { reply } = await propose(this.#parts.hooks.recoverCommand());
-    if (reply.kind === 'rejected') throw new LicError(reply.code, reply.message);
+    if (reply.kind === 'rejected') throw refusalError(reply);
     rivals.recoveredMs = runtime.monotonic();
     this.#parts.losses?.recovered();
     await recovery.done();

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { lic } from '../../testing/printed.ts';
 
 const incidents = [
-  { code: 'LICENSE_SUPERSEDED', text: 'License a is in force.' },
+  { code: 'LICENSE_SUPERSEDED', text: 'License a is in force, although license b has superseded it.' },
   { code: 'OTHER_INSTANCE', text: 'First.' },
   { code: 'OTHER_INSTANCE', text: 'Again\u001b[2J.' },
 ];
@@ -25,7 +25,7 @@ it('lic report and lic report verify begin with the incidents, also those of a d
     expect(stdout.split('\n').slice(0, 4)).toEqual([
       'The servers have recorded 3 incidents:',
       '  LICENSE_SUPERSEDED at 2026-12-01 08:00 UTC, record 1',
-      '    License a is in force.',
+      '    License a is active, although license b has superseded it.',
       '  OTHER_INSTANCE at 2026-12-03 08:00 UTC, record 3, the last of 2 since 2026-12-02 08:00 UTC',
     ]);
     expect(stdout).not.toContain('\u001b[2J');

@@ -1,3 +1,4 @@
+import { wordedText } from '@lic/core/internal';
 import { pluralForm } from '@lic/interfaces';
 import type { Incidents } from '@lic/usage';
 import { plain, print, style } from '../../output/print.ts';
@@ -11,7 +12,7 @@ export function showIncidents(all: readonly Incidents[]): void {
   for (const { code, times, first, last, record, text } of all) {
     const more = times === 1 ? '' : `, the last of ${times} since ${momentText(first)}`;
     print(plain(`  ${code} at ${momentText(last)}, record ${record}${more}`));
-    if (text !== undefined) print(plain(`    ${text}`));
+    if (text !== undefined) print(plain(`    ${wordedText(text)}`));
   }
   print('');
 }

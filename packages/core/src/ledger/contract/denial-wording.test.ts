@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { releasedCases, runCase, version15Cases } from '../testing/denial-cases.ts';
 import { wordedDenial } from './denial-wording.ts';
-import { blamesQueue, withoutEarliestTime, wordedText } from './legacy-wording.ts';
+import { blamesQueue, withoutEarliestTime, wordedRefusal, wordedText } from './legacy-wording.ts';
 import type { LedgerReply } from './replies.ts';
 
 function shownText(reply: LedgerReply): string {
   if (reply.kind === 'denied') return wordedDenial(reply.denial).message;
-  return reply.kind === 'refused' ? wordedText(reply.message) : reply.kind;
+  return reply.kind === 'refused' ? wordedRefusal(reply.message) : reply.kind;
 }
 
 it('shows each stored denial and refusal in plain words', async () => {

@@ -1,6 +1,6 @@
-// The ledger stores the sentences of denials and refusals, and they are the same in all releases. This is the one file of
-// the package that matches our own wording.
-import { plural, pluralForm } from '@lic/interfaces';
+// The sentences of the ledger's denials, refusals and incidents are the same in all releases, because the state hash or the
+// usage record covers many of them. This is the one file of the package that matches our own wording.
+import { LicError, plural, pluralForm } from '@lic/interfaces';
 
 /** A pattern of stored text, and what is shown for it. A function gets the pattern's groups, '' for an absent one. */
 type Phrase = readonly [stored: RegExp, shown: string | ((...groups: string[]) => string)];
@@ -11,7 +11,7 @@ const duration = (text: string): string => text.replace(/^1 days$/, '1 day');
 
 const queuedAhead = 'Other checkouts are already queued for';
 
-/** The first sentence of a message, which states the facts. */
+/** The first sentence of a denial or an incident, which states the facts. */
 const facts: readonly Phrase[] = [
   [
     /^(\d+) of (\d+) \(and (\d+) of overdraft\) (seat|unit)s of ("\S+") are (in use|used)\./,
@@ -109,18 +109,7 @@ const facts: readonly Phrase[] = [
   ],
   [/^(\d+) were made lately\./, 'There were $1 consumptions in the last few minutes.'],
   [/^The license key takes no seats\./, "The license key can't be used to check out seats."],
-  [
-    /^The borrow under this id was given back: draw a new one\./,
-    'The borrow with this id was already returned. Generate a new id.',
-  ],
-  [
-    /^Another user, or one on another host, has borrowed under this id: draw a new one\./,
-    'This borrow id is already in use by another user or host. Generate a new id.',
-  ],
-  [
-    /^The units under this id were given back: draw a new one\./,
-    'The units consumed with this id were returned. Generate a new id.',
-  ],
+  [/^License (.*?) is in force, although /s, 'License $1 is active, although '],
 ];
 
 const ownCheckout = 'Your own checkout is in the way: ';
@@ -155,7 +144,151 @@ const details: readonly Phrase[] = [
   [/ Check it in, and borrow when /, ' Check in your seat, then borrow when '],
 ];
 
-/** Converts the stored text of a denial or a refusal to the wording that users see. Other text stays as it is. */
+/** Replies of the kinds `refused` and `rejected`. A group that can hold a user's text is copied as it is. */
+const refusals: readonly Phrase[] = [
+  // Sessions and their requests.
+  [/^(The first request of the session was denied, so there is no session\.) Begin a new one\./, '$1 Start a new one.'],
+  [/^The queue place has ended /, 'The queue entry has ended '],
+  [
+    /^A newer connection of this session exists: only that one is served\./,
+    'A newer connection of this session has replaced this one.',
+  ],
+  [/^The secret of the session is wrong\./, 'The session secret is incorrect.'],
+  [/^The session exists and has another secret\./, 'A session with this id already exists, with a different secret.'],
+  [
+    /^Sequence number (\d+) skips one: the session's next is (\d+)\./,
+    'Sequence number $1 is out of order (expected: $2).',
+  ],
+  [/^"awaited" must not be above /, '"awaited" must not be greater than '],
+  [/^The first request of a session needs /, 'The first request of a session must include '],
+  [
+    /^A cancel names an earlier checkout of its session\./,
+    'A cancel must refer to an earlier checkout of its session.',
+  ],
+  [
+    /^Sequence number (\d+) is not awaited any more: its result was dropped\./,
+    'The result of sequence number $1 was discarded, because the client was no longer waiting for it.',
+  ],
+  [/^(The result of sequence number \d+) is not remembered any more\./, '$1 is no longer stored.'],
+  [/^The session has ended meanwhile\./, 'The session has already ended.'],
+  [
+    /^The session is bound to another connection meanwhile: nothing ends\./,
+    'The session has moved to another connection, so no grants were ended.',
+  ],
+  [
+    /^The session is bound to another connection meanwhile: choose again\./,
+    'The session has moved to another connection, so its queue entry was not served.',
+  ],
+  [/^The queue place (\S+) has ended meanwhile\./, 'Queue entry $1 has already ended.'],
+  [/^Checkouts are not open: the place is kept\./, 'Checkouts are not open. The checkout remains queued.'],
+  [
+    /^The seats are taken meanwhile: the place is kept\./,
+    'The seats are no longer available. The checkout remains queued.',
+  ],
+
+  // Borrows and consumptions.
+  [
+    /^The borrow under this id was given back: draw a new one\./,
+    'The borrow with this id was already returned. Generate a new id.',
+  ],
+  [
+    /^Another user, or one on another host, has borrowed under this id: draw a new one\./,
+    'This borrow id is already in use by another user or host. Generate a new id.',
+  ],
+  [
+    /^The units under this id were given back: draw a new one\./,
+    'The units consumed with this id were returned. Generate a new id.',
+  ],
+  [/^("\S+" \S+) is not licensed any more\./, '$1 is no longer licensed.'],
+  [/^The license allows no early return of /, 'The license does not allow early returns of '],
+  [
+    /^The license allows the early return of (\d+ seats? of "\S+") each (\w+): (\d+) left, (\d+) needed\./,
+    'The license limits early returns to $1 per $2 (remaining: $3, needed: $4).',
+  ],
+
+  // Licenses and ledger versions. Released commands look for the advice "Update all servers first."
+  [
+    /^The license in force is by (.*), this one by (.*)\.$/s,
+    'This license is from a different vendor (active license: $1, this license: $2).',
+  ],
+  [/^(The license changes more than one server key\.) Exchange /, '$1 Replace '],
+  [
+    /^Ledger version (\d+) is in force, and the license needs a later one\./,
+    'The license requires a newer ledger version, but version $1 is active.',
+  ],
+  [
+    /^Ledger version (\d+) is in force, and a version can't be lowered\./,
+    "Ledger version $1 is active, and can't be lowered.",
+  ],
+  [
+    /^Ledger version (\d+) is unknown to this server\. Its newest is (\d+)\./,
+    'This server does not support ledger version $1 (highest supported: $2).',
+  ],
+  [
+    /^([\w" ]+) need(s?) ledger version (\d+): (\d+) is in force\./,
+    '$1 require$2 ledger version $3, but version $4 is active.',
+  ],
+  [/^Sign-ins and the role helpdesk need ledger /, 'Sign-ins and the helpdesk role require ledger '],
+  [/^The time waited needs ledger /, 'Recording the elapsed wait requires ledger '],
+  [/^([\w ]+) need (ledger version \d+\.)$/, '$1 require $2'],
+  [
+    /^The log has a license that is too long for the ledger version in force\./,
+    'The log contains a license that is too large for the active ledger version.',
+  ],
+  [/^The license in force names no server with /, 'The active license does not list a server with '],
+  [/^The usage record is signed beyond record (\d+) already\./, 'The usage record is already signed beyond record $1.'],
+
+  // Administrators, sign-ins and notices.
+  [/^(There is no administrator .*\.) "lic admin list" shows all\.$/s, '$1 Run `lic admin list` to see all of them.'],
+  [
+    /^(.*) is the last administrator with the role admin whose right is in force: add another one first\.$/s,
+    '$1 is the last administrator with an active admin role. Add another one first.',
+  ],
+  [
+    /^(.*) is the last administrator with the role admin whose right has no end: add another one first\.$/s,
+    '$1 is the last administrator whose admin role does not expire. Add another one first.',
+  ],
+  [
+    /^Another administrator has this key: each needs a secret of their own\./,
+    'Another administrator already uses this secret. Generate a new one.',
+  ],
+  [/^There are (\d+) administrators, which is the limit\./, 'The limit of $1 administrators has been reached.'],
+  [/^The (?:right|role) of this administrator has ended\./, "This administrator's role has expired or was removed."],
+  [/^This key is in use: each sign-in needs a new secret\./, 'This secret is already in use. Sign in with a new one.'],
+  [
+    /^There are (\d+) sign-ins, which is the limit\. Use a secret\./,
+    "The limit of $1 sign-ins has been reached. Use an administrator's secret instead.",
+  ],
+  [/^This secret is not of a sign-in, /, 'This secret does not belong to a sign-in, '],
+  [/^(.* is not signed in\.) "lic admin list" shows who is\.$/s, '$1 Run `lic admin list` to see who is signed in.'],
+  [/^(\d+) notices are acknowledged, which is the limit\./, 'The limit of $1 acknowledged notices has been reached.'],
+
+  // Grants, named users and directory groups.
+  [/^(None of these grants exists\.) "lic status" shows their ids\./, '$1 Run `lic status` to see the grant ids.'],
+  [
+    /^(.*) has no seat of ("\S+" \S+)\. "lic name" lists the named users\.$/s,
+    '$1 is not a named user of $2. Run `lic name` to list the named users.',
+  ],
+  [/^The license has no named users of /, 'The license has no named-user seats of '],
+  [
+    /^Too many directory groups are stored\. Apply the policy in force again\./,
+    'Too many directory groups are stored. Apply the active policy again.',
+  ],
+  [/^All directory groups together may have (\d+) members\./, 'Directory groups are limited to $1 members in total.'],
+];
+
+/** Converts the message of a `refused` or `rejected` reply to the wording that users see. Other text stays as it is. */
+export function wordedRefusal(stored: string): string {
+  const refusal = refusals.find(([pattern]) => pattern.test(stored));
+  return refusal === undefined ? stored : reworded(stored, refusal);
+}
+
+/** The error for a `refused` or `rejected` reply, in the wording that users see. */
+export function refusalError({ code, message }: { readonly code: string; readonly message: string }): LicError {
+  return new LicError(code, wordedRefusal(message));
+}
+
+/** Converts the stored text of a denial or an incident to the wording that users see. Other text stays as it is. */
 export function wordedText(stored: string): string {
   const fact = facts.find(([pattern]) => pattern.test(stored));
   return details.reduce(reworded, fact === undefined ? stored : reworded(stored, fact));

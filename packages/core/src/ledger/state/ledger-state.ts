@@ -468,7 +468,6 @@ export function streamGlobals(stream: FieldStream, state: LedgerState): void {
 
 /** The error for a snapshot that a newer server has written. */
 export function unknownSnapshot(what: string, details: { readonly version?: number } = {}): LicError {
-  return new LicError('LEDGER_VERSION', `The snapshot is of ${what}, which this server does not know: update it.`, {
-    details,
-  });
+  const message = `The snapshot uses ${what}, which this server does not support. Update the server.`;
+  return new LicError('LEDGER_VERSION', message, { details });
 }

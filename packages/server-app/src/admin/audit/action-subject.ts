@@ -1,6 +1,7 @@
 import { type GrantView, splitLicenses } from '@lic/core';
 import { type AdminRequest, noticeText } from '@lic/protocol';
 import type { ServerContext } from '../../cluster/replica/context.ts';
+import { withStoredText } from '../../cluster/replica/legacy-wording.ts';
 import { findNotice, type NoticeSource } from '../../observe/status/acknowledgements.ts';
 import { revisionOf } from './policy-revision.ts';
 
@@ -31,7 +32,9 @@ export async function subjectOf(
       return `revision ${revisionOf(request.text)} of the policy`;
     case 'acknowledge': {
       const [notice, other] = findNotice(await reports.brief(), request.notice);
-      return notice === undefined || other !== undefined ? undefined : `the notice "${noticeText(notice)}"`;
+      return notice === undefined || other !== undefined
+        ? undefined
+        : `the notice "${noticeText(withStoredText(notice))}"`;
     }
     default:
       return undefined;

@@ -1,5 +1,6 @@
 import { type ActCommand, administratorsVersion, type Ledger, parseUsageLine } from '@lic/core';
-import { isLicError, LicError } from '@lic/interfaces';
+import { refusalError } from '@lic/core/internal';
+import { isLicError } from '@lic/interfaces';
 import { type AdminRequest, maySend, roleFor } from '@lic/protocol';
 import { refusedVerb } from '@lic/protocol/api';
 import type { Propose } from '../../cluster/replica/propose.ts';
@@ -38,7 +39,7 @@ export async function withRecord<Result>(
   const ownRole = ledger.administratorBy(by)?.role === 'helpdesk' && maySend('helpdesk', request.verb) ? helpdesk : {};
   const action = actionOf(ledger, { request, by }, await subjectOf(parts, request));
   const { reply, lines } = await propose({ kind: 'act', ...action, ...ownRole });
-  if (reply.kind === 'rejected') throw new LicError(reply.code, reply.message);
+  if (reply.kind === 'rejected') throw refusalError(reply);
   try {
     return await carryOut();
   } catch (error) {

@@ -1,5 +1,5 @@
 import { type AddedLine, encodeCommand, type Ledger, type LedgerCommand, type VerifiedLicenses } from '@lic/core';
-import { frozenWaitVersion, type OpeningViews } from '@lic/core/internal';
+import { frozenWaitVersion, type OpeningViews, refusalError } from '@lic/core/internal';
 import { type ConsensusStatus, LicError, type LogStore, type PeerId, type Runtime } from '@lic/interfaces';
 import { encodeDirectoryRecord, generateId } from '../../cluster/forming/directory-record.ts';
 import { licensesOf } from '../../cluster/license/licenses-of.ts';
@@ -83,7 +83,7 @@ function install(ledger: RestoreOptions['ledger'], license: VerifiedLicenses): r
   if (licenseHash === license.hash) return [];
   const apply = (command: LedgerCommand): readonly AddedLine[] => {
     const { reply, lines } = ledger.apply(firstEntry.index, encodeCommand(command));
-    if (reply.kind === 'rejected') throw new LicError(reply.code, reply.message);
+    if (reply.kind === 'rejected') throw refusalError(reply);
     return lines;
   };
   const ledgerVersion = restoredLedgerVersion(ledger, license);

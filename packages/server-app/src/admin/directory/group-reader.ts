@@ -1,4 +1,5 @@
 import { directoryVersion } from '@lic/core';
+import { refusalError } from '@lic/core/internal';
 import { type GroupReading, LicError, type Runtime } from '@lic/interfaces';
 import { inSlices, limits, SerialQueue } from '@lic/overload';
 import type { MemberContext } from '../../cluster/replica/context.ts';
@@ -55,7 +56,7 @@ export class GroupReader {
     for (const command of commandsOf(updates)) {
       if (!isWanted(command.group)) continue;
       const { reply } = await this.#parts.propose(command);
-      if (reply.kind === 'rejected') throw new LicError(reply.code, reply.message);
+      if (reply.kind === 'rejected') throw refusalError(reply);
     }
   }
 

@@ -1,4 +1,5 @@
 import { adminRoles, sha256Hex } from '@lic/core';
+import { refusalError } from '@lic/core/internal';
 import { errorCode, errorMessage, isLicError, LicError, type PeerId, type VerifiedToken } from '@lic/interfaces';
 import type { SignInRequest } from '@lic/protocol';
 import { sleep } from '@lic/runtime/internal/async';
@@ -126,7 +127,7 @@ export class SignInService {
     if (propose === undefined) throw noLeader();
     const untilMs = Math.round(this.#parts.clock.stampMs() + lifetimeMs);
     const { reply } = await propose({ kind: 'signIn', ...signIn, untilMs, tokenUntilMs: Math.ceil(tokenUntilMs) });
-    if (reply.kind === 'rejected') throw new LicError(reply.code, reply.message);
+    if (reply.kind === 'rejected') throw refusalError(reply);
     return { untilMs };
   }
 

@@ -1,5 +1,5 @@
 import { firstBackupVersion } from '@lic/core';
-import { wordedText } from '@lic/core/internal';
+import { refusalError } from '@lic/core/internal';
 import { LicError, type PeerId } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
 import { type ControlRequest, controlRequestSchema } from '@lic/protocol';
@@ -29,7 +29,7 @@ export class AdminService {
     const { administrators, calls, logger, propose, roster } = context;
     const commit: VerbContext['commit'] = async (command) => {
       const { reply } = await propose(command);
-      if (reply.kind === 'rejected') throw new LicError(reply.code, wordedText(reply.message));
+      if (reply.kind === 'rejected') throw refusalError(reply);
     };
     this.#context = {
       ...context,

@@ -1,5 +1,7 @@
 // The one path on which the licenses in force change (guarantee M2 Active license).
+
 import { movedSeatsVersion, type SupersededLicense } from '@lic/core';
+import { refusalError } from '@lic/core/internal';
 import { consensusErrors, errorMessage, isLicError, LicError, type PeerId } from '@lic/interfaces';
 import { inSlices } from '@lic/overload';
 import * as z from 'zod';
@@ -92,7 +94,7 @@ async function carryOut(
   const checked = await checkOnPeers(context, incoming);
   const install = { ...licensesOf(next), ...logRules.installFields };
   const refusal = ledger.installRefusal(install);
-  if (refusal !== null) throw new LicError(refusal.code, refusal.message);
+  if (refusal !== null) throw refusalError(refusal);
   if (!ledger.summary().isOpen && ledger.shortensSingleWait(next.license)) throw shortenedWait();
   const ofPolicy = await policyEffects(context, next.license.features, licenseTimeMs(context));
   if (request.dryRun === true)

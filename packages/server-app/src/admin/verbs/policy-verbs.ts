@@ -1,5 +1,5 @@
 import { type GroupChange, type PolicyDocument, type PolicyPreview, policyVersionProblem, ruleText } from '@lic/core';
-import { groupChangesInSteps, hostWarnings, reorderedReservations } from '@lic/core/internal';
+import { groupChangesInSteps, hostWarnings, reorderedReservations, wordedRefusal } from '@lic/core/internal';
 import type { PolicyIssue } from '@lic/core/policy-text';
 import { plainYaml } from '@lic/core/yaml';
 import { LicError, plural, pluralForm } from '@lic/interfaces';
@@ -30,7 +30,7 @@ async function replacePolicy(context: VerbContext, { text, ifRevision }: Paramet
   const policy = await policyReviewer.read(reviewRequest(context, text));
   const { document } = policy;
   const tooNew = policyVersionProblem(document, ledger.summary().ledgerVersion);
-  if (tooNew !== undefined) throw new LicError('LEDGER_VERSION', `${tooNew} Update all servers first.`);
+  if (tooNew !== undefined) throw new LicError('LEDGER_VERSION', `${wordedRefusal(tooNew)} Update all servers first.`);
   const assertUnchanged = () => ifRevision === undefined || assertRevision(ledger.policy()?.text, ifRevision, text);
   assertUnchanged();
   const newGroups = await context.directory.newGroups.read(policy, 'apply');

@@ -1,5 +1,6 @@
 // The ledger stores the sentences of denials, and they are the same in all releases. This is the one file of the package
 // that matches our own wording.
+import type { Notice } from '@lic/protocol';
 
 /** The ledger's advice in a denial, and its replacement if the holders are masked. */
 const advice = {
@@ -36,6 +37,15 @@ export function withMaskedHoldersAdvice(message: string): string {
 /** The stored message of `NOT_OPEN_YET`, with another length of the wait. */
 export function withWait(message: string, wait: string): string {
   return message.replace(/about \d+ s/, `about ${wait}`);
+}
+
+/**
+ * A notice with the text that earlier releases gave it. The ledger stores a hash of that text with an acknowledgement,
+ * and the usage record quotes it.
+ */
+export function withStoredText(notice: Notice): Notice {
+  if (notice.code !== 'LICENSE_SUPERSEDED') return notice;
+  return { ...notice, text: notice.text.replace(' is active, although ', ' is in force, although ') };
 }
 
 /**

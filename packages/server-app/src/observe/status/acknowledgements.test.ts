@@ -1,5 +1,7 @@
+import { sha256Hex } from '@lic/core';
 import { mayBeAcknowledged, notice } from '@lic/protocol';
 import { expect, it } from 'vitest';
+import { supersededNotices } from '../../cluster/license/superseded-notices.ts';
 import { causeOf } from './acknowledgements.ts';
 
 it('a measurement changes the cause only by its order of magnitude', () => {
@@ -15,6 +17,12 @@ it('a higher severity is another cause, and a critical notice about the service 
   ];
   expect(causeOf(ended)).not.toBe(causeOf(ending));
   expect([ending, ended, notice('FEATURE_ENDED', '')].map(mayBeAcknowledged)).toEqual([true, false, true]);
+});
+
+it('the reworded notice of a superseded license has the cause that earlier releases stored', () => {
+  const [shown] = supersededNotices({ superseded: () => [{ id: 'A 1', by: 'A 2' }] });
+  expect(shown?.text).toBe('License A 1 is active, although license A 2 has superseded it.');
+  expect(causeOf(shown!)).toBe(sha256Hex('critical License A 1 is in force, although license A 2 has superseded it.'));
 });
 
 it('any other change of the text is another cause', () => {

@@ -1,6 +1,6 @@
 import { type Acknowledgement, sha256Hex } from '@lic/core';
 import { type Notice, type NoticeCode, noticesOf, type StatusReport } from '@lic/protocol';
-import { measuredDigits } from '../../cluster/replica/legacy-wording.ts';
+import { measuredDigits, withStoredText } from '../../cluster/replica/legacy-wording.ts';
 
 /** Makes reports for their notices. */
 export interface NoticeSource {
@@ -23,7 +23,8 @@ const measured: ReadonlySet<string> = new Set<NoticeCode>([
  * Identifies what an administrator acknowledges: the severity and the text. Of a measurement only the number of digits
  * counts.
  */
-export function causeOf({ code, severity, text }: Notice): string {
+export function causeOf(notice: Notice): string {
+  const { code, severity, text } = withStoredText(notice);
   return sha256Hex(`${severity} ${measured.has(code) ? measuredDigits(text) : text}`);
 }
 

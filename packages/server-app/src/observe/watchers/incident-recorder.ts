@@ -1,4 +1,5 @@
 import { incidentsVersion, ledgerLimits } from '@lic/core';
+import { refusalError } from '@lic/core/internal';
 import { errorCode, LicError } from '@lic/interfaces';
 import { PeriodicTask } from '@lic/runtime/internal/async';
 import * as z from 'zod';
@@ -65,6 +66,6 @@ export class IncidentRecorder extends PeriodicTask {
     if (ledger.summary().ledgerVersion < incidentsVersion)
       throw new LicError('NOT_READY', 'The active ledger version does not support incidents.');
     const { reply } = await propose({ kind: 'incident', code, text: text.slice(0, ledgerLimits.incidentCharsMax) });
-    if (reply.kind === 'rejected') throw new LicError(reply.code, reply.message);
+    if (reply.kind === 'rejected') throw refusalError(reply);
   }
 }

@@ -1,5 +1,5 @@
 import { type GrantView, parseLicense, signBorrowToken, verifyBorrowToken } from '@lic/core';
-import { wordedText } from '@lic/core/internal';
+import { wordedRefusal } from '@lic/core/internal';
 import { errorMessage, isLicError, LicError } from '@lic/interfaces';
 import type { BorrowMessage, ServerMessage } from '@lic/protocol';
 import type { MemberContext } from '../../cluster/replica/context.ts';
@@ -110,7 +110,7 @@ export class BorrowService {
   async #commit(command: Parameters<Propose>[0]): Promise<void> {
     const { reply } = await this.#parts.propose(command);
     if (reply.kind === 'rejected')
-      throw new LicError('BORROW_REFUSED', wordedText(reply.message), {
+      throw new LicError('BORROW_REFUSED', wordedRefusal(reply.message), {
         details: { ...reply.details, reason: reply.code },
       });
   }

@@ -1,5 +1,5 @@
 import { type GrantView, type LedgerReply, type QueueView, wordedDenial } from '@lic/core';
-import { wordedText } from '@lic/core/internal';
+import { wordedRefusal } from '@lic/core/internal';
 import type { ServerMessage, WireGrant, WireQueuePlace } from '@lic/protocol';
 import { errorReply } from '../../edge/clients/refusals.ts';
 import { type Claimed, maskedDenial } from './masked-denial.ts';
@@ -41,7 +41,7 @@ export function replyMessage(asked: Answered & { readonly id: number }, reply: L
         ended: reply.ended.map(({ grant, reason }) => ({ grant, reason })),
       };
     case 'refused':
-      return errorReply(reply.code, wordedText(reply.message), {
+      return errorReply(reply.code, wordedRefusal(reply.message), {
         id,
         ...(reply.reason === undefined ? {} : { reason: reply.reason }),
       });
@@ -50,7 +50,7 @@ export function replyMessage(asked: Answered & { readonly id: number }, reply: L
     case 'borrowed':
       return errorReply('INTERNAL', 'The ledger returned an administrative reply to a session request.', { id });
     case 'rejected':
-      return errorReply('REFUSED', reply.message, { id, details: { reason: reply.code } });
+      return errorReply('REFUSED', wordedRefusal(reply.message), { id, details: { reason: reply.code } });
   }
 }
 

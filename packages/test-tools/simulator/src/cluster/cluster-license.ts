@@ -58,6 +58,8 @@ export async function nameServers(count: number): Promise<readonly NamedServer[]
 
 /** Changes to the default license. */
 export interface LicenseChanges {
+  /** The vendor's name. */
+  readonly vendor?: string;
   readonly id?: string;
   readonly supersedes?: readonly string[];
   readonly features?: readonly Feature[];
@@ -74,7 +76,7 @@ export function signFor(servers: readonly NamedServer[], changes: LicenseChanges
   const { id = 'license-1', features = defaultFeatures, hostIds = {}, keys = {}, signedBy = vendor } = changes;
   return signLicense({
     terms: {
-      vendor: 'acme',
+      vendor: changes.vendor ?? 'acme',
       licensee: 'Example GmbH',
       ...(changes.supersedes && { supersedes: [...changes.supersedes] }),
       servers: servers.map(({ rank, name, address, identity }) => {

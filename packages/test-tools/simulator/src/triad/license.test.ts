@@ -117,6 +117,15 @@ describe('a reload', () => {
     });
   });
 
+  it('from another vendor is refused in the current wording: OTHER_VENDOR', async () => {
+    const cluster = await Cluster.start();
+    const license = await cluster.signLicense({ id: 'license-2', vendor: 'other' });
+    expect(await reload(cluster, cluster.server(1), license)).toMatchObject({
+      details: { reason: 'OTHER_VENDOR' },
+      message: 'This license is from a different vendor (active license: acme, this license: other).',
+    });
+  });
+
   it('evicts nobody where the pool shrinks: new checkouts are denied until it fits', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const leader = await cluster.leader();

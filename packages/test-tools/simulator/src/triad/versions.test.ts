@@ -114,7 +114,7 @@ describe('a server that does not know the ledger version in force', () => {
     await cluster.until('the fence', () => third.state === 'fenced', 10_000);
     const own = (await cluster.status(third)).servers.find(({ name }) => name === third.name);
     expect(own?.trouble).toMatch(
-      /Ledger version 5 is in force, this server knows 1 to 2\. It applies nothing until it is updated/,
+      /Ledger version 5 is active, but this server knows 1 to 2\. It can't apply log entries until it is updated/,
     );
     expect(versionAt(third)).toBe(2);
     expect(await (await cluster.session(await cluster.leader())).checkout()).toMatchObject({ t: 'granted' });
