@@ -1,3 +1,4 @@
+import { LedgerFixture } from '@lic/core/internal/testing';
 import { LicError, silentLogger } from '@lic/interfaces';
 import type { NextStep } from '@lic/protocol';
 import { oneInstance, type TriadSituation } from '@lic/protocol/internal';
@@ -27,6 +28,7 @@ function startService(names = ['ash', 'birch', 'cedar']) {
     ...ash,
     calls,
     options: {},
+    ledger: new LedgerFixture([{ name: 'cad', count: 1 }]).ledger,
     logger: silentLogger,
     roster: { ...ash.roster, servers },
     verbs: { rejoin, repair, recover, form: vi.fn() },

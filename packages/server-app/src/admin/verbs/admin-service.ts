@@ -4,6 +4,7 @@ import { LicError, type PeerId } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
 import { type ControlRequest, controlRequestSchema } from '@lic/protocol';
 import * as z from 'zod';
+import { withHoldAdvice } from '../../cluster/members/upgrade-hold.ts';
 import { areActionsRecorded, withRecord } from '../audit/actions.ts';
 import { type LocalAction, localActionSchema } from '../audit/local-actions.ts';
 import { PolicyReviewer } from '../policy/policy-reviewer.ts';
@@ -115,6 +116,10 @@ export class AdminService {
       request: Request,
       by: string,
     ) => Promise<AdminOutcome>;
-    return withRecord(this.#context, { request, by }, () => carryOut(this.#context, request, by));
+    try {
+      return await withRecord(this.#context, { request, by }, () => carryOut(this.#context, request, by));
+    } catch (error) {
+      throw withHoldAdvice(error, this.#context.options);
+    }
   }
 }

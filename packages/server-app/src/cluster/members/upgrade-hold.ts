@@ -1,6 +1,7 @@
 // The option `holdUpgrade` keeps the ledger version where it is, so that the servers can be rolled back (guarantee M8
 // Ledger versions).
 import { type Ledger, ledgerVersions } from '@lic/core';
+import { isLicError, LicError } from '@lic/interfaces';
 import type { ServerOptions } from '../../options/server-options.ts';
 import type { ServerFacts } from '../replica/server-facts.ts';
 
@@ -32,4 +33,11 @@ export function versionFacts(
     ledgerVersionMax: allowedVersion(parts) || undefined,
     ...(options.holdUpgrade === true && { upgradeHold: { supportedVersion: supportedVersion(options) } }),
   };
+}
+
+/** A refusal that needs a newer ledger version advises an upgrade, which is not enough while this server holds it. */
+export function withHoldAdvice(error: unknown, options: UpgradeHoldParts['options']): unknown {
+  if (options.holdUpgrade !== true || !isLicError(error, 'LEDGER_VERSION')) return error;
+  const message = `${error.message} The upgrade is on hold, so you must also finalize it by removing \`holdUpgrade\`.`;
+  return new LicError(error.code, message, { details: error.details, cause: error });
 }

@@ -92,6 +92,17 @@ describe('the ledger version', () => {
     expect([2, 3].map((rank) => versionAt(cluster.server(rank)))).toEqual([2, 2]);
   });
 
+  it('that a request needs is not reached by an upgrade alone, while that is held', { tags: 'slow' }, async () => {
+    const cluster = await start();
+    for (const server of cluster.servers) server.holdsUpgrade = true;
+    const leader = await cluster.leader();
+    const request = { verb: 'policyApply', text: 'policy: 1\n' } as const;
+    expect(await (await cluster.link(leader)).admin(leader.adminToken, request)).toMatchObject({
+      details: { reason: 'LEDGER_VERSION' },
+      message: expect.stringMatching(/Update all servers first\. .* finalize it by removing `holdUpgrade`\.$/),
+    });
+  });
+
   it('that a new triad begins with is known to all of its servers', { tags: 'slow' }, async () => {
     const cluster = await Cluster.make();
     for (const server of cluster.servers) server.ledgerVersions = server.rank === 3 ? old : next;
