@@ -93,7 +93,12 @@ export class LedgerVersionUpgrader extends PeriodicTask {
   async #tryToRaise(): Promise<void> {
     const { logger, options, roster } = this.#parts;
     try {
-      if (this.#mayRaiseTo(supportedVersion(options))) await this.#raiseAmong([...roster.servers, ...roster.links]);
+      if (!this.#mayRaiseTo(supportedVersion(options))) {
+        // While this server does not ask the others, it can't see an absent one return.
+        this.#unresponsiveSinceMs.clear();
+        return;
+      }
+      await this.#raiseAmong([...roster.servers, ...roster.links]);
     } catch (error) {
       logger.debug('could not upgrade the ledger version yet', { reason: errorMessage(error) });
     }

@@ -20,6 +20,11 @@ async function restart(cluster: Cluster, server: ClusterServer, meanwhile: () =>
   await cluster.until(`${server.name} takes part`, () => ['standby', 'in-control'].includes(server.state));
 }
 
+async function transfer(cluster: Cluster, to: ClusterServer): Promise<void> {
+  const leader = await cluster.leader();
+  await (await cluster.link(leader)).admin(leader.adminToken, { verb: 'transfer', to: to.name });
+}
+
 /** A triad that was upgraded from the previous ledger version, in which the servers with these ranks hold the upgrade. */
 async function upgraded(holders: readonly number[], options: ClusterOptions = {}): Promise<Cluster> {
   const cluster = await Cluster.make({ ...twoSeats, failback: 'sticky', ...options });
@@ -38,8 +43,7 @@ async function upgraded(holders: readonly number[], options: ClusterOptions = {}
 describe('a held upgrade', () => {
   async function expectHeldUnderEveryLeader(cluster: Cluster): Promise<void> {
     for (const server of cluster.servers) {
-      const leader = await cluster.leader();
-      await (await cluster.link(leader)).admin(leader.adminToken, { verb: 'transfer', to: server.name });
+      await transfer(cluster, server);
       await cluster.run(attemptsMs);
       expect([server.state, versionsIn(cluster)]).toEqual(['in-control', [14, 14, 14]]);
     }
@@ -118,6 +122,24 @@ describe('a held upgrade', () => {
     expect(versionsIn(cluster)).toEqual([14, 14]);
     await cluster.run(2 * 60_000);
     expect(versionsIn(cluster)).toEqual([newest, newest]);
+  });
+
+  it('survives short absences of its only holder that are ten minutes apart', { tags: 'slow' }, async () => {
+    const cluster = await upgraded([3], { log: 'shared' });
+    const holder = cluster.server(3);
+    holder.kill();
+    await cluster.run(attemptsMs);
+    // Both other servers miss the holder as leaders. One of them no longer leads when it returns.
+    const former = await cluster.leader();
+    await transfer(cluster, cluster.server(former.rank === 1 ? 2 : 1));
+    await cluster.run(attemptsMs);
+    await start(cluster, holder);
+    await cluster.run(11 * 60_000);
+
+    holder.kill();
+    await transfer(cluster, former);
+    await cluster.run(attemptsMs);
+    expect([former.state, versionsIn(cluster)]).toEqual(['in-control', [14, 14]]);
   });
 });
 
