@@ -13,6 +13,8 @@ it.each([
     oldestRelease: '1.0.0',
     text: 'No server holds the upgrade. The oldest release to roll back to is 1.0.0.',
   },
+  // The server that does not respond may hold the upgrade.
+  { servers: [upgraded, earlier, {}], oldestRelease: '0.9.0', text: 'The oldest release to roll back to is 0.9.0.' },
   {
     servers: [held, upgraded, held],
     oldestRelease: '0.9.0',

@@ -10,7 +10,13 @@ export function describeRollback({
 }: Pick<StatusReport, 'servers' | 'oldestRelease'>): string | undefined {
   const holders = servers.filter(({ holdsUpgrade }) => holdsUpgrade === true).map(({ name }) => name);
   const releases = new Set(servers.flatMap(({ version }) => version ?? []));
-  if (holders.length === 0 && (releases.size < 2 || oldestRelease === undefined)) return undefined;
-  const hold = holders.length === 0 ? 'No server holds the upgrade.' : `The upgrade is held by ${holders.join(', ')}.`;
-  return oldestRelease === undefined ? hold : `${hold} The oldest release to roll back to is ${oldestRelease}.`;
+  const limit = oldestRelease === undefined ? undefined : `The oldest release to roll back to is ${oldestRelease}.`;
+  if (holders.length > 0) {
+    const hold = `The upgrade is held by ${holders.join(', ')}.`;
+    return limit === undefined ? hold : `${hold} ${limit}`;
+  }
+  if (releases.size < 2 || limit === undefined) return undefined;
+  // A server that has not responded may hold the upgrade.
+  const haveAllResponded = servers.every(({ version }) => version !== undefined);
+  return haveAllResponded ? `No server holds the upgrade. ${limit}` : limit;
 }
