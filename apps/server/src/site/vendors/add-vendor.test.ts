@@ -122,6 +122,14 @@ describe("lic site add, while the first vendor's servers are stopped", () => {
     expect((await add('--name', 'twice')).stderr).toContain('already has a license server for globex');
   });
 
+  it("keeps a vendor's upgrade on hold when it replaces the configuration", { tags: 'slow' }, async () => {
+    const path = site.at(1, 'globex', 'config.yaml');
+    await add();
+    await appendFile(path, 'holdUpgrade: true\n');
+    expect(await add('--force')).toMatchObject({ code: 0 });
+    expect(await readServerConfig(path)).toMatchObject({ holdUpgrade: true });
+  });
+
   it('lists a vendor whose configuration is broken without quoting it, and reuses a survey for a while', {
     tags: 'slow',
   }, async () => {

@@ -2,11 +2,13 @@ import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { checkServerIdentity } from '@lic/core';
 import type { SiteMember } from '@lic/protocol/api';
+import * as z from 'zod';
 import { hostIn, portIn } from '../../config/address.ts';
 import { configuredServers } from '../../config/configured-servers.ts';
 import { readServerConfig, type ServerConfig } from '../../config/server-config.ts';
 import { siteMembers, vendorConfigName } from '../../config/site-members.ts';
 import { fileKinds } from '../../files/file-kinds.ts';
+import { parseYaml } from '../../files/parse-yaml.ts';
 import { readText } from '../../files/read-file.ts';
 import { readIdentity } from '../../keys/key-files.ts';
 import { transportsWith } from '../../remote/server-list.ts';
@@ -73,8 +75,16 @@ export async function draftVendor(first: string, { license, vendorKey }: GivenLi
     servers,
     site: { first: relative(directory, first) },
     ...shared,
+    ...((await holdsUpgrade(path)) && { holdUpgrade: true }),
   });
   return { path, yaml, identityFrom, server: own.name, servers, isAgreed, takenOver: Object.keys(shared) };
+}
+
+/** Replacing a configuration must not finalize its upgrade, which can't be undone. Its other keys may be invalid. */
+function holdsUpgrade(path: string): Promise<boolean> {
+  return readText(path, fileKinds.configuration)
+    .then((text) => z.object({ holdUpgrade: z.literal(true) }).safeParse(parseYaml(text)).success)
+    .catch(() => false);
 }
 
 /** The first vendor's server has directories of these names where those of a further vendor are. */
