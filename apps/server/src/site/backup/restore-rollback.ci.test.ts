@@ -1,4 +1,5 @@
 import { appendFile, copyFile, readdir, rm } from 'node:fs/promises';
+import { ledgerVersions } from '@lic/core';
 import { until } from '@lic/support/waiting';
 import { describe, expect, it } from 'vitest';
 import { logDirectory } from '../../config/data-paths.ts';
@@ -9,14 +10,14 @@ import { GivenBackup } from '../by-key/replacement/given-backup.ts';
 
 const raised = /raises the ledger version from 14 to 15.* no server can run a release older than 1\.0\.0\./;
 
-/** A server that has lost its data, and a backup of it at ledger version 14. */
-async function lostServer({ isHeld = false, hasShorterLeases = false }) {
+/** A server that has lost its data, and a backup of it. */
+async function lostServer({ ledgerVersion = 14, isHeld = false, hasShorterLeases = false }) {
   const site = await InProcessTriad.configured([{ ...compare, leaseSeconds: 600 }], {}, { isSingle: true });
   const signedMs = Date.now();
   const config = await site.config(1);
   const [path, file] = [site.at(1, 'config.yaml'), site.folder.at('backup.gz')];
   {
-    await using _running = await startWithLedgerVersion(config, 14);
+    await using _running = await startWithLedgerVersion(config, ledgerVersion);
     expect(await site.lic('backup', file)).toMatchObject({ code: 0 });
   }
   await rm(logDirectory(config.data), { recursive: true });
@@ -35,9 +36,17 @@ async function lostServer({ isHeld = false, hasShorterLeases = false }) {
 }
 
 describe('lic restore', () => {
-  it('says nothing about rollbacks if it keeps the version, and no upgrade is held', async () => {
-    await using site = await lostServer({});
+  it('says nothing about rollbacks if the backup has the newest ledger version', async () => {
+    await using site = await lostServer({ ledgerVersion: ledgerVersions.max });
     expect((await site.restore()).stdout).not.toContain('older than');
+  });
+
+  it('warns that the upgrade becomes final if the configuration lacks the hold', async () => {
+    await using site = await lostServer({});
+    const stdout = expect.stringMatching(
+      /has ledger version 14\. Unless a server has `holdUpgrade`.* older than 1\.0\.0\./,
+    );
+    expect(await site.restore()).toMatchObject({ code: 2, stdout });
   });
 
   it('keeps a held upgrade, and names the oldest release', async () => {

@@ -1,4 +1,4 @@
-import type { VerifiedLicenses } from '@lic/core';
+import { ledgerVersions, type VerifiedLicenses } from '@lic/core';
 import { oldestReleaseFor } from '@lic/core/internal';
 import { restoredLedgerVersion } from '@lic/server-app/internal';
 import type { ServerConfig } from '../../config/server-config.ts';
@@ -12,7 +12,7 @@ export interface RestoreRollback {
 }
 
 /**
- * Undefined if the restore keeps the backup's ledger version, and this server holds no upgrade. The data that it
+ * Undefined if the backup has the newest ledger version, and this server holds no upgrade. The data that the restore
  * replaces is gone, so only the administrator knows whether the backup has a newer version than that data had.
  */
 export function rollbackAfterRestore(
@@ -22,12 +22,19 @@ export function rollbackAfterRestore(
 ): RestoreRollback | undefined {
   const backupVersion = ledger.summary().ledgerVersion;
   const version = restoredLedgerVersion(ledger, license);
-  const isRaised = version > backupVersion;
-  if (!isRaised && !holdUpgrade) return undefined;
-  const oldestRelease = oldestReleaseFor(version);
-  const cause = isRaised
-    ? `The restore raises the ledger version from ${backupVersion} to ${version}, even with \`holdUpgrade\`, because the license file has shorter leases than the backup's license.`
-    : `The backup has ledger version ${version}.`;
-  const limit = `After the restore, no server can run a release older than ${oldestRelease}.`;
-  return { isRaised, text: `${cause} ${limit}` };
+  if (version > backupVersion) {
+    const cause = `The restore raises the ledger version from ${backupVersion} to ${version}, even with \`holdUpgrade\`, because the license file has shorter leases than the backup's license.`;
+    return { isRaised: true, text: `${cause} After the restore, ${limitOf(version)}.` };
+  }
+  const found = `The backup has ledger version ${version}.`;
+  if (holdUpgrade) return { isRaised: false, text: `${found} After the restore, ${limitOf(version)}.` };
+  const { max } = ledgerVersions;
+  if (version === max) return undefined;
+  // A rebuilt machine has a new configuration, so the hold is easily lost.
+  const upgrade = `Unless a server has \`holdUpgrade\`, version ${max} is activated once all servers run this release.`;
+  return { isRaised: false, text: `${found} ${upgrade} From then on, ${limitOf(max)}.` };
+}
+
+function limitOf(ledgerVersion: number): string {
+  return `no server can run a release older than ${oldestReleaseFor(ledgerVersion)}`;
 }
