@@ -1,4 +1,4 @@
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileLogStore } from '@lic/consensus';
 import { startLocalCluster, whyNoLocalCluster } from '@lic/consensus-etcd/local-cluster';
@@ -53,6 +53,10 @@ describe('lic serve --check', () => {
   it('fails if a newer release has raised the ledger version', async () => {
     await using site = await configured();
     await expectTooNewAfterUpgrade(site);
+    // The segments may still have the entry that raised the version.
+    const directory = logDirectory((await site.config(1)).data);
+    for (const name of await readdir(directory)) if (name.endsWith('.seg')) await rm(join(directory, name));
+    expect(await check(site), 'only in a snapshot').toMatchObject(tooNew);
   });
 
   it('fails if a newer release has formed the triad, and changes no file', async () => {
