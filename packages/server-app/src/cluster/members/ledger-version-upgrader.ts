@@ -22,6 +22,12 @@ const everyRounds = 20;
 
 type Servers = readonly { readonly id: PeerId }[];
 
+/** The facts of another server, or else for how long it has not answered. */
+interface Answer {
+  readonly facts: ServerFacts | undefined;
+  readonly absentMs: number;
+}
+
 /** The highest ledger version that another server has reported; undefined if it has reported none. */
 type VersionOf = (facts: ServerFacts) => number | undefined;
 const allowedBy: VersionOf = ({ ledgerVersionMax }) => ledgerVersionMax;
@@ -46,9 +52,12 @@ export class LedgerVersionUpgrader extends PeriodicTask {
    * The version for a new triad: the highest that all servers support, even if they hold upgrades. Null if a server
    * does not report its version. Servers that have not answered for `absentMsMax` are left out.
    */
-  supportedByAll(absentMsMax: number): Promise<number | null> {
-    const { servers, links } = this.#parts.roster;
-    return this.#lowestOf([...servers, ...links], supportedBy, absentMsMax);
+  async supportedByAll(absentMsMax: number): Promise<number | null> {
+    const { roster, options } = this.#parts;
+    const answers = await this.#ask([...roster.servers, ...roster.links]);
+    // Without an answer, the triad would start at an old version, and the hold would keep it there.
+    const isHeld = options.holdUpgrade === true || answers.some(({ facts }) => facts?.upgradeHold !== undefined);
+    return this.#lowestOf(answers, supportedBy, isHeld ? 0 : absentMsMax);
   }
 
   /**
@@ -62,27 +71,36 @@ export class LedgerVersionUpgrader extends PeriodicTask {
     await this.#raiseAmong(members);
   }
 
-  async #lowestOf(servers: Servers, versionOf: VersionOf, absentMsMax: number): Promise<number | null> {
-    const { calls, runtime, self, options } = this.#parts;
-    const versionMax = supportedVersion(options);
+  /** Asks the other servers for their facts. */
+  #ask(servers: Servers): Promise<readonly Answer[]> {
+    const { calls, runtime, self, timing } = this.#parts;
     const others = [...new Set(servers.map(({ id }) => id))].filter((id) => id !== self);
-    const answers = await Promise.all(
-      others.map(async (id) => {
+    return Promise.all(
+      others.map(async (id): Promise<Answer> => {
         try {
-          const facts = serverFactsSchema.parse(
-            await calls.call(id, 'status.facts', null, factsTimeoutMs(this.#parts.timing)),
-          );
+          const facts = serverFactsSchema.parse(await calls.call(id, 'status.facts', null, factsTimeoutMs(timing)));
           this.#unresponsiveSinceMs.delete(id);
-          return versionOf(facts) ?? null;
+          return { facts, absentMs: 0 };
         } catch {
           const nowMs = runtime.monotonic();
           const sinceMs = this.#unresponsiveSinceMs.get(id) ?? nowMs;
           this.#unresponsiveSinceMs.set(id, sinceMs);
-          return nowMs - sinceMs >= absentMsMax ? versionMax : null;
+          return { facts: undefined, absentMs: nowMs - sinceMs };
         }
       }),
     );
-    return answers.reduce((least, max) => (least === null || max === null ? null : Math.min(least, max)), versionMax);
+  }
+
+  /** The lowest version of this server and the others. Null if a server that still counts has reported none. */
+  #lowestOf(answers: readonly Answer[], versionOf: VersionOf, absentMsMax: number): number | null {
+    let lowest = supportedVersion(this.#parts.options);
+    for (const { facts, absentMs } of answers) {
+      if (facts === undefined && absentMs >= absentMsMax) continue;
+      const version = facts && versionOf(facts);
+      if (version === undefined) return null;
+      lowest = Math.min(lowest, version);
+    }
+    return lowest;
   }
 
   protected run(): number {
@@ -106,7 +124,7 @@ export class LedgerVersionUpgrader extends PeriodicTask {
 
   async #raiseAmong(servers: Servers): Promise<void> {
     const { absentMsMax, propose, logger } = this.#parts;
-    const ledgerVersion = await this.#lowestOf(servers, allowedBy, absentMsMax);
+    const ledgerVersion = this.#lowestOf(await this.#ask(servers), allowedBy, absentMsMax);
     if (ledgerVersion === null || !this.#mayRaiseTo(ledgerVersion)) return;
     const { reply } = await propose({ kind: 'raiseVersion', ledgerVersion });
     if (reply.kind === 'ok') logger.info('upgraded the ledger version', { ledgerVersion });

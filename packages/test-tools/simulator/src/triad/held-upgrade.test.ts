@@ -154,6 +154,22 @@ it.for(['own', 'shared'] as const)('a new triad starts at the newest version des
   expect(noticesOf(report), 'no newer version is held back').toEqual([]);
 });
 
+it.for([1, 2])(
+  'so does a triad that forms without its third server, if server %i has the hold',
+  { tags: 'slow' },
+  async (holder) => {
+    const cluster = await Cluster.make();
+    const present = [cluster.server(1), cluster.server(2)];
+    cluster.server(holder).holdsUpgrade = true;
+    await start(cluster, ...present);
+    await cluster.run(1_000);
+    const first = cluster.server(1);
+    await (await cluster.link(first)).admin(first.adminToken, { verb: 'form' });
+    await cluster.until('the first entry', () => present.every((server) => versionAt(server) > 0));
+    expect(versionsIn(cluster)).toEqual([newest, newest]);
+  },
+);
+
 describe('the status of a held upgrade', () => {
   it('is in sync, names the holders and the oldest release, and has one informational notice', {
     tags: 'slow',
