@@ -92,7 +92,7 @@ const plantedBugs: readonly PlantedBug[] = [
   },
   {
     name: 'revives the pause of an old outage',
-    edit: ['attempts.ts', 'return isHosted &&', 'return false &&'],
+    edit: ['attempts.ts', '? this.isWithin(attempt, hourMs) &&', '?'],
     scenario: 'hosted seats: ordinary day: a refresh does not revive',
     reason: 'the pause',
   },
