@@ -48,11 +48,10 @@ it.for(between('0.5.0'))(
     expect(await server.sh(seat)).toContain('granted');
     await server.sh(`sudo systemctl stop lic
     sudo -u lic sed -i /holdUpgrade/d /etc/lic/config.yaml
-    sudo apt install -y --allow-downgrades ./old.deb
-    sudo -u lic lic serve -c /etc/lic/config.yaml --check
-    sudo systemctl start lic`);
+    mv lic_1_all.deb new.deb && cp old.deb lic_0_all.deb`);
+    await server.run('rollback');
     expect(await server.sh(seat)).toContain('granted');
-    await server.sh('sudo dpkg -i lic_1_all.deb');
+    await server.sh('rm lic_0_all.deb && mv new.deb lic_1_all.deb && sudo dpkg -i lic_1_all.deb');
     expect(await config()).toBe(configured);
 
     await server.sh('sudo apt remove -y lic');
