@@ -91,7 +91,13 @@ export class ScriptedLink {
   }
 
   /** `licenseHash`: of a license that this client has verified before. `relay`: asks a stand-by to relay requests. */
-  async hello({ licenseHash, relay, receipt, process }: HelloOptions = {}): Promise<Message<'welcome'>> {
+  async hello(options?: HelloOptions): Promise<Message<'welcome'>> {
+    this.sendHello(options);
+    return this.next('welcome');
+  }
+
+  /** Sends the hello without letting time pass. */
+  sendHello({ licenseHash, relay, receipt, process }: HelloOptions = {}): void {
     this.send({
       t: 'hello',
       protocol: { ...protocolVersions },
@@ -102,7 +108,6 @@ export class ScriptedLink {
       receipt,
       process,
     });
-    return this.next('welcome');
   }
 
   /** Waits for the next message of that kind. `from`: the index in `received` at which the search begins. */

@@ -23,6 +23,8 @@ it.each<[number, SiteLossPath[]]>([
   [66, ['an advised repair of a link', 'advice that was out of date']],
   // Both instances count a consumption that is in flight when the link fails.
   [93, ['advice from a lone old server', 'units on the lists of two servers', 'a listed borrow is presented']],
+  // A command connects to a server just as it restarts after its rejoin.
+  [688754396, ['advice with alternatives']],
   [1180, ['both old servers boot on their own', 'an old instance yields', 'advice with alternatives']],
 ])('the advice can be followed with seed %i', async (seed, paths) => {
   const { violation, rarePaths, trace } = await playSiteLoss(generateScenario(seed), 60);

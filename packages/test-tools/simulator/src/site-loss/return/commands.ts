@@ -63,14 +63,16 @@ export class Commands {
 
   /** Sends two rejoins in opposite directions at the same moment. At most one may be accepted. */
   async rejoinBothWays(...steps: readonly [Advised, Advised]): Promise<void> {
-    const { cluster, sites, copies, reached } = this.#parts;
+    const { sites, copies, reached } = this.#parts;
     const prepared = [];
     for (const step of steps) {
       const server = sites.server(step.server);
       if (!server.isUp) return;
       const list = await this.#preview(step);
       if (typeof list === 'string') return;
-      prepared.push({ list, server, link: await cluster.link(server), request: rejoinOf(step) });
+      const link = await this.#connect(server);
+      if (link === undefined) return;
+      prepared.push({ list, server, link, request: rejoinOf(step) });
     }
     await copies.note();
     const sent = await Promise.all(prepared.map(async (one) => ({ list: one.list, call: await send(one) })));
@@ -83,8 +85,18 @@ export class Commands {
   }
 
   async ask(server: ClusterServer, request: AdminRequest): Promise<Outcome> {
-    const link = await this.#parts.cluster.link(server);
-    return this.#answerTo(await send({ server, link, request }));
+    const link = await this.#connect(server);
+    return link && this.#answerTo(await send({ server, link, request }));
+  }
+
+  /** Undefined if the server closes the connection before its welcome. A connection that hangs is a failure. */
+  async #connect(server: ClusterServer): Promise<ScriptedLink | undefined> {
+    const { cluster } = this.#parts;
+    const link = await cluster.link(server, { hello: false });
+    link.sendHello();
+    const isWelcomed = (): boolean => link.received.some(({ t }) => t === 'welcome');
+    await cluster.until('a welcome for the administrator', () => isWelcomed() || link.closed !== undefined);
+    return isWelcomed() ? link : undefined;
   }
 
   async #answerTo({ server, link, request, id }: Call): Promise<Outcome> {
