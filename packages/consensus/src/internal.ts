@@ -1,2 +1,2 @@
 // Code that only lic's own packages use. It may change in any version.
-export { peekLog } from './log/peek-log.ts';
+export { peekLog, peekOwner } from './log/peek-log.ts';

@@ -1,6 +1,6 @@
 // A customer's worst days. Each test types what the commands print, and the `lic setup` line of the first set-up.
 import { once } from 'node:events';
-import { cp, readFile, writeFile } from 'node:fs/promises';
+import { cp, readFile, rename, writeFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { text as bodyOf } from 'node:stream/consumers';
 import { freeBasePort } from '@lic/support/free-ports';
@@ -262,3 +262,32 @@ it.for([
     expect(await pull(6)).toMatchObject({ code: 0 });
   },
 );
+
+it('does not start a restored server beside an old one that has come back', { timeout: timeoutMs }, async () => {
+  const [dead, ...old] = await setUp([1, 2, 3], [1, 2, 3], ready);
+  expect(await ask(1, 'backup', site.at('backup.gz'), ...secret(1))).toMatchObject({ code: 0 });
+  await dead?.stop('SIGKILL');
+  const line = [...setupLine(4, [4, 2, 3]), '--backup', site.at('backup.gz')];
+  const first = start(...line);
+  await first.line(withVendor);
+  for (const one of old) await one.stop('SIGKILL');
+  await accept();
+  await first.line(ready);
+  await first.stop('SIGKILL');
+  // The record is put back to its state before the command finished, as after an interruption.
+  const record = site.at('lic4/setup.json');
+  await writeFile(record, JSON.stringify({ ...JSON.parse(await readFile(record, 'utf8')), isTakingOver: true }));
+
+  for (const machine of [2, 3]) await boot(machine);
+  const second = start(...line);
+  await second.line('Choose which data to keep');
+  expect(await ask(4, 'status')).not.toMatchObject({ code: 0 });
+  await second.stop('SIGINT');
+
+  for (const name of ['log', 'usage']) await rename(site.at(`lic4/data/${name}`), site.at(`restored-${name}`));
+  const third = start(...line);
+  await third.line('The backup was ignored');
+  const admit = (await third.line('license admit')).replace(directory(4), directory(2));
+  expect(await type(`${admit} --yes`)).toMatchObject({ code: 0 });
+  await third.line(ready);
+});

@@ -32,5 +32,10 @@ export async function peekLog(
   for (const { kind, data } of await readEntries(fileSystem, directory, numbers))
     if (kind === 'command') await machine.prepare?.(data);
   await readRecordFile(fileSystem, directory, 'history');
+  return peekOwner(fileSystem, directory);
+}
+
+/** Reads the owner's record without locking the directory. Undefined if it is missing or damaged. */
+export async function peekOwner(fileSystem: FileSystem, directory: string): Promise<Uint8Array | undefined> {
   return (await readRecordFile(fileSystem, directory, 'owner')).record;
 }

@@ -53,6 +53,13 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
         'the lic repair --join command that lic status prints on this machine (it keeps a copy). If none is printed, stop this server,',
         'move the log and usage directories out of its data directory, and rerun this command.',
       ];
+    case 'chooseLedger':
+      return [
+        `This server's data comes from a backup or a recovery, and differs from the data at ${listed(advice.addresses)}.`,
+        'Both would grant the same seats, so this server has not been started. Choose which data to keep:',
+        `  - To keep the data at ${listed(advice.addresses)}, press Ctrl-C, move the log and usage directories out of this server's data directory, and rerun this command.`,
+        `  - To keep this server's data, stop ${listed(advice.addresses)}.`,
+      ];
     case 'admit':
       return [
         advice.keys.length === 1

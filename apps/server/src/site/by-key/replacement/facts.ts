@@ -40,6 +40,8 @@ export interface InstalledServer {
   readonly licenseText: string;
   /** Whether its data directory has a ledger. */
   readonly hasLedger: boolean;
+  /** The triad instance that this server has begun alone, by a restore or a recovery. It may grant seats by itself. */
+  readonly foundedInstance: string | undefined;
   /** A restore has not finished, so its data directory may have a part of a backup. */
   readonly isHalfRestored: boolean;
   /** An earlier `lic setup` has configured it in place of another server, and has not seen it get a vote. */

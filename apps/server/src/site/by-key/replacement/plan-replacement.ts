@@ -1,5 +1,5 @@
 import { endpointOf } from '@lic/core';
-import type { Acceptance, MachineFacts, Sighting, Situation, Survey } from './facts.ts';
+import type { Acceptance, InstalledServer, MachineFacts, Sighting, Situation, Survey } from './facts.ts';
 import { install } from './install-steps.ts';
 import { canContinue, generationOf, keysOf, listsOf, pendingKeys } from './lineage.ts';
 import { planNewLedger } from './plan-new-ledger.ts';
@@ -19,13 +19,6 @@ export function planReplacement(machine: MachineFacts, acceptance: Acceptance, s
   const isFirstSetUp = own === undefined && acceptance.earlier.length === 0 && !machine.hasBackup;
   if (isFirstSetUp || (isCurrent && own?.isReplacing === false)) return [{ kind: 'setUpAsUsual' }];
 
-  if (own?.hasLedger === true) {
-    const { path, address, sighting } = own;
-    if (!isCurrent && own.isRunning) return [advise({ kind: 'stopOwnServer', path, address, isOld: true })];
-    if (isCurrent && !own.isRunning) return [{ kind: 'start', path }];
-    if (sighting?.role === 'voter' && sighting.hasQuorum) return [{ kind: 'finish', path }];
-  }
-
   const situation: Situation = {
     machine,
     acceptance,
@@ -38,8 +31,27 @@ export function planReplacement(machine: MachineFacts, acceptance: Acceptance, s
     ),
     busy: survey.busy,
   };
+  if (own?.hasLedger === true) {
+    const { path, address, sighting } = own;
+    if (!isCurrent && own.isRunning) return [advise({ kind: 'stopOwnServer', path, address, isOld: true })];
+    if (isCurrent && !own.isRunning) return planRestart(situation, own);
+    if (sighting?.role === 'voter' && sighting.hasQuorum) return [{ kind: 'finish', path }];
+  }
+
   const survivor = bestSurvivor(situation);
   return survivor === undefined ? planNewLedger(situation) : planJoin(situation, survivor);
+}
+
+/** Starts a stopped server on its ledger, unless it would grant seats by itself beside the servers of another one. */
+function planRestart(situation: Situation, { path, foundedInstance }: InstalledServer): Step[] {
+  const withLedger = situation.sightings.filter(({ role }) => role !== 'empty');
+  const rivals = withLedger.filter(({ instance }) => instance !== foundedInstance);
+  const grantsAlready = withLedger.some(({ instance, hasQuorum }) => instance === foundedInstance && hasQuorum);
+  if (foundedInstance === undefined || rivals.length === 0 || grantsAlready) return [{ kind: 'start', path }];
+
+  const addresses = rivals.map(({ address }) => address);
+  const canJoinRivals = bestSurvivor({ ...situation, sightings: rivals }) !== undefined;
+  return [advise({ kind: canJoinRivals ? 'chooseLedger' : 'stopOldServers', addresses })];
 }
 
 /** The server whose ledger goes on: one with a quorum, else a voter, and of these the one with the latest file. */

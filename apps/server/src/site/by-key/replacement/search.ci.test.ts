@@ -12,7 +12,8 @@ it('ends each history with one granting triad that can pull', async () => {
   const regressions = [178, 183, 238, 5149, 764719429, 764719494, 764719673];
   expect(await search(regressions, { isOnePeriod: true })).toEqual([]);
   // In 34, a machine waits for over a month after its acceptance. In 35, an admission has an expired file.
-  expect(await search([...seeds(20), 34, 35])).toEqual([]);
+  // In 1419269089, an old server returns between a restore and its start.
+  expect(await search([...seeds(20), 34, 35, 1419269089])).toEqual([]);
 }, 120_000);
 
 it('finds a plan that does not check the vendor', async () => {

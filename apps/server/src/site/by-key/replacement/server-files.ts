@@ -2,8 +2,12 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile, rename, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { nodeFileSystem } from '@lic/consensus';
+import { peekOwner } from '@lic/consensus/internal';
 import { ed25519Scheme, parseLicense, splitLicenses } from '@lic/core';
+import { isLicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import { decodeDirectoryRecord } from '@lic/server-app/internal';
 import { parseDocument } from 'yaml';
 import { logDirectory, usageDirectory } from '../../../config/data-paths.ts';
 import { readServerConfig } from '../../../config/server-config.ts';
@@ -48,6 +52,7 @@ export async function inspectServer({ path, record }: LocalServer): Promise<Inst
     license: licenseIn(licenseText),
     licenseText,
     hasLedger: (sighting !== undefined && sighting.role !== 'empty') || (await hasRecords(config.data)),
+    foundedInstance: await foundedInstance(config.data),
     isHalfRestored: existsSync(restoringPath(config.data)),
     isReplacing: isReplacing(record),
     isRunning: answer !== 'silent',
@@ -65,6 +70,20 @@ async function hasRecords(data: string): Promise<boolean> {
     if (stats?.isFile() === true && stats.size > 0) return true;
   }
   return false;
+}
+
+async function foundedInstance(data: string): Promise<string | undefined> {
+  try {
+    const owner = await peekOwner(nodeFileSystem(), logDirectory(data));
+    if (owner === undefined) return undefined;
+    const { incarnation, formed } = decodeDirectoryRecord(owner);
+    const isAlone = formed?.formation.members.every((member) => member.incarnation === incarnation) === true;
+    return isAlone ? formed?.formation.instance : undefined;
+  } catch (error) {
+    // A server that can't decode its record grants nothing, and says why when it starts.
+    if (isLicError(error)) return undefined;
+    throw error;
+  }
 }
 
 /** Moves the log and the usage record of a stopped server into `former-TIME` in its data directory. */

@@ -202,3 +202,66 @@ it('asks with a new identity key on a copy of a machine', async () => {
   expect(printed).toContainEqual({ kind: 'identity', key: copy.identity.publicKey });
   expect(copy.identity).not.toBe(identity);
 });
+
+/** Machine 4 has restored a backup and stopped, while the old servers were down. Now machine 3 is back with newer data. */
+async function restoredBesideSurvivor(): Promise<{ restored: Host; survivor: Host; setup: ServerReplacement }> {
+  await triadWith(2, 3);
+  const survivor = site.at(address(3))!;
+  const restored = await machine(4, { hasBackup: true });
+  const setup = command(restored, [4, 2, 3]);
+  await round(setup);
+  await vendor.accept(false);
+  for (const n of [2, 3]) site.at(address(n))!.server!.isRunning = false;
+  expect(await round(setup)).toContain('restoreBackup');
+  restored.server!.isRunning = false;
+  survivor.server!.isRunning = true;
+  return { restored, survivor, setup };
+}
+
+it.each([
+  ['has been recovered', true],
+  ['has no quorum', false],
+])('does not start a restored server beside a survivor that %s', async (_, isRecovered) => {
+  const { restored, survivor, setup } = await restoredBesideSurvivor();
+  if (isRecovered) site.recover(survivor);
+  expect(await round(setup)).toEqual(['chooseLedger']);
+  expect(adviceText(printed.at(-1)!, { config: '/srv/config.yaml', dir: '/srv' }).join('\n')).toMatch(
+    /differs from the data at lic3.example.com:7411.*move the log and usage directories/s,
+  );
+
+  restored.server!.ledger = undefined;
+  expect(await round(setup)).toEqual(expect.arrayContaining(['backupUnused', 'admit']));
+});
+
+it('waits for a replaced server to stop before it starts a restored server again', async () => {
+  await triadWith(1);
+  const old = site.at(address(1))!;
+  old.server!.isRunning = false;
+  const restored = await machine(4, { hasBackup: true });
+  const setups = [restored, await machine(5), await machine(6)].map((host) => command(host, [4, 5, 6]));
+  await round(...setups);
+  await vendor.accept(false);
+  expect(await round(setups[0]!)).toContain('restoreBackup');
+  restored.server!.isRunning = false;
+  old.server!.isRunning = true;
+  expect(await round(setups[0]!)).toEqual(['stopOldServers']);
+});
+
+it('starts a restored server again once the survivor has been stopped', async () => {
+  const { survivor, setup } = await restoredBesideSurvivor();
+  await round(setup);
+  survivor.server!.isRunning = false;
+  expect(await round(setup)).toEqual(['start']);
+});
+
+it('starts a restored server again beside the servers that have joined it', async () => {
+  await triadWith();
+  const restored = await machine(4, { hasBackup: true });
+  const setups = [restored, await machine(5), await machine(6)].map((host) => command(host, [4, 5, 6]));
+  await round(...setups);
+  await vendor.accept(false);
+  await round(...setups);
+  expect(site.granting()).toMatchObject([{ voters: { length: 3 } }]);
+  for (const n of [4, 5]) site.at(address(n))!.server!.isRunning = false;
+  expect(await round(command(restored, [4, 5, 6]))).toEqual(['start']);
+});

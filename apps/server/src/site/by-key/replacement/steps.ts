@@ -14,6 +14,8 @@ export type Advice =
   | { readonly kind: 'exchangeStalled'; readonly leaving: string; readonly down: string }
   /** This machine's server has missed a recovery, and has to give up its data. */
   | { readonly kind: 'emptyDataDirectory' }
+  /** This machine's stopped server would grant the same seats as these servers, which have another ledger. */
+  | { readonly kind: 'chooseLedger'; readonly addresses: readonly string[] }
   /** Run `lic license admit` for each key in this order, on one of these servers. */
   | { readonly kind: 'admit'; readonly keys: readonly string[]; readonly on: readonly string[] }
   /** The other servers' configurations still have the address of the replaced server. */

@@ -43,6 +43,8 @@ export class Administrator {
         // The administrator can't tell for long whether the other server comes back, and takes it as lost.
         this.#stop([advice.leaving]);
         return;
+      // Of the two ledgers, this administrator keeps the one that runs.
+      case 'chooseLedger':
       case 'emptyDataDirectory': {
         const { server } = host;
         this.#onEach([host.address], () => {

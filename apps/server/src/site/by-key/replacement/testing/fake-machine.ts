@@ -86,6 +86,7 @@ export class FakeMachine implements Machine {
         license: server.file.license,
         licenseText: server.file.text,
         hasLedger: server.ledger !== undefined,
+        foundedInstance: this.#around.site.foundedInstanceOf(this.#host),
         isHalfRestored: false,
         isReplacing: server.isReplacing,
         isRunning: server.isRunning,
@@ -139,7 +140,8 @@ export class FakeMachine implements Machine {
 
   async restoreBackup(path: string): Promise<void> {
     const server = this.#stoppedServer('restoreBackup', path);
-    server.ledger = { inForce: server.file, voters: [this.#host.identity.publicKey] };
+    const founder = this.#host.identity.publicKey;
+    server.ledger = { inForce: server.file, voters: [founder], founder };
   }
 
   async start(path: string): Promise<void> {
@@ -158,7 +160,7 @@ export class FakeMachine implements Machine {
     const { license: sample } = this.#around.sample;
     const license = { ...sample, vendor: 'globex', servers: [{ rank: 1, name: 'primary', address, key }] };
     const state = { hasLedger: true, isHalfRestored: false, isReplacing: false, isRunning, sighting: undefined };
-    return [{ path: foreignPath, address, license, licenseText: 'globex', ...state }];
+    return [{ path: foreignPath, address, license, licenseText: 'globex', foundedInstance: undefined, ...state }];
   }
 
   #begin(step: string, path: string): void {

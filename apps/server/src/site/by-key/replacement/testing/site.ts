@@ -25,6 +25,8 @@ export function fileOf(text: string): File {
 export interface Ledger {
   inForce: File;
   voters: string[];
+  /** The key of the server that has begun it alone, by a restore or a recovery. */
+  readonly founder?: string;
 }
 
 /** The files and the process of a server. */
@@ -98,9 +100,13 @@ export class Site {
     if (ledger?.voters.includes(key)) role = 'voter';
     else if (ledger !== undefined && keys.includes(key)) role = 'learner';
     const hasQuorum = ledger !== undefined && role !== 'empty' && this.hasQuorum(ledger);
-    if (ledger !== undefined && !this.#instances.has(ledger)) this.#instances.set(ledger, `i${this.#instances.size}`);
-    const instance = (ledger && this.#instances.get(ledger)) ?? null;
+    const instance = ledger === undefined ? null : this.#instanceOf(ledger);
     return { address, key, vendor: license.vendor, role, instance, hasQuorum, inForce: keys, licenseText: text };
+  }
+
+  foundedInstanceOf(host: Host): string | undefined {
+    const ledger = host.server?.ledger;
+    return ledger?.founder === keyOf(host) ? this.#instanceOf(ledger) : undefined;
   }
 
   /** Lets the servers do all that they can do by themselves. */
@@ -118,7 +124,7 @@ export class Site {
     const ledger = host.server?.ledger;
     if (ledger === undefined || !this.holders(ledger).includes(host) || this.hasQuorum(ledger)) return;
     if (this.holders(ledger).some((other) => other !== host && ledger.voters.includes(keyOf(other)))) return;
-    const recovered = { inForce: ledger.inForce, voters: [keyOf(host)] };
+    const recovered = { inForce: ledger.inForce, voters: [keyOf(host)], founder: keyOf(host) };
     // Running servers with an older copy are resynced.
     for (const { server } of this.holders(ledger)) if (server !== undefined) server.ledger = recovered;
   }
@@ -139,6 +145,12 @@ export class Site {
     if (leaving.length > 1 || (isUnfinished && leaving.some((key) => voters.includes(key))))
       throw new Violation('The ledger refuses the file of an admission with ONE_SERVER_AT_A_TIME.');
     ledger.inForce = file;
+  }
+
+  #instanceOf(ledger: Ledger): string {
+    const instance = this.#instances.get(ledger) ?? `i${this.#instances.size}`;
+    this.#instances.set(ledger, instance);
+    return instance;
   }
 
   #running(): Host[] {
