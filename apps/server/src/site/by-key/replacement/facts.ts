@@ -30,6 +30,13 @@ export interface Survey {
   readonly busy: readonly string[];
 }
 
+/** The triad instance that a data directory belongs to. */
+export interface StoredInstance {
+  readonly id: string;
+  /** This server has begun it alone, by a restore or a recovery, so it may grant seats by itself. */
+  readonly isFounder: boolean;
+}
+
 /** A server that is configured on this machine. */
 export interface InstalledServer {
   /** The path of its configuration. */
@@ -40,8 +47,7 @@ export interface InstalledServer {
   readonly licenseText: string;
   /** Whether its data directory has a ledger. */
   readonly hasLedger: boolean;
-  /** The triad instance that this server has begun alone, by a restore or a recovery. It may grant seats by itself. */
-  readonly foundedInstance: string | undefined;
+  readonly storedInstance: StoredInstance | undefined;
   /** A restore has not finished, so its data directory may have a part of a backup. */
   readonly isHalfRestored: boolean;
   /** An earlier `lic setup` has configured it in place of another server, and has not seen it get a vote. */

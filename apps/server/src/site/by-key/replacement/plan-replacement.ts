@@ -42,12 +42,14 @@ export function planReplacement(machine: MachineFacts, acceptance: Acceptance, s
   return survivor === undefined ? planNewLedger(situation) : planJoin(situation, survivor);
 }
 
-/** Starts a stopped server on its ledger, unless it would grant seats by itself beside the servers of another one. */
-function planRestart(situation: Situation, { path, foundedInstance }: InstalledServer): Step[] {
+/** Starts a stopped server on its ledger, unless that could give its instance a quorum beside another instance. */
+function planRestart(situation: Situation, { path, storedInstance }: InstalledServer): Step[] {
   const withLedger = situation.sightings.filter(({ role }) => role !== 'empty');
-  const rivals = withLedger.filter(({ instance }) => instance !== foundedInstance);
-  const grantsAlready = withLedger.some(({ instance, hasQuorum }) => instance === foundedInstance && hasQuorum);
-  if (foundedInstance === undefined || rivals.length === 0 || grantsAlready) return [{ kind: 'start', path }];
+  const peers = withLedger.filter(({ instance }) => instance === storedInstance?.id);
+  const rivals = withLedger.filter((one) => !peers.includes(one));
+  const mayCompleteQuorum = storedInstance?.isFounder === true || peers.some(({ role }) => role === 'voter');
+  const hasQuorumAlready = peers.some(({ hasQuorum }) => hasQuorum);
+  if (rivals.length === 0 || !mayCompleteQuorum || hasQuorumAlready) return [{ kind: 'start', path }];
 
   const addresses = rivals.map(({ address }) => address);
   const canJoinRivals = bestSurvivor({ ...situation, sightings: rivals }) !== undefined;

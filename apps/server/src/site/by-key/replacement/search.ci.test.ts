@@ -13,7 +13,8 @@ it('ends each history with one granting triad that can pull', async () => {
   expect(await search(regressions, { isOnePeriod: true })).toEqual([]);
   // In 34, a machine waits for over a month after its acceptance. In 35, an admission has an expired file.
   // In 1419269089, an old server returns between a restore and its start.
-  expect(await search([...seeds(20), 34, 35, 1419269089])).toEqual([]);
+  // In 603553463, two stopped servers are set up again after the third was recovered.
+  expect(await search([...seeds(20), 34, 35, 1419269089, 603553463])).toEqual([]);
 }, 120_000);
 
 it('finds a plan that does not check the vendor', async () => {

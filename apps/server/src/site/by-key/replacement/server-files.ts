@@ -18,7 +18,7 @@ import { readLicenses } from '../../../keys/license-input.ts';
 import { plain, print } from '../../../output/print.ts';
 import { localAddress } from '../../setup/server-addresses.ts';
 import { isReplacing, type LocalServer } from '../local-site.ts';
-import type { InstalledServer } from './facts.ts';
+import type { InstalledServer, StoredInstance } from './facts.ts';
 import { restoringPath } from './given-backup.ts';
 import { isBoundElsewhere } from './plan-request.ts';
 import { answerAt } from './survey.ts';
@@ -52,7 +52,7 @@ export async function inspectServer({ path, record }: LocalServer): Promise<Inst
     license: licenseIn(licenseText),
     licenseText,
     hasLedger: (sighting !== undefined && sighting.role !== 'empty') || (await hasRecords(config.data)),
-    foundedInstance: await foundedInstance(config.data),
+    storedInstance: await readInstance(config.data),
     isHalfRestored: existsSync(restoringPath(config.data)),
     isReplacing: isReplacing(record),
     isRunning: answer !== 'silent',
@@ -72,13 +72,14 @@ async function hasRecords(data: string): Promise<boolean> {
   return false;
 }
 
-async function foundedInstance(data: string): Promise<string | undefined> {
+async function readInstance(data: string): Promise<StoredInstance | undefined> {
   try {
     const owner = await peekOwner(nodeFileSystem(), logDirectory(data));
     if (owner === undefined) return undefined;
     const { incarnation, formed } = decodeDirectoryRecord(owner);
-    const isAlone = formed?.formation.members.every((member) => member.incarnation === incarnation) === true;
-    return isAlone ? formed?.formation.instance : undefined;
+    if (formed === undefined) return undefined;
+    const { instance, members } = formed.formation;
+    return { id: instance, isFounder: members.every((member) => member.incarnation === incarnation) };
   } catch (error) {
     // A server that can't decode its record grants nothing, and says why when it starts.
     if (isLicError(error)) return undefined;

@@ -254,6 +254,18 @@ it('starts a restored server again once the survivor has been stopped', async ()
   expect(await round(setup)).toEqual(['start']);
 });
 
+it('starts only one of two servers that have missed a recovery', async () => {
+  await triadWith();
+  const hosts = [await machine(4), await machine(5), await machine(6)];
+  const setups = hosts.map((host) => command(host, [4, 5, 6]));
+  await round(...setups);
+  await vendor.accept(false);
+  await round(...setups);
+  for (const { server } of hosts.slice(0, 2)) server!.isRunning = false;
+  site.recover(hosts[2]!);
+  expect(await round(setups[0]!, setups[1]!)).toEqual(['start', 'chooseLedger']);
+});
+
 it('starts a restored server again beside the servers that have joined it', async () => {
   await triadWith();
   const restored = await machine(4, { hasBackup: true });

@@ -86,7 +86,7 @@ export class FakeMachine implements Machine {
         license: server.file.license,
         licenseText: server.file.text,
         hasLedger: server.ledger !== undefined,
-        foundedInstance: this.#around.site.foundedInstanceOf(this.#host),
+        storedInstance: this.#around.site.storedInstanceOf(this.#host),
         isHalfRestored: false,
         isReplacing: server.isReplacing,
         isRunning: server.isRunning,
@@ -160,7 +160,7 @@ export class FakeMachine implements Machine {
     const { license: sample } = this.#around.sample;
     const license = { ...sample, vendor: 'globex', servers: [{ rank: 1, name: 'primary', address, key }] };
     const state = { hasLedger: true, isHalfRestored: false, isReplacing: false, isRunning, sighting: undefined };
-    return [{ path: foreignPath, address, license, licenseText: 'globex', foundedInstance: undefined, ...state }];
+    return [{ path: foreignPath, address, license, licenseText: 'globex', storedInstance: undefined, ...state }];
   }
 
   #begin(step: string, path: string): void {

@@ -1,7 +1,7 @@
 // A model of a customer's servers. Its ledgers have only members, and follow the guarantees M1 Forming, M4 Members
 // and M5 Recovery.
 import { addLicenses, ed25519Scheme, type License, licenseEndMs, parseLicense, splitLicenses } from '@lic/core';
-import type { Sighting } from '../facts.ts';
+import type { Sighting, StoredInstance } from '../facts.ts';
 import { keysOf } from '../lineage.ts';
 
 /** A license file. */
@@ -104,9 +104,9 @@ export class Site {
     return { address, key, vendor: license.vendor, role, instance, hasQuorum, inForce: keys, licenseText: text };
   }
 
-  foundedInstanceOf(host: Host): string | undefined {
+  storedInstanceOf(host: Host): StoredInstance | undefined {
     const ledger = host.server?.ledger;
-    return ledger?.founder === keyOf(host) ? this.#instanceOf(ledger) : undefined;
+    return ledger && { id: this.#instanceOf(ledger), isFounder: ledger.founder === keyOf(host) };
   }
 
   /** Lets the servers do all that they can do by themselves. */
