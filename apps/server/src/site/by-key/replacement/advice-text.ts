@@ -11,6 +11,7 @@ import { firstService, managedServiceOf, serviceOf } from '../../../system/servi
 import { services } from '../../../system/services/this-system.ts';
 import { quoted } from '../../../system/shell-words.ts';
 import { addressServers } from '../../setup/server-addresses.ts';
+import { startCommand } from '../../setup/start-command.ts';
 import { vendorKeyPath } from '../local-site.ts';
 import type { OwnRank } from '../own-rank.ts';
 import type { Advice } from './steps.ts';
@@ -58,7 +59,12 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
         `After a restore or a recovery, this server's data differs from the data at ${listed(advice.addresses)}.`,
         'Both would grant the same seats, so this server has not been started. Choose which data to keep:',
         `  - To keep the data at ${listed(advice.addresses)}, press Ctrl-C, move the log and usage directories out of this server's data directory, and rerun this command.`,
-        `  - To keep this server's data, stop ${listed(advice.addresses)}.`,
+        `  - To keep this server's data, stop ${listed(advice.addresses)}. Before you start a stopped server again, move the log and usage directories out of its data directory.`,
+      ];
+    case 'waitingForAnswer':
+      return [
+        `Waiting for ${listed(advice.addresses)} to respond, because a server with different data may be running there.`,
+        `If you know that none is, start this server yourself: ${startCommand(advice.path)}`,
       ];
     case 'admit':
       return [

@@ -49,8 +49,12 @@ function planRestart(situation: Situation, { path, storedInstance }: InstalledSe
   const rivals = withLedger.filter((one) => !peers.includes(one));
   const mayCompleteQuorum = storedInstance?.isFounder === true || peers.some(({ role }) => role === 'voter');
   const hasQuorumAlready = peers.some(({ hasQuorum }) => hasQuorum);
-  if (rivals.length === 0 || !mayCompleteQuorum || hasQuorumAlready) return [{ kind: 'start', path }];
+  if (!mayCompleteQuorum || hasQuorumAlready) return [{ kind: 'start', path }];
 
+  if (rivals.length === 0) {
+    const busy = situation.busy.filter((address) => address !== addressOf(situation.key, situation.acceptance));
+    return [busy.length > 0 ? advise({ kind: 'waitingForAnswer', addresses: busy, path }) : { kind: 'start', path }];
+  }
   const addresses = rivals.map(({ address }) => address);
   const canJoinRivals = bestSurvivor({ ...situation, sightings: rivals }) !== undefined;
   return [advise({ kind: canJoinRivals ? 'chooseLedger' : 'stopOldServers', addresses })];

@@ -5,7 +5,6 @@ import { basename, dirname, join } from 'node:path';
 import { nodeFileSystem } from '@lic/consensus';
 import { peekOwner } from '@lic/consensus/internal';
 import { ed25519Scheme, parseLicense, splitLicenses } from '@lic/core';
-import { isLicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { decodeDirectoryRecord } from '@lic/server-app/internal';
 import { parseDocument } from 'yaml';
@@ -80,10 +79,9 @@ async function readInstance(data: string): Promise<StoredInstance | undefined> {
     if (formed === undefined) return undefined;
     const { instance, members } = formed.formation;
     return { id: instance, isFounder: members.every((member) => member.incarnation === incarnation) };
-  } catch (error) {
-    // A server that can't decode its record grants nothing, and says why when it starts.
-    if (isLicError(error)) return undefined;
-    throw error;
+  } catch {
+    // A server that can't read its record grants nothing, and says why when it starts.
+    return undefined;
   }
 }
 

@@ -4,7 +4,7 @@ import { AnswerDelay } from '@lic/testkit/internal';
 import type { ServerAnswer } from '@lic/vendor';
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { adviceText } from './advice-text.ts';
-import type { MachineFacts } from './facts.ts';
+import type { MachineFacts, Survey } from './facts.ts';
 import { ServerReplacement, type ServerWish } from './server-replacement.ts';
 import type { Advice } from './steps.ts';
 import { FakeMachine } from './testing/fake-machine.ts';
@@ -226,7 +226,7 @@ it.each([
   if (isRecovered) site.recover(survivor);
   expect(await round(setup)).toEqual(['chooseLedger']);
   expect(adviceText(printed.at(-1)!, { config: '/srv/config.yaml', dir: '/srv' }).join('\n')).toMatch(
-    /differs from the data at lic3.example.com:7411.*move the log and usage directories/s,
+    /differs from the data at lic3.example.com:7411.*move the log.*rerun this command.*stop lic3.*move the log/s,
   );
 
   restored.server!.ledger = undefined;
@@ -245,6 +245,19 @@ it('waits for a replaced server to stop before it starts a restored server again
   restored.server!.isRunning = false;
   old.server!.isRunning = true;
   expect(await round(setups[0]!)).toEqual(['stopOldServers']);
+});
+
+it('does not start a restored server while the survivor is too busy to answer', async () => {
+  class BesideBusyServer extends FakeMachine {
+    override async survey(): Promise<Survey> {
+      return { sightings: [], busy: [address(3), address(4)] };
+    }
+  }
+  const { restored } = await restoredBesideSurvivor();
+  expect(await round(command(restored, [4, 2, 3], BesideBusyServer))).toEqual(['waitingForAnswer']);
+  expect(adviceText(printed.at(-1)!, { config: '/srv/config.yaml', dir: '/srv' }).join('\n')).toMatch(
+    /^Waiting for lic3.example.com:7411 to respond.* serve -c acme.config.yaml$/s,
+  );
 });
 
 it('starts a restored server again once the survivor has been stopped', async () => {

@@ -16,6 +16,8 @@ export type Advice =
   | { readonly kind: 'emptyDataDirectory' }
   /** This machine's stopped server would grant the same seats as these servers, which have another ledger. */
   | { readonly kind: 'chooseLedger'; readonly addresses: readonly string[] }
+  /** These addresses accept connections but don't answer, so a server with another ledger may be running there. */
+  | { readonly kind: 'waitingForAnswer'; readonly addresses: readonly string[]; readonly path: string }
   /** Run `lic license admit` for each key in this order, on one of these servers. */
   | { readonly kind: 'admit'; readonly keys: readonly string[]; readonly on: readonly string[] }
   /** The other servers' configurations still have the address of the replaced server. */

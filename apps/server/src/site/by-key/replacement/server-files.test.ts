@@ -1,0 +1,13 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import { expect, it } from 'vitest';
+import { compare, InProcessTriad } from '../../../testing/in-process-triad.ts';
+import { localServers } from '../local-site.ts';
+import { inspectServer } from './server-files.ts';
+
+it("inspects a server whose directory record can't be read", { tags: 'slow' }, async () => {
+  await using site = await InProcessTriad.configured([compare], {}, { isSingle: true });
+  await mkdir(site.at(1, 'data'), { recursive: true });
+  await writeFile(site.at(1, 'data/log'), 'not a directory');
+  const [local] = await localServers(site.at(1, 'config.yaml'));
+  expect(await inspectServer(local!)).toMatchObject({ hasLedger: false, storedInstance: undefined });
+});
