@@ -59,7 +59,7 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
         `After a restore or a recovery, this server's data differs from the data at ${listed(advice.addresses)}.`,
         'Both would grant the same seats, so this server has not been started. Choose which data to keep:',
         `  - To keep the data at ${listed(advice.addresses)}, press Ctrl-C, move the log and usage directories out of this server's data directory, and rerun this command.`,
-        `  - To keep this server's data, stop ${listed(advice.addresses)}. Before you start a stopped server again, move the log and usage directories out of its data directory.`,
+        `  - To keep this server's data, stop ${listed(advice.addresses)}. Before you restart a server that you stop now, move the log and usage directories out of its data directory.`,
       ];
     case 'waitingForAnswer':
       return [

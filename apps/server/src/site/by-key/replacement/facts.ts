@@ -33,7 +33,7 @@ export interface Survey {
 /** The triad instance that a data directory belongs to. */
 export interface StoredInstance {
   readonly id: string;
-  /** This server has begun it alone, by a restore or a recovery, so it may grant seats by itself. */
+  /** A restore or a recovery on this server created the instance, so this server may be its only voter. */
   readonly isFounder: boolean;
 }
 

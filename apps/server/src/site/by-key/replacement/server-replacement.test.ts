@@ -290,3 +290,17 @@ it('starts a restored server again beside the servers that have joined it', asyn
   for (const n of [4, 5]) site.at(address(n))!.server!.isRunning = false;
   expect(await round(command(restored, [4, 5, 6]))).toEqual(['start']);
 });
+
+it('starts a server whose triad already has a quorum, even if an old server is running', async () => {
+  await triadWith(1);
+  const old = site.at(address(1))!;
+  old.server!.isRunning = false;
+  const hosts = [await machine(4), await machine(5), await machine(6)];
+  const setups = hosts.map((host) => command(host, [4, 5, 6]));
+  await round(...setups);
+  await vendor.accept(false);
+  await round(...setups);
+  hosts[0]!.server!.isRunning = false;
+  old.server!.isRunning = true;
+  expect(await round(setups[0]!)).toEqual(['start']);
+});

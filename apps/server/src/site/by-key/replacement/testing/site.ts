@@ -25,7 +25,7 @@ export function fileOf(text: string): File {
 export interface Ledger {
   inForce: File;
   voters: string[];
-  /** The key of the server that has begun it alone, by a restore or a recovery. */
+  /** The key of the server on which a restore or a recovery created this ledger. */
   readonly founder?: string;
 }
 
