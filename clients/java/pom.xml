@@ -6,7 +6,7 @@
 
   <groupId>lic</groupId>
   <artifactId>lic-client</artifactId>
-  <version>1.0.0</version>
+  <version>1.1.0</version>
 
   <name>lic-client</name>
   <description>Floating-license client for lic license servers, with failover, trials and license keys.</description>

@@ -18,7 +18,7 @@
 #include <stdint.h>
 
 /** The version of this header. lic_version() returns that of the library. */
-#define LIC_VERSION "1.0.0"
+#define LIC_VERSION "1.1.0"
 
 /** The size of an array that holds any host id. */
 #define LIC_HOST_ID_SIZE 256

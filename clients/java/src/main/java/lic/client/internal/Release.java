@@ -3,7 +3,7 @@ package lic.client.internal;
 /** The version of this library. {@code npm run bump} writes it. */
 public final class Release {
   /** As in pom.xml. */
-  public static final String VERSION = "1.0.0";
+  public static final String VERSION = "1.1.0";
 
   private Release() {}
 }
