@@ -1,4 +1,4 @@
-/** A commit that counts as released: programs written against it and the data that it stored must keep working. */
+/** A commit that counts as released: the data that it stored must keep opening. */
 export interface Release {
   /** As in docs/reference/versions.md. */
   readonly version: string;
@@ -6,6 +6,13 @@ export interface Release {
   /** The highest version of the ledger's rules that its servers know. */
   readonly ledgerVersion: number;
 }
+
+/** The only release whose programs must keep working. */
+export const previousRelease: Release = {
+  version: '1.1.0',
+  commit: 'a1e93e1ef18335fcadd8d2bc35fc6c0a39c52499',
+  ledgerVersion: 15,
+};
 
 /** The oldest first. */
 export const releases: readonly Release[] = [
@@ -20,6 +27,7 @@ export const releases: readonly Release[] = [
   { version: '0.8.0', commit: '6a4e7c1c21366b5745d855674faaf82f3853713e', ledgerVersion: 13 },
   { version: '0.9.0', commit: 'c90dc8646d4ddadf959820d460594e7d56679d58', ledgerVersion: 14 },
   { version: '1.0.0', commit: 'a98d24ddabb185db0919ef133ec0250ba7f0c049', ledgerVersion: 15 },
+  previousRelease,
 ];
 
 /**
