@@ -1,6 +1,5 @@
 import {
   browserPackages,
-  deprecatedAliases,
   importOrder,
   mayImport,
   testFile,
@@ -107,7 +106,7 @@ export default {
       name: 'contracts-import-nothing',
       comment: 'The contracts import no workspace package, third-party package or built-in module.',
       severity: 'error',
-      from: { path: '^packages/interfaces/src/', pathNot: [testFile, `^${deprecatedAliases}$`] },
+      from: { path: '^packages/interfaces/src/', pathNot: testFile },
       to: { pathNot: '^packages/interfaces/src/' },
     },
     {

@@ -871,10 +871,6 @@ importers:
     publishDirectory: .staged
 
   packages/interfaces:
-    dependencies:
-      '@lic/overload':
-        specifier: workspace:*
-        version: link:../shared/overload
     devDependencies:
       fast-check:
         specifier: 'catalog:'

@@ -20,7 +20,7 @@ export default {
       'crypto/web': '../core/src/crypto/web.ts',
     },
     platform: 'neutral',
-    noExternal: [/^@lic\/(core|core\/internal|protocol|runtime\/internal\/async)$/, /^zod/, /^#compile$/],
+    noExternal: [/^@lic\/((core|protocol)(\/internal)?|runtime\/internal\/async)$/, /^zod/, /^#compile$/],
   }),
   esbuildPlugins: [smallSchemas(root), narrowIndex(root), fewChunks, checkedSchemas(root)],
 };

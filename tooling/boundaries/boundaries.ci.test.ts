@@ -14,7 +14,6 @@ const files: Record<string, readonly [source: string, ...rules: string[]]> = {
     'browser-packages-without-node',
   ],
   'packages/shared/overload/src/index.ts': ['export {};'],
-  'packages/interfaces/src/deprecated/overload.ts': ["import '@lic/overload';"],
   'packages/interfaces/src/queue.ts': ["import '@lic/overload';", 'contracts-import-nothing'],
   'packages/core/src/index.ts': ["import '@lic/interfaces';"],
   'packages/core/src/talks.ts': ["import '@lic/protocol';", 'core-imports'],

@@ -7,8 +7,7 @@
 export const mayImport = {
   'packages/shared/overload': [],
   'packages/shared/metrics': [],
-  // Only for its deprecated aliases: see `deprecatedAliases`.
-  'packages/interfaces': ['packages/shared/overload'],
+  'packages/interfaces': [],
   'packages/shared/runtime': ['packages/interfaces'],
   'packages/core': ['packages/interfaces'],
   'packages/consensus': ['packages/interfaces', 'packages/shared/replication', 'packages/shared/runtime'],
@@ -283,9 +282,6 @@ export const importOrder = {
   ],
   'packages/server-app/src/lifecycle': [['log-backend', 'routing'], 'composition'],
 };
-
-/** The only file of the contracts that may import something: the names that 0.1.0 exported from them. */
-export const deprecatedAliases = 'packages/interfaces/src/deprecated/overload.ts';
 
 /** Tests may also import the compliance suites, the real runtime and the labs' test support. */
 export const testsMayImport = ['packages/test-tools/testkit', 'packages/shared/runtime', 'labs/support'];

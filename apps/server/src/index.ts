@@ -7,7 +7,7 @@
 import { launch } from '@lic/server/bin/launch.js';
 import type { PlugIns } from './system/plug-ins.ts';
 
-export type { EngineFactory, PlugIns } from './system/plug-ins.ts';
+export type { EngineFactory } from './system/plug-ins.ts';
 
 /**
  * Runs the whole `lic` command as this process, with these plug-ins beside the built-in ones. It reads `process.argv`,

@@ -15,11 +15,6 @@ class LicenseError(Exception):
         self.message = message
         self.details: Mapping[str, Any] = details or {}
 
-    @property
-    def facts(self) -> Mapping[str, Any]:
-        """Deprecated: use `details`."""
-        return self.details
-
     def __str__(self) -> str:
         return f"{self.message} ({self.code})"
 

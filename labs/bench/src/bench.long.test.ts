@@ -1,4 +1,4 @@
-import { whyNoLocalCluster } from '@lic/consensus-etcd/local-cluster';
+import { whyNoLocalCluster } from '@lic/consensus-etcd/internal';
 import { whyNoHostingCluster } from '@lic/support/hosting-cluster';
 import { RunningProcess } from '@lic/support/lic-process';
 import { labProgram } from '@lic/support/repository';

@@ -1,4 +1,4 @@
-import { hourMs } from '@lic/interfaces';
+import { hourMs } from '@lic/interfaces/internal';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterAll, beforeAll } from 'vitest';
 import { releasedClients } from './clients/released.ts';

@@ -1,5 +1,5 @@
 import type { AdminRequest } from '@lic/protocol';
-import { grantPageSchema, queuePageSchema, usageSchema } from '@lic/protocol/api';
+import { grantPageSchema, queuePageSchema, usageSchema } from '@lic/protocol/internal/api';
 import { askAdmin } from '@lic/server/src/remote/requests.ts';
 import { resolveAccess, resolveServers } from '@lic/server/src/remote/server-list.ts';
 import { runLic } from '@lic/support/run-lic';

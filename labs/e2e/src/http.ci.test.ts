@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { adminKeyOf } from '@lic/core';
+import { adminKeyOf } from '@lic/core/internal';
 import { askHttp, type HttpRequest, listenTo } from '@lic/support/http-client';
 import { LicProcess } from '@lic/support/lic-process';
 import { TriadUnderTest } from '@lic/support/triad-under-test';

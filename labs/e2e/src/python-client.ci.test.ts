@@ -1,6 +1,7 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
-import { canonicalize, ed25519Scheme, licenseSchema, rsaPssScheme } from '@lic/core';
+import { canonicalize, ed25519Scheme, rsaPssScheme } from '@lic/core';
+import { licenseSchema } from '@lic/core/internal';
 import { spawnSync } from '@lic/support/children';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

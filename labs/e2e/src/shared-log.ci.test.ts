@@ -1,5 +1,6 @@
 import { type Client, createClient, isDenialError } from '@lic/client';
-import { type LocalCluster, startLocalCluster, whyNoLocalCluster } from '@lic/consensus-etcd/local-cluster';
+import { whyNoLocalCluster } from '@lic/consensus-etcd/internal';
+import { type LocalCluster, startLocalCluster } from '@lic/consensus-etcd/local-cluster';
 import { errorCode } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { runLic } from '@lic/support/run-lic';

@@ -1,7 +1,9 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { type Client, createClient } from '@lic/client';
-import { type Statement, statementSchema } from '@lic/core';
-import { type StatusReport, statusReportSchema } from '@lic/protocol';
+import type { Statement } from '@lic/core';
+import { statementSchema } from '@lic/core/internal';
+import type { StatusReport } from '@lic/protocol';
+import { statusReportSchema } from '@lic/protocol/internal';
 import { until } from '@lic/support/waiting';
 import { tls } from '@lic/transport-tcp';
 import { expect, it } from 'vitest';

@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { minuteMs } from '@lic/interfaces';
+import { minuteMs } from '@lic/interfaces/internal';
 import { type FaultKind, faultKinds } from './nemesis/plan.ts';
 
 /** The options of the command line. */

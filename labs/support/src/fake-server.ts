@@ -1,25 +1,21 @@
 import {
   ed25519Scheme,
-  encodeBase64url,
   type LicenseFeature,
   licenseHash,
-  licenseSetHash,
   parseLicense,
-  signBorrowToken,
   signLicense,
   splitLicenses,
   type Terms,
 } from '@lic/core';
+import { encodeBase64url, licenseSetHash, signBorrowToken } from '@lic/core/internal';
+import { type ClientMessage, decodeClientMessage, type StatusReport } from '@lic/protocol';
 import {
   type BorrowMessage,
   type CheckoutMessage,
-  type ClientMessage,
-  decodeClientMessage,
   type ServerMessage,
-  type StatusReport,
   type WireGrant,
   welcomeText,
-} from '@lic/protocol';
+} from '@lic/protocol/internal';
 
 /** Signs the licenses of all fake servers. */
 export const vendor = await ed25519Scheme.generate();

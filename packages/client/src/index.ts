@@ -9,7 +9,6 @@
  *
  * @packageDocumentation
  */
-import type { FeatureRequest } from './options/options.ts';
 
 export type { HostFacts, SeatsTaken } from '@lic/core';
 export { openLicense } from '#open-license';
@@ -43,10 +42,3 @@ export type {
 export type { LicenseStore, Machine } from './standalone/license-store.ts';
 export type { Seats } from './standalone/local-calls.ts';
 export type { OpenLicense, OpenLicenseOptions } from './standalone/open-license.ts';
-
-/**
- * The former name of {@link FeatureRequest}.
- *
- * @deprecated Use {@link FeatureRequest}.
- */
-export type FeatureWish = FeatureRequest;

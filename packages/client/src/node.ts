@@ -7,11 +7,8 @@
  * @packageDocumentation
  */
 
-import { postToVendor as post } from './node/activation/post-to-vendor.ts';
-import { checkedVendorUrl as checked } from './node/activation/vendor-request.ts';
-
 export type { HostFacts, SeatsTaken } from '@lic/core';
-export { serversVariable } from '@lic/protocol';
+export { serversVariable } from '@lic/protocol/internal';
 export { type ActivateLicenseOptions, activateLicense } from './node/activation/activate-license.ts';
 export type { Activation, ActivationCalls } from './node/activation/activation.ts';
 export type { VendorProxy, VendorRequest } from './node/activation/vendor-request.ts';
@@ -24,17 +21,3 @@ export { type ActivatingClient, createClient, type NodeClient } from './node/sou
 export type { NodeClientOptions, SourceOptions } from './node/sources/node-options.ts';
 export { parseSetting, type Setting } from './node/sources/setting.ts';
 export { thisMachine } from './node/this-machine.ts';
-
-/**
- * Posts JSON to the vendor's service, and resolves to the text of an answer with status 200.
- *
- * @deprecated Only the `lic` command needs it. Products call `activateLicense`, or the client's `activate`.
- */
-export const postToVendor: typeof post = post;
-
-/**
- * Validates the URL of a vendor's service, and returns it without trailing slashes.
- *
- * @deprecated Only the `lic` command needs it. The client validates the URLs in its options itself.
- */
-export const checkedVendorUrl: typeof checked = checked;

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { endReasonSchema } from '@lic/protocol';
+import { endReasonSchema } from '@lic/protocol/internal';
 import { expect, test } from 'vitest';
 import { createClient } from './client.ts';
 import { serveTriad } from './testing/served-triad.ts';

@@ -1,7 +1,13 @@
 // Code that only lic's own packages use. It may change in any version.
 
+export { type BorrowTokenFields, borrowTimeMs, signBorrowToken, verifyBorrowToken } from './borrow/borrow-token.ts';
+export { isSameHostName } from './borrow/host-name.ts';
 export { claimAt, nameIn, whyNoRole } from './credentials/claims.ts';
 export { pastedSecret } from './credentials/pasted-secret.ts';
+export { adminKeyOf } from './crypto/admin-key.ts';
+export { decodeBase64url, encodeBase64url } from './crypto/base64.ts';
+export { schemeForPrivateKey } from './crypto/signature.ts';
+export { readVendorKeys } from './crypto/vendor-keys.ts';
 export { type Access, accessProofOf, type ProofBinding } from './hosting/access-proof.ts';
 export { type HostedAdmins, hostedAdminsSchema, isPresentAdmin } from './hosting/hosted-admins.ts';
 export { administrationAgent, hostedClientsMax } from './hosting/hosted-clients.ts';
@@ -36,24 +42,133 @@ export {
   personalSecretOf,
   publicKeyOfAccessId,
 } from './hosting/personal-key.ts';
-export { storedExplanation } from './ledger/contract/denial-wording.ts';
-export { frozenWaitVersion, oldestReleaseFor } from './ledger/contract/ledger-versions.ts';
+export { policyVersionProblem } from './ledger/apply/policy-command.ts';
+export { decodeCommand, encodeCommand } from './ledger/commands/command-codec.ts';
+export type {
+  ActCommand,
+  BorrowCommand,
+  CheckinCommand,
+  ConsumeCommand,
+  GoodbyeCommand,
+  MembersCommand,
+  SessionRequest,
+} from './ledger/commands/commands.ts';
+export { isActionFields } from './ledger/commands/field-checks.ts';
+export {
+  adminNamePattern,
+  adminRoles,
+  hasPermission,
+  mayActAs,
+  type Permission,
+} from './ledger/contract/admin-roles.ts';
+export { denialCodes } from './ledger/contract/denial-codes.ts';
+export { storedExplanation, wordedDenial } from './ledger/contract/denial-wording.ts';
+export { endReasons } from './ledger/contract/end-reasons.ts';
+export {
+  acknowledgementsVersion,
+  actionFieldsVersion,
+  administratorsVersion,
+  bookingsVersion,
+  directoryVersion,
+  firstBackupVersion,
+  frozenWaitVersion,
+  incidentsVersion,
+  leaseExtensionVersion,
+  ledgerVersions,
+  movedSeatsVersion,
+  oldestReleaseFor,
+  personalKeysVersion,
+  recoverVersion,
+  signInsVersion,
+  termsVersion,
+} from './ledger/contract/ledger-versions.ts';
 export { blamesQueue, refusalError, wordedRefusal, wordedText } from './ledger/contract/legacy-wording.ts';
-export type { SeatsAtEnd, SurplusView } from './ledger/contract/views.ts';
+export { ledgerLimits } from './ledger/contract/limits.ts';
+export { licenseKeyCredential } from './ledger/contract/personal-keys.ts';
+export type { DirectoryGroupView, SeatsAtEnd, SurplusView } from './ledger/contract/views.ts';
+export { createLedger } from './ledger/create-ledger.ts';
+export type { DirectoryViews } from './ledger/ledger.ts';
 export type { Holding, HoldingViews, Shortage } from './ledger/queries/holdings.ts';
 export { describeOpeningTimes, durationText } from './ledger/queries/opening-text.ts';
 export type { OpeningTimes, OpeningViews } from './ledger/queries/opening-times.ts';
 export { holdOf } from './ledger/terms/lease-bounds.ts';
+export { versionNeededBy } from './ledger/terms/required-ledger-version.ts';
+export { supersededText } from './ledger/terms/superseded-licenses.ts';
+export { administratorThroughout } from './ledger/unapplied-administrators.ts';
+export { licenseEndMs } from './license/add-licenses.ts';
 export { cancellationMark, isCancellationMark } from './license/cancellation-mark.ts';
+export { type DescribedTerm, describeFeature, describeLicense } from './license/describe-terms.ts';
+export { parseVersion } from './license/feature-versions.ts';
+export {
+  licenseFeatureSchema,
+  licenseLimits,
+  licenseSchema,
+  licenseServerSchema,
+  releaseSchema,
+  termsSchema,
+  versionSchema,
+} from './license/license.ts';
+export { combineLicenses, licenseSetHash, licensesInForce } from './license/license-set.ts';
+export { type LicenseSummary, summarizeLicenses } from './license/license-summary.ts';
+export { refusalByReleases } from './license/newer-terms.ts';
+export { featureNames, unpackFeatures } from './license/packages.ts';
+export { periodEndMs, periodStartMs } from './license/period.ts';
+export { type HostFactKind, hostFactHashes, isSameHost, reducedHostId } from './license/servers/host-binding.ts';
 export { builtInFacts } from './license/servers/host-id.ts';
+export { endpointOf, sharedAddresses } from './license/servers/server-addresses.ts';
+export { isOneServerAtMost, serverChanges } from './license/servers/server-changes.ts';
+export { needsSharedLog } from './license/servers/server-count.ts';
+export { signLicenseWith } from './license/sign-license.ts';
+export { withFirstUse } from './license/standalone.ts';
+export { paidCount, poolKey, stepAt, stepCount, timelineFrom } from './license/timeline/seat-timelines.ts';
+export { seatsServing } from './license/timeline/supplies.ts';
 export { timelineLossesInSteps } from './license/timeline/timeline-losses.ts';
-export { startText } from './license/validity.ts';
-export { groupChangesInSteps } from './policy/group-changes.ts';
+export { firstDayText } from './license/timeline/timeline-text.ts';
+export { endText, featureGraceEndMs, releaseMs, startText } from './license/validity.ts';
+export {
+  checkSetSize,
+  type LoggedLicenses,
+  licenseFilesMax,
+  licenseFileText,
+  verifyLoggedLicenses,
+} from './license/verify-license-set.ts';
+export { parseAddressRanges } from './policy/address-ranges.ts';
+export { isMemberName } from './policy/check-document.ts';
+export { checkPolicy, type PolicyCheckOptions } from './policy/check-policy.ts';
+export { policyLimits, ruleText } from './policy/document.ts';
+export { foldCase } from './policy/fold-case.ts';
+export { type GroupChange, groupChangesInSteps, groupFields, groupKinds } from './policy/group-changes.ts';
 export { hostWarnings } from './policy/host-warnings.ts';
+export { policyCauseText } from './policy/issue-causes.ts';
+export type { PolicyIssue } from './policy/issues.ts';
 export { listedIssues } from './policy/issues.ts';
 export { type LostRule, lostRules } from './policy/lost-rules.ts';
-export { patternCount } from './policy/patterns.ts';
+export { doubtAbout } from './policy/name-doubts.ts';
+export { NameTable } from './policy/name-table.ts';
+export { invalidPolicy, isPolicyInvalid, parsePolicy, reviewPolicy } from './policy/parse-policy.ts';
+export { hasWildcard, isPatternSubject, patternCount } from './policy/patterns.ts';
+export { PolicyLookup } from './policy/policy-lookup.ts';
+export { priceOf } from './policy/prices.ts';
 export { reorderedReservations } from './policy/reservation-order.ts';
 export { StaleRules } from './policy/stale-rules.ts';
+export type { UserGroup } from './policy/user-groups.ts';
+export { UserNames } from './policy/user-names.ts';
 export { contentOf, jsonSchemaOf, type Operation, openApiDocument } from './schema/openapi.ts';
+export { inWords, parseBySchema, schemaProblems } from './schema/schema-words.ts';
 export { defaultSettings, defaultTiming, timingProfiles } from './server-defaults.ts';
+export { parseActionFields } from './usage/action-fields.ts';
+export { chainRecord, chainStart, hashesOf } from './usage/chain.ts';
+export { type CsvValue, csvRow } from './usage/csv-row.ts';
+export { beginsUsageFile, readUsageFileName, usageFileName } from './usage/files.ts';
+export { parseUsageLine } from './usage/line.ts';
+export { parseMemberChanges } from './usage/member-changes.ts';
+export { usageSignedBytes } from './usage/records.ts';
+export {
+  formatStatement,
+  incompleteReasons,
+  monthPattern,
+  monthSpan,
+  statementLimits,
+  statementSchema,
+  statementSignedBytes,
+} from './usage/statement.ts';

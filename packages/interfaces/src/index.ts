@@ -5,12 +5,9 @@
  * @packageDocumentation
  */
 
-export { type Cause, type TroubleCode, troubleCauseOf } from './cause.ts';
-export { type HeapItem, IndexedHeap } from './collections/indexed-heap.ts';
-export { SmallMap } from './collections/small-map.ts';
+export type { Cause, TroubleCode } from './cause.ts';
 export {
   type Applied,
-  absentIncarnation,
   type ConfiguredMember,
   type Consensus,
   type ConsensusContext,
@@ -32,30 +29,11 @@ export {
   sharedIncarnation,
 } from './consensus.ts';
 export { consensusErrors } from './consensus-errors.ts';
-export {
-  /** @deprecated Use `AddressRateLimiter` of `@lic/overload`. */
-  AddressPace,
-  /** @deprecated Use `limits.rates` of `@lic/overload`. */
-  addressPaceLimits,
-  /** @deprecated Use `FairQueue` of `@lic/overload`. */
-  FairLine,
-  /** @deprecated Use `LowPriorityScheduler` and `ConcurrencyLimiter` of `@lic/overload`. */
-  FairTurns,
-  /** @deprecated Use `LowPriorityScheduler` and `ConcurrencyLimiter` of `@lic/overload`. */
-  type FairTurnsOptions,
-  /** @deprecated Use `MemoryLimit` of `@lic/overload`. */
-  MemoryLimit,
-  /** @deprecated Use `limits.lowPriority` of `@lic/overload`. */
-  restLimits,
-  /** @deprecated Use `Concurrency` of `@lic/overload`. */
-  type TurnShares,
-} from './deprecated/overload.ts';
 export type { Directory, DirectoryMember, GroupReading, UnreadableEntries } from './directory.ts';
-export { type ErrorCode, errorCodes, type KnownErrorCode } from './error-codes.ts';
-export { errorCode, errorMessage, isLicError, LicError, type LicErrorOptions, tooManyRequests } from './errors.ts';
+export type { ErrorCode, KnownErrorCode } from './error-codes.ts';
+export { errorCode, errorMessage, isLicError, LicError, type LicErrorOptions } from './errors.ts';
 export type { FileSystem, OpenFile, OpenMode } from './file-system.ts';
-export { type BusyFileOptions, busyFileMsMax, retryWhileBusy } from './files/busy-file.ts';
-export { bodyTooLarge, type HttpExchange, type HttpHandler, type ReadBodyOptions } from './http-exchange.ts';
+export type { HttpExchange, HttpHandler, ReadBodyOptions } from './http-exchange.ts';
 export type {
   DeviceAuthorization,
   IdentityProvider,
@@ -63,40 +41,14 @@ export type {
   RedirectResponse,
   VerifiedToken,
 } from './identity-provider.ts';
-export { type DateReading, readDate } from './input/dates.ts';
-export { doubtAboutNumber, readNumber } from './input/numbers.ts';
-export { type DecodedText, decodeText, type Encoding, lineAt, unicodeText, withLineFeeds } from './input/text.ts';
 export type { LogEntry, LogStore, LogWrite, SnapshotMeta, StoreContents, StoreDamage, Vote } from './log-store.ts';
 export { type LogFields, type Logger, silentLogger } from './logger.ts';
-export {
-  type LookupFailure,
-  type LookupListener,
-  lookupFailureOf,
-  lookupLimits,
-  type ServerTimer,
-  setServerTimer,
-} from './name-lookup/lookup.ts';
-export {
-  fixedResolver,
-  type HostAddress,
-  type LookupOptions,
-  NameCache,
-  type Resolver,
-} from './name-lookup/name-cache.ts';
+export { type LookupFailure, type LookupListener, lookupFailureOf } from './name-lookup/lookup.ts';
+export type { LookupOptions } from './name-lookup/name-cache.ts';
 export type { PeerChannel, PeerId, PeerLink, PeerNetwork } from './peer-network.ts';
 export type { Processes, Runtime, Timer, TimerOptions } from './runtime.ts';
 export type { SignatureScheme } from './signature-scheme.ts';
 export type { StateMachine } from './state-machine.ts';
-export {
-  isTransient,
-  /** @deprecated Use `isTransient`. */
-  isTransient as isPassing,
-  type SystemErrorKind,
-  systemErrorKind,
-} from './system-errors.ts';
-export { plain, visible } from './text/hidden-characters.ts';
-export { plural, pluralForm } from './text/plural.ts';
-export { dayMs, hourMs, minuteMs } from './time/durations.ts';
 export type {
   CloseKind,
   CloseReason,

@@ -1,4 +1,5 @@
-import { adminKeyOf, canonicalize, ed25519Scheme, encodeBase64url } from '@lic/core';
+import { canonicalize, ed25519Scheme } from '@lic/core';
+import { adminKeyOf, encodeBase64url } from '@lic/core/internal';
 import type { AdminMessage, StatusMessage } from './client-messages.ts';
 
 /** Prefix of the signed text, so that a signature for anything else is not valid for a request. */

@@ -1,4 +1,5 @@
-import { type AdminRole, adminNamePattern, adminRoles, ledgerLimits, licenseFilesMax, policyLimits } from '@lic/core';
+import type { AdminRole } from '@lic/core';
+import { adminNamePattern, adminRoles, ledgerLimits, licenseFilesMax, policyLimits } from '@lic/core/internal';
 import * as z from 'zod';
 import { checkoutItem, moreItems } from './checkout-item.ts';
 import { type Declaration, publicKey, signedIn, verb } from './declare-verb.ts';

@@ -1,4 +1,4 @@
-import { releaseSchema } from '@lic/core';
+import { releaseSchema } from '@lic/core/internal';
 import * as z from 'zod';
 import { protocolLimits } from './limits.ts';
 import { nameSchema } from './values.ts';

@@ -1,4 +1,4 @@
-import { releaseSchema } from '@lic/core';
+import { releaseSchema } from '@lic/core/internal';
 import * as z from 'zod';
 import { adminRequestSchema } from './admin-verbs.ts';
 import { checkoutItem, countSchema, moreItems } from './checkout-item.ts';

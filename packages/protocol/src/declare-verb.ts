@@ -1,4 +1,5 @@
-import { type AdminRole, adminRoles } from '@lic/core';
+import type { AdminRole } from '@lic/core';
+import { adminRoles } from '@lic/core/internal';
 import * as z from 'zod';
 import * as facts from './verb-facts.ts';
 

@@ -1,4 +1,4 @@
-import { policyLimits } from '@lic/core';
+import { policyLimits } from '@lic/core/internal';
 
 /** Limits of the client protocol. An error names the limit that a message exceeds. */
 export const protocolLimits = {

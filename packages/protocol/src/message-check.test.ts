@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { inWords } from '@lic/core';
+import { inWords } from '@lic/core/internal';
 import fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import type * as z from 'zod';

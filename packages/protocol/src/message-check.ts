@@ -1,4 +1,4 @@
-import { inWords } from '@lic/core';
+import { inWords } from '@lic/core/internal';
 import type * as z from 'zod';
 import { compile } from '#compile';
 

@@ -1,4 +1,4 @@
-import { monthPattern } from '@lic/core';
+import { monthPattern } from '@lic/core/internal';
 import * as z from 'zod';
 import { protocolLimits } from './limits.ts';
 import { nameSchema } from './values.ts';

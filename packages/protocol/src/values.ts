@@ -1,4 +1,4 @@
-import { endReasons } from '@lic/core';
+import { endReasons } from '@lic/core/internal';
 import * as z from 'zod';
 import { protocolLimits } from './limits.ts';
 

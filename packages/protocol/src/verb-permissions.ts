@@ -1,4 +1,5 @@
-import { type AdminRole, hasPermission, type Permission } from '@lic/core';
+import type { AdminRole } from '@lic/core';
+import { hasPermission, type Permission } from '@lic/core/internal';
 import { roleFor } from './admin-verbs.ts';
 import type { AdminRequest } from './client-messages.ts';
 import { isPublicVerb } from './query-verbs.ts';

@@ -5,18 +5,12 @@
  * @packageDocumentation
  */
 
-export { inSlices, SharedWork } from '@lic/overload';
+export { SharedWork } from '@lic/overload';
 export type { UsageReader } from '@lic/usage';
-export { actionDetails } from './admin/audit/action-details.ts';
-export { type Restored, type RestoreOptions, restoreDataFolder } from './admin/backup/restore-data-directory.ts';
-export { clockRules } from './cluster/clock/license-time.ts';
-export { type FormFromLedgerOptions, formFromLedger } from './cluster/forming/form-from-ledger.ts';
-export { featureExpiryNotices } from './cluster/license/feature-expiries.ts';
 export type { ClientLimits } from './edge/client-limits.ts';
 export { createServer } from './lifecycle/factory.ts';
 export type { Server, ServerInspection } from './lifecycle/public-interface.ts';
 export type { ServerReadings } from './observe/metrics/server-readings.ts';
-export { causeOf as noticeCause } from './observe/status/acknowledgements.ts';
 export type { Alert, AlertChannel, AlertOptions } from './options/alert-options.ts';
 export type { CreateServerOptions } from './options/default-options.ts';
 export type { DirectoryOptions } from './options/directory-options.ts';
@@ -33,5 +27,4 @@ export type {
   SharedServerOptions,
 } from './options/server-options.ts';
 export type { SignInOptions } from './options/sign-in-options.ts';
-export { type ChainEnd, endAt, followers, nextReadable } from './usage/hash-chain.ts';
-export { markOf, type UsageMark } from './usage/usage-mark.ts';
+export { type ChainEnd, followers } from './usage/hash-chain.ts';

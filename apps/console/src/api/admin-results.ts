@@ -1,8 +1,8 @@
 // The protocol declares the results. The page imports only their types, since their schemas need all of zod.
-import type { Outcome } from '@lic/http-api';
+import type { Outcome } from '@lic/http-api/internal';
 import { isLicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
-import type { ReloadPreview, TimelineChange, VerbResult } from '@lic/protocol/api';
+import type { ReloadPreview, TimelineChange, VerbResult } from '@lic/protocol/internal/api';
 
 /** The answer to an admin request. */
 export type OutcomeOf<Verb extends AdminRequest['verb']> = Omit<Outcome, 'result'> & {

@@ -1,21 +1,10 @@
-import type {
-  ActPage,
-  DenialPage,
-  Failure,
-  GrantPage,
-  GroupPage,
-  History,
-  LicenseFiles,
-  Licenses,
-  Me,
-  QueuePage,
-  Usage,
-  UserHistory,
-  UserPage,
-} from '@lic/http-api';
+import type { ActPage, History, Licenses, QueuePage, Usage, UserHistory } from '@lic/http-api';
+import type { Failure, Me } from '@lic/http-api/internal';
 import { LicError } from '@lic/interfaces';
-import type { ControlRequest, SignInRequest } from '@lic/protocol';
+import type { ControlRequest } from '@lic/protocol';
 import type { Estimate, Site, UsageCurve } from '@lic/protocol/api';
+import type { SignInRequest } from '@lic/protocol/internal';
+import type { DenialPage, GrantPage, GroupPage, LicenseFiles, UserPage } from '@lic/protocol/internal/api';
 import { isLoopbackUrl } from '@lic/runtime/internal/addresses';
 import { createParser, type EventSourceMessage } from 'eventsource-parser';
 import type { OutcomeOf } from './admin-results.ts';

@@ -1,4 +1,4 @@
-import type { StatusEvent } from '@lic/http-api';
+import type { StatusEvent } from '@lic/http-api/internal';
 import { compareNames } from '../text/order.ts';
 
 export type Pool = StatusEvent['pools'][number];

@@ -1,4 +1,4 @@
-import type { Me, StatusEvent } from '@lic/http-api';
+import type { Me, StatusEvent } from '@lic/http-api/internal';
 import { errorCode, errorMessage, isLicError, LicError, type Runtime, type Timer } from '@lic/interfaces';
 import type { ControlRequest } from '@lic/protocol';
 import { batch, computed, signal } from '@preact/signals';

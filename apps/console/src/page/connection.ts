@@ -1,5 +1,5 @@
-import type { Me } from '@lic/http-api';
-import { mayActAs } from '@lic/protocol/api';
+import { mayActAs } from '@lic/core/internal';
+import type { Me } from '@lic/http-api/internal';
 import { Rest } from '../api/rest.ts';
 import { TriadConnection } from '../api/triad-connection.ts';
 import { clock } from './clock.ts';

@@ -1,4 +1,5 @@
-import { errorCode, plain } from '@lic/interfaces';
+import { errorCode } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 import type { ControlRequest } from '@lic/protocol';
 import { signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';

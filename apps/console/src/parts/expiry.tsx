@@ -1,5 +1,5 @@
-import { dayMs } from '@lic/interfaces';
-import { protocolLimits } from '@lic/protocol';
+import { dayMs } from '@lic/interfaces/internal';
+import { protocolLimits } from '@lic/protocol/internal';
 import { nowMs } from '../page/clock.ts';
 import { Badge } from './blocks.tsx';
 import { Moment } from './texts.tsx';

@@ -1,4 +1,4 @@
-import { plain } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 import { useEffect, useId, useState } from 'preact/hooks';
 
 /** With more options than this the user types, and gets suggestions. */

@@ -1,5 +1,5 @@
-import type { StatusEvent } from '@lic/http-api';
-import { plain } from '@lic/interfaces';
+import type { StatusEvent } from '@lic/http-api/internal';
+import { plain } from '@lic/interfaces/internal';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { connection, isHosted, isThroughCommand, rest } from '../page/connection.ts';
 import { isPaused, resumeUpdates } from '../page/pause.ts';

@@ -1,4 +1,4 @@
-import type { StatusEvent } from '@lic/http-api';
+import type { StatusEvent } from '@lic/http-api/internal';
 import { useEffect, useRef } from 'preact/hooks';
 import { connection, isThroughCommand, rest } from '../page/connection.ts';
 import { goTo, linkTo, route, setParameters } from '../page/route.ts';

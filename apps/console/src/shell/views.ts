@@ -1,4 +1,4 @@
-import type { StatusEvent } from '@lic/http-api';
+import type { StatusEvent } from '@lic/http-api/internal';
 import type { FunctionComponent } from 'preact';
 import { isHosted } from '../page/connection.ts';
 import type { PageName, ViewName } from '../page/route.ts';

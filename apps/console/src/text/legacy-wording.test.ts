@@ -1,5 +1,5 @@
 // The sentences are copied from the commits of the releases. Never reword them.
-import { noticeCodes } from '@lic/protocol';
+import { noticeCodes } from '@lic/protocol/internal';
 import { expect, it } from 'vitest';
 import { isServerToken, withUploadAdvice } from './legacy-wording.ts';
 

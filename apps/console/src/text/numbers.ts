@@ -1,4 +1,4 @@
-import { pluralForm } from '@lic/interfaces';
+import { pluralForm } from '@lic/interfaces/internal';
 
 const format = new Intl.NumberFormat('en', { maximumFractionDigits: 1 });
 

@@ -1,5 +1,5 @@
 import { readFile, stat, writeFile } from 'node:fs/promises';
-import { licenseLimits } from '@lic/core';
+import { licenseLimits } from '@lic/core/internal';
 import type { StatusReport } from '@lic/protocol';
 import { consoleSteps, patternOf } from '@lic/support/console-blocks';
 import { LicProcess } from '@lic/support/lic-process';

@@ -1,10 +1,11 @@
 // Damages each kind of input field by field, and searches the messages for the schema library's wording.
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { inWords, licenseFeatureSchema, licenseSchema, parseLicense, statementSchema } from '@lic/core';
-import { parsePolicy } from '@lic/core/policy-text';
+import { parseLicense } from '@lic/core';
+import { inWords, licenseFeatureSchema, licenseSchema, parsePolicy, statementSchema } from '@lic/core/internal';
 import { errorMessage } from '@lic/interfaces';
-import { adminRequestSchema, decodeAdminRequest, decodeClientMessage } from '@lic/protocol';
+import { decodeClientMessage } from '@lic/protocol';
+import { adminRequestSchema, decodeAdminRequest } from '@lic/protocol/internal';
 import { generatedInput } from '@lic/testkit';
 import { Office, type Order, parseRequest, type Revocation } from '@lic/vendor';
 import fc from 'fast-check';

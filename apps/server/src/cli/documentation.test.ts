@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { type DenialCodeEntry, denialCodes } from '@lic/core';
-import { type NoticeCodeEntry, noticeCodes } from '@lic/protocol';
+import type { DenialCodeEntry } from '@lic/core';
+import { denialCodes } from '@lic/core/internal';
+import { type NoticeCodeEntry, noticeCodes } from '@lic/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { configSchema } from '../config/config-keys.ts';
 import { parseServerConfig } from '../config/server-config.ts';

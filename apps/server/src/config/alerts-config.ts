@@ -1,5 +1,5 @@
-import { dayMs } from '@lic/interfaces';
-import { noticeCodes, noticeSeverities } from '@lic/protocol';
+import { dayMs } from '@lic/interfaces/internal';
+import { noticeCodes, noticeSeverities } from '@lic/protocol/internal';
 import * as z from 'zod';
 import { durationSchema } from './duration.ts';
 

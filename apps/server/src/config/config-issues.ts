@@ -1,5 +1,5 @@
-import { inWords } from '@lic/core';
-import { yamlProblem } from '@lic/core/yaml';
+import { inWords } from '@lic/core/internal';
+import { yamlProblem } from '@lic/core/internal/yaml';
 import { looksLikeSecret } from '@lic/runtime/internal/files';
 import * as z from 'zod';
 import { parseYaml, withoutUrlSecrets } from '../files/parse-yaml.ts';

@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
-import { ledgerLimits, parseAddressRanges } from '@lic/core';
-import { defaultSettings, timingProfiles } from '@lic/core/internal';
+import { defaultSettings, ledgerLimits, parseAddressRanges, timingProfiles } from '@lic/core/internal';
 import type { ConsensusTiming } from '@lic/interfaces';
 import { looksUnexpanded } from '@lic/runtime/internal/files';
 import * as z from 'zod';

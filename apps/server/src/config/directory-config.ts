@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import * as z from 'zod';
 import { durationSchema } from './duration.ts';
 

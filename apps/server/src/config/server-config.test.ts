@@ -1,5 +1,5 @@
 import { writeFile } from 'node:fs/promises';
-import { ledgerLimits } from '@lic/core';
+import { ledgerLimits } from '@lic/core/internal';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
 import { parseServerConfig, readServerConfig } from './server-config.ts';

@@ -4,7 +4,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { splitLicenses } from '@lic/core';
-import type { SiteMember } from '@lic/protocol/api';
+import type { SiteMember } from '@lic/protocol/internal/api';
 import * as z from 'zod';
 import { fileKinds } from '../files/file-kinds.ts';
 import { parseYaml } from '../files/parse-yaml.ts';

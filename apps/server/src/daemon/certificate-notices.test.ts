@@ -1,5 +1,5 @@
 import { writeFile } from 'node:fs/promises';
-import { noticeLine } from '@lic/protocol';
+import { noticeLine } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
 import { certificatesIn } from '@lic/runtime/internal/pem';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';

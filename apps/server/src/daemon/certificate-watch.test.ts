@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
-import { dayMs, silentLogger } from '@lic/interfaces';
+import { silentLogger } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { RenewableTls } from '@lic/sockets/node';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it, vi } from 'vitest';

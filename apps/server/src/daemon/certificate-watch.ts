@@ -1,4 +1,5 @@
-import { dayMs, errorMessage, type Logger, type Runtime, type Timer } from '@lic/interfaces';
+import { errorMessage, type Logger, type Runtime, type Timer } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { certificatesIn } from '@lic/runtime/internal/pem';
 import type { RenewableTls, TlsSettings } from '@lic/sockets/node';
 import { asInvoker } from '../system/as-owner.ts';

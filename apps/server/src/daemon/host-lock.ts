@@ -2,7 +2,8 @@ import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { sha256Hex } from '@lic/core';
-import { errorCode, errorMessage, isTransient, type Logger } from '@lic/interfaces';
+import { errorCode, errorMessage, type Logger } from '@lic/interfaces';
+import { isTransient } from '@lic/interfaces/internal';
 import type { HostLocks } from '@lic/server-app';
 
 type Release = () => Promise<void>;

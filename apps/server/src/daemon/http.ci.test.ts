@@ -1,8 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { connectTo, createClient } from '@lic/client';
-import { type AdminRole, adminKeyOf } from '@lic/core';
-import { adminRequestSchema, isPublicVerb, isSignInRequest, protocolLimits, roleFor } from '@lic/protocol';
-import { seatVerbs, verbResults } from '@lic/protocol/api';
+import type { AdminRole } from '@lic/core';
+import { adminKeyOf } from '@lic/core/internal';
+import { adminRequestSchema, isPublicVerb, isSignInRequest, protocolLimits, roleFor } from '@lic/protocol/internal';
+import { seatVerbs, verbResults } from '@lic/protocol/internal/api';
 import { askHttp, type HttpRequest, listenTo } from '@lic/support/http-client';
 import { until } from '@lic/support/waiting';
 import { ws } from '@lic/transport-ws';

@@ -2,7 +2,7 @@ import { access, constants, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { joinLicenses, parseLicense, splitLicenses } from '@lic/core';
 import { errorCode, isLicError, LicError } from '@lic/interfaces';
-import { SerialQueue } from '@lic/overload';
+import { SerialQueue } from '@lic/runtime/internal/async';
 import { fileKinds } from '../files/file-kinds.ts';
 import { readText } from '../files/read-file.ts';
 import { isInReadOnlyMount } from '../files/read-only-mount.ts';

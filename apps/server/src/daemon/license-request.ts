@@ -1,4 +1,5 @@
-import { type Notice, noticeCodes } from '@lic/protocol';
+import type { Notice } from '@lic/protocol';
+import { noticeCodes } from '@lic/protocol/internal';
 
 const codes = ['FEATURE_ENDING', 'FEATURE_IN_GRACE', 'FEATURE_ENDED', 'FEATURE_GAP', 'LICENSE_SUPERSEDED'] as const;
 

@@ -1,5 +1,6 @@
-import { dayMs, type Logger, silentLogger } from '@lic/interfaces';
-import { noticeLine } from '@lic/protocol';
+import { type Logger, silentLogger } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
+import { noticeLine } from '@lic/protocol/internal';
 import { certificatesIn } from '@lic/runtime/internal/pem';
 import { createVirtualWorld } from '@lic/testkit';
 import forge from 'node-forge';

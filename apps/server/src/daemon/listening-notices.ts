@@ -1,5 +1,6 @@
 import type { Logger, Runtime } from '@lic/interfaces';
-import { type Notice, notice, noticeLine } from '@lic/protocol';
+import { type Notice, notice } from '@lic/protocol';
+import { noticeLine } from '@lic/protocol/internal';
 import { isLoopback } from '@lic/runtime/internal/addresses';
 import { hostIn } from '../config/address.ts';
 import type { ServerConfig } from '../config/server-config.ts';

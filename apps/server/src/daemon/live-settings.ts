@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { parseAddressRanges } from '@lic/core';
+import { parseAddressRanges } from '@lic/core/internal';
 import type { TransportFactory } from '@lic/interfaces';
 import type { AlertOptions, DirectoryOptions, SignInOptions } from '@lic/server-app';
 import { RenewableTls, type TlsSettings } from '@lic/sockets/node';

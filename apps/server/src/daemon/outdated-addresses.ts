@@ -1,4 +1,5 @@
-import { endpointOf, type LicenseServer } from '@lic/core';
+import type { LicenseServer } from '@lic/core';
+import { endpointOf } from '@lic/core/internal';
 import { type Notice, notice } from '@lic/protocol';
 import type { ServerAddresses } from '@lic/server-app';
 import { hostIn, portIn } from '../config/address.ts';

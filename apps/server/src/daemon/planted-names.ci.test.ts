@@ -1,9 +1,10 @@
 import { connectTo, createClient, type ServerConnection } from '@lic/client';
 import { fileBorrowStore } from '@lic/client/node';
-import { adminKeyOf } from '@lic/core';
+import { adminKeyOf } from '@lic/core/internal';
 import { type Directory, LicError } from '@lic/interfaces';
-import { type AdminRequest, adminRequestSchema, isPublicVerb, noticesOf } from '@lic/protocol';
-import { resultSchemaOf } from '@lic/protocol/api';
+import type { AdminRequest } from '@lic/protocol';
+import { adminRequestSchema, isPublicVerb, noticesOf } from '@lic/protocol/internal';
+import { resultSchemaOf } from '@lic/protocol/internal/api';
 import { askHttp, listenTo } from '@lic/support/http-client';
 import { slowProfile } from '@lic/support/patient-profile';
 import { until } from '@lic/support/waiting';

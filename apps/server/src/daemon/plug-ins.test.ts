@@ -1,4 +1,5 @@
-import { startLocalCluster, whyNoLocalCluster } from '@lic/consensus-etcd/local-cluster';
+import { whyNoLocalCluster } from '@lic/consensus-etcd/internal';
+import { startLocalCluster } from '@lic/consensus-etcd/local-cluster';
 import { runtime } from '@lic/runtime';
 import { until } from '@lic/support/waiting';
 import { tcp } from '@lic/transport-tcp';

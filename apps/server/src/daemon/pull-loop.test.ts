@@ -1,5 +1,6 @@
 import type { LicenseFeature } from '@lic/core';
-import { dayMs, silentLogger } from '@lic/interfaces';
+import { silentLogger } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { createVirtualWorld } from '@lic/testkit';
 import { AnswerDelay } from '@lic/testkit/internal';
 import { expect, it, onTestFinished } from 'vitest';

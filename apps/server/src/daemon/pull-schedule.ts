@@ -1,6 +1,8 @@
 // When a server pulls its license from the vendor. All functions are pure, and all times are in ms.
-import { paidCount, type SeatTimeline, stepCount } from '@lic/core';
-import { dayMs } from '@lic/interfaces';
+
+import type { SeatTimeline } from '@lic/core';
+import { paidCount, stepCount } from '@lic/core/internal';
+import { dayMs } from '@lic/interfaces/internal';
 import { backoff } from '@lic/runtime/internal/async';
 
 const minuteMs = 60_000;

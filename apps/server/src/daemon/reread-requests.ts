@@ -3,7 +3,7 @@
 
 import { access, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { parseBySchema } from '@lic/core';
+import { parseBySchema } from '@lic/core/internal';
 import { errorCode, errorMessage, LicError, type Runtime } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import * as z from 'zod';

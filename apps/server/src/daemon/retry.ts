@@ -1,4 +1,5 @@
-import { errorMessage, isTransient, LicError, type Logger, type Runtime } from '@lic/interfaces';
+import { errorMessage, LicError, type Logger, type Runtime } from '@lic/interfaces';
+import { isTransient } from '@lic/interfaces/internal';
 import { backoffAfter, sleep } from '@lic/runtime/internal/async';
 
 /** The backoff after a transient error. It doubles with each failure. */

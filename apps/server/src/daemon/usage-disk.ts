@@ -1,6 +1,6 @@
 import type { FileSystem, OpenFile, Runtime } from '@lic/interfaces';
-import { SerialQueue } from '@lic/overload';
 import { type Notice, notice } from '@lic/protocol';
+import { SerialQueue } from '@lic/runtime/internal/async';
 
 /** A call that takes longer is reported. */
 const silentMsMax = 10_000;

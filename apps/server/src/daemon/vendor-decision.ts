@@ -1,7 +1,6 @@
 // What the vendor has decided about a triad's servers, as `lic license pull` saves it for the running server.
 import { join } from 'node:path';
-import { endpointOf } from '@lic/core';
-import { startText } from '@lic/core/internal';
+import { endpointOf, startText } from '@lic/core/internal';
 import * as z from 'zod';
 
 const serverSchema = z.object({ address: z.string(), key: z.string() });

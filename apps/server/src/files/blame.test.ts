@@ -2,7 +2,8 @@
 
 import fs, { writeFile } from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
-import { errorMessage, isTransient } from '@lic/interfaces';
+import { errorMessage } from '@lic/interfaces';
+import { isTransient } from '@lic/interfaces/internal';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { asConfigError } from '../config/as-config-error.ts';

@@ -1,4 +1,4 @@
-import { parseYaml as parse } from '@lic/core/yaml';
+import { parseYaml as parse } from '@lic/core/internal/yaml';
 import { isLicError, LicError } from '@lic/interfaces';
 
 const lineWithSecret = /^[^#\n]*(?:webhook|password|secret|tokenFile|PRIVATE KEY)/im;

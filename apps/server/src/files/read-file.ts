@@ -1,6 +1,7 @@
 import { constants, type Stats } from 'node:fs';
 import { type FileHandle, open, statfs } from 'node:fs/promises';
-import { type DecodedText, decodeText, errorCode, errorMessage, LicError, unicodeText } from '@lic/interfaces';
+import { errorCode, errorMessage, LicError } from '@lic/interfaces';
+import { type DecodedText, decodeText, unicodeText } from '@lic/interfaces/internal';
 import { looksLikeSecret, redactedPath, redactedPathAdvice } from '@lic/runtime/internal/files';
 import { whyNoPem } from '@lic/runtime/internal/pem';
 import { failureCause } from './failure-cause.ts';

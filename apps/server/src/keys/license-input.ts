@@ -1,6 +1,8 @@
-import { joinLicenses, licenseLimits, parseJson } from '@lic/core';
-import { yamlProblem } from '@lic/core/yaml';
-import { isLicError, LicError, unicodeText } from '@lic/interfaces';
+import { joinLicenses, parseJson } from '@lic/core';
+import { licenseLimits } from '@lic/core/internal';
+import { yamlProblem } from '@lic/core/internal/yaml';
+import { isLicError, LicError } from '@lic/interfaces';
+import { unicodeText } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
 import { fileKinds } from '../files/file-kinds.ts';
 import { parseYaml } from '../files/parse-yaml.ts';

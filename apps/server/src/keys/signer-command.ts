@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { keyIdOf, type LicenseSigner, schemeFor } from '@lic/core';
 import { LicError } from '@lic/interfaces';
-import { SerialQueue } from '@lic/overload';
 import { runtime } from '@lic/runtime';
+import { SerialQueue } from '@lic/runtime/internal/async';
 import { isActingAsOwner } from '../system/as-owner.ts';
 
 /** Far above the 1024 bytes of the longest signature in base64. */

@@ -1,5 +1,5 @@
 // Output of processes that serve or hold seats. They must never wait for a reader, or they would miss heartbeats.
-import { plural } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
 import { LineBuffer, type LineBufferOptions } from './line-buffer.ts';
 import type { WriteFailure } from './write-failure.ts';

@@ -1,4 +1,4 @@
-import { plural } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import type { WireDenial } from '@lic/protocol';
 import { readLicenseRule, type StoredTerm } from './legacy-wording.ts';
 

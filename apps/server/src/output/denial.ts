@@ -1,4 +1,4 @@
-import { plural } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import type { WireDenial } from '@lic/protocol';
 import { denialRuleLine } from './denial-rule.ts';
 import { countsUnits, splitQueueAdvice } from './legacy-wording.ts';

@@ -1,12 +1,6 @@
-import {
-  describeFeature,
-  endText,
-  featureEndMs,
-  featureGraceEndMs,
-  featureStartMs,
-  type LicenseFeature,
-} from '@lic/core';
-import { plural, pluralForm } from '@lic/interfaces';
+import { featureEndMs, featureStartMs, type LicenseFeature } from '@lic/core';
+import { describeFeature, endText, featureGraceEndMs } from '@lic/core/internal';
+import { plural, pluralForm } from '@lic/interfaces/internal';
 import { coverageTexts } from './coverage.ts';
 import { plain, print, printTable, style } from './print.ts';
 import { momentText } from './readable.ts';

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { styleText } from 'node:util';
-import { plain, visible } from '@lic/interfaces';
+import { plain, visible } from '@lic/interfaces/internal';
 import { backgroundOutput } from './background-output.ts';
 import type { LineBuffer } from './line-buffer.ts';
 import { isClosedPipe, type WriteFailure, writeFailureOf } from './write-failure.ts';

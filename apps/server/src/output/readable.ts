@@ -1,4 +1,4 @@
-import { dayMs, hourMs, minuteMs } from '@lic/interfaces';
+import { dayMs, hourMs, minuteMs } from '@lic/interfaces/internal';
 
 const secondMs = 1_000;
 

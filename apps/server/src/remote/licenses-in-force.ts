@@ -1,4 +1,5 @@
-import { type License, licenseFileText, parseLicense, splitLicenses } from '@lic/core';
+import { type License, parseLicense, splitLicenses } from '@lic/core';
+import { licenseFileText } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { connect, unwrapped } from './requests.ts';
 import type { Access, KnownServer } from './server-list.ts';

@@ -1,7 +1,8 @@
 import { type AdminResult, connectTo, type ServerConnection } from '@lic/client';
 import { administrationAgent } from '@lic/core/internal';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
-import { type AdminRequest, roleFor, type StatusReport } from '@lic/protocol';
+import type { AdminRequest, StatusReport } from '@lic/protocol';
+import { roleFor } from '@lic/protocol/internal';
 import { refusedFieldIn, rewordedRefusal, saysUnknownCommand } from '../output/legacy-wording.ts';
 import { throwWithLapse } from './lapse-note.ts';
 import type { Access, KnownServer } from './server-list.ts';

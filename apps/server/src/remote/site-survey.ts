@@ -1,15 +1,15 @@
-import { parseBySchema } from '@lic/core';
+import { parseBySchema } from '@lic/core/internal';
 import type { TransportFactory } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
+import type { Site } from '@lic/protocol/api';
 import {
-  type Site,
   type SiteMember,
   type SiteTriad,
   siteSchema,
   summarizeFailure,
   summarizeTriad,
   type TriadSummary,
-} from '@lic/protocol/api';
+} from '@lic/protocol/internal/api';
 import { askStatus, bestReport, connect, describeFailure } from './requests.ts';
 import type { Access, KnownServer } from './server-list.ts';
 

@@ -1,10 +1,12 @@
 import type { ServerConnection } from '@lic/client';
-import { parseBySchema, splitLicenses, type UsageLines } from '@lic/core';
-import { isLicError, LicError, plural } from '@lic/interfaces';
-import { type VerbResult, verbResults } from '@lic/protocol/api';
+import { splitLicenses, type UsageLines } from '@lic/core';
+import { parseBySchema } from '@lic/core/internal';
+import { isLicError, LicError } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
+import { type VerbResult, verbResults } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
 import { sleep } from '@lic/runtime/internal/async';
-import { markOf } from '@lic/server-app';
+import { markOf } from '@lic/server-app/internal';
 import { printError } from '../output/print.ts';
 import { connect, tokenMissing, unwrapped } from './requests.ts';
 import type { Access, KnownServer } from './server-list.ts';

@@ -1,5 +1,5 @@
 import type { Grant } from '@lic/client';
-import { inWords, licenseFeatureSchema, schemaProblems } from '@lic/core';
+import { inWords, licenseFeatureSchema, schemaProblems } from '@lic/core/internal';
 import { errorMessage, LicError } from '@lic/interfaces';
 import * as z from 'zod';
 import type { TestFeature, TestServer } from './test-server.ts';

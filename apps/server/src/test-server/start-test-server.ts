@@ -1,7 +1,9 @@
 import { type Client, type ClientOptions, connectTo, createClient } from '@lic/client';
-import { ed25519Scheme, encodeBase64url, featureNames, licenseLimits, signLicense } from '@lic/core';
+import { ed25519Scheme, signLicense } from '@lic/core';
+import { encodeBase64url, featureNames, licenseLimits } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
+import { SerialQueue } from '@lic/runtime/internal/async';
 import { tcp } from '@lic/transport-tcp';
 import { makeCertificate } from '../keys/certificate.ts';
 import { MemoryServer, serverName } from './memory-server.ts';
@@ -45,15 +47,13 @@ export async function startTestServer(options: TestServerOptions): Promise<TestS
   const clientOptions: ClientOptions = { ...access, servers: [address], identity: { user: 'tester', host: 'test' } };
   const clients: Client[] = [];
   const denied = new Set<string>();
-  let lastChange: Promise<unknown> = Promise.resolve();
+  const pendingChanges = new SerialQueue();
   let stopped: Promise<void> | undefined;
 
   /** Applies changes one after another, even if the test does not await them. */
   const inOrder = <Result>(change: () => Promise<Result>): Promise<Result> => {
     if (stopped !== undefined) return Promise.reject(new LicError('CLOSED', 'The test server was stopped.'));
-    const result = lastChange.then(change, change);
-    lastChange = result;
-    return result;
+    return pendingChanges.run(change);
   };
   const features = () => server.ledger().license()?.features ?? [];
   const grants = () => [...server.ledger().grants()];

@@ -1,7 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { type Client, createClient } from '@lic/client';
 import { type Logger, silentLogger } from '@lic/interfaces';
-import { type StatusReport, statusReportSchema } from '@lic/protocol';
+import type { StatusReport } from '@lic/protocol';
+import { statusReportSchema } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
 import type { Server } from '@lic/server-app';
 import { freeBasePort } from '@lic/support/free-ports';

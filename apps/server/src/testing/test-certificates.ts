@@ -1,5 +1,5 @@
 import { generateKeyPairSync } from 'node:crypto';
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import forge from 'node-forge';
 
 /** A certificate and its private key, in PEM. */

@@ -1,5 +1,5 @@
-import { adminSchema, maySend, rolesFor } from '@lic/protocol';
-import { resultSchemaOf } from '@lic/protocol/api';
+import { adminSchema, maySend, rolesFor } from '@lic/protocol/internal';
+import { resultSchemaOf } from '@lic/protocol/internal/api';
 import * as z from 'zod';
 
 /** A longer result is described only for the first verb that has it. */

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { type ClientMessage, encodeClientMessage } from '@lic/protocol';
+import type { ClientMessage } from '@lic/protocol';
+import { encodeClientMessage } from '@lic/protocol/internal';
 
 /** The behaviour of a flooding client. */
 export interface FloodKind {

@@ -7,7 +7,8 @@
  * Ports as for the floor.
  */
 import type { Socket } from 'node:net';
-import { createLedger, encodeCommand, type LedgerResult } from '@lic/core';
+import type { LedgerResult } from '@lic/core';
+import { createLedger, encodeCommand } from '@lic/core/internal';
 import { openingCommand } from '../ledger/filled-ledger.ts';
 import { AppendFile } from './append-file.ts';
 import { framed, wholeFrames } from './frames.ts';

@@ -1,12 +1,5 @@
-import {
-  createLedger,
-  encodeCommand,
-  type Ledger,
-  type LedgerCommand,
-  type LedgerResult,
-  ledgerVersions,
-  type PolicyDocument,
-} from '@lic/core';
+import type { Ledger, LedgerCommand, LedgerResult, PolicyDocument } from '@lic/core';
+import { createLedger, encodeCommand, ledgerVersions } from '@lic/core/internal';
 import { runtime } from '@lic/runtime';
 import { prepareInSlices } from '@lic/server-app/internal';
 import { addressOf, featureNames, fullFeature, hostOf, sessionId, userOf } from './names.ts';

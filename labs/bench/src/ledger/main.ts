@@ -3,8 +3,8 @@
  * runs in its own process, because a heap used by earlier rows would distort the result.
  */
 import { setImmediate } from 'node:timers/promises';
-import { createLedger, type Ledger } from '@lic/core';
-import { checkPolicy, parsePolicy } from '@lic/core/policy-text';
+import type { Ledger } from '@lic/core';
+import { checkPolicy, createLedger, parsePolicy } from '@lic/core/internal';
 import { runtime } from '@lic/runtime';
 import { PolicyReviewer } from '@lic/server-app/internal';
 import { quantile } from '@lic/support/quantiles';

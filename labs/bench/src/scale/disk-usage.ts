@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { inspectSegment } from '@lic/consensus';
+import { inspectSegment } from '@lic/consensus/internal';
 import type { TriadUnderTest } from '@lic/support/triad-under-test';
 
 /** A server's disk usage. */

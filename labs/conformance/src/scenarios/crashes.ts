@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { protocolLimits } from '@lic/protocol';
+import { protocolLimits } from '@lic/protocol/internal';
 import { selectedReleases } from '@lic/support/releases';
 import { sleep } from '@lic/support/waiting';
 import { unreapedProcess } from '@lic/support/zombie';

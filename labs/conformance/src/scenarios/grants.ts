@@ -1,5 +1,5 @@
 import type { LicenseFeature } from '@lic/core';
-import type { WireGrant } from '@lic/protocol';
+import type { WireGrant } from '@lic/protocol/internal';
 import { expectError, expectFields, expectThat } from '../runner/expectations.ts';
 import type { FakeScenario } from '../runner/scenario.ts';
 import { compare, evaluation, features, merge } from './terms.ts';

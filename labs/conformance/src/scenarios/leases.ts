@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { sleep } from '@lic/support/waiting';
 import { expectEqual, expectThat, Refusal } from '../runner/expectations.ts';
 import type { Player } from '../runner/player.ts';

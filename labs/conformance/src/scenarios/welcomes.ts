@@ -1,4 +1,5 @@
-import { canonicalize, ed25519Scheme, encodeBase64url, joinLicenses, parseLicense, sha256Hex } from '@lic/core';
+import { canonicalize, ed25519Scheme, joinLicenses, parseLicense, sha256Hex } from '@lic/core';
+import { encodeBase64url } from '@lic/core/internal';
 import { type FakeServerOptions, vendor } from '@lic/support/fake-server';
 import { expectEqual, expectError, expectFields, expectThat } from '../runner/expectations.ts';
 import type { Player } from '../runner/player.ts';

@@ -4,8 +4,8 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { connectTo, type ServerConnection } from '@lic/client';
-import { adminKeyOf } from '@lic/core';
 import {
+  adminKeyOf,
   formatPersonalKey,
   labelOfAccessId,
   personalPublicKeyOf,
@@ -14,7 +14,7 @@ import {
 } from '@lic/core/internal';
 import { openDirectoryStorage, startHosting } from '@lic/hosting';
 import { silentLogger } from '@lic/interfaces';
-import { verbResults } from '@lic/protocol/api';
+import { verbResults } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
 import { type HostedRoute, HostingVendor } from '@lic/support/hosting-vendor';
 import { askHttp } from '@lic/support/http-client';

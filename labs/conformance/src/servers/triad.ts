@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connectTo } from '@lic/client';
 import { joinLicenses, type LicenseFeature, parseLicense, signLicense } from '@lic/core';
-import { noticesOf } from '@lic/protocol';
+import { noticesOf } from '@lic/protocol/internal';
 import { builtRelease } from '@lic/support/build-release';
 import { slowProfile } from '@lic/support/patient-profile';
 import type { Release } from '@lic/support/releases';

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { noticeCodes } from '@lic/protocol';
+import { noticeCodes } from '@lic/protocol/internal';
 import { expect, it } from 'vitest';
 
 const root = join(import.meta.dirname, '../../../..');

@@ -2,7 +2,7 @@
 import { writeFile } from 'node:fs/promises';
 import { Cluster } from '@lic/simulator';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
-import { virtualEpochMs } from '@lic/testkit';
+import { virtualEpochMs } from '@lic/testkit/internal';
 import { afterAll, expect, it } from 'vitest';
 import { ClusterTerminal } from './cluster-terminal.ts';
 import { follow, printedNotices } from './follow.ts';

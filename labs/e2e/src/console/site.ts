@@ -2,16 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Client, createClient } from '@lic/client';
-import {
-  type AdminRole,
-  adminKeyOf,
-  type License,
-  type LicenseFeature,
-  parseLicense,
-  parseTerms,
-  signLicenseWith,
-  splitLicenses,
-} from '@lic/core';
+import { type AdminRole, type License, type LicenseFeature, parseLicense, parseTerms, splitLicenses } from '@lic/core';
+import { adminKeyOf, signLicenseWith } from '@lic/core/internal';
 import type { AdminRequest } from '@lic/protocol';
 import { readSigningKey } from '@lic/server/src/keys/signing-key.ts';
 import { askAdmin } from '@lic/server/src/remote/requests.ts';

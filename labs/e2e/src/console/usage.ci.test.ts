@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { usageSchema } from '@lic/protocol/api';
+import { usageSchema } from '@lic/protocol/internal/api';
 import { unusedFeatures } from '@lic/server/src/site/demo/features.ts';
 import { until } from '@lic/support/waiting';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { noticeCodes } from '@lic/protocol';
+import { noticeCodes } from '@lic/protocol/internal';
 import { expect, it } from 'vitest';
 import { blocks, spans } from './page.ts';
 

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createClient } from '@lic/client/node';
 import { sha256Hex, signLicense } from '@lic/core';
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { vendor } from '@lic/support/fake-server';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { tls } from '@lic/transport-tcp';

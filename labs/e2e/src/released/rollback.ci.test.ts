@@ -1,9 +1,8 @@
 // The procedure of docs/operations/maintenance.md, on real servers: upgrade all three, work, and roll all three back.
 import { readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { firstBackupVersion, ledgerVersions } from '@lic/core';
-import { oldestReleaseFor } from '@lic/core/internal';
-import { hourMs } from '@lic/interfaces';
+import { firstBackupVersion, ledgerVersions, oldestReleaseFor } from '@lic/core/internal';
+import { hourMs } from '@lic/interfaces/internal';
 import { runLic } from '@lic/support/run-lic';
 import { serverNames, TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';

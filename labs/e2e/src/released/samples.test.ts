@@ -4,17 +4,10 @@ import { join } from 'node:path';
 import { openBorrow, openLicense } from '@lic/client';
 import { fileBorrowStore, fileLicenseStore } from '@lic/client/node';
 import { fileLogStore } from '@lic/consensus';
-import {
-  adminKeyOf,
-  checkUsage,
-  createLedger,
-  type Ledger,
-  parseLicense,
-  type UsageLine,
-  verifyLicense,
-  verifyLicenses,
-} from '@lic/core';
-import { dayMs, type LogEntry } from '@lic/interfaces';
+import { checkUsage, type Ledger, parseLicense, type UsageLine, verifyLicense, verifyLicenses } from '@lic/core';
+import { adminKeyOf, createLedger } from '@lic/core/internal';
+import type { LogEntry } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import type { StatusReport } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
 import { readServerConfig } from '@lic/server/src/config/server-config.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { firstBackupVersion } from '@lic/core';
+import { firstBackupVersion } from '@lic/core/internal';
 import { runLic } from '@lic/support/run-lic';
 import { type Scheme, TriadUnderTest } from '@lic/support/triad-under-test';
 import { expect, it } from 'vitest';

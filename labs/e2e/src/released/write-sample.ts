@@ -2,7 +2,7 @@ import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseLicense } from '@lic/core';
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { execFileAsync } from '@lic/support/children';
 import { RunningProcess } from '@lic/support/lic-process';
 import { inRepository } from '@lic/support/repository';

@@ -1,9 +1,10 @@
 // A subscriber's servers after a downgrade in mid-period. A real office issues the files, and is gone once they are
 // saved. The servers are real too, and run on virtual time.
 import { writeFile } from 'node:fs/promises';
-import { hourMs, minuteMs, silentLogger } from '@lic/interfaces';
+import { silentLogger } from '@lic/interfaces';
+import { hourMs, minuteMs } from '@lic/interfaces/internal';
 import type { AdminRequest } from '@lic/protocol';
-import type { VerbResult } from '@lic/protocol/api';
+import type { VerbResult } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
 import { changeBy, PulledLicense } from '@lic/server/src/daemon/pulled-license.ts';
 import { askAdmin } from '@lic/server/src/remote/requests.ts';

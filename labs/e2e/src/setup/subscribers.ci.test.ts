@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
 import { callVendor } from '@lic/server/src/site/by-key/vendor-calls.ts';
 import { freeBasePort } from '@lic/support/free-ports';

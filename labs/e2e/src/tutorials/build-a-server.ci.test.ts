@@ -2,7 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { startLocalCluster, whyNoLocalCluster } from '@lic/consensus-etcd/local-cluster';
+import { whyNoLocalCluster } from '@lic/consensus-etcd/internal';
+import { startLocalCluster } from '@lic/consensus-etcd/local-cluster';
 import { hostBindingOf } from '@lic/core';
 import { runtime } from '@lic/runtime';
 import { freeBasePort } from '@lic/support/free-ports';

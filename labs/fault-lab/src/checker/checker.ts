@@ -1,4 +1,5 @@
-import { createLedger, decodeCommand, type Ledger, type LedgerResult } from '@lic/core';
+import type { Ledger, LedgerResult } from '@lic/core';
+import { createLedger, decodeCommand } from '@lic/core/internal';
 import type { LogEntry } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
 import type { HistoryRecord } from '@lic/simulator';

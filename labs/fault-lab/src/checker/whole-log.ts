@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { inspectSegment } from '@lic/consensus';
+import { inspectSegment } from '@lic/consensus/internal';
 import type { LogEntry } from '@lic/interfaces';
 
 /** The consecutive entries of one segment file. */

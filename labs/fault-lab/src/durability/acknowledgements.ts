@@ -1,4 +1,4 @@
-import { decodeMessage, isReportFrame } from '@lic/consensus';
+import { decodeMessage, isReportFrame } from '@lic/consensus/internal';
 import { channelSchema, dataHeaderBytes, decodeControl, frameType } from '@lic/server-app/internal';
 import { FrameParser, type FrameSink, frameKind } from '@lic/transport-tcp/internal';
 import type { SystemCall } from './system-calls.ts';

@@ -1,4 +1,4 @@
-import { createLedger } from '@lic/core';
+import { createLedger } from '@lic/core/internal';
 import type { LogEntry } from '@lic/interfaces';
 import { type Acknowledgement, acknowledgements } from './acknowledgements.ts';
 import { type SyncedLog, syncedLogs } from './synced-log.ts';

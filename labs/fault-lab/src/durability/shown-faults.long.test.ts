@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { type Client, connectTo, createClient, type ServerConnection } from '@lic/client';
-import { hourMs } from '@lic/interfaces';
+import { hourMs } from '@lic/interfaces/internal';
 import type { StatusReport } from '@lic/protocol';
 import { adminTokenPath } from '@lic/support/triad-status';
 import { TriadUnderTest } from '@lic/support/triad-under-test';

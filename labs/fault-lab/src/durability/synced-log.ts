@@ -1,4 +1,4 @@
-import { inspectSegment } from '@lic/consensus';
+import { inspectSegment } from '@lic/consensus/internal';
 import type { LogEntry } from '@lic/interfaces';
 import type { SystemCall } from './system-calls.ts';
 

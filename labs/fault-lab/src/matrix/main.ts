@@ -3,7 +3,7 @@
  * machine. labs/fault-lab/README.md describes the scenario.
  */
 import { parseArgs, styleText } from 'node:util';
-import { whyNoLocalCluster } from '@lic/consensus-etcd/local-cluster';
+import { whyNoLocalCluster } from '@lic/consensus-etcd/internal';
 import { errorMessage } from '@lic/interfaces';
 import { type Cell, cells, cellsWith } from './cells.ts';
 import { type Outcome, play } from './scenario.ts';

@@ -1,4 +1,4 @@
-import { whyNoLocalCluster } from '@lic/consensus-etcd/local-cluster';
+import { whyNoLocalCluster } from '@lic/consensus-etcd/internal';
 import { expect, it } from 'vitest';
 import { runLab } from '../command.test.fixture.ts';
 import { cells } from './cells.ts';

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { inspectSegment } from '@lic/consensus';
+import { inspectSegment } from '@lic/consensus/internal';
 import { limitProcess } from '../servers/process-limits.ts';
 import type { RefusedCalls } from '../servers/refused-calls.ts';
 import { type FaultTools, healedWithEpisode, type Injector } from './fault.ts';

@@ -1,5 +1,6 @@
 import { serverNames } from '@lic/support/triad-under-test';
-import { type SeededRandom, seededRandom } from '@lic/testkit';
+import type { SeededRandom } from '@lic/testkit';
+import { seededRandom } from '@lic/testkit/internal';
 
 /** Faults that destroy no data. A triad recovers from any combination of them, at any time. */
 export const transientFaults = [

@@ -1,4 +1,4 @@
-import { isTransient } from '@lic/interfaces';
+import { isTransient } from '@lic/interfaces/internal';
 import { expect, it } from 'vitest';
 import { transientErrors } from './refused-calls.ts';
 

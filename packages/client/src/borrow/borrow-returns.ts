@@ -1,6 +1,7 @@
-import { type BorrowToken, type VendorKeys, verifyBorrowToken } from '@lic/core';
+import type { BorrowToken, VendorKeys } from '@lic/core';
+import { verifyBorrowToken } from '@lic/core/internal';
 import { isLicError, LicError, type Runtime } from '@lic/interfaces';
-import { encodeClientMessage, isLongerThan, protocolLimits } from '@lic/protocol';
+import { encodeClientMessage, isLongerThan, protocolLimits } from '@lic/protocol/internal';
 import { ClientError } from '../errors/errors.ts';
 import type { SessionlessRequest } from '../logic/inputs.ts';
 import { runSerially } from '../stores/run-serially.ts';

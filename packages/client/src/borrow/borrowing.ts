@@ -1,4 +1,5 @@
-import { type BorrowToken, isSameHostName, type VendorKeys } from '@lic/core';
+import type { BorrowToken, VendorKeys } from '@lic/core';
+import { isSameHostName } from '@lic/core/internal';
 import { isLicError, LicError, type Runtime } from '@lic/interfaces';
 import { isDenialError } from '../errors/errors.ts';
 import { base64url } from '../logic/entropy.ts';

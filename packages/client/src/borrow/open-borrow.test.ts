@@ -1,5 +1,6 @@
-import { ed25519Scheme, signBorrowToken, signLicense } from '@lic/core';
-import { hourMs } from '@lic/interfaces';
+import { ed25519Scheme, signLicense } from '@lic/core';
+import { signBorrowToken } from '@lic/core/internal';
+import { hourMs } from '@lic/interfaces/internal';
 import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, test } from 'vitest';
 import { delayedStore } from '../testing/delayed-store.ts';

@@ -1,4 +1,5 @@
-import { type BorrowToken, borrowTimeMs, type VendorKeys } from '@lic/core';
+import type { BorrowToken, VendorKeys } from '@lic/core';
+import { borrowTimeMs } from '@lic/core/internal';
 import { LicError, type Runtime, type Timer } from '@lic/interfaces';
 import { runtime as platformRuntime } from '@lic/runtime';
 import { clockedAbort } from '../grants/clocked-abort.ts';

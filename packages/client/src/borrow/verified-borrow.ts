@@ -7,8 +7,8 @@ import {
   parseLicense,
   SeatTally,
   type VendorKeys,
-  verifyBorrowToken,
 } from '@lic/core';
+import { verifyBorrowToken } from '@lic/core/internal';
 import { ClientError } from '../errors/errors.ts';
 import type { Revoked } from '../options/options.ts';
 import { findRevoked } from '../options/revoked.ts';

@@ -1,4 +1,4 @@
-import type { WireConsumption } from '@lic/protocol';
+import type { WireConsumption } from '@lic/protocol/internal';
 
 /** The units of a metered feature that one call has used: the result of {@link Client.consume}. */
 export interface Consumed {

@@ -1,4 +1,5 @@
-import { type Runtime, SmallMap } from '@lic/interfaces';
+import type { Runtime } from '@lic/interfaces';
+import { SmallMap } from '@lic/interfaces/internal';
 import { errorOf } from '../errors/errors.ts';
 import { boundToCaller } from '../events/async-context.ts';
 import type { CallId } from '../logic/inputs.ts';

@@ -1,12 +1,6 @@
 import type { Runtime, TransportFactory } from '@lic/interfaces';
-import type {
-  AdminRequest,
-  ClientMessage,
-  ErrorMessage,
-  ServerMessage,
-  StatusReport,
-  WelcomeMessage,
-} from '@lic/protocol';
+import type { AdminRequest, ClientMessage, ErrorMessage, StatusReport, WelcomeMessage } from '@lic/protocol';
+import type { ServerMessage } from '@lic/protocol/internal';
 import { runtime as platformRuntime } from '@lic/runtime';
 import { setAnswerTimeout } from '@lic/runtime/internal/blocked-time';
 import type { AdminResult } from '../client-interface.ts';

@@ -1,4 +1,5 @@
-import { errorMessage, type Logger, type Runtime, SmallMap, type Timer, type Transport } from '@lic/interfaces';
+import { errorMessage, type Logger, type Runtime, type Timer, type Transport } from '@lic/interfaces';
+import { SmallMap } from '@lic/interfaces/internal';
 import type { ClientMessage } from '@lic/protocol';
 import type { ClientLogic } from '../logic/client-logic.ts';
 import { entropyBytesMin } from '../logic/entropy.ts';

@@ -10,14 +10,8 @@ import {
   type Runtime,
   type Transport,
 } from '@lic/interfaces';
-import {
-  decodeServerMessage,
-  type ErrorMessage,
-  encodeClientMessage,
-  protocolVersions,
-  type ServerMessage,
-  type WelcomeMessage,
-} from '@lic/protocol';
+import type { ErrorMessage, WelcomeMessage } from '@lic/protocol';
+import { decodeServerMessage, encodeClientMessage, protocolVersions, type ServerMessage } from '@lic/protocol/internal';
 import { type AnswerTimeout, setAnswerTimeout } from '@lic/runtime/internal/blocked-time';
 import { ClientError } from '../errors/errors.ts';
 import { stallAdvice, stalledState } from '../errors/stall-advice.ts';

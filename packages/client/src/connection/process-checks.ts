@@ -1,5 +1,6 @@
 import type { Processes } from '@lic/interfaces';
-import { type ClientMessage, protocolLimits, type ServerMessage } from '@lic/protocol';
+import type { ClientMessage } from '@lic/protocol';
+import { protocolLimits, type ServerMessage } from '@lic/protocol/internal';
 
 /** Answers the leader's question about earlier processes of this machine (docs/reference/protocol.md, After a crash). */
 export function answerProcessCheck(

@@ -1,5 +1,6 @@
 import type { Connection } from '@lic/interfaces';
-import { type ClientMessage, encodeClientMessage, type WelcomeMessage, withProof } from '@lic/protocol';
+import type { ClientMessage, WelcomeMessage } from '@lic/protocol';
+import { encodeClientMessage, withProof } from '@lic/protocol/internal';
 import { ClientError } from '../errors/errors.ts';
 
 /** A connection whose handshake is complete. */

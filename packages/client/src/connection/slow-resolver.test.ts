@@ -1,4 +1,5 @@
-import { lookupLimits, NameCache, type Resolver, type TransportFactory } from '@lic/interfaces';
+import type { TransportFactory } from '@lic/interfaces';
+import { lookupLimits, NameCache, type Resolver } from '@lic/interfaces/internal';
 import { expect, test } from 'vitest';
 import { createClient } from '../client.ts';
 import { defaultTiming } from '../logic/timing.ts';

@@ -1,6 +1,7 @@
 import { ed25519Scheme, type VendorKeys, verifyLicenses } from '@lic/core';
 import { errorMessage, isLicError, type RemoteEnd } from '@lic/interfaces';
-import { type WelcomeMessage, welcomeText } from '@lic/protocol';
+import type { WelcomeMessage } from '@lic/protocol';
+import { welcomeText } from '@lic/protocol/internal';
 import { ClientError } from '../errors/errors.ts';
 import { KnownLicense, type KnownLicenses } from '../logic/grants/known-license.ts';
 import type { Revoked } from '../options/options.ts';

@@ -1,4 +1,5 @@
-import { type DenialCodeEntry, denialCodes } from '@lic/core';
+import type { DenialCodeEntry } from '@lic/core';
+import { denialCodes } from '@lic/core/internal';
 import { expect, it } from 'vitest';
 import { retryableDenials } from './retryable-denials.ts';
 

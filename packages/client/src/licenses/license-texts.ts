@@ -1,4 +1,5 @@
-import { decodeText, errorMessage, LicError, withLineFeeds } from '@lic/interfaces';
+import { errorMessage, LicError } from '@lic/interfaces';
+import { decodeText, withLineFeeds } from '@lic/interfaces/internal';
 
 /** The most licenses in one file. */
 export const fileLicensesMax = 256;

@@ -1,4 +1,4 @@
-import { seededRandom } from '@lic/testkit';
+import { seededRandom } from '@lic/testkit/internal';
 import { expect, test } from 'vitest';
 import { Entropy } from './entropy.ts';
 import { Heartbeats } from './heartbeats.ts';

@@ -1,5 +1,6 @@
 import type { CloseReason } from '@lic/interfaces';
-import type { AdminRequest, BorrowMessage, CheckoutMessage, ServerMessage, WelcomeMessage } from '@lic/protocol';
+import type { AdminRequest, WelcomeMessage } from '@lic/protocol';
+import type { BorrowMessage, CheckoutMessage, ServerMessage } from '@lic/protocol/internal';
 import type { KnownLicenses } from './grants/known-license.ts';
 
 /**

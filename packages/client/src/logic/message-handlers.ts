@@ -1,5 +1,6 @@
 import type { EndReason } from '@lic/core';
-import type { ErrorMessage, ServerMessage, WireGrant } from '@lic/protocol';
+import type { ErrorMessage } from '@lic/protocol';
+import type { ServerMessage, WireGrant } from '@lic/protocol/internal';
 import { busyBackoffMs } from './calls/busy-backoff.ts';
 import type { Checkins } from './calls/checkins.ts';
 import type { Answered, Checkouts } from './calls/checkouts.ts';

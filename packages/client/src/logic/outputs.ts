@@ -1,5 +1,6 @@
 import type { EndReason } from '@lic/core';
-import type { ClientMessage, ServerMessage, WireConsumption, WireDenial } from '@lic/protocol';
+import type { ClientMessage, WireDenial } from '@lic/protocol';
+import type { ServerMessage, WireConsumption } from '@lic/protocol/internal';
 import type { ClientErrorCode } from '../errors/error-codes.ts';
 import type { Holding } from './grants/holding.ts';
 import type { CallId, LinkId } from './inputs.ts';

@@ -1,5 +1,6 @@
-import { SmallMap } from '@lic/interfaces';
-import type { CheckoutMessage, ClientMessage, ResumeMessage } from '@lic/protocol';
+import { SmallMap } from '@lic/interfaces/internal';
+import type { ClientMessage } from '@lic/protocol';
+import type { CheckoutMessage, ResumeMessage } from '@lic/protocol/internal';
 import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
 import type { Identity } from '../options/options.ts';
 import { RequestQueue } from './calls/request-queue.ts';

@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, posix, resolve, win32 } from 'node:path';
 import { errorCode, errorMessage } from '@lic/interfaces';
-import { serversVariable } from '@lic/protocol';
+import { serversVariable } from '@lic/protocol/internal';
 import { ClientError } from '../errors/errors.ts';
 import { textOfFile } from '../licenses/license-texts.ts';
 import { mustBe } from '../options/arguments.ts';

@@ -11,8 +11,9 @@ import {
 } from 'node:fs';
 import { open, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { encodeBase64url } from '@lic/core';
-import { errorCode, LicError, type Runtime, retryWhileBusy } from '@lic/interfaces';
+import { encodeBase64url } from '@lic/core/internal';
+import { errorCode, LicError, type Runtime } from '@lic/interfaces';
+import { retryWhileBusy } from '@lic/interfaces/internal';
 import { backoff, sleep } from '@lic/runtime/internal/async';
 import { moveFile, syncDirectory } from '@lic/runtime/internal/files';
 import { Stopwatch } from './stopwatch.ts';

@@ -1,6 +1,6 @@
-import { releaseMs } from '@lic/core';
 import type { Access } from '@lic/core/internal';
-import { type BorrowMessage, protocolLimits } from '@lic/protocol';
+import { releaseMs } from '@lic/core/internal';
+import { type BorrowMessage, protocolLimits } from '@lic/protocol/internal';
 import type { BorrowStore } from '../borrow/stored-borrow.ts';
 import { ClientError } from '../errors/errors.ts';
 import type { WantedFeature } from '../logic/inputs.ts';

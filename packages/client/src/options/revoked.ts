@@ -1,4 +1,5 @@
-import { type License, licenseServerSchema, licensesInForce } from '@lic/core';
+import type { License } from '@lic/core';
+import { licenseServerSchema, licensesInForce } from '@lic/core/internal';
 import { checkOptions, mustBe } from './arguments.ts';
 import { namesOf } from './option-names.ts';
 import type { Revoked } from './options.ts';

@@ -1,4 +1,5 @@
-import { readVendorKeys, type VendorKeys } from '@lic/core';
+import type { VendorKeys } from '@lic/core';
+import { readVendorKeys } from '@lic/core/internal';
 import { errorMessage } from '@lic/interfaces';
 import { ClientError } from '../errors/errors.ts';
 import type { TrustOptions } from './options.ts';

@@ -1,20 +1,15 @@
 import {
-  type CheckinCommand,
   type CheckoutCommand,
-  type ConsumeCommand,
   compareVersions,
-  encodeBase64url,
-  encodeCommand,
-  type GoodbyeCommand,
   type GrantView,
   type Ledger,
   type LedgerCommand,
   type LedgerReply,
   type SeatsTaken,
-  type SessionRequest,
   sha256Hex,
 } from '@lic/core';
-import { refusalError } from '@lic/core/internal';
+import type { CheckinCommand, ConsumeCommand, GoodbyeCommand, SessionRequest } from '@lic/core/internal';
+import { encodeBase64url, encodeCommand, refusalError } from '@lic/core/internal';
 import type { Runtime } from '@lic/interfaces';
 import type { Identity } from '../options/options.ts';
 import type { Holder, LedgerRecord, Machine, StoredSession } from './license-store.ts';

@@ -1,4 +1,5 @@
-import { type Denial, encodeBase64url } from '@lic/core';
+import type { Denial } from '@lic/core';
+import { encodeBase64url } from '@lic/core/internal';
 import { LicError, type Runtime } from '@lic/interfaces';
 import { describeConsumed } from '../calls/consumed.ts';
 import type { Client } from '../client-interface.ts';

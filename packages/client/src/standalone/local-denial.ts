@@ -1,5 +1,5 @@
-import { type Denial, type DenialCode, denialCodes, type License } from '@lic/core';
-import { blamesQueue } from '@lic/core/internal';
+import type { Denial, DenialCode, License } from '@lic/core';
+import { blamesQueue, denialCodes } from '@lic/core/internal';
 import { dayText } from '../stores/recorded-time.ts';
 import type { Machine } from './license-store.ts';
 import { isTrial } from './local-time.ts';

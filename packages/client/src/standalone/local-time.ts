@@ -1,4 +1,5 @@
-import { featureGraceEndMs, type License, unpackFeatures, withFirstUse } from '@lic/core';
+import type { License } from '@lic/core';
+import { featureGraceEndMs, unpackFeatures, withFirstUse } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { dayText } from '../stores/recorded-time.ts';
 

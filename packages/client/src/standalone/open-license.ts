@@ -1,13 +1,5 @@
-import {
-  encodeBase64url,
-  featureEndMs,
-  isHost,
-  type License,
-  type LicenseFeature,
-  unpackFeatures,
-  type VendorKeys,
-  verifyLicense,
-} from '@lic/core';
+import { featureEndMs, isHost, type License, type LicenseFeature, type VendorKeys, verifyLicense } from '@lic/core';
+import { encodeBase64url, unpackFeatures } from '@lic/core/internal';
 import { LicError, type Runtime } from '@lic/interfaces';
 import { runtime as platformRuntime } from '@lic/runtime';
 import { ClientError } from '../errors/errors.ts';

@@ -1,16 +1,12 @@
+import { type GrantView, type LedgerReply, type License, licenseHash, parseLicense } from '@lic/core';
 import {
   borrowTimeMs,
   createLedger,
   decodeBase64url,
   encodeBase64url,
-  type GrantView,
-  type LedgerReply,
-  type License,
-  licenseHash,
-  parseLicense,
   unpackFeatures,
   withFirstUse,
-} from '@lic/core';
+} from '@lic/core/internal';
 import type { Logger } from '@lic/interfaces';
 import { leaseMsDefault } from '../logic/timing.ts';
 import {

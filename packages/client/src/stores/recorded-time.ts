@@ -1,4 +1,4 @@
-import { endText } from '@lic/core';
+import { endText } from '@lic/core/internal';
 
 /**
  * A time up to this long after an expiry is recorded, which makes the expiry final, ms. A later time is refused too,

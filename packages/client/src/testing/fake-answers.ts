@@ -1,14 +1,12 @@
 import { type GrantView, type Ledger, type LedgerCommand, type LedgerReply, sha256Hex } from '@lic/core';
+import type { ClientMessage, ErrorCode, StatusReport } from '@lic/protocol';
 import {
   type BorrowMessage,
-  type ClientMessage,
   type ControlHint,
-  type ErrorCode,
   errorCodes,
   type ServerMessage,
-  type StatusReport,
   type WireGrant,
-} from '@lic/protocol';
+} from '@lic/protocol/internal';
 import type { FakeTriad } from './fake-triad.ts';
 
 export type Unstamped = LedgerCommand extends infer C ? (C extends LedgerCommand ? Omit<C, 'at'> : never) : never;

@@ -1,21 +1,8 @@
-import {
-  createLedger,
-  encodeCommand,
-  type Ledger,
-  type LedgerEvent,
-  type LedgerReply,
-  ledgerVersions,
-} from '@lic/core';
+import type { Ledger, LedgerEvent, LedgerReply } from '@lic/core';
+import { createLedger, encodeCommand, ledgerVersions } from '@lic/core/internal';
 import type { Timer } from '@lic/interfaces';
-import {
-  type ClientMessage,
-  type ControlHint,
-  type ErrorCode,
-  protocolVersions,
-  type ServerMessage,
-  type ServerState,
-  type WelcomeMessage,
-} from '@lic/protocol';
+import type { ClientMessage, ErrorCode, ServerState, WelcomeMessage } from '@lic/protocol';
+import { type ControlHint, protocolVersions, type ServerMessage } from '@lic/protocol/internal';
 import {
   answerOf,
   bindsBy,

@@ -1,5 +1,6 @@
 import type { Timer } from '@lic/interfaces';
-import { type SeededRandom, seededRandom } from '@lic/testkit';
+import type { SeededRandom } from '@lic/testkit';
+import { seededRandom } from '@lic/testkit/internal';
 import type { LogicTiming } from '../logic/timing.ts';
 import { FakeTriad } from './fake-triad.ts';
 import { fakeServers, type TestFeature, unsignedLicense } from './licenses.ts';

@@ -1,21 +1,10 @@
-import { ed25519Scheme, licenseHash, parseLicense, signBorrowToken, signLicense } from '@lic/core';
+import { ed25519Scheme, licenseHash, parseLicense, signLicense } from '@lic/core';
+import { signBorrowToken } from '@lic/core/internal';
 import { type Connection, silentLogger } from '@lic/interfaces';
-import {
-  type ClientMessage,
-  decodeClientMessage,
-  type ErrorMessage,
-  encodeServerMessage,
-  type ServerMessage,
-  type WelcomeMessage,
-  welcomeText,
-} from '@lic/protocol';
-import {
-  createMemoryNetwork,
-  createVirtualWorld,
-  type MemoryNetwork,
-  seededRandom,
-  type VirtualWorld,
-} from '@lic/testkit';
+import { type ClientMessage, decodeClientMessage, type ErrorMessage, type WelcomeMessage } from '@lic/protocol';
+import { encodeServerMessage, type ServerMessage, welcomeText } from '@lic/protocol/internal';
+import { createMemoryNetwork, createVirtualWorld, type MemoryNetwork, type VirtualWorld } from '@lic/testkit';
+import { seededRandom } from '@lic/testkit/internal';
 import { base64url } from '../logic/entropy.ts';
 import { type FakeConnection, FakeTriad } from './fake-triad.ts';
 import type { TestFeature } from './licenses.ts';

@@ -2,7 +2,8 @@ import { lookup } from 'node:dns';
 import { type ClientRequest, Agent as HttpAgent, request as requestHttp } from 'node:http';
 import { Agent as HttpsAgent, request as requestHttps } from 'node:https';
 import { isIP } from 'node:net';
-import { type LookupListener, NameCache, type Runtime } from '@lic/interfaces';
+import type { LookupListener, Runtime } from '@lic/interfaces';
+import { NameCache } from '@lic/interfaces/internal';
 import type { EtcdSettings } from '../options.ts';
 
 export interface Answer {

@@ -3,13 +3,13 @@
  *
  * @packageDocumentation
  */
-import { spawnSync } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { LicError, type Runtime } from '@lic/interfaces';
 import { LocalMember } from './local-member.ts';
+import { whyNoLocalCluster } from './why-no-local-cluster.ts';
 
 export type { LocalMember };
 
@@ -43,12 +43,6 @@ export interface LocalCluster extends AsyncDisposable {
 /** The time limit for the members to find each other. */
 const startMsMax = 20_000;
 const portsTriedMax = 5;
-
-/** Why no cluster can be started here, as the reason of a skipped test; undefined if one can. */
-export function whyNoLocalCluster(): string | undefined {
-  const { status } = spawnSync('etcd', ['--version'], { stdio: 'ignore', timeout: 60_000 });
-  return status === 0 ? undefined : 'needs etcd-server';
-}
 
 /**
  * Starts a cluster and waits until it has a leader. The members end with this process, however it ends. Throws

@@ -1,4 +1,5 @@
-import { absentIncarnation, type ConfiguredMember, type ConsensusState, type LogEntry } from '@lic/interfaces';
+import type { ConfiguredMember, ConsensusState, LogEntry } from '@lic/interfaces';
+import { absentIncarnation } from '@lic/interfaces/internal';
 import { assertDurable, assertOrdered } from './assertions.ts';
 import {
   countOwnVote,

@@ -1,5 +1,5 @@
 import type { ConfiguredMember } from '@lic/interfaces';
-import { absentIncarnation } from '@lic/interfaces';
+import { absentIncarnation } from '@lic/interfaces/internal';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness, harnessEntry } from '../harness/core-harness.ts';
 import { activeLeader, answerRounds, append } from '../testing/core-messages.ts';

@@ -1,4 +1,5 @@
-import { absentIncarnation, type PeerId } from '@lic/interfaces';
+import type { PeerId } from '@lic/interfaces';
+import { absentIncarnation } from '@lic/interfaces/internal';
 import { invariant } from './invariant.ts';
 import type { Configuration, RaftState } from './state.ts';
 

@@ -1,4 +1,4 @@
-import { absentIncarnation } from '@lic/interfaces';
+import { absentIncarnation } from '@lic/interfaces/internal';
 import { describe, expect, it } from 'vitest';
 import { CoreHarness, type CoreHarnessOptions, harnessEntry } from '../harness/core-harness.ts';
 import { append, reply, round } from '../testing/core-messages.ts';

@@ -1,4 +1,5 @@
-import { absentIncarnation, type ConfiguredMember, type PeerId } from '@lic/interfaces';
+import type { ConfiguredMember, PeerId } from '@lic/interfaces';
+import { absentIncarnation } from '@lic/interfaces/internal';
 import { termAt } from './log.ts';
 import { configuration, quorumSize } from './membership.ts';
 import type { Acknowledged, WitnessAnswer, WitnessQuestion } from './messages.ts';

@@ -1,5 +1,5 @@
 // Who gets a vote, and whose vote counts.
-import { absentIncarnation } from '@lic/interfaces';
+import { absentIncarnation } from '@lic/interfaces/internal';
 import { describe, expect, it } from 'vitest';
 import { harnessSnapshot } from '../harness/harness-entries.ts';
 import { at1, grants, msUntilPreVote, preVote, reply, vote } from '../testing/core-messages.ts';

@@ -6,8 +6,8 @@ import {
   type LogStore,
   type Runtime,
   type TroubleCode,
-  troubleCauseOf,
 } from '@lic/interfaces';
+import { troubleCauseOf } from '@lic/interfaces/internal';
 import type { WriteRequest } from '../core/inputs.ts';
 import { invariant } from '../core/invariant.ts';
 

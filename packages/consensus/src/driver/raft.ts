@@ -4,10 +4,10 @@ import {
   type DiskConsensusContext,
   errorMessage,
   isLicError,
-  isTransient,
   type StateMachine,
   type StoreContents,
 } from '@lic/interfaces';
+import { isTransient } from '@lic/interfaces/internal';
 import { EngineConsensus, type EngineEvents } from '@lic/replication';
 import { type RaftOptions, withDefaults } from './options.ts';
 import { RaftEngine } from './raft-engine.ts';

@@ -1,4 +1,5 @@
-import { errorMessage, type Logger, type LogStore, type PeerId, type Runtime, troubleCauseOf } from '@lic/interfaces';
+import { errorMessage, type Logger, type LogStore, type PeerId, type Runtime } from '@lic/interfaces';
+import { troubleCauseOf } from '@lic/interfaces/internal';
 import { asideName } from '@lic/runtime/internal/files';
 import { lastIndex } from '../core/log.ts';
 import type { RaftState } from '../core/state.ts';

@@ -1,4 +1,5 @@
-import { errorMessage, isTransient, type LogStore, type Runtime, type StateMachine } from '@lic/interfaces';
+import { errorMessage, type LogStore, type Runtime, type StateMachine } from '@lic/interfaces';
+import { isTransient } from '@lic/interfaces/internal';
 import { sleep } from '@lic/runtime/internal/async';
 import { throttled } from './throttle.ts';
 

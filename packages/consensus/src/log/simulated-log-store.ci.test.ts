@@ -1,4 +1,5 @@
-import { seededRandom, testLogStore } from '@lic/testkit';
+import { testLogStore } from '@lic/testkit';
+import { seededRandom } from '@lic/testkit/internal';
 import { describe, expect, it } from 'vitest';
 import { LogDisk } from './testing/log-disk.ts';
 import { simulatedLogStore } from './testing/simulated-log-store.ts';

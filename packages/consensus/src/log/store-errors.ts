@@ -1,4 +1,5 @@
-import { errorCode, errorMessage, isLicError, LicError, type StoreDamage, systemErrorKind } from '@lic/interfaces';
+import { errorCode, errorMessage, isLicError, LicError, type StoreDamage } from '@lic/interfaces';
+import { systemErrorKind } from '@lic/interfaces/internal';
 import { DiskError, FileInDoubt } from '@lic/replication/internal';
 
 /** Translates disk errors into the errors of the `LogStore` contract. */

@@ -1,6 +1,7 @@
-import { isTransient, type LogEntry, type LogStore, type SnapshotMeta, type StoreContents } from '@lic/interfaces';
+import type { LogEntry, LogStore, SnapshotMeta, StoreContents } from '@lic/interfaces';
+import { isTransient } from '@lic/interfaces/internal';
 import type { DiskCall } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit';
+import { seededRandom } from '@lic/testkit/internal';
 import { describe, expect, it } from 'vitest';
 import { LogDisk } from './testing/log-disk.ts';
 import { simulatedLogStore } from './testing/simulated-log-store.ts';

@@ -1,4 +1,4 @@
-import { SmallMap } from '@lic/interfaces';
+import { SmallMap } from '@lic/interfaces/internal';
 
 /** The seats or units that one grant or consumption takes. */
 export interface PoolUse {

@@ -1,4 +1,5 @@
-import { LicError, readNumber, withLineFeeds } from '@lic/interfaces';
+import { LicError } from '@lic/interfaces';
+import { readNumber, withLineFeeds } from '@lic/interfaces/internal';
 import { formatPath } from './json-path.ts';
 
 /** Limits for the size of a document. */

@@ -1,4 +1,4 @@
-import { plural } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import type { License, LicenseFeature } from './license.ts';
 import { endText, featureEndMs, featureGraceEndMs, featureSupportEndMs } from './validity.ts';
 

@@ -1,4 +1,5 @@
-import { doubtAboutNumber, isLicError, LicError } from '@lic/interfaces';
+import { isLicError, LicError } from '@lic/interfaces';
+import { doubtAboutNumber } from '@lic/interfaces/internal';
 import { isAlias, isMap, isPair, isScalar, isSeq, LineCounter, type Node, parseDocument, type YAMLMap } from 'yaml';
 import { versionPattern } from '../license/license.ts';
 import { commaInNumber } from '../yaml/comma-in-number.ts';

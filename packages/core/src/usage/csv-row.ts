@@ -1,4 +1,4 @@
-import { plain } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 
 /** The value of a cell. */
 export type CsvValue = string | number | boolean | null | undefined;

@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 
 /**
  * The most records in a file, about 30 MB. A new file also begins with each UTC day. Both follow from two consecutive

@@ -1,12 +1,5 @@
-import {
-  doubtAboutNumber,
-  errorMessage,
-  isLicError,
-  LicError,
-  lineAt,
-  readNumber,
-  withLineFeeds,
-} from '@lic/interfaces';
+import { errorMessage, isLicError, LicError } from '@lic/interfaces';
+import { doubtAboutNumber, lineAt, readNumber, withLineFeeds } from '@lic/interfaces/internal';
 import { type Document, LineCounter, parseDocument, visit } from 'yaml';
 import { commaInNumber } from './comma-in-number.ts';
 import { yamlErrorText, yamlPlaceText } from './yaml-error-text.ts';

@@ -1,6 +1,6 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectTls } from 'node:tls';
-import type { Resolver } from '@lic/interfaces';
+import type { Resolver } from '@lic/interfaces/internal';
 import {
   Client,
   type Entry,

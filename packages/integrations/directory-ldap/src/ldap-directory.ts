@@ -1,6 +1,7 @@
 import { lookup } from 'node:dns';
 import { isIP } from 'node:net';
-import { type Directory, errorMessage, fixedResolver, type GroupReading, LicError, NameCache } from '@lic/interfaces';
+import { type Directory, errorMessage, type GroupReading, LicError } from '@lic/interfaces';
+import { fixedResolver, NameCache } from '@lic/interfaces/internal';
 import { InsufficientAccessError, InvalidCredentialsError, ResultCodeError } from 'ldapts';
 import { ActiveDirectorySchema, activeDirectoryCapability } from './active-directory.ts';
 import { hostOf, isReferral, LdapConnection } from './connection.ts';

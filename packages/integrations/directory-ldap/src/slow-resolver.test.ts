@@ -1,4 +1,5 @@
-import { lookupLimits, type Runtime } from '@lic/interfaces';
+import type { Runtime } from '@lic/interfaces';
+import { lookupLimits } from '@lic/interfaces/internal';
 import { stubLookup } from '@lic/support/stub-lookup';
 import { beforeEach, expect, it } from 'vitest';
 import { ldapDirectory } from './ldap-directory.ts';

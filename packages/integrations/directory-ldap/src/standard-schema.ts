@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { type Entry, PresenceFilter, ResultCodeError } from 'ldapts';
 import type { LdapConnection } from './connection.ts';
 import { allOf, anyOf, equals, groupFilter, hasClass, isGroup, leadingValue, partsOf, valuesOf } from './entries.ts';

@@ -1,6 +1,7 @@
 import { type HttpExchange, LicError } from '@lic/interfaces';
-import { type AdminRequest, maySend, roleFor } from '@lic/protocol';
+import type { AdminRequest } from '@lic/protocol';
 import type { ApiAccess, ApiBackend } from '@lic/protocol/api';
+import { maySend, roleFor } from '@lic/protocol/internal';
 import { isLoopback } from '@lic/runtime/internal/addresses';
 
 /** Hosts that nobody can point at this server through a name of their own (DNS rebinding). */

@@ -1,5 +1,5 @@
-import { serverStateSchema, statusReportSchema } from '@lic/protocol';
-import { callerSchema } from '@lic/protocol/api';
+import { serverStateSchema, statusReportSchema } from '@lic/protocol/internal';
+import { callerSchema } from '@lic/protocol/internal/api';
 import * as z from 'zod';
 
 /** The answer of `/health` and `/ready`. */

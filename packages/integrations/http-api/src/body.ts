@@ -1,4 +1,5 @@
-import { bodyTooLarge, errorCode, LicError } from '@lic/interfaces';
+import { errorCode, LicError } from '@lic/interfaces';
+import { bodyTooLarge } from '@lic/interfaces/internal';
 import type { ApiBackend } from '@lic/protocol/api';
 import type { Call } from './exchanges.ts';
 

@@ -1,4 +1,5 @@
-import { type HttpExchange, type HttpHandler, LicError, tooManyRequests } from '@lic/interfaces';
+import { type HttpExchange, type HttpHandler, LicError } from '@lic/interfaces';
+import { tooManyRequests } from '@lic/interfaces/internal';
 import { ConcurrencyLimiter, LowPriorityScheduler, limits } from '@lic/overload';
 import type { HttpApiFactory } from '@lic/protocol/api';
 import { failureOf, refusalOf } from './responses.ts';

@@ -1,5 +1,5 @@
 import { gunzipSync } from 'node:zlib';
-import { bodyTooLarge } from '@lic/interfaces';
+import { bodyTooLarge } from '@lic/interfaces/internal';
 import { limits } from '@lic/overload';
 import type { StatusReport } from '@lic/protocol';
 import { expect, it } from 'vitest';

@@ -4,19 +4,6 @@
  *
  * @packageDocumentation
  */
-export type {
-  ActPage,
-  DenialPage,
-  GrantPage,
-  GroupPage,
-  History,
-  LicenseFiles,
-  Licenses,
-  QueuePage,
-  Usage,
-  UserHistory,
-  UserPage,
-} from '@lic/protocol/api';
-export type { Failure, Me, Outcome, StatusEvent } from './answers.ts';
+export type { ActPage, History, Licenses, QueuePage, Usage, UserHistory } from '@lic/protocol/api';
 export type { Asset } from './assets.ts';
 export { type HttpApiOptions, httpApi } from './http-api.ts';

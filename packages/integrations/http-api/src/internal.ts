@@ -1,5 +1,6 @@
 // Code that only the `lic` command uses. It may change in any version.
 
+export type { Failure, Me, Outcome, StatusEvent } from './answers.ts';
 export { chooseRows, type MarkedColumn, type RowChoice } from './spreadsheet/choose-rows.ts';
 export {
   hasSurplusCells,

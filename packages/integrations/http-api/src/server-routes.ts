@@ -1,5 +1,6 @@
-import { type StatusReport, statusReportSchema } from '@lic/protocol';
+import type { StatusReport } from '@lic/protocol';
 import type { ApiAccess } from '@lic/protocol/api';
+import { statusReportSchema } from '@lic/protocol/internal';
 import * as z from 'zod';
 import { accessOf, maySendToken, originsOf } from './access.ts';
 import { type Me, meSchema, probeSchema } from './answers.ts';

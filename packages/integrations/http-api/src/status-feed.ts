@@ -1,6 +1,7 @@
 import { LicError } from '@lic/interfaces';
-import { noticesOf, type StatusReport } from '@lic/protocol';
+import type { StatusReport } from '@lic/protocol';
 import type { ApiAccess } from '@lic/protocol/api';
+import { noticesOf } from '@lic/protocol/internal';
 import { sleep } from '@lic/runtime/internal/async';
 import type { ApiContext } from './exchanges.ts';
 import { failureOf, utf8 } from './responses.ts';

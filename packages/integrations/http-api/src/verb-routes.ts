@@ -1,7 +1,9 @@
-import { adminKeyOf, inWords } from '@lic/core';
-import { LicError, readNumber } from '@lic/interfaces';
+import { adminKeyOf, inWords } from '@lic/core/internal';
+import { LicError } from '@lic/interfaces';
+import { readNumber } from '@lic/interfaces/internal';
+import type { AdminRequest } from '@lic/protocol';
+import type { ApiBackend } from '@lic/protocol/api';
 import {
-  type AdminRequest,
   adminRequestSchema,
   decodeAdminRequest,
   decodeFields,
@@ -10,8 +12,8 @@ import {
   protocolLimits,
   rolesFor,
   summaryTables,
-} from '@lic/protocol';
-import { type ApiBackend, resultSchemaOf, tablePageSchema } from '@lic/protocol/api';
+} from '@lic/protocol/internal';
+import { resultSchemaOf, tablePageSchema } from '@lic/protocol/internal/api';
 import * as z from 'zod';
 import { accessOf, secretOf } from './access.ts';
 import { outcomeSchema } from './answers.ts';

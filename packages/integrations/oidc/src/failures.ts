@@ -1,4 +1,5 @@
-import { errorMessage, isLicError, LicError, plain } from '@lic/interfaces';
+import { errorMessage, isLicError, LicError } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 import { AuthorizationResponseError, ResponseBodyError } from 'oauth4webapi';
 
 /** What a provider or a client has written is cut to this length. */

@@ -7,12 +7,12 @@ import {
   type IdentityProvider,
   isLicError,
   LicError,
-  NameCache,
   type RedirectRequest,
   type RedirectResponse,
   type Runtime,
   type VerifiedToken,
 } from '@lic/interfaces';
+import { NameCache } from '@lic/interfaces/internal';
 import { createRemoteJWKSet, customFetch, jwtVerify } from 'jose';
 import * as oauth from 'oauth4webapi';
 import { DeviceTickets } from './device-tickets.ts';

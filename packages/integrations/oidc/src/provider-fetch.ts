@@ -1,5 +1,6 @@
 import type { SecureContext } from 'node:tls';
-import { errorMessage, LicError, type NameCache, type Runtime, setServerTimer } from '@lic/interfaces';
+import { errorMessage, LicError, type Runtime } from '@lic/interfaces';
+import { type NameCache, setServerTimer } from '@lic/interfaces/internal';
 import { isLoopbackUrl } from '@lic/runtime/internal/addresses';
 import { connectTo, readBody, sendRequest } from '@lic/sockets/internal';
 

@@ -1,5 +1,5 @@
 // The console imports this file, so it must not import a schema.
-import { hourMs, pluralForm } from '@lic/interfaces';
+import { hourMs, pluralForm } from '@lic/interfaces/internal';
 import type { Advice } from './renewal.ts';
 import type { FeatureUse } from './usage.ts';
 

@@ -1,4 +1,4 @@
-import { adminRoles } from '@lic/core';
+import { adminRoles } from '@lic/core/internal';
 import * as z from 'zod';
 import { denialSchema, statusReportSchema } from '../values.ts';
 import { userGroup } from '../verb-facts.ts';

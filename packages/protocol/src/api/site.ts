@@ -1,4 +1,4 @@
-import { paidCount, stepCount } from '@lic/core';
+import { paidCount, stepCount } from '@lic/core/internal';
 import * as z from 'zod';
 import { noticesOf, noticeText, publicNotice } from '../notices.ts';
 import type { StatusReport } from '../values.ts';

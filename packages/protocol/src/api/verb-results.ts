@@ -1,4 +1,4 @@
-import { statementSchema } from '@lic/core';
+import { statementSchema } from '@lic/core/internal';
 import type * as z from 'zod';
 import { declaredVerbs } from '../admin-verbs.ts';
 import type { AdminRequest } from '../client-messages.ts';

@@ -1,16 +1,9 @@
 // What a hosted server does with the key of a connection (guarantee Q4 Personal keys). The ledger decides what it gets.
 
-import {
-  type Denial,
-  type DenialCodeEntry,
-  denialCodes,
-  type Ledger,
-  licenseKeyCredential,
-  type PersonalKeyView,
-  personalKeysVersion,
-} from '@lic/core';
+import type { Denial, DenialCodeEntry, Ledger, PersonalKeyView } from '@lic/core';
+import { denialCodes, licenseKeyCredential, personalKeysVersion } from '@lic/core/internal';
 import type { Runtime } from '@lic/interfaces';
-import type { SessionMessage } from '@lic/protocol';
+import type { SessionMessage } from '@lic/protocol/internal';
 import type { Request } from '../edge/clients/admission.ts';
 import type { ClientLink } from '../edge/clients/client-link.ts';
 import { isOverHttp } from '../edge/clients/over-http.ts';

@@ -1,5 +1,7 @@
-import { type Ledger, type PersonalKeyViews, personalKeysVersion, type UserHoldings } from '@lic/core';
-import { LicError, plural } from '@lic/interfaces';
+import type { Ledger, PersonalKeyViews, UserHoldings } from '@lic/core';
+import { personalKeysVersion } from '@lic/core/internal';
+import { LicError } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import type { ControlRequest } from '@lic/protocol';
 import { noPersonalKeys } from '../admin/verbs/refused-user-verbs.ts';
 import type { OutcomeOf, UserVerbs, VerbContext } from '../admin/verbs/verbs.ts';

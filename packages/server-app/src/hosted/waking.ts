@@ -1,6 +1,6 @@
 import { wordedRefusal } from '@lic/core/internal';
 import { errorMessage, LicError } from '@lic/interfaces';
-import { SerialQueue } from '@lic/overload';
+import { SerialQueue } from '@lic/runtime/internal/async';
 import type { VerifiedLicense } from '../cluster/license/license-service.ts';
 import { licensesOf } from '../cluster/license/licenses-of.ts';
 import { shortenedWait } from '../cluster/license/shortened-wait.ts';

@@ -1,6 +1,7 @@
 import { LicError } from '@lic/interfaces';
-import { type AdminRequest, maySend, type ServerMessage } from '@lic/protocol';
+import type { AdminRequest } from '@lic/protocol';
 import type { ApiBackend } from '@lic/protocol/api';
+import { maySend, type ServerMessage } from '@lic/protocol/internal';
 import type { AdminOutcome } from '../admin/verbs/verbs.ts';
 import type { ComposedServer } from './composition/components.ts';
 

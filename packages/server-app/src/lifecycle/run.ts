@@ -3,13 +3,12 @@ import {
   type Connection,
   errorCode,
   errorMessage,
-  isTransient,
   LicError,
   type Timer,
   type Transport,
   type TroubleCode,
-  troubleCauseOf,
 } from '@lic/interfaces';
+import { isTransient, troubleCauseOf } from '@lic/interfaces/internal';
 import type { StatusReport } from '@lic/protocol';
 import { type RestartRequest, restartAsIs, type SupervisorHandle } from '../cluster/replica/restart-request.ts';
 import { readServer, type ServerReadings } from '../observe/metrics/server-readings.ts';

@@ -1,13 +1,5 @@
-import {
-  errorMessage,
-  isTransient,
-  LicError,
-  type Listener,
-  type Logger,
-  type Timer,
-  type Transport,
-  troubleCauseOf,
-} from '@lic/interfaces';
+import { errorMessage, LicError, type Listener, type Logger, type Timer, type Transport } from '@lic/interfaces';
+import { isTransient, troubleCauseOf } from '@lic/interfaces/internal';
 import type { StatusReport } from '@lic/protocol';
 import { backoffAfter } from '@lic/runtime/internal/async';
 import type { RestartRequest, SupervisorHandle } from '../cluster/replica/restart-request.ts';

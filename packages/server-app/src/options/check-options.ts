@@ -1,5 +1,5 @@
 // No compiler checks the options of a program in JavaScript. No message quotes a value, since it may be secret.
-import { inWords, schemaProblems } from '@lic/core';
+import { inWords, schemaProblems } from '@lic/core/internal';
 import { LicError, type Transport } from '@lic/interfaces';
 import * as z from 'zod';
 import type { ServerOptions } from './server-options.ts';

@@ -1,5 +1,5 @@
-import { type Denial, recoverVersion } from '@lic/core';
-import { defaultSettings } from '@lic/core/internal';
+import type { Denial } from '@lic/core';
+import { defaultSettings, recoverVersion } from '@lic/core/internal';
 import { LedgerFixture } from '@lic/core/internal/testing';
 import { silentLogger } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';

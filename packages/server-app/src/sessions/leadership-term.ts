@@ -1,5 +1,5 @@
-import { type Denial, parseLicense, recoverVersion, type VerifiedLicenses, versionNeededBy } from '@lic/core';
-import { refusalError } from '@lic/core/internal';
+import { type Denial, parseLicense, type VerifiedLicenses } from '@lic/core';
+import { recoverVersion, refusalError, versionNeededBy } from '@lic/core/internal';
 import { errorCode, LicError, type Timer } from '@lic/interfaces';
 import type { Notice } from '@lic/protocol';
 import { licensesOf } from '../cluster/license/licenses-of.ts';

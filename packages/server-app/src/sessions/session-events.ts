@@ -1,6 +1,6 @@
 import type { Denial, GrantView, LedgerEvent, LedgerReply, QueueView } from '@lic/core';
 import { errorCode } from '@lic/interfaces';
-import type { ServerMessage } from '@lic/protocol';
+import type { ServerMessage } from '@lic/protocol/internal';
 import type { MemberContext } from '../cluster/replica/context.ts';
 import { releaseIfClosed } from './holds/disconnects.ts';
 import type { EndingGrants } from './holds/ending-grants.ts';

@@ -1,6 +1,7 @@
 import type { LedgerEvent, LedgerReply } from '@lic/core';
 import { type CloseReason, errorCode, type PeerId } from '@lic/interfaces';
-import type { ClientMessage, ResumeMessage, ServerMessage, SessionMessage } from '@lic/protocol';
+import type { ClientMessage } from '@lic/protocol';
+import type { ResumeMessage, ServerMessage, SessionMessage } from '@lic/protocol/internal';
 import type { ClientLink } from '../edge/clients/client-link.ts';
 import { isOverHttp } from '../edge/clients/over-http.ts';
 import { errorReply } from '../edge/clients/refusals.ts';

@@ -1,5 +1,4 @@
-import { createLedger, encodeCommand, ledgerVersions, recoverVersion } from '@lic/core';
-import { defaultSettings } from '@lic/core/internal';
+import { createLedger, defaultSettings, encodeCommand, ledgerVersions, recoverVersion } from '@lic/core/internal';
 import { errorCode, silentLogger } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import { createVirtualWorld } from '@lic/testkit';

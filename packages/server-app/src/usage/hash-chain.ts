@@ -1,4 +1,5 @@
-import { type AddedLine, hashesOf, usageFileName } from '@lic/core';
+import type { AddedLine } from '@lic/core';
+import { hashesOf, usageFileName } from '@lic/core/internal';
 import { beforeFirst, numberOf } from './record-file.ts';
 import { markOf } from './usage-mark.ts';
 

@@ -1,5 +1,5 @@
-import { readUsageFileName } from '@lic/core';
-import { dayMs } from '@lic/interfaces';
+import { readUsageFileName } from '@lic/core/internal';
+import { dayMs } from '@lic/interfaces/internal';
 
 /**
  * The files of a usage record that are older than this many days, oldest first. The newest file is never among them,

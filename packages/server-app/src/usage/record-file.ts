@@ -1,4 +1,5 @@
-import { chainStart, hashesOf, sha256Hex, type UsageLine } from '@lic/core';
+import { sha256Hex, type UsageLine } from '@lic/core';
+import { chainStart, hashesOf } from '@lic/core/internal';
 import { type FileSystem, LicError, type OpenFile } from '@lic/interfaces';
 
 /** How much is read at once, bytes. */

@@ -1,4 +1,4 @@
-import { readUsageFileName } from '@lic/core';
+import { readUsageFileName } from '@lic/core/internal';
 import type { UsageOptions } from '../options/server-options.ts';
 import { isQuarantined } from './quarantined-files.ts';
 

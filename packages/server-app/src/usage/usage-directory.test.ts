@@ -1,4 +1,4 @@
-import { chainRecord, chainStart } from '@lic/core';
+import { chainRecord, chainStart } from '@lic/core/internal';
 import { SimulatedDisk } from '@lic/testkit';
 import { AnswerDelay, delayFiles } from '@lic/testkit/internal';
 import { expect, it, onTestFinished } from 'vitest';

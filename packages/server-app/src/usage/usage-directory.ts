@@ -1,4 +1,5 @@
-import { type AddedLine, chainStart, hashesOf, readUsageFileName, usageFileName } from '@lic/core';
+import type { AddedLine } from '@lic/core';
+import { chainStart, hashesOf, readUsageFileName, usageFileName } from '@lic/core/internal';
 import { errorCode, type FileSystem, LicError, type OpenFile } from '@lic/interfaces';
 import { oldUsageFiles } from './old-files.ts';
 import { QuarantinedFiles } from './quarantined-files.ts';

@@ -1,4 +1,5 @@
-import { type AddedLine, hashesOf, type UsageHead } from '@lic/core';
+import type { AddedLine, UsageHead } from '@lic/core';
+import { hashesOf } from '@lic/core/internal';
 import { errorCode, errorMessage, LicError, type Timer } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import type { ServerContext } from '../cluster/replica/context.ts';

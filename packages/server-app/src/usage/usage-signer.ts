@@ -1,4 +1,4 @@
-import { usageSignedBytes } from '@lic/core';
+import { usageSignedBytes } from '@lic/core/internal';
 import { errorCode, type Timer } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import type { MemberContext } from '../cluster/replica/context.ts';

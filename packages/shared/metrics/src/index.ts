@@ -3,6 +3,5 @@
  *
  * @packageDocumentation
  */
-export { certificateExpiry } from './certificate-expiry.ts';
 export { type Family, type Sample, single, writeFamilies } from './family.ts';
 export { Histogram } from './histogram.ts';

@@ -15,7 +15,6 @@ export { KeyedCounter } from './keyed-counter.ts';
 export { limits } from './limits.ts';
 export { LowPriorityScheduler } from './low-priority-scheduler.ts';
 export { MemoryLimit } from './memory-limit.ts';
-export { SerialQueue } from './serial-queue.ts';
 export { SharedWork } from './shared-work.ts';
 export { StormDetector } from './storm-detector.ts';
 export { type Rate, TokenBucket } from './token-bucket.ts';

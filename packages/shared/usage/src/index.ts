@@ -5,11 +5,10 @@
  * @packageDocumentation
  */
 
-export { type SummaryTable, summaryTables } from '@lic/protocol';
-export { recordCsvColumns, recordCsvHeader, recordCsvLine } from './csv/record-csv.ts';
-export { curveCsv, summaryColumns, summaryCsv } from './csv/summary-csv.ts';
+export type { SummaryTable } from '@lic/protocol';
+export { recordCsvHeader, recordCsvLine } from './csv/record-csv.ts';
+export { curveCsv, summaryCsv } from './csv/summary-csv.ts';
 export type { Figures } from './figures/usage-figures.ts';
-export { spanOf, Zone } from './figures/zone.ts';
 export { CapacityReport } from './queries/capacity-report.ts';
 export { EstimateJobs } from './queries/estimate-jobs.ts';
 export { TablePages } from './queries/table-pages.ts';
@@ -26,7 +25,6 @@ export { type AdminAction, adminActionOf } from './records/admin-actions.ts';
 export { createMask, type UnchainedRecord } from './records/mask.ts';
 export { isSelected, type RecordSelection, type TimeSpan } from './records/selection.ts';
 export { advise } from './renewal/advise.ts';
-export { adviceReasons } from './renewal/recommend.ts';
 export { type StatementFigures, type StatementQuery, statementFigures } from './statement/statement-figures.ts';
 export {
   type DenialTotal,
@@ -36,7 +34,6 @@ export {
   type UnitsUsed,
   UsageReport,
   type UsageSummary,
-  usageSummaryOf,
 } from './summary/usage-summary.ts';
 export { IncidentCount, type Incidents } from './tracking/incidents.ts';
 export type { Wait } from './tracking/totals.ts';

@@ -5,4 +5,4 @@
  */
 export { type DirectoryReader, directoryReader, type ReplayQuery } from './node/directory-reader.ts';
 export { withEstimates } from './node/estimates.ts';
-export { filesOf, linesOfPaths, type ReadOptions } from './node/record-files.ts';
+export { linesOfPaths, type ReadOptions } from './node/record-files.ts';

@@ -28,7 +28,6 @@ export {
   type Latency,
   type MemoryNetwork,
   type MemoryNetworkOptions,
-  memoryLimits,
   type SeenAs,
 } from './memory-transport/memory-network.ts';
 export { type RateLimitOptions, rateLimitedTransport } from './rate-limited-transport/rate-limited-transport.ts';
@@ -47,7 +46,7 @@ export type {
 export { testSignatureScheme } from './signature-suite/signature-suite.ts';
 export type { CallFault, CallKind, DiskCall, DiskFaults, InjectedCallFault } from './simulated-disk/disk-faults.ts';
 export { type DiskTiming, SimulatedDisk } from './simulated-disk/simulated-disk.ts';
-export { type SectorLoss, SimulatedFile, type SyncPoint, sectorBytes } from './simulated-disk/simulated-file.ts';
+export { type SectorLoss, SimulatedFile, type SyncPoint } from './simulated-disk/simulated-file.ts';
 export { type CollectedCase, collectCases } from './suite/collected-cases.ts';
 export type { CapabilityManifest } from './suite/manifest.ts';
 export { casesWithoutMutant, type Mutant, missedBy } from './suite/mutants.ts';
@@ -62,8 +61,7 @@ export type {
   TransportWorld,
 } from './transport-suite/transport-world.ts';
 export { type GeneratedInput, generatedInput } from './virtual/generated-input.ts';
-export { type SeededRandom, seededRandom } from './virtual/random.ts';
+export type { SeededRandom } from './virtual/random.ts';
 // oxlint-disable-next-line typescript/no-deprecated -- Version 0.3.0 exports it.
-export { thirdOf } from './virtual/third-of.ts';
-export { type VirtualClockOptions, type VirtualRuntime, virtualEpochMs } from './virtual/virtual-runtime.ts';
+export type { VirtualClockOptions, VirtualRuntime } from './virtual/virtual-runtime.ts';
 export { createVirtualWorld, type RunLimits, type VirtualWorld } from './virtual/virtual-world.ts';

@@ -3,8 +3,8 @@ import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { errorCode, type HttpExchange, type HttpHandler, type Runtime } from '@lic/interfaces';
 import { LowPriorityScheduler, limits } from '@lic/overload';
+import { StoppableRequest } from '@lic/sockets/internal/private-apis';
 import type { ForwardedSender, ProxiedClients } from '@lic/sockets/node';
-import { StoppableRequest } from '@lic/sockets/private-apis';
 import { RequestBody } from './request-body.ts';
 
 const { headersMax, pipelinedMax, skippedBytesMax } = limits.http;

@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { finished } from 'node:stream/promises';
-import { bodyTooLarge, type ReadBodyOptions } from '@lic/interfaces';
+import type { ReadBodyOptions } from '@lic/interfaces';
+import { bodyTooLarge } from '@lic/interfaces/internal';
 import { limits } from '@lic/overload';
 
 const { unaskedBytesMax, skippedBytesMax } = limits.http;

@@ -5,7 +5,7 @@ import {
   type StoreEpoch,
   type StoreState,
 } from '@lic/hosting/internal';
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import type { Database } from '@lic/postgres';
 import { type GuardedState, guardedColumns, type StateGuard } from './state-guard.ts';
 import { nowMs, schemaVersion, stamp } from './tables.ts';

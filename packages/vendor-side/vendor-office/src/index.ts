@@ -7,7 +7,6 @@
  *
  * @packageDocumentation
  */
-import * as internal from './internal.ts';
 
 export { type CopiedOffice, type CopyOptions, copyOffice } from './copy/copy-office.ts';
 export {
@@ -53,24 +52,3 @@ export type { ShopAnswer, ShopDeletion, ShopOrder } from './shop/shop-order.ts';
 export type { CheckedStatement } from './statements/file-statement.ts';
 export type { Finding } from './statements/finding.ts';
 export { type JournalScope, type OfficeChange, OfficeStore } from './store/office-store.ts';
-
-/**
- * The name of the file in an office from which its license keys are derived.
- *
- * @deprecated Only the `lic` command needs it.
- */
-export const secretName: typeof internal.secretName = internal.secretName;
-
-/**
- * Signs a server's request to the vendor's service with the server's identity.
- *
- * @deprecated Only the `lic` command needs it.
- */
-export const withProof: typeof internal.withProof = internal.withProof;
-
-/**
- * Says why a server may not load a new license without an administrator. Undefined if it may.
- *
- * @deprecated Only the `lic` command needs it.
- */
-export const whyNotUnattended: typeof internal.whyNotUnattended = internal.whyNotUnattended;

@@ -1,4 +1,4 @@
-import { licenseLimits } from '@lic/core';
+import { licenseLimits } from '@lic/core/internal';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
 import { compare, licensesIn, machine, products, refusal, SampleOffice } from './testing/sample-office.ts';

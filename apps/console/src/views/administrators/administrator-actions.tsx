@@ -1,5 +1,6 @@
-import { adminKeyOf, adminNamePattern, adminRoles, encodeBase64url } from '@lic/core';
-import { errorMessage, LicError, plain } from '@lic/interfaces';
+import { adminKeyOf, adminNamePattern, adminRoles, encodeBase64url } from '@lic/core/internal';
+import { errorMessage, LicError } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 import { isOutcomeUnknown } from '../../api/admin-results.ts';
 import { random } from '../../page/clock.ts';
 import { connection, isHosted, isThroughCommand, type Role } from '../../page/connection.ts';

@@ -1,4 +1,4 @@
-import { adminKeyOf } from '@lic/core';
+import { adminKeyOf } from '@lic/core/internal';
 import { LedgerFixture } from '@lic/core/internal/testing';
 import { expect, it } from 'vitest';
 import { type Administrator, removalText, replacementText, signOutText } from './administrator-effects.ts';

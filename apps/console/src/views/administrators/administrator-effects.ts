@@ -1,4 +1,4 @@
-import type { VerbResult } from '@lic/protocol/api';
+import type { VerbResult } from '@lic/protocol/internal/api';
 
 /** The named administrators, and those who are signed in at the identity provider. */
 export type Roster = VerbResult<'admins'>;

@@ -1,4 +1,4 @@
-import { actionText } from '@lic/protocol/api';
+import { actionText } from '@lic/protocol/internal/api';
 import { isHosted } from '../../page/connection.ts';
 import { Card } from '../../parts/blocks.tsx';
 import { Restricted } from '../../parts/permissions.tsx';

@@ -1,4 +1,4 @@
-import { plain } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 import type { UsageCurve } from '@lic/protocol/api';
 import { useId, useMemo, useState } from 'preact/hooks';
 import { poolKey } from '../../api/pools.ts';

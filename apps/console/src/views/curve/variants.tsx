@@ -1,4 +1,4 @@
-import { plain } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 import { route, setParameters } from '../../page/route.ts';
 import { Choice } from '../../parts/choice.tsx';
 

@@ -1,4 +1,4 @@
-import { minuteMs } from '@lic/interfaces';
+import { minuteMs } from '@lic/interfaces/internal';
 
 /** A range of time, without its end. */
 export interface Range {

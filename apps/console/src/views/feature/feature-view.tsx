@@ -1,4 +1,4 @@
-import type { StatusEvent } from '@lic/http-api';
+import type { StatusEvent } from '@lic/http-api/internal';
 import { coveredBy, poolKey } from '../../api/pools.ts';
 import { nowMs } from '../../page/clock.ts';
 import { hasRole, isHosted } from '../../page/connection.ts';

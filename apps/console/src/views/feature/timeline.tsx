@@ -1,4 +1,5 @@
-import { paidCount, stepsOfPool } from '@lic/protocol/api';
+import { paidCount } from '@lic/core/internal';
+import { stepsOfPool } from '@lic/protocol/internal/api';
 import { type Pool, poolKey } from '../../api/pools.ts';
 import { Meter } from '../../parts/gauges.tsx';
 import { Name } from '../../parts/texts.tsx';

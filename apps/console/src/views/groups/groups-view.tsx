@@ -1,4 +1,4 @@
-import { plain } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 import { Fragment } from 'preact';
 import { linkTo, route } from '../../page/route.ts';
 import { useQuery } from '../../page/use-answer.ts';

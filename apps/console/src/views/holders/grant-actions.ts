@@ -1,4 +1,4 @@
-import { plain } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 import { connection, hasRole } from '../../page/connection.ts';
 import { type Action, send } from '../../parts/confirmation.tsx';
 import { licenseTimeMs } from '../seats/pool-table.tsx';

@@ -1,5 +1,5 @@
-import type { GrantPage } from '@lic/http-api';
-import { pluralForm } from '@lic/interfaces';
+import { pluralForm } from '@lic/interfaces/internal';
+import type { GrantPage } from '@lic/protocol/internal/api';
 import { type Pool, poolKey } from '../../api/pools.ts';
 import { countText, numberText } from '../../text/numbers.ts';
 

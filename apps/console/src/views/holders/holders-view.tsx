@@ -1,4 +1,4 @@
-import type { StatusEvent } from '@lic/http-api';
+import type { StatusEvent } from '@lic/http-api/internal';
 import { poolKey } from '../../api/pools.ts';
 import { route } from '../../page/route.ts';
 import { HolderLists } from './holder-lists.tsx';

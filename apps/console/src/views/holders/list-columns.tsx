@@ -1,4 +1,4 @@
-import { plain } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 import { connection, hasRole } from '../../page/connection.ts';
 import { ActionButton } from '../../parts/confirmation.tsx';
 import type { Column, RowOf } from '../../parts/table.tsx';

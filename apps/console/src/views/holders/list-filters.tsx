@@ -1,4 +1,4 @@
-import type { GrantPage } from '@lic/http-api';
+import type { GrantPage } from '@lic/protocol/internal/api';
 import { connection, hasRole } from '../../page/connection.ts';
 import { route, setParameters } from '../../page/route.ts';
 import { useQuery } from '../../page/use-answer.ts';

@@ -1,4 +1,4 @@
-import { plain } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 import { type Pool, poolKey } from '../../api/pools.ts';
 import { hasRole } from '../../page/connection.ts';
 import { useAnswer } from '../../page/use-answer.ts';

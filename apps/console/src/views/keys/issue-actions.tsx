@@ -1,6 +1,7 @@
-import { doubtAbout } from '@lic/core';
-import { issueKeys, type KeyTerms, keysCsv, type NewKey, prepareKeys } from '@lic/http-api/users';
-import { errorMessage, LicError, plain } from '@lic/interfaces';
+import { doubtAbout } from '@lic/core/internal';
+import { issueKeys, type KeyTerms, keysCsv, type NewKey, prepareKeys } from '@lic/http-api/internal/users';
+import { errorMessage, LicError } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 import { isOutcomeUnknown } from '../../api/admin-results.ts';
 import { random } from '../../page/clock.ts';
 import { saveFile } from '../../page/save-file.ts';

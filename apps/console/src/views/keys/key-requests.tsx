@@ -1,5 +1,5 @@
-import type { AskUsers } from '@lic/http-api/users';
-import type { VerbResult } from '@lic/protocol/api';
+import type { AskUsers } from '@lic/http-api/internal/users';
+import type { VerbResult } from '@lic/protocol/internal/api';
 import { signal } from '@preact/signals';
 import { connection } from '../../page/connection.ts';
 import { useLeaveWarning } from '../../page/use-leave-warning.ts';

@@ -1,4 +1,4 @@
-import { foldCase } from '@lic/core';
+import { foldCase } from '@lic/core/internal';
 import { useMemo } from 'preact/hooks';
 import { hasRole } from '../../page/connection.ts';
 import { useAnswer } from '../../page/use-answer.ts';

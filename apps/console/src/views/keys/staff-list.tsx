@@ -1,5 +1,6 @@
-import { readStaffList } from '@lic/http-api/users';
-import { LicError, plain } from '@lic/interfaces';
+import { readStaffList } from '@lic/http-api/internal/users';
+import { LicError } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 import { Callout } from '../../parts/blocks.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { Name } from '../../parts/texts.tsx';

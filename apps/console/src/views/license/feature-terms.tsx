@@ -1,4 +1,5 @@
-import { type DescribedTerm, describeFeature, type License, type LicenseFeature } from '@lic/protocol/api';
+import { type DescribedTerm, describeFeature } from '@lic/core/internal';
+import type { License, LicenseFeature } from '@lic/protocol/api';
 import { Fragment } from 'preact';
 import { connection } from '../../page/connection.ts';
 import { type Answer, useAnswer } from '../../page/use-answer.ts';

@@ -1,4 +1,4 @@
-import { describeFeature, describeLicense } from '@lic/protocol/api';
+import { describeFeature, describeLicense } from '@lic/core/internal';
 import { Loaded } from '../../parts/loaded.tsx';
 import { SearchField, searched } from '../../parts/search-field.tsx';
 import { type Column, Table } from '../../parts/table.tsx';

@@ -1,4 +1,4 @@
-import type { StatusEvent } from '@lic/http-api';
+import type { StatusEvent } from '@lic/http-api/internal';
 import { type Pool, poolKey, poolOrders } from '../../api/pools.ts';
 import { isHosted } from '../../page/connection.ts';
 import { linkTo } from '../../page/route.ts';

@@ -1,5 +1,6 @@
-import { decodeText, LicError, unicodeText } from '@lic/interfaces';
-import { protocolLimits } from '@lic/protocol';
+import { LicError } from '@lic/interfaces';
+import { decodeText, unicodeText } from '@lic/interfaces/internal';
+import { protocolLimits } from '@lic/protocol/internal';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { droppedFiles, isDraggingFiles } from '../../page/dropped-files.ts';
 import { useTask } from '../../page/use-task.ts';

@@ -1,4 +1,4 @@
-import { type ControlChange, controlReasonText } from '@lic/protocol';
+import { type ControlChange, controlReasonText } from '@lic/protocol/internal';
 import { Badge, Card } from '../../parts/blocks.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { Moment, Name } from '../../parts/texts.tsx';

@@ -1,4 +1,4 @@
-import type { StatusEvent } from '@lic/http-api';
+import type { StatusEvent } from '@lic/http-api/internal';
 import { linkTo } from '../../page/route.ts';
 import { Badge } from '../../parts/blocks.tsx';
 import { Icon } from '../../parts/icon.tsx';

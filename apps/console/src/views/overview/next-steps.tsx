@@ -1,4 +1,4 @@
-import type { NextStep } from '@lic/protocol';
+import type { NextStep } from '@lic/protocol/internal';
 import { stepLists } from '@lic/protocol/internal';
 import { Fragment } from 'preact';
 import { Message } from '../../parts/texts.tsx';

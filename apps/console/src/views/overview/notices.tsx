@@ -1,4 +1,5 @@
-import { isLicenseNotice, mayBeAcknowledged, type Notice, noticeText } from '@lic/protocol';
+import type { Notice } from '@lic/protocol';
+import { isLicenseNotice, mayBeAcknowledged, noticeText } from '@lic/protocol/internal';
 import { connection, hasRole, isHosted } from '../../page/connection.ts';
 import { linkTo } from '../../page/route.ts';
 import { type Action, ActionButton, send } from '../../parts/confirmation.tsx';

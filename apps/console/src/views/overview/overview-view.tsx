@@ -1,6 +1,6 @@
-import type { StatusEvent } from '@lic/http-api';
-import { isLicenseNotice } from '@lic/protocol';
-import { describeForming } from '@lic/protocol/api';
+import type { StatusEvent } from '@lic/http-api/internal';
+import { isLicenseNotice } from '@lic/protocol/internal';
+import { describeForming } from '@lic/protocol/internal/api';
 import { poolOrders } from '../../api/pools.ts';
 import { connection, isHosted } from '../../page/connection.ts';
 import { linkTo } from '../../page/route.ts';

@@ -1,5 +1,5 @@
-import { plain } from '@lic/interfaces';
-import { endingText, fullText, type SiteTriad, triadHealths } from '@lic/protocol/api';
+import { plain } from '@lic/interfaces/internal';
+import { endingText, fullText, type SiteTriad, triadHealths } from '@lic/protocol/internal/api';
 import { useEffect, useState } from 'preact/hooks';
 import { nowMs } from '../../page/clock.ts';
 import { useQuery } from '../../page/use-answer.ts';

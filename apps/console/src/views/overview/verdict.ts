@@ -1,6 +1,7 @@
-import type { StatusEvent } from '@lic/http-api';
-import { isLicenseNotice, type Notice, type NoticeSeverity } from '@lic/protocol';
-import { describeForming } from '@lic/protocol/api';
+import type { StatusEvent } from '@lic/http-api/internal';
+import type { Notice, NoticeSeverity } from '@lic/protocol';
+import { isLicenseNotice } from '@lic/protocol/internal';
+import { describeForming } from '@lic/protocol/internal/api';
 import { countText } from '../../text/numbers.ts';
 
 export interface Verdict {

@@ -1,4 +1,4 @@
-import { plural } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import { Callout } from '../../parts/blocks.tsx';
 import { Changes } from '../../parts/changes.tsx';
 

@@ -1,4 +1,4 @@
-import { reviewPolicy } from '@lic/core/policy-text';
+import { reviewPolicy } from '@lic/core/internal';
 import { expect, it } from 'vitest';
 import { policyExample } from './policy-example.ts';
 

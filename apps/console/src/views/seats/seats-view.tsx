@@ -1,4 +1,4 @@
-import type { StatusEvent } from '@lic/http-api';
+import type { StatusEvent } from '@lic/http-api/internal';
 import { poolOrders } from '../../api/pools.ts';
 import { route, setParameters } from '../../page/route.ts';
 import { useSorted } from '../../page/use-sorted.ts';

@@ -1,4 +1,4 @@
-import type { StatusEvent } from '@lic/http-api';
+import type { StatusEvent } from '@lic/http-api/internal';
 import { Message, Moment } from '../../parts/texts.tsx';
 
 type Server = StatusEvent['servers'][number];

@@ -1,7 +1,7 @@
-import type { StatusEvent } from '@lic/http-api';
-import { plain } from '@lic/interfaces';
-import { controlReasonText } from '@lic/protocol';
-import { describeForming } from '@lic/protocol/api';
+import type { StatusEvent } from '@lic/http-api/internal';
+import { plain } from '@lic/interfaces/internal';
+import { controlReasonText } from '@lic/protocol/internal';
+import { describeForming } from '@lic/protocol/internal/api';
 import { withoutScheme } from '@lic/runtime/internal/addresses';
 import { connection } from '../../page/connection.ts';
 import { Badge, Card, type Parent, type Tone } from '../../parts/blocks.tsx';

@@ -1,5 +1,5 @@
-import type { StatusEvent } from '@lic/http-api';
-import { describeForming, describeRollback } from '@lic/protocol/api';
+import type { StatusEvent } from '@lic/http-api/internal';
+import { describeForming, describeRollback } from '@lic/protocol/internal/api';
 import { type ComponentChildren, Fragment } from 'preact';
 import { connection, hasRole } from '../../page/connection.ts';
 import { Callout } from '../../parts/blocks.tsx';

@@ -1,4 +1,5 @@
-import { type Notice, serversVariable } from '@lic/protocol';
+import type { Notice } from '@lic/protocol';
+import { serversVariable } from '@lic/protocol/internal';
 import { useRef } from 'preact/hooks';
 import { useLicenses } from '../../page/use-answer.ts';
 import { Card } from '../../parts/blocks.tsx';

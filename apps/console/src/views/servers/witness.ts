@@ -1,4 +1,4 @@
-import type { StatusEvent } from '@lic/http-api';
+import type { StatusEvent } from '@lic/http-api/internal';
 
 type Server = Pick<StatusEvent['servers'][number], 'rank' | 'drained'>;
 

@@ -1,4 +1,5 @@
-import { adviceDetails, type FeatureUse } from '@lic/protocol/api';
+import type { FeatureUse } from '@lic/protocol/api';
+import { adviceDetails } from '@lic/protocol/internal/api';
 import { isPrinting } from '../../page/printing.ts';
 import type { Parent } from '../../parts/blocks.tsx';
 import { Message } from '../../parts/texts.tsx';

@@ -1,4 +1,4 @@
-import { plain } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 import type { FeatureUse } from '@lic/protocol/api';
 import { Figure } from '../../parts/blocks.tsx';
 import { Moment } from '../../parts/texts.tsx';

@@ -1,6 +1,7 @@
 import type { Usage } from '@lic/http-api';
-import { plain } from '@lic/interfaces';
-import { adviceSentence, type FeatureUse } from '@lic/protocol/api';
+import { plain } from '@lic/interfaces/internal';
+import type { FeatureUse } from '@lic/protocol/api';
+import { adviceSentence } from '@lic/protocol/internal/api';
 import { poolKey } from '../../api/pools.ts';
 import { Banner, Card } from '../../parts/blocks.tsx';
 import { type Column, Table } from '../../parts/table.tsx';

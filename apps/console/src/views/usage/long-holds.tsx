@@ -1,5 +1,5 @@
 import type { Usage } from '@lic/http-api';
-import { plain } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 import { poolKey } from '../../api/pools.ts';
 import { Callout } from '../../parts/blocks.tsx';
 import { type Column, Table } from '../../parts/table.tsx';

@@ -1,4 +1,5 @@
-import type { Advice, Sizing } from '@lic/protocol/api';
+import type { Advice } from '@lic/protocol/api';
+import type { Sizing } from '@lic/protocol/internal/api';
 import { expect, it } from 'vitest';
 import { pastShortageText } from './past-shortage.ts';
 

@@ -1,5 +1,6 @@
 import type { Usage } from '@lic/http-api';
-import { adviceSentence, type FeatureUse } from '@lic/protocol/api';
+import type { FeatureUse } from '@lic/protocol/api';
+import { adviceSentence } from '@lic/protocol/internal/api';
 import { useMemo } from 'preact/hooks';
 import { poolKey } from '../../api/pools.ts';
 import { route, setParameters } from '../../page/route.ts';

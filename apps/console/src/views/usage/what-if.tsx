@@ -1,4 +1,4 @@
-import { plain } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 import type { Estimate, FeatureUse } from '@lic/protocol/api';
 import { sleep } from '@lic/runtime/internal/async';
 import { useState } from 'preact/hooks';

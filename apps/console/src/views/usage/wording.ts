@@ -1,4 +1,4 @@
-import { hourMs, plain } from '@lic/interfaces';
+import { hourMs, plain } from '@lic/interfaces/internal';
 import type { Advice, FeatureUse } from '@lic/protocol/api';
 import type { Tone } from '../../parts/blocks.tsx';
 import { countText, numberText } from '../../text/numbers.ts';

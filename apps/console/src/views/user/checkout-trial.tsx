@@ -1,4 +1,4 @@
-import { pluralForm } from '@lic/interfaces';
+import { pluralForm } from '@lic/interfaces/internal';
 import { useId, useState } from 'preact/hooks';
 import type { Endpoint } from '../../api/endpoint.ts';
 import { route, setParameters } from '../../page/route.ts';

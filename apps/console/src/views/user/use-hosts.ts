@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { nowMs } from '../../page/clock.ts';
 import { hasRole } from '../../page/connection.ts';
 import { useAnswer } from '../../page/use-answer.ts';

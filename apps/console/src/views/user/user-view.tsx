@@ -1,4 +1,4 @@
-import type { UserPage } from '@lic/http-api';
+import type { UserPage } from '@lic/protocol/internal/api';
 import type { ComponentChildren } from 'preact';
 import { connection, hasRole } from '../../page/connection.ts';
 import { linkTo, route } from '../../page/route.ts';

@@ -1,7 +1,8 @@
 import { rm } from 'node:fs/promises';
-import { type AdminRole, adminKeyOf, adminNamePattern } from '@lic/core';
+import type { AdminRole } from '@lic/core';
+import { adminKeyOf, adminNamePattern } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
-import { protocolLimits } from '@lic/protocol';
+import { protocolLimits } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
 import { parseDurationMs } from '../../config/duration.ts';
 import { writeNew } from '../../keys/key-files.ts';

@@ -1,4 +1,4 @@
-import { verbResults } from '@lic/protocol/api';
+import { verbResults } from '@lic/protocol/internal/api';
 import { plain, print, printTable, style } from '../../output/print.ts';
 import { type AdminOptions, administering } from './admin.ts';
 

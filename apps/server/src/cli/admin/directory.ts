@@ -1,6 +1,6 @@
-import { parseBySchema } from '@lic/core';
+import { parseBySchema } from '@lic/core/internal';
 import type { AdminRequest } from '@lic/protocol';
-import { type VerbResult, verbResults } from '@lic/protocol/api';
+import { type VerbResult, verbResults } from '@lic/protocol/internal/api';
 import { plain, print, printTable, style } from '../../output/print.ts';
 import { quoted } from '../../system/shell-words.ts';
 import { type AdminOptions, administering } from './admin.ts';

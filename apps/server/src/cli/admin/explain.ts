@@ -1,7 +1,9 @@
 import { hostname } from 'node:os';
-import { type DenialCode, type DenialCodeEntry, denialCodes, parseBySchema } from '@lic/core';
+import type { DenialCode, DenialCodeEntry } from '@lic/core';
+import { denialCodes, parseBySchema } from '@lic/core/internal';
 import { isLicError } from '@lic/interfaces';
-import { denialSchema, type WireDenial } from '@lic/protocol';
+import type { WireDenial } from '@lic/protocol';
+import { denialSchema } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
 import * as z from 'zod';
 import { type CountOptions, featureCounts } from '../../jobs/seats/feature-counts.ts';

@@ -1,13 +1,6 @@
 import { dirname } from 'node:path';
-import {
-  endpointOf,
-  joinLicenses,
-  type LicenseServer,
-  licenseEndMs,
-  parseLicense,
-  splitLicenses,
-  verifyLicenses,
-} from '@lic/core';
+import { joinLicenses, type LicenseServer, parseLicense, splitLicenses, verifyLicenses } from '@lic/core';
+import { endpointOf, licenseEndMs } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import type { ServerAnswer } from '@lic/vendor';

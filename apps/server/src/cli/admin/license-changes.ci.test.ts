@@ -1,5 +1,5 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
-import { firstDayText } from '@lic/core';
+import { firstDayText } from '@lic/core/internal';
 import { until } from '@lic/support/waiting';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { run } from '../../main.ts';

@@ -1,5 +1,6 @@
-import { licenseLimits } from '@lic/core';
-import { isLicError, LicError, plural } from '@lic/interfaces';
+import { licenseLimits } from '@lic/core/internal';
+import { isLicError, LicError } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import type { AdminRequest } from '@lic/protocol';
 import { readLicenses } from '../../keys/license-input.ts';
 import { plain, print, printError, style } from '../../output/print.ts';

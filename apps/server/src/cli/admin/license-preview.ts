@@ -1,4 +1,4 @@
-import { reloadPreviewSchema, timelineChangeSchema } from '@lic/protocol/api';
+import { reloadPreviewSchema, timelineChangeSchema } from '@lic/protocol/internal/api';
 import * as z from 'zod';
 import { mentionsDate } from '../../output/legacy-wording.ts';
 import { plain, print, printTable, style } from '../../output/print.ts';

@@ -1,14 +1,7 @@
 import { open, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import {
-  describeTimeline,
-  endText,
-  joinLicenses,
-  type LicenseSummary,
-  seatTimelines,
-  summarizeLicenses,
-} from '@lic/core';
-import { startText } from '@lic/core/internal';
+import { describeTimeline, joinLicenses, seatTimelines } from '@lic/core';
+import { endText, type LicenseSummary, startText, summarizeLicenses } from '@lic/core/internal';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { makeDirectory } from '../../files/make-directory.ts';

@@ -1,5 +1,5 @@
 import type { AdminResult } from '@lic/client';
-import { plainYaml } from '@lic/core/yaml';
+import { plainYaml } from '@lic/core/internal/yaml';
 import { isLicError, LicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import { fileKinds } from '../../files/file-kinds.ts';

@@ -1,6 +1,7 @@
 import { describeOpeningTimes, type OpeningTimes } from '@lic/core/internal';
-import { pluralForm } from '@lic/interfaces';
-import { type NextStep, troubleCodeOf } from '@lic/protocol';
+import { pluralForm } from '@lic/interfaces/internal';
+import { troubleCodeOf } from '@lic/protocol';
+import type { NextStep } from '@lic/protocol/internal';
 import type { RecoverySurvey } from './recovery-survey.ts';
 import { newInstanceAdvice, type SilentServers } from './stay-stopped.ts';
 

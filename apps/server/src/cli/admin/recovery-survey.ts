@@ -1,7 +1,7 @@
 import { parseLicense, splitLicenses } from '@lic/core';
 import { isLicError } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
-import { type VerbResult, verbResults } from '@lic/protocol/api';
+import { type VerbResult, verbResults } from '@lic/protocol/internal/api';
 import { askAdmin, bestReport, isUnknownCommand, type StatusAnswer } from '../../remote/requests.ts';
 import { resolveAccess, type ServerListOptions } from '../../remote/server-list.ts';
 

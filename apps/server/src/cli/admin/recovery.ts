@@ -1,6 +1,7 @@
 import type { AdminResult } from '@lic/client';
-import { type AdminRequest, type StatusReport, soleSurvivor, troubleCodeOf } from '@lic/protocol';
-import { verbResults } from '@lic/protocol/api';
+import { type AdminRequest, type StatusReport, troubleCodeOf } from '@lic/protocol';
+import { soleSurvivor } from '@lic/protocol/internal';
+import { verbResults } from '@lic/protocol/internal/api';
 import { plain, print, printError, style } from '../../output/print.ts';
 import { askStatus, bestReport, describeFailure, type StatusAnswer } from '../../remote/requests.ts';
 import { type KnownServer, resolveAccess, resolveServers } from '../../remote/server-list.ts';

@@ -1,4 +1,4 @@
-import type { NextStep } from '@lic/protocol';
+import type { NextStep } from '@lic/protocol/internal';
 import { afterNewInstance, type NewInstance, nextSteps, stepLines } from '@lic/protocol/internal';
 import { plain, printError } from '../../output/print.ts';
 import { firstService } from '../../system/services/standard-place.ts';

@@ -1,7 +1,8 @@
 import { type AdminResult, connectTo, type ServerConnection } from '@lic/client';
 import { administrationAgent } from '@lic/core/internal';
 import { errorCode, errorMessage, isLicError, LicError, type Timer } from '@lic/interfaces';
-import { type AdminRequest, errorCodes, isPublicVerb, isQuery, type StatusReport } from '@lic/protocol';
+import type { AdminRequest, StatusReport } from '@lic/protocol';
+import { errorCodes, isPublicVerb, isQuery } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
 import { readerLimits } from '../../daemon/usage-process.ts';
 import { throwWithLapse } from '../../remote/lapse-note.ts';

@@ -1,8 +1,7 @@
 import { checkedVendorUrl, keyVariable, ProxyFallbackDialer } from '@lic/client/internal';
-import { parseBySchema } from '@lic/core';
-import { hasPersonalKey, pastedSecret } from '@lic/core/internal';
+import { hasPersonalKey, parseBySchema, pastedSecret } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
-import { callerSchema } from '@lic/protocol/api';
+import { callerSchema } from '@lic/protocol/internal/api';
 import { readVendorKey } from '../../keys/key-files.ts';
 import { askFor } from '../../keys/passphrase.ts';
 import { printError } from '../../output/print.ts';

@@ -1,6 +1,8 @@
-import { encodeBase64url, parseBySchema, sha256Hex } from '@lic/core';
+import { sha256Hex } from '@lic/core';
+import { encodeBase64url, parseBySchema } from '@lic/core/internal';
 import { type HttpExchange, isLicError, LicError, silentLogger } from '@lic/interfaces';
-import { type ApiBackend, type Caller, callerSchema, type HttpApiFactory } from '@lic/protocol/api';
+import type { ApiBackend, Caller, HttpApiFactory } from '@lic/protocol/api';
+import { callerSchema } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
 import { ws } from '@lic/transport-ws';
 import type { TriadLink } from '../admin/triad-link.ts';

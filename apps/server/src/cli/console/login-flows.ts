@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
-import { encodeBase64url, parseBySchema } from '@lic/core';
+import { encodeBase64url, parseBySchema } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
-import type { SignInRequest } from '@lic/protocol';
-import { type VerbResult, verbResults } from '@lic/protocol/api';
+import type { SignInRequest } from '@lic/protocol/internal';
+import { type VerbResult, verbResults } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
 import { sleep } from '@lic/runtime/internal/async';
 import { isLoginRedirect } from '../../config/sign-in-config.ts';

@@ -1,8 +1,8 @@
 import type { ServerConnection } from '@lic/client';
-import { adminKeyOf, parseBySchema } from '@lic/core';
+import { adminKeyOf, parseBySchema } from '@lic/core/internal';
 import { errorMessage, isLicError, LicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
-import { callerSchema } from '@lic/protocol/api';
+import { callerSchema } from '@lic/protocol/internal/api';
 import { printError } from '../../output/print.ts';
 import { momentText } from '../../output/readable.ts';
 import { askAdmin, connect, isUnknownCommand, unwrapped } from '../../remote/requests.ts';

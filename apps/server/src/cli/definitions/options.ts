@@ -7,7 +7,7 @@ import {
   Option,
   type OptionValues,
 } from '@commander-js/extra-typings';
-import { doubtAboutNumber, readDate, readNumber } from '@lic/interfaces';
+import { doubtAboutNumber, readDate, readNumber } from '@lic/interfaces/internal';
 import type { CountArgument, CountOptions } from '../../jobs/seats/feature-counts.ts';
 import { waitMsMax } from '../../jobs/seats/seat-options.ts';
 import { services } from '../../system/services/this-system.ts';

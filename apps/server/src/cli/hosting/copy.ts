@@ -1,5 +1,5 @@
 import { copyStorage } from '@lic/hosting/internal';
-import { plural } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
 import { plain, print, printError } from '../../output/print.ts';
 import { placeAt } from './places.ts';

@@ -7,7 +7,7 @@ import {
   requestReopening,
   requestTime,
 } from '@lic/hosting/internal';
-import { plural } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
 import { plain, print, printError } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';

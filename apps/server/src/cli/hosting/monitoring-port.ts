@@ -1,6 +1,7 @@
 import type { Hosting } from '@lic/hosting';
 import type { HttpExchange, HttpHandler } from '@lic/interfaces';
-import { certificateExpiry, writeFamilies } from '@lic/metrics';
+import { writeFamilies } from '@lic/metrics';
+import { certificateExpiry } from '@lic/metrics/internal';
 import { inSlices } from '@lic/overload';
 import { runtime } from '@lic/runtime';
 import { isLoopback } from '@lic/runtime/internal/addresses';

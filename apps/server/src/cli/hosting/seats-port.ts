@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import type { TransportFactory } from '@lic/interfaces';
+import { takeOverSecureConnections } from '@lic/sockets/internal/private-apis';
 import { type ProtocolServer, type ServerOptions, type SocketOptions, socketTransport } from '@lic/sockets/node';
-import { takeOverSecureConnections } from '@lic/sockets/private-apis';
 import { TcpConnection } from '@lic/transport-tcp/internal';
 import { createWebSocketServer } from '@lic/transport-ws/internal';
 

@@ -1,6 +1,5 @@
 import { activateLicense } from '@lic/client/node';
-import { endText } from '@lic/core';
-import { parsePersonalKey } from '@lic/core/internal';
+import { endText, parsePersonalKey } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { plain, print, printError } from '../../output/print.ts';
 import { resolveProxy, resolveVendorKey } from '../../remote/server-list.ts';

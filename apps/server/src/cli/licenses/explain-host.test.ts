@@ -1,4 +1,4 @@
-import { hostFactHashes } from '@lic/core';
+import { hostFactHashes } from '@lic/core/internal';
 import { expect, it, vi } from 'vitest';
 import { explainHost, removableHashes } from './explain-host.ts';
 

@@ -1,5 +1,5 @@
-import { type HostFactKind, type HostFacts, hostFactHashes, hostIdOf } from '@lic/core';
-import { builtInFacts } from '@lic/core/internal';
+import { type HostFacts, hostIdOf } from '@lic/core';
+import { builtInFacts, type HostFactKind, hostFactHashes } from '@lic/core/internal';
 import { print, printTable } from '../../output/print.ts';
 
 const titles: Readonly<Record<HostFactKind, string>> = {

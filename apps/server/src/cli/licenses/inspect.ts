@@ -1,20 +1,17 @@
 import {
-  checkSetSize,
-  combineLicenses,
   describeTimeline,
   type License,
   licenseHash,
-  licenseSetHash,
-  licensesInForce,
   parseLicense,
   type SeatTimeline,
   seatTimelines,
   splitLicenses,
   verifyLicense,
-  withFirstUse,
 } from '@lic/core';
-import { isLicError, LicError, pluralForm } from '@lic/interfaces';
-import { reportedTimeline } from '@lic/protocol/api';
+import { checkSetSize, combineLicenses, licenseSetHash, licensesInForce, withFirstUse } from '@lic/core/internal';
+import { isLicError, LicError } from '@lic/interfaces';
+import { pluralForm } from '@lic/interfaces/internal';
+import { reportedTimeline } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
 import { readVendorKey } from '../../keys/key-files.ts';
 import { readLicenseFile } from '../../keys/license-input.ts';

@@ -1,13 +1,11 @@
+import { licenseHash, parseLicense, parseTerms } from '@lic/core';
 import {
   hostFactHashes,
-  licenseHash,
   needsSharedLog,
-  parseLicense,
-  parseTerms,
   refusalByReleases,
   sharedAddresses,
   signLicenseWith,
-} from '@lic/core';
+} from '@lic/core/internal';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { replaceFile } from '../../files/replace-file.ts';

@@ -1,4 +1,5 @@
-import { endText, featureEndMs, type License, parseLicense, splitLicenses, type Terms } from '@lic/core';
+import { featureEndMs, type License, parseLicense, splitLicenses, type Terms } from '@lic/core';
+import { endText } from '@lic/core/internal';
 import { isLicError } from '@lic/interfaces';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { readText } from '../../files/read-file.ts';

@@ -1,4 +1,4 @@
-import { plural } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import { type CustomerRow, exportRows } from '@lic/vendor/internal';
 import { plain, print, printError } from '../../output/print.ts';
 import { writeCustomers } from './customer-file/write-customers.ts';

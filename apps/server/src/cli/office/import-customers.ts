@@ -1,5 +1,5 @@
 import type { RowChoice } from '@lic/http-api/internal';
-import { plural } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import { carryOutImport, type ImportPlan, planImport, type RowProblem } from '@lic/vendor/internal';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { readBytes, subjectOf } from '../../files/read-file.ts';

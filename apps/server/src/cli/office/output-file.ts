@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
 import { type License, parseLicense, splitLicenses } from '@lic/core';
-import { errorCode, errorMessage, isLicError, LicError, plain } from '@lic/interfaces';
+import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { readText } from '../../files/read-file.ts';
 import { replaceFile } from '../../files/replace-file.ts';

@@ -1,4 +1,5 @@
-import { type License, licenseServerSchema, licensesInForce, parseLicense, splitLicenses } from '@lic/core';
+import { type License, parseLicense, splitLicenses } from '@lic/core';
+import { licenseServerSchema, licensesInForce } from '@lic/core/internal';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import { formatRequest, type LicenseRequest } from '@lic/vendor';
 import { loadOrMakeIdentity } from '../../keys/key-files.ts';

@@ -1,4 +1,4 @@
-import { plural, pluralForm } from '@lic/interfaces';
+import { plural, pluralForm } from '@lic/interfaces/internal';
 import { groupsOf, type ImportPlan, type RowProblem } from '@lic/vendor/internal';
 import { plain, print, printError, printTable, style } from '../../output/print.ts';
 import { quotedList } from './customer-file/columns.ts';

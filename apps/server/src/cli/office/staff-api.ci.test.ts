@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { ed25519Scheme, statementLimits } from '@lic/core';
+import { ed25519Scheme } from '@lic/core';
+import { statementLimits } from '@lic/core/internal';
 import { silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { PostgresCluster, whyNoPostgres } from '@lic/support/postgres';

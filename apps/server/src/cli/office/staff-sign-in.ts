@@ -1,4 +1,4 @@
-import { inWords } from '@lic/core';
+import { inWords } from '@lic/core/internal';
 import { roles } from '@lic/vendor/internal';
 import type { StaffSignInOptions } from '@lic/vendor/service';
 import * as z from 'zod';

@@ -1,5 +1,7 @@
-import { formatStatement, incompleteReasons, parseBySchema, type Statement, statementSchema } from '@lic/core';
-import { errorCode, isLicError, LicError, plural } from '@lic/interfaces';
+import type { Statement } from '@lic/core';
+import { formatStatement, incompleteReasons, parseBySchema, statementSchema } from '@lic/core/internal';
+import { errorCode, isLicError, LicError } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import { readerLimits } from '../../daemon/usage-process.ts';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { readText } from '../../files/read-file.ts';

@@ -1,4 +1,4 @@
-import { plural } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import { type CallResult, updatesPerCallMax } from '@lic/vendor/internal';
 import { signerOf } from '../../keys/vendor-signer.ts';
 import { plain, print, printError } from '../../output/print.ts';

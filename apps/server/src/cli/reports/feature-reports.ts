@@ -1,6 +1,7 @@
 import { LicError } from '@lic/interfaces';
 import type { Estimate } from '@lic/protocol/api';
-import { curveCsv, Zone } from '@lic/usage';
+import { curveCsv } from '@lic/usage';
+import { Zone } from '@lic/usage/internal';
 import { plain, print, style, writeError } from '../../output/print.ts';
 import { spanText } from '../../output/readable.ts';
 import { usageError } from '../../system/usage-error.ts';

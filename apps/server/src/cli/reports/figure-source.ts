@@ -1,10 +1,12 @@
 import { stat } from 'node:fs/promises';
-import { type PriceList, parseBySchema } from '@lic/core';
-import { isPolicyInvalid, parsePolicy } from '@lic/core/policy-text';
+import type { PriceList } from '@lic/core';
+import { isPolicyInvalid, parseBySchema, parsePolicy } from '@lic/core/internal';
 import type { AdminRequest, Query } from '@lic/protocol';
-import { type Estimate, type TablePage, type Usage, type UsageCurve, verbResults } from '@lic/protocol/api';
+import type { Estimate, TablePage, Usage, UsageCurve } from '@lic/protocol/api';
+import { verbResults } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
-import { directoryReader, filesOf, withEstimates } from '@lic/usage/node';
+import { filesOf } from '@lic/usage/internal';
+import { directoryReader, withEstimates } from '@lic/usage/node';
 import { whyNoFile } from '../../files/read-file.ts';
 import { tokenMissing } from '../../remote/requests.ts';
 import { resolveAccess, resolveServers } from '../../remote/server-list.ts';

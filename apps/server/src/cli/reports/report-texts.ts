@@ -1,4 +1,4 @@
-import { hourMs, plural } from '@lic/interfaces';
+import { hourMs, plural } from '@lic/interfaces/internal';
 import { plain, print, printTable, style } from '../../output/print.ts';
 
 /** The maximum number of names in one cell. */

@@ -1,6 +1,6 @@
 import { cp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
-import { chainRecord, chainStart } from '@lic/core';
+import { chainRecord, chainStart } from '@lic/core/internal';
 import { modeOf, TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
 import { lic } from '../../testing/printed.ts';

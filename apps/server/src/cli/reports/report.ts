@@ -1,6 +1,6 @@
 import { checkUsage, type UsageLine, type UsageLines, type UsageVerdict } from '@lic/core';
-import { plural } from '@lic/interfaces';
-import { describeActions, refusedVerb } from '@lic/protocol/api';
+import { plural } from '@lic/interfaces/internal';
+import { describeActions, refusedVerb } from '@lic/protocol/internal/api';
 import { type AdminAction, adminActionOf, IncidentCount, isSelected, recordCsvHeader, recordCsvLine } from '@lic/usage';
 import { print, visible } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';

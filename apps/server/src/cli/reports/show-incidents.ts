@@ -1,5 +1,5 @@
 import { wordedText } from '@lic/core/internal';
-import { pluralForm } from '@lic/interfaces';
+import { pluralForm } from '@lic/interfaces/internal';
 import type { Incidents } from '@lic/usage';
 import { plain, print, style } from '../../output/print.ts';
 import { momentText } from '../../output/readable.ts';

@@ -1,5 +1,6 @@
-import { plural } from '@lic/interfaces';
-import type { Costs, Usage } from '@lic/protocol/api';
+import { plural } from '@lic/interfaces/internal';
+import type { Usage } from '@lic/protocol/api';
+import type { Costs } from '@lic/protocol/internal/api';
 import { plain, print, style } from '../../output/print.ts';
 import { amountText, hoursText, mostText, showSection } from './report-texts.ts';
 

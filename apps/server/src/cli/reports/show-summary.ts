@@ -1,5 +1,5 @@
 import type { Period } from '@lic/core';
-import { plural } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import type { Usage } from '@lic/protocol/api';
 import { plain, print, printError } from '../../output/print.ts';
 import { spanText } from '../../output/readable.ts';

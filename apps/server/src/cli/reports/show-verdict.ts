@@ -1,5 +1,5 @@
 import type { UnsignedReason, UsageVerdict } from '@lic/core';
-import { plural, pluralForm } from '@lic/interfaces';
+import { plural, pluralForm } from '@lic/interfaces/internal';
 import { plain, print, printError, style } from '../../output/print.ts';
 import { momentText } from '../../output/readable.ts';
 

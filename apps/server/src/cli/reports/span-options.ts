@@ -1,5 +1,7 @@
-import { errorMessage, readDate } from '@lic/interfaces';
-import { spanOf as spanInZone, type TimeSpan } from '@lic/usage';
+import { errorMessage } from '@lic/interfaces';
+import { readDate } from '@lic/interfaces/internal';
+import type { TimeSpan } from '@lic/usage';
+import { spanOf as spanInZone } from '@lic/usage/internal';
 import { usageError } from '../../system/usage-error.ts';
 
 /** The options `--from`, `--to` and `--zone`. */

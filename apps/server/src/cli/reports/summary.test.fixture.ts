@@ -1,6 +1,6 @@
 import { appendFile, cp } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
-import { chainRecord } from '@lic/core';
+import { chainRecord } from '@lic/core/internal';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { lic } from '../../testing/printed.ts';
 

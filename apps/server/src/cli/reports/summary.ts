@@ -1,8 +1,11 @@
 import { checkUsage, type Period, type UsageVerdict } from '@lic/core';
-import { isLicError, plural } from '@lic/interfaces';
+import { isLicError } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import type { Usage } from '@lic/protocol/api';
+import { summaryTables } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
-import { advise, CapacityReport, type SummaryTable, summaryTables, TablePages, usageSummaryOf } from '@lic/usage';
+import { advise, CapacityReport, type SummaryTable, TablePages } from '@lic/usage';
+import { usageSummaryOf } from '@lic/usage/internal';
 import { plain, print, printError, style } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
 import type { SortColumn } from './feature-order.ts';

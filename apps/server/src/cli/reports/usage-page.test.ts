@@ -1,10 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
-import { parsePolicy } from '@lic/core/policy-text';
+import { parsePolicy } from '@lic/core/internal';
+import { summaryTables } from '@lic/protocol/internal';
 import { execFileSync } from '@lic/support/children';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
-import { adviceReasons, recordCsvColumns, summaryColumns, summaryTables } from '@lic/usage';
+import { adviceReasons, recordCsvColumns, summaryColumns } from '@lic/usage/internal';
 import { describe, expect, it } from 'vitest';
 import { expectGenerated } from '../../testing/generated-part.ts';
 import { lic } from '../../testing/printed.ts';

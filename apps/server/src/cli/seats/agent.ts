@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import type { Server } from 'node:net';
 import { join } from 'node:path';
-import { plural } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
 import { Agent, stopWaitMs } from '../../jobs/agent/agent.ts';
 import { listenForJobs } from '../../jobs/agent/listen.ts';

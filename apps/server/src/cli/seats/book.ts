@@ -1,4 +1,4 @@
-import { id128Schema } from '@lic/protocol';
+import { id128Schema } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
 import { runCodes } from '../../jobs/run/exit-codes.ts';
 import type { ProgramEnd } from '../../jobs/run/program.ts';

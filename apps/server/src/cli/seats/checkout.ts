@@ -1,4 +1,5 @@
-import { LicError, plural } from '@lic/interfaces';
+import { LicError } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
 import {
   type GrantFacts,

@@ -1,4 +1,4 @@
-import { plural } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import { type SeatOptions, seatsAskedFor } from '../../jobs/seats/seat-options.ts';
 import { plain, style } from '../../output/print.ts';
 import { momentText } from '../../output/readable.ts';

@@ -1,6 +1,8 @@
 import { readFile } from 'node:fs/promises';
-import { featureNames, type LicenseFeature } from '@lic/core';
-import { LicError, plural } from '@lic/interfaces';
+import type { LicenseFeature } from '@lic/core';
+import { featureNames } from '@lic/core/internal';
+import { LicError } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
 import { sleep } from '@lic/runtime/internal/async';
 import type { ServerConfigFile } from '../../config/server-config.ts';

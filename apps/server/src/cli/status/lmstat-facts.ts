@@ -1,9 +1,12 @@
 import type { ServerConnection } from '@lic/client';
-import { parseBySchema, splitLicenses } from '@lic/core';
+import { splitLicenses } from '@lic/core';
+import { parseBySchema } from '@lic/core/internal';
 import type { LmstatFacts } from '@lic/flexnet/lmstat';
 import { isLicError } from '@lic/interfaces';
-import { queryLimits, type StatusReport } from '@lic/protocol';
-import { grantPageSchema, type QueuePage, queuePageSchema } from '@lic/protocol/api';
+import type { StatusReport } from '@lic/protocol';
+import type { QueuePage } from '@lic/protocol/api';
+import { queryLimits } from '@lic/protocol/internal';
+import { grantPageSchema, queuePageSchema } from '@lic/protocol/internal/api';
 import { isLoopback } from '@lic/runtime/internal/addresses';
 import * as z from 'zod';
 import { hostIn, portIn } from '../../config/address.ts';

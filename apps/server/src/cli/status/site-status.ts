@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
-import { endText } from '@lic/core';
+import { endText } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
-import { endingText, fullText, type SiteTriad, triadHealths } from '@lic/protocol/api';
+import { endingText, fullText, type SiteTriad, triadHealths } from '@lic/protocol/internal/api';
 import { readServerConfig } from '../../config/server-config.ts';
 import { firstConfigPath, siteMembers } from '../../config/site-members.ts';
 import { plain, print, printError, printTable, style } from '../../output/print.ts';

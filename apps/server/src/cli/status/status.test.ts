@@ -1,4 +1,5 @@
-import { type Notice, notice, noticeAt, type StatusReport, withServerNotices } from '@lic/protocol';
+import { type Notice, notice, type StatusReport } from '@lic/protocol';
+import { noticeAt, withServerNotices } from '@lic/protocol/internal';
 import { afterEach, expect, it, vi } from 'vitest';
 import { showStatus } from './status.ts';
 

@@ -1,8 +1,8 @@
-import { endText } from '@lic/core';
-import { plural, pluralForm } from '@lic/interfaces';
-import { controlReasonText, type Notice, noticesOf, noticeText, type StatusReport } from '@lic/protocol';
-import { describeForming, describePool, describeReservations, describeRollback } from '@lic/protocol/api';
-import { stepLines } from '@lic/protocol/internal';
+import { endText } from '@lic/core/internal';
+import { plural, pluralForm } from '@lic/interfaces/internal';
+import type { Notice, StatusReport } from '@lic/protocol';
+import { controlReasonText, noticesOf, noticeText, stepLines } from '@lic/protocol/internal';
+import { describeForming, describePool, describeReservations, describeRollback } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
 import { coverageTexts } from '../../output/coverage.ts';
 import { countText, startText } from '../../output/feature-terms.ts';

@@ -1,5 +1,6 @@
 import { parseLicense, splitLicenses } from '@lic/core';
-import { type StatusReport, serversVariable } from '@lic/protocol';
+import type { StatusReport } from '@lic/protocol';
+import { serversVariable } from '@lic/protocol/internal';
 import type { StatusAnswer } from '../../remote/requests.ts';
 
 /** The environment variable with which the vendor's products find the servers of this report, with its value. */

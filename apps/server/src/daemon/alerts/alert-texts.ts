@@ -1,4 +1,4 @@
-import { noticeText } from '@lic/protocol';
+import { noticeText } from '@lic/protocol/internal';
 import type { Alert } from '@lic/server-app';
 import { plain } from '../../output/print.ts';
 import { momentText } from '../../output/readable.ts';

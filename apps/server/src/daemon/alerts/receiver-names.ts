@@ -1,5 +1,6 @@
 import { lookup } from 'node:dns';
-import { type LookupOptions, NameCache, type Resolver } from '@lic/interfaces';
+import type { LookupOptions } from '@lic/interfaces';
+import { NameCache, type Resolver } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
 
 /** The sender's limit for a lookup, and its listener. */

@@ -1,4 +1,4 @@
-import { noticeText } from '@lic/protocol';
+import { noticeText } from '@lic/protocol/internal';
 import type { Alert, AlertChannel } from '@lic/server-app';
 import type { WebhookFormatName } from '../../config/alerts-config.ts';
 import { fit, headline } from './alert-texts.ts';

@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { SecureContext } from 'node:tls';
-import { LicError, type Resolver } from '@lic/interfaces';
+import { LicError } from '@lic/interfaces';
+import type { Resolver } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
 import type { Alert } from '@lic/server-app';
 import { connectTo, sendRequest } from '@lic/sockets/internal';

@@ -1,6 +1,6 @@
 import type { PoolView } from '@lic/core';
 import { type Family, type Sample, single } from '@lic/metrics';
-import { serverStateSchema } from '@lic/protocol';
+import { serverStateSchema } from '@lic/protocol/internal';
 import type { ServerReadings } from '@lic/server-app';
 import { productVersion } from '../../system/product-version.ts';
 

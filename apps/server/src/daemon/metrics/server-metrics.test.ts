@@ -1,4 +1,5 @@
-import { createLedger, type PoolView } from '@lic/core';
+import type { PoolView } from '@lic/core';
+import { createLedger } from '@lic/core/internal';
 import { writeFamilies } from '@lic/metrics';
 import { runtime } from '@lic/runtime';
 import type { ServerReadings } from '@lic/server-app';

@@ -1,6 +1,7 @@
 import type { Runtime } from '@lic/interfaces';
 import { writeFamilies } from '@lic/metrics';
-import { inSlices, type ServerMeter, type ServerReadings, SharedWork } from '@lic/server-app';
+import { inSlices } from '@lic/overload';
+import { type ServerMeter, type ServerReadings, SharedWork } from '@lic/server-app';
 import { machineFamilies, readMachine } from './machine-families.ts';
 import { RequestCounts, requestFamilies } from './request-counts.ts';
 import { serverFamilies } from './server-families.ts';

@@ -1,6 +1,6 @@
-import { inWords, releaseSchema, schemaProblems } from '@lic/core';
+import { inWords, releaseSchema, schemaProblems } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
-import { protocolLimits } from '@lic/protocol';
+import { protocolLimits } from '@lic/protocol/internal';
 import * as z from 'zod';
 import type { Purpose } from '../../remote/server-list.ts';
 import type { SeatRequest } from '../seats/seat-options.ts';

@@ -1,6 +1,6 @@
 import { compareVersions } from '@lic/core';
 import type { StatusReport } from '@lic/protocol';
-import type { VerbResult } from '@lic/protocol/api';
+import type { VerbResult } from '@lic/protocol/internal/api';
 import type { SlurmLicense } from './slurm-licenses.ts';
 
 type Pool = StatusReport['pools'][number];

@@ -1,8 +1,8 @@
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { parseBySchema } from '@lic/core';
+import { parseBySchema } from '@lic/core/internal';
 import { errorCode } from '@lic/interfaces';
-import { id128Schema } from '@lic/protocol';
+import { id128Schema } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
 import * as z from 'zod';
 import { makeDirectory } from '../../files/make-directory.ts';

@@ -1,6 +1,5 @@
-import { SerialQueue } from '@lic/overload';
 import { runtime } from '@lic/runtime';
-import { sleep } from '@lic/runtime/internal/async';
+import { SerialQueue, sleep } from '@lic/runtime/internal/async';
 import { readHoldComment } from '../../output/legacy-wording.ts';
 import type { Refusal } from '../seats/held-seats.ts';
 import { type AvailableSeats, availableSeats } from './available-seats.ts';

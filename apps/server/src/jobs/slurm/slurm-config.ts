@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path';
-import { releaseSchema } from '@lic/core';
-import { protocolLimits } from '@lic/protocol';
+import { releaseSchema } from '@lic/core/internal';
+import { protocolLimits } from '@lic/protocol/internal';
 import * as z from 'zod';
 import { addressExpected, isDialable } from '../../config/address.ts';
 import { parseConfig } from '../../config/config-issues.ts';

@@ -1,8 +1,9 @@
 import type { ServerConnection } from '@lic/client';
-import { parseBySchema } from '@lic/core';
-import { SerialQueue } from '@lic/overload';
-import { queryLimits, type StatusReport } from '@lic/protocol';
-import { type VerbResult, verbResults } from '@lic/protocol/api';
+import { parseBySchema } from '@lic/core/internal';
+import type { StatusReport } from '@lic/protocol';
+import { queryLimits } from '@lic/protocol/internal';
+import { type VerbResult, verbResults } from '@lic/protocol/internal/api';
+import { SerialQueue } from '@lic/runtime/internal/async';
 import { connect, describeFailure, isTokenRefused, isUnknownCommand, unwrapped } from '../../remote/requests.ts';
 import type { Access, KnownServer } from '../../remote/server-list.ts';
 import { type AvailableSeats, availableSeats, type Source, sourcesOf } from './available-seats.ts';

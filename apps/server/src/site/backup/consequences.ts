@@ -1,5 +1,5 @@
 import type { VerifiedLicenses } from '@lic/core';
-import { clockRules } from '@lic/server-app';
+import { clockRules } from '@lic/server-app/internal';
 import type { Backup } from './read-backup.ts';
 
 /**

@@ -1,7 +1,8 @@
-import { chainStart } from '@lic/core';
+import { chainStart } from '@lic/core/internal';
 import { isLicError } from '@lic/interfaces';
-import type { VerbResult } from '@lic/protocol/api';
-import { type ChainEnd, endAt, followers, markOf, nextReadable } from '@lic/server-app';
+import type { VerbResult } from '@lic/protocol/internal/api';
+import { type ChainEnd, followers } from '@lic/server-app';
+import { endAt, markOf, nextReadable } from '@lic/server-app/internal';
 
 type UsagePage = VerbResult<'usage'>;
 

@@ -1,7 +1,7 @@
 import { open, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { chainRecord, chainStart, readUsageFileName } from '@lic/core';
-import { noticesOf } from '@lic/protocol';
+import { chainRecord, chainStart, readUsageFileName } from '@lic/core/internal';
+import { noticesOf } from '@lic/protocol/internal';
 import { until } from '@lic/support/waiting';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

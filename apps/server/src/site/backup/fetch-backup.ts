@@ -1,8 +1,8 @@
 import type { ServerConnection } from '@lic/client';
-import { ledgerVersions, parseBySchema } from '@lic/core';
+import { ledgerVersions, parseBySchema } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
-import { backupHeadSchema, verbResults } from '@lic/protocol/api';
+import { backupHeadSchema, verbResults } from '@lic/protocol/internal/api';
 import { unwrapped } from '../../remote/requests.ts';
 import { headLine, ledgerLine } from './backup-file.ts';
 

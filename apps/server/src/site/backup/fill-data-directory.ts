@@ -1,7 +1,8 @@
-import { encodeConfiguration, fileLogStore, nodeFileSystem } from '@lic/consensus';
+import { fileLogStore, nodeFileSystem } from '@lic/consensus';
+import { encodeConfiguration } from '@lic/consensus/internal';
 import { isLicError, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { type Restored, restoreDataFolder } from '@lic/server-app';
+import { type Restored, restoreDataFolder } from '@lic/server-app/internal';
 import { logDirectory, usageDirectory } from '../../config/data-paths.ts';
 import { makeDirectory } from '../../files/make-directory.ts';
 import { usageLinesIn } from './backup-file.ts';

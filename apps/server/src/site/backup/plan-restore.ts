@@ -1,5 +1,6 @@
 import { stat } from 'node:fs/promises';
-import { checkServerIdentity, joinLicenses, needsSharedLog, type VerifiedLicenses, verifyLicenses } from '@lic/core';
+import { checkServerIdentity, joinLicenses, type VerifiedLicenses, verifyLicenses } from '@lic/core';
+import { needsSharedLog } from '@lic/core/internal';
 import { errorCode, LicError } from '@lic/interfaces';
 import { configuredServers } from '../../config/configured-servers.ts';
 import { hasSharedLog } from '../../config/consensus-config.ts';

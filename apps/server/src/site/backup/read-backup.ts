@@ -1,8 +1,9 @@
-import { checkUsage, createLedger, type Ledger, type UsageBreak, type UsageVerdict } from '@lic/core';
+import { checkUsage, type Ledger, type UsageBreak, type UsageVerdict } from '@lic/core';
 import type { OpeningViews } from '@lic/core/internal';
+import { createLedger } from '@lic/core/internal';
 import { errorMessage, isLicError } from '@lic/interfaces';
-import type { BackupHead } from '@lic/protocol/api';
-import { markOf } from '@lic/server-app';
+import type { BackupHead } from '@lic/protocol/internal/api';
+import { markOf } from '@lic/server-app/internal';
 import { plain, print, printError } from '../../output/print.ts';
 import { invalidBackup, ledgerChunksIn, readBackupHead, usageRecordIn } from './backup-file.ts';
 import { goneRecordsLine } from './copy-usage.ts';

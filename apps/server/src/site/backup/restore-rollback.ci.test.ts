@@ -1,5 +1,5 @@
 import { appendFile, copyFile, readdir, rm } from 'node:fs/promises';
-import { ledgerVersions } from '@lic/core';
+import { ledgerVersions } from '@lic/core/internal';
 import { until } from '@lic/support/waiting';
 import { describe, expect, it } from 'vitest';
 import { logDirectory } from '../../config/data-paths.ts';

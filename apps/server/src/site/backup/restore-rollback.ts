@@ -1,5 +1,5 @@
-import { ledgerVersions, type VerifiedLicenses } from '@lic/core';
-import { oldestReleaseFor } from '@lic/core/internal';
+import type { VerifiedLicenses } from '@lic/core';
+import { ledgerVersions, oldestReleaseFor } from '@lic/core/internal';
 import { restoredLedgerVersion } from '@lic/server-app/internal';
 import type { ServerConfig } from '../../config/server-config.ts';
 import type { Backup } from './read-backup.ts';

@@ -1,5 +1,5 @@
 import type { ServerConnection } from '@lic/client';
-import type { VerbResult } from '@lic/protocol/api';
+import type { VerbResult } from '@lic/protocol/internal/api';
 import { connect, unwrapped } from '../../remote/requests.ts';
 import type { Access, KnownServer } from '../../remote/server-list.ts';
 import { readCommittedPage } from '../../remote/usage-pages.ts';

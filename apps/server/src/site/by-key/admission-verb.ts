@@ -1,4 +1,5 @@
-import { addLicenses, type License, licenseEndMs } from '@lic/core';
+import { addLicenses, type License } from '@lic/core';
+import { licenseEndMs } from '@lic/core/internal';
 
 /**
  * The request that loads the file of an admission. Pure.

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { parseBySchema } from '@lic/core';
+import { parseBySchema } from '@lic/core/internal';
 import { errorMessage } from '@lic/interfaces';
-import type { SiteMember } from '@lic/protocol/api';
+import type { SiteMember } from '@lic/protocol/internal/api';
 import * as z from 'zod';
 import { membersIn, siteFiles, vendorConfigName } from '../../config/site-members.ts';
 import { failureCause } from '../../files/failure-cause.ts';

@@ -3,15 +3,8 @@
 import { existsSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import {
-  endpointOf,
-  joinLicenses,
-  type License,
-  type LicenseServer,
-  licenseEndMs,
-  parseLicense,
-  splitLicenses,
-} from '@lic/core';
+import { joinLicenses, type License, type LicenseServer, parseLicense, splitLicenses } from '@lic/core';
+import { endpointOf, licenseEndMs } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { pullFailuresPath } from '../../config/data-paths.ts';

@@ -1,4 +1,5 @@
-import { ed25519Scheme, signLicenseWith } from '@lic/core';
+import { ed25519Scheme } from '@lic/core';
+import { signLicenseWith } from '@lic/core/internal';
 import { expect, it } from 'vitest';
 import { nextAdmission } from './next-admission.ts';
 

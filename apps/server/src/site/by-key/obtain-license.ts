@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { endpointOf } from '@lic/core';
+import { endpointOf } from '@lic/core/internal';
 import { isLicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import type { ServerAnswer, ServerBody } from '@lic/vendor';

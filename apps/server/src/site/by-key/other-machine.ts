@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { endpointOf } from '@lic/core';
+import { endpointOf } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
 import type { ServerConfig } from '../../config/server-config.ts';
 import { firstConfigPath } from '../../config/site-members.ts';

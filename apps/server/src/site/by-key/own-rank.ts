@@ -1,7 +1,7 @@
 import { lookup } from 'node:dns/promises';
-import { endpointOf } from '@lic/core';
+import { endpointOf } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
-import type { SiteMember } from '@lic/protocol/api';
+import type { SiteMember } from '@lic/protocol/internal/api';
 import { isLoopback } from '@lic/runtime/internal/addresses';
 import { hostIn, portIn } from '../../config/address.ts';
 import { ownAddresses } from '../../system/own-addresses.ts';

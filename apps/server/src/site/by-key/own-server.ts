@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import type { AdminRequest, StatusReport } from '@lic/protocol';
-import type { VerbResult } from '@lic/protocol/api';
+import type { VerbResult } from '@lic/protocol/internal/api';
 import { adminTokenPath } from '../../config/admin-token.ts';
 import { readServerConfig, type ServerConfig } from '../../config/server-config.ts';
 import { type IdentityFile, readIdentity, readVendorKey } from '../../keys/key-files.ts';

@@ -1,5 +1,6 @@
 import { rm } from 'node:fs/promises';
-import { joinLicenses, type LicenseServer, parseLicense, splitLicenses, verifyLoggedLicenses } from '@lic/core';
+import { joinLicenses, type LicenseServer, parseLicense, splitLicenses } from '@lic/core';
+import { verifyLoggedLicenses } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import type { ServerAnswer, ServerBody } from '@lic/vendor';

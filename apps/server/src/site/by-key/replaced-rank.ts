@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { endpointOf } from '@lic/core';
+import { endpointOf } from '@lic/core/internal';
 import { hostIn, portIn } from '../../config/address.ts';
 import { usageError } from '../../system/usage-error.ts';
 import type { Questions } from '../setup/questions.ts';

@@ -1,4 +1,4 @@
-import { endpointOf } from '@lic/core';
+import { endpointOf } from '@lic/core/internal';
 import { portIn } from '../../config/address.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { addressed } from './own-rank.ts';

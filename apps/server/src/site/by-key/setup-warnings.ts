@@ -1,5 +1,6 @@
-import { endpointOf } from '@lic/core';
-import { noticeLine, type StatusReport } from '@lic/protocol';
+import { endpointOf } from '@lic/core/internal';
+import type { StatusReport } from '@lic/protocol';
+import { noticeLine } from '@lic/protocol/internal';
 import { hostIn, portIn } from '../../config/address.ts';
 import { membersIn } from '../../config/site-members.ts';
 import { plain, printError } from '../../output/print.ts';

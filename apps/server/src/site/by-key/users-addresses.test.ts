@@ -1,4 +1,5 @@
-import { notice, noticeAt } from '@lic/protocol';
+import { notice } from '@lic/protocol';
+import { noticeAt } from '@lic/protocol/internal';
 import { expect, it } from 'vitest';
 import { usersAddresses } from './users-addresses.ts';
 

@@ -1,6 +1,7 @@
 import { readdir, realpath, rm } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { joinLicenses, parseTerms, signLicenseWith, verifyLicenses } from '@lic/core';
+import { joinLicenses, parseTerms, verifyLicenses } from '@lic/core';
+import { signLicenseWith } from '@lic/core/internal';
 import { LicError, silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { SystemHostLocks } from '../../daemon/host-lock.ts';

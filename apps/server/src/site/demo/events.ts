@@ -1,7 +1,7 @@
 import type { ActionFields, AdminRole, InstallCommand } from '@lic/core';
-import { parsePolicy } from '@lic/core/policy-text';
-import { dayMs, hourMs, minuteMs } from '@lic/interfaces';
-import { actionDetails, featureExpiryNotices, noticeCause } from '@lic/server-app';
+import { parsePolicy } from '@lic/core/internal';
+import { dayMs, hourMs, minuteMs } from '@lic/interfaces/internal';
+import { actionDetails, featureExpiryNotices, noticeCause } from '@lic/server-app/internal';
 import { localMs, weekdayOf } from './calendar.ts';
 import { vaultOwners } from './demands.ts';
 import { demoPolicy } from './policy.ts';

@@ -1,8 +1,9 @@
-import { encodeConfiguration, fileLogStore } from '@lic/consensus';
-import { adminKeyOf, encodeBase64url, ledgerVersions } from '@lic/core';
+import { fileLogStore } from '@lic/consensus';
+import { encodeConfiguration } from '@lic/consensus/internal';
+import { adminKeyOf, encodeBase64url, ledgerVersions } from '@lic/core/internal';
 import { runtime } from '@lic/runtime';
-import { formFromLedger } from '@lic/server-app';
-import { seededRandom } from '@lic/testkit';
+import { formFromLedger } from '@lic/server-app/internal';
+import { seededRandom } from '@lic/testkit/internal';
 import { logDirectory, usageDirectory } from '../../config/data-paths.ts';
 import { ledgerSettingsOf } from '../../config/ledger-settings.ts';
 import { readServerConfig } from '../../config/server-config.ts';

@@ -1,16 +1,14 @@
 import {
   type AddedLine,
-  createLedger,
   ed25519Scheme,
-  encodeBase64url,
-  encodeCommand,
   type GrantView,
   type LedgerCommand,
   type LedgerReply,
   sha256Hex,
-  usageSignedBytes,
 } from '@lic/core';
-import { type HeapItem, IndexedHeap, LicError } from '@lic/interfaces';
+import { createLedger, encodeBase64url, encodeCommand, usageSignedBytes } from '@lic/core/internal';
+import { LicError } from '@lic/interfaces';
+import { type HeapItem, IndexedHeap } from '@lic/interfaces/internal';
 import type { KeyFile } from '../../keys/key-files.ts';
 import type { Job } from './demands.ts';
 

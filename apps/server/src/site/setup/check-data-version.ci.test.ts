@@ -1,8 +1,9 @@
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileLogStore } from '@lic/consensus';
-import { startLocalCluster, whyNoLocalCluster } from '@lic/consensus-etcd/local-cluster';
-import { ledgerVersions } from '@lic/core';
+import { whyNoLocalCluster } from '@lic/consensus-etcd/internal';
+import { startLocalCluster } from '@lic/consensus-etcd/local-cluster';
+import { ledgerVersions } from '@lic/core/internal';
 import { runtime } from '@lic/runtime';
 import { describe, expect, it } from 'vitest';
 import { logDirectory } from '../../config/data-paths.ts';

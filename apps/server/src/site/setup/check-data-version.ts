@@ -1,7 +1,8 @@
 import { nodeFileSystem } from '@lic/consensus';
 import { peekLog as peekLocalLog } from '@lic/consensus/internal';
 import { peekLog as peekEtcdLog } from '@lic/consensus-etcd/internal';
-import { createLedger, type Ledger, ledgerVersions } from '@lic/core';
+import type { Ledger } from '@lic/core';
+import { createLedger, ledgerVersions } from '@lic/core/internal';
 import { errorCode, errorMessage, isLicError, silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { decodeDirectoryRecord } from '@lic/server-app/internal';

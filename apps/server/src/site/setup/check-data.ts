@@ -1,7 +1,7 @@
 import type { Stats } from 'node:fs';
 import { access, constants, lstat, readdir, stat, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { readUsageFileName } from '@lic/core';
+import { readUsageFileName } from '@lic/core/internal';
 import { errorCode, LicError } from '@lic/interfaces';
 import { adminTokenPath } from '../../config/admin-token.ts';
 import { hasSharedLog } from '../../config/consensus-config.ts';

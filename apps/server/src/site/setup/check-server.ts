@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
 import { constants, readdir, stat } from 'node:fs/promises';
-import { checkServerIdentity, featureGraceEndMs, type License, needsSharedLog, verifyLicenses } from '@lic/core';
+import { checkServerIdentity, type License, verifyLicenses } from '@lic/core';
+import { featureGraceEndMs, needsSharedLog } from '@lic/core/internal';
 import { errorMessage, isLicError, LicError } from '@lic/interfaces';
-import { noticeLine } from '@lic/protocol';
+import { noticeLine } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
 import { hasSharedLog } from '../../config/consensus-config.ts';
 import { logDirectory, usageDirectory } from '../../config/data-paths.ts';

@@ -1,13 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
-import {
-  checkServerIdentity,
-  type License,
-  parseBySchema,
-  parseLicense,
-  splitLicenses,
-  verifyLicenses,
-} from '@lic/core';
+import { checkServerIdentity, type License, parseLicense, splitLicenses, verifyLicenses } from '@lic/core';
+import { parseBySchema } from '@lic/core/internal';
 import { errorMessage } from '@lic/interfaces';
 import { redactedPath } from '@lic/runtime/internal/files';
 import { Document, isScalar, visit } from 'yaml';

@@ -1,6 +1,7 @@
 import { isIPv6 } from 'node:net';
 import { hostname } from 'node:os';
-import { type LicenseServer, licenseServerSchema } from '@lic/core';
+import type { LicenseServer } from '@lic/core';
+import { licenseServerSchema } from '@lic/core/internal';
 import { isLoopback, withoutScheme } from '@lic/runtime/internal/addresses';
 import { hostIn, isDialable, isPlugInAddress, portIn } from '../../config/address.ts';
 import { usageError } from '../../system/usage-error.ts';

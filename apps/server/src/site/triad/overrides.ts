@@ -1,4 +1,4 @@
-import { yamlProblem } from '@lic/core/yaml';
+import { yamlProblem } from '@lic/core/internal/yaml';
 import { configSchema } from '../../config/config-keys.ts';
 import type { ServerConfigFile } from '../../config/server-config.ts';
 import { parseYaml } from '../../files/parse-yaml.ts';

@@ -1,4 +1,5 @@
-import { inWords, licenseLimits, licenseServerSchema, parseJson, schemaProblems, type Terms } from '@lic/core';
+import { parseJson, type Terms } from '@lic/core';
+import { inWords, licenseLimits, licenseServerSchema, schemaProblems } from '@lic/core/internal';
 import { errorMessage, LicError } from '@lic/interfaces';
 import * as z from 'zod';
 

@@ -1,6 +1,7 @@
 import { chmod } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { type License, needsSharedLog } from '@lic/core';
+import type { License } from '@lic/core';
+import { needsSharedLog } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { stringify } from 'yaml';
 import { hasSharedLog } from '../../config/consensus-config.ts';

@@ -5,11 +5,11 @@ import {
   type License,
   type LicenseSigner,
   parseTerms,
-  signLicenseWith,
   splitLicenses,
   type Terms,
   verifyLicenses,
 } from '@lic/core';
+import { signLicenseWith } from '@lic/core/internal';
 import { failureCause } from '../../files/failure-cause.ts';
 import { makeDirectory } from '../../files/make-directory.ts';
 import { replaceFile } from '../../files/replace-file.ts';

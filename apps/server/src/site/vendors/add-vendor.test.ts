@@ -1,6 +1,6 @@
 import { appendFile, chmod, readFile, writeFile } from 'node:fs/promises';
 import { ed25519Scheme, parseLicense, parseTerms, signLicense } from '@lic/core';
-import type { SiteMember } from '@lic/protocol/api';
+import type { SiteMember } from '@lic/protocol/internal/api';
 import { freeBasePort } from '@lic/support/free-ports';
 import { modeOf } from '@lic/support/temporary-directory';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';

@@ -1,5 +1,5 @@
 import type { License } from '@lic/core';
-import type { SiteMember } from '@lic/protocol/api';
+import type { SiteMember } from '@lic/protocol/internal/api';
 import { hostIn, portIn } from '../../config/address.ts';
 import { configuredServers } from '../../config/configured-servers.ts';
 import { usageError } from '../../system/usage-error.ts';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { checkServerIdentity } from '@lic/core';
-import type { SiteMember } from '@lic/protocol/api';
+import type { SiteMember } from '@lic/protocol/internal/api';
 import * as z from 'zod';
 import { hostIn, portIn } from '../../config/address.ts';
 import { configuredServers } from '../../config/configured-servers.ts';

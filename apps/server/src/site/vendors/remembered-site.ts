@@ -2,7 +2,7 @@
 // triad that it is told to ask is down.
 import { dirname, join } from 'node:path';
 import { sha256Hex } from '@lic/core';
-import { type SiteTriad, siteSchema } from '@lic/protocol/api';
+import { type SiteTriad, siteSchema } from '@lic/protocol/internal/api';
 import { makeDirectory } from '../../files/make-directory.ts';
 import { readOwnFile } from '../../files/read-own-file.ts';
 import { replaceFile } from '../../files/replace-file.ts';

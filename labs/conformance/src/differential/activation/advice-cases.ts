@@ -1,5 +1,5 @@
 // What a user without a seat is told, and what does not take the trial away.
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { expectEqual, expectError, expectFields, expectThat, Refusal } from '../../runner/expectations.ts';
 import { nextKey } from '../../servers/vendor-keys.ts';
 import { orRefusal } from '../desk.ts';

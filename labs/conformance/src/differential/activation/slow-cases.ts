@@ -1,5 +1,5 @@
 // Cases that wait for the clients' real timers, or start many processes.
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { sleep, until } from '@lic/support/waiting';
 import { expectEqual, expectFields } from '../../runner/expectations.ts';
 import { activationCases, as, crowd, expectBounded, waitMs } from './customer.ts';

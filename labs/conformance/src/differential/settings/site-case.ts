@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { expectEqual, expectError, expectThat, Refusal } from '../../runner/expectations.ts';
 import type { Product } from '../../runner/product.ts';
 import { strangersKey } from '../../servers/vendor-keys.ts';

@@ -1,5 +1,5 @@
 import { rm } from 'node:fs/promises';
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { expectEqual, expectError, expectThat } from '../../runner/expectations.ts';
 import type { Player } from '../../runner/player.ts';
 import type { HostedScenario, Site } from '../../runner/scenario.ts';

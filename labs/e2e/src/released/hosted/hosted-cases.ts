@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { openBorrow } from '@lic/client';
 import { fileBorrowStore } from '@lic/client/node';
 import { checkUsage } from '@lic/core';
-import { verbResults } from '@lic/protocol/api';
+import { verbResults } from '@lic/protocol/internal/api';
 import { listProfiles } from '@lic/server/src/remote/hosted-profiles.ts';
 import { expect, it, vi } from 'vitest';
 import { teamPolicy } from './hosted-sample.ts';

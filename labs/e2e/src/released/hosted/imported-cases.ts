@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { checkUsage } from '@lic/core';
-import { verbResults } from '@lic/protocol/api';
+import { verbResults } from '@lic/protocol/internal/api';
 import { expect, it } from 'vitest';
 import { type HostedSale, oldKeys, periodOf } from './hosted-sample.ts';
 import { type OpenStore, ServedSeats } from './served-seats.ts';

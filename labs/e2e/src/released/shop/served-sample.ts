@@ -1,7 +1,8 @@
 // The office is reached only through public exports, commands and HTTP, which stay whatever becomes of its data.
 import { readFile } from 'node:fs/promises';
 import { keyIdOf, type License, verifyLicenses } from '@lic/core';
-import { hourMs, silentLogger } from '@lic/interfaces';
+import { silentLogger } from '@lic/interfaces';
+import { hourMs } from '@lic/interfaces/internal';
 import { PostgresStore } from '@lic/office-postgres';
 import { runtime } from '@lic/runtime';
 import { openOffice } from '@lic/server/src/cli/office/open-office.ts';

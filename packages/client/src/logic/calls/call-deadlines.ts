@@ -1,4 +1,4 @@
-import { lookupLimits } from '@lic/interfaces';
+import { lookupLimits } from '@lic/interfaces/internal';
 import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
 import type { ServersKind } from '../inputs.ts';
 import type { Failure } from '../outputs.ts';

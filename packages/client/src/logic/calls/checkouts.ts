@@ -1,6 +1,7 @@
 import { type PoolUse, SeatTally } from '@lic/core';
-import { SmallMap } from '@lic/interfaces';
-import type { WireConsumption, WireDenial, WireGrant, WireQueuePlace } from '@lic/protocol';
+import { SmallMap } from '@lic/interfaces/internal';
+import type { WireDenial } from '@lic/protocol';
+import type { WireConsumption, WireGrant, WireQueuePlace } from '@lic/protocol/internal';
 import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
 import { type AnswerCheck, checkConsumption, checkOffers, notCoveredFailure } from '../grants/grant-checks.ts';
 import type { CallId, Wanted, WantedFeature } from '../inputs.ts';

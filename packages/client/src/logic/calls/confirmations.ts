@@ -1,4 +1,4 @@
-import { SmallMap } from '@lic/interfaces';
+import { SmallMap } from '@lic/interfaces/internal';
 import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
 import type { Holdings } from '../grants/holdings.ts';
 import type { CallId, Clocks } from '../inputs.ts';

@@ -1,4 +1,4 @@
-import type { CheckoutMessage, SessionMessage } from '@lic/protocol';
+import type { CheckoutMessage, SessionMessage } from '@lic/protocol/internal';
 import type { CallId } from '../inputs.ts';
 import { requestsInFlightMax } from '../timing.ts';
 

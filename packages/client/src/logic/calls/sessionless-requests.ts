@@ -1,4 +1,5 @@
-import type { ErrorMessage, ServerMessage } from '@lic/protocol';
+import type { ErrorMessage } from '@lic/protocol';
+import type { ServerMessage } from '@lic/protocol/internal';
 import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
 import type { ClientErrorCode } from '../../errors/error-codes.ts';
 import type { CallId, LinkId, SessionlessRequest } from '../inputs.ts';

@@ -1,13 +1,6 @@
-import {
-  type Claim,
-  type Covered,
-  checkCoverage,
-  compareVersions,
-  type NotCovered,
-  type SeatTally,
-  versionSchema,
-} from '@lic/core';
-import type { WireConsumption, WireGrant } from '@lic/protocol';
+import { type Claim, type Covered, checkCoverage, compareVersions, type NotCovered, type SeatTally } from '@lic/core';
+import { versionSchema } from '@lic/core/internal';
+import type { WireConsumption, WireGrant } from '@lic/protocol/internal';
 import type { WantedFeature } from '../inputs.ts';
 import type { Failure } from '../outputs.ts';
 import type { ServerLink } from '../servers/server-links.ts';

@@ -1,5 +1,5 @@
 import type { Covered, EndReason, SeatsTaken } from '@lic/core';
-import type { WireGrant } from '@lic/protocol';
+import type { WireGrant } from '@lic/protocol/internal';
 import type { WantedFeature } from '../inputs.ts';
 import type { Licensed } from './known-license.ts';
 

@@ -1,6 +1,7 @@
-import { type EndReason, ledgerLimits, SeatTally } from '@lic/core';
-import { SmallMap } from '@lic/interfaces';
-import type { WireGrant } from '@lic/protocol';
+import { type EndReason, SeatTally } from '@lic/core';
+import { ledgerLimits } from '@lic/core/internal';
+import { SmallMap } from '@lic/interfaces/internal';
+import type { WireGrant } from '@lic/protocol/internal';
 import type { Clocks, WantedFeature } from '../inputs.ts';
 import type { Emit, GrantEvent } from '../outputs.ts';
 import { clockSkewGraceMs, clockSkewMsMax } from '../timing.ts';

@@ -1,5 +1,5 @@
 import type { Covered } from '@lic/core';
-import type { ServerMessage, WireGrant } from '@lic/protocol';
+import type { ServerMessage, WireGrant } from '@lic/protocol/internal';
 import { type HandlerContext, handleMessage, recheckSession } from '../message-handlers.ts';
 import type { Emit } from '../outputs.ts';
 import type { ServerLink } from '../servers/server-links.ts';

@@ -1,4 +1,4 @@
-import type { ControlHint } from '@lic/protocol';
+import type { ControlHint } from '@lic/protocol/internal';
 import type { Entropy } from '../entropy.ts';
 import type { LinkFailure, LinkId, Servers } from '../inputs.ts';
 import { callBackoffMsMax, type LogicTiming } from '../timing.ts';

@@ -1,4 +1,4 @@
-import { SmallMap } from '@lic/interfaces';
+import { SmallMap } from '@lic/interfaces/internal';
 import type { Entropy } from '../entropy.ts';
 import type { LinkId } from '../inputs.ts';
 import type { Emit } from '../outputs.ts';

@@ -1,4 +1,4 @@
-import { SmallMap } from '@lic/interfaces';
+import { SmallMap } from '@lic/interfaces/internal';
 import type { Input, LinkFailure, LinkId } from '../inputs.ts';
 
 /**

@@ -1,5 +1,6 @@
-import { SmallMap } from '@lic/interfaces';
-import type { ControlHint, ServerMessage, ServerState, WelcomeMessage } from '@lic/protocol';
+import { SmallMap } from '@lic/interfaces/internal';
+import type { ServerState, WelcomeMessage } from '@lic/protocol';
+import type { ControlHint, ServerMessage } from '@lic/protocol/internal';
 import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
 import type { KnownLicenses } from '../grants/known-license.ts';
 import type { Clocks, Input, LinkFailure, LinkId, Servers } from '../inputs.ts';

@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events';
-import { type HostFacts, hostBindingOf, keyIdOf, readVendorKeys } from '@lic/core';
+import { type HostFacts, hostBindingOf, keyIdOf } from '@lic/core';
+import { readVendorKeys } from '@lic/core/internal';
 import { errorMessage, isLicError, LicError, type Logger } from '@lic/interfaces';
 import { closedError, orError } from '../../errors/errors.ts';
 import { invalid, mustBe } from '../../options/arguments.ts';

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { errorCode, errorMessage, hourMs, type Runtime } from '@lic/interfaces';
+import { errorCode, errorMessage, type Runtime } from '@lic/interfaces';
+import { hourMs } from '@lic/interfaces/internal';
 import { thisMachine } from '../this-machine.ts';
 import { type ActivationRecord, fieldsIn } from './record.ts';
 import { type RecordStore, textOf } from './record-store.ts';

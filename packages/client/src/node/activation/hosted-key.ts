@@ -1,5 +1,5 @@
 import { errorCode, errorMessage, isLicError, LicError, type Runtime } from '@lic/interfaces';
-import { serversVariable } from '@lic/protocol';
+import { serversVariable } from '@lic/protocol/internal';
 import { backoffAfter } from '@lic/runtime/internal/async';
 import { ClientError } from '../../errors/errors.ts';
 import { hostedPauseMsMax } from './attempts.ts';

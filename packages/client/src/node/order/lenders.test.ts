@@ -1,4 +1,5 @@
-import { errorCode, hourMs, silentLogger } from '@lic/interfaces';
+import { errorCode, silentLogger } from '@lic/interfaces';
+import { hourMs } from '@lic/interfaces/internal';
 import { expect, test } from 'vitest';
 import { createServerClient } from '../../client.ts';
 import { delayedStore } from '../../testing/delayed-store.ts';

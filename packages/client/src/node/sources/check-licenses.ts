@@ -1,14 +1,5 @@
-import {
-  canonicalize,
-  decodeBase64url,
-  type License,
-  licenseLimits,
-  parseJson,
-  readVendorKeys,
-  schemeFor,
-  type VendorKeys,
-  verifyLicense,
-} from '@lic/core';
+import { canonicalize, type License, parseJson, schemeFor, type VendorKeys, verifyLicense } from '@lic/core';
+import { decodeBase64url, licenseLimits, readVendorKeys } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
 import { claimedVendor } from '../../connection/trust.ts';
 import { orError } from '../../errors/errors.ts';

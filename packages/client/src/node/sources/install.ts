@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { endText, featureGraceEndMs, type License, licenseLimits, unpackFeatures } from '@lic/core';
+import type { License } from '@lic/core';
+import { endText, featureGraceEndMs, licenseLimits, unpackFeatures } from '@lic/core/internal';
 import { errorMessage, isLicError, LicError, type Runtime } from '@lic/interfaces';
 import { mustBe } from '../../options/arguments.ts';
 import { dayText } from '../../stores/recorded-time.ts';

@@ -1,6 +1,6 @@
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { licenseLimits } from '@lic/core';
+import { licenseLimits } from '@lic/core/internal';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import { isLicenseFileName } from './find-settings.ts';
 

@@ -1,4 +1,5 @@
-import { encodeBase64url, entitlementsOf, type License } from '@lic/core';
+import { entitlementsOf, type License } from '@lic/core';
+import { encodeBase64url } from '@lic/core/internal';
 import type { Logger, Runtime } from '@lic/interfaces';
 import type { SeatSource } from '../../grants/grant.ts';
 import { listFeatures } from '../../licenses/licensed-features.ts';

@@ -9,7 +9,8 @@ import {
   type Runtime,
   type Transport,
 } from '@lic/interfaces';
-import { decodeClientMessage, decodeServerMessage } from '@lic/protocol';
+import { decodeClientMessage } from '@lic/protocol';
+import { decodeServerMessage } from '@lic/protocol/internal';
 import type { Fields, ListenMode, Setup } from './format.ts';
 import type { Observations } from './observations.ts';
 

@@ -1,5 +1,6 @@
 import { type License, type LicenseFeature, sha256Hex } from '@lic/core';
-import { dayMs, silentLogger } from '@lic/interfaces';
+import { silentLogger } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { createVirtualWorld } from '@lic/testkit';
 import type { FeatureRequest } from '../../options/options.ts';
 import { grantsIn } from '../../standalone/ledger-transaction.ts';

@@ -1,5 +1,6 @@
 import { type HostFacts, hostBindingOf, hostIdOf, isHost, sha256Hex } from '@lic/core';
-import { dayMs, errorCode } from '@lic/interfaces';
+import { errorCode } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { parseStore } from '../../standalone/license-store.ts';
 import { readClock } from '../../standalone/local-time.ts';
 import { issuedMs, picker, unsigned } from './decisions.ts';

@@ -1,4 +1,5 @@
-import { createVirtualWorld, sectorBytes, seededRandom } from '@lic/testkit';
+import { createVirtualWorld } from '@lic/testkit';
+import { sectorBytes, seededRandom } from '@lic/testkit/internal';
 import { describe, expect, it } from 'vitest';
 import { LogDisk } from './log-disk.ts';
 import { simulatedLogStore } from './simulated-log-store.ts';

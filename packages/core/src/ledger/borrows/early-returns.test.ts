@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { describe, expect, it } from 'vitest';
 import { parseLicense } from '../../license/parse-license.ts';
 import { earlyReturnsVersion } from '../contract/ledger-versions.ts';

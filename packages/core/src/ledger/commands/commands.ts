@@ -53,10 +53,6 @@ export type InitializeCommand = CommandOf<'open'>;
 export type EnableCheckoutsCommand = CommandOf<'opened'>;
 /** Commits the time that has been waited since forming or a recovery. */
 export type WaitedCommand = CommandOf<'waited'>;
-/** @deprecated Use `InitializeCommand`. */
-export type OpenCommand = InitializeCommand;
-/** @deprecated Use `EnableCheckoutsCommand`. */
-export type OpenedCommand = EnableCheckoutsCommand;
 export type RecoverCommand = CommandOf<'recover'>;
 export type InstallCommand = CommandOf<'install'>;
 export type CheckoutCommand = CommandOf<'checkout'>;

@@ -56,6 +56,3 @@ export interface DeniedRequest {
   readonly user: string;
   readonly host: string;
 }
-
-/** @deprecated Use `DeniedRequest`. */
-export type DeniedWish = DeniedRequest;

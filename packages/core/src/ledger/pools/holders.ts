@@ -1,4 +1,4 @@
-import { IndexedHeap } from '@lic/interfaces';
+import { IndexedHeap } from '@lic/interfaces/internal';
 import type { SharingField } from '../../license/sharing.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Holder, Pool, QueuedCheckout, Share } from '../state/records.ts';

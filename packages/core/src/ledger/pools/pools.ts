@@ -1,4 +1,4 @@
-import { IndexedHeap } from '@lic/interfaces';
+import { IndexedHeap } from '@lic/interfaces/internal';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { CoveredFeature } from '../state/pool-terms.ts';
 import type { FieldsOf } from '../state/record-fields.ts';

@@ -1,4 +1,5 @@
-import { IndexedHeap, LicError } from '@lic/interfaces';
+import { LicError } from '@lic/interfaces';
+import { IndexedHeap } from '@lic/interfaces/internal';
 import type { License } from '../../license/license.ts';
 import { parseLicense } from '../../license/parse-license.ts';
 import type { PolicyDocument } from '../../policy/document.ts';

@@ -1,4 +1,4 @@
-import { dayMs, plural, pluralForm } from '@lic/interfaces';
+import { dayMs, plural, pluralForm } from '@lic/interfaces/internal';
 import { endText, startText } from '../validity.ts';
 import type { SeatStep, SeatTimeline } from './seat-timelines.ts';
 import type { TimelineLoss } from './timeline-losses.ts';

@@ -1,4 +1,4 @@
-import { lineAt } from '@lic/interfaces';
+import { lineAt } from '@lic/interfaces/internal';
 
 /** The license manager, other than FlexNet, that a file belongs to. */
 export interface OtherMaker {

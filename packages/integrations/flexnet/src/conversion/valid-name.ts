@@ -1,4 +1,4 @@
-import { licenseLimits } from '@lic/core';
+import { licenseLimits } from '@lic/core/internal';
 
 /**
  * Converts a name to one that is valid in a license. `prefix` is prepended if the name does not begin with a letter or

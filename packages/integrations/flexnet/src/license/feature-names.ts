@@ -1,4 +1,4 @@
-import { licenseLimits } from '@lic/core';
+import { licenseLimits } from '@lic/core/internal';
 import { plainName } from '../conversion/valid-name.ts';
 import type { Notes } from './notes.ts';
 import type { Seats } from './seats.ts';

@@ -1,4 +1,5 @@
-import { type LicenseFeature, licenseLimits, parseVersion } from '@lic/core';
+import type { LicenseFeature } from '@lic/core';
+import { licenseLimits, parseVersion } from '@lic/core/internal';
 import { groupBy } from '../conversion/group-by.ts';
 import type { FeatureNames } from './feature-names.ts';
 import type { Notes } from './notes.ts';

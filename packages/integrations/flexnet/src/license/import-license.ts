@@ -1,4 +1,5 @@
-import { licenseLimits, type Terms } from '@lic/core';
+import type { Terms } from '@lic/core';
+import { licenseLimits } from '@lic/core/internal';
 import { groupBy } from '../conversion/group-by.ts';
 import type { ImportNote } from '../conversion/note.ts';
 import { otherMakerOf } from '../conversion/other-makers.ts';

@@ -1,4 +1,4 @@
-import { licenseLimits } from '@lic/core';
+import { licenseLimits } from '@lic/core/internal';
 import type { Entry } from './entries.ts';
 import type { Notes } from './notes.ts';
 import { inOneLine } from './traits.ts';

@@ -1,4 +1,5 @@
-import { type LicenseServer, licenseLimits } from '@lic/core';
+import type { LicenseServer } from '@lic/core';
+import { licenseLimits } from '@lic/core/internal';
 import { readHostIds } from './host-ids.ts';
 import { Notes } from './notes.ts';
 import { type FlexnetRecord, readRecords } from './records.ts';

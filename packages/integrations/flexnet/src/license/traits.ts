@@ -1,4 +1,5 @@
-import { type LicenseFeature, licenseLimits } from '@lic/core';
+import type { LicenseFeature } from '@lic/core';
+import { licenseLimits } from '@lic/core/internal';
 import type { Attributes } from './entries.ts';
 import { readHostIds } from './host-ids.ts';
 import { usedOfEntries, withoutCounterpart } from './keywords.ts';

@@ -1,4 +1,4 @@
-import { versionSchema } from '@lic/core';
+import { versionSchema } from '@lic/core/internal';
 
 /** Whether a lic license can have this version. */
 export function isVersion(text: string): boolean {

@@ -1,4 +1,4 @@
-import { isPatternSubject, policyLimits } from '@lic/core';
+import { isPatternSubject, policyLimits } from '@lic/core/internal';
 import type { Conversion } from './conversion.ts';
 import type { DraftKind } from './policy-draft.ts';
 import { type Shares, shareOut } from './reservations.ts';

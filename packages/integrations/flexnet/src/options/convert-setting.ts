@@ -1,4 +1,4 @@
-import { policyLimits } from '@lic/core';
+import { policyLimits } from '@lic/core/internal';
 import type { Conversion } from './conversion.ts';
 import type { DraftKind } from './policy-draft.ts';
 

@@ -1,4 +1,4 @@
-import { doubtAbout, policyLimits } from '@lic/core';
+import { doubtAbout, policyLimits } from '@lic/core/internal';
 import type { ImportNote } from '../conversion/note.ts';
 import { readAddresses } from './addresses.ts';
 import { type GroupKind, groupKeywords } from './keywords.ts';

@@ -1,5 +1,4 @@
-import { ruleText } from '@lic/core';
-import { PolicyLookup, parsePolicy } from '@lic/core/policy-text';
+import { PolicyLookup, parsePolicy, ruleText } from '@lic/core/internal';
 import { describe, expect, it } from 'vitest';
 import { importLicense } from '../license/import-license.ts';
 import { importOptions } from './import-options.ts';

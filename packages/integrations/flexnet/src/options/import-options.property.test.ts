@@ -1,5 +1,5 @@
+import { parsePolicy } from '@lic/core/internal';
 import { anyText } from '@lic/core/internal/testing';
-import { parsePolicy } from '@lic/core/policy-text';
 import { generatedInput } from '@lic/testkit';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';

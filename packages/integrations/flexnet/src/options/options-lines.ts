@@ -1,4 +1,4 @@
-import { withLineFeeds } from '@lic/interfaces';
+import { withLineFeeds } from '@lic/interfaces/internal';
 import { splitAtLostBreaks } from './lost-breaks.ts';
 
 /** A line of an options file with its continuations. */

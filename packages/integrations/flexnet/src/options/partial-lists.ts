@@ -1,4 +1,4 @@
-import { policyLimits } from '@lic/core';
+import { policyLimits } from '@lic/core/internal';
 import { groupBy } from '../conversion/group-by.ts';
 import type { Seats } from '../license/seats.ts';
 import type { Groups } from './groups.ts';

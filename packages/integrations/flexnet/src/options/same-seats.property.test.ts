@@ -1,5 +1,5 @@
-import { createLedger, encodeCommand, type LedgerCommand, ledgerVersions, type Terms } from '@lic/core';
-import { checkPolicy, parsePolicy } from '@lic/core/policy-text';
+import type { LedgerCommand, Terms } from '@lic/core';
+import { checkPolicy, createLedger, encodeCommand, ledgerVersions, parsePolicy } from '@lic/core/internal';
 import { generatedInput } from '@lic/testkit';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-import { pluralForm } from '@lic/interfaces';
+import { pluralForm } from '@lic/interfaces/internal';
 import { readDate } from '../license/dates.ts';
 import type { Seats } from '../license/seats.ts';
 import { compareDecimal, isVersion } from '../license/versions.ts';

@@ -1,5 +1,4 @@
-import { ruleText } from '@lic/core';
-import { checkPolicy, parsePolicy } from '@lic/core/policy-text';
+import { checkPolicy, parsePolicy, ruleText } from '@lic/core/internal';
 import { expect, it } from 'vitest';
 import { importLicense } from '../license/import-license.ts';
 import { importOptions } from './import-options.ts';

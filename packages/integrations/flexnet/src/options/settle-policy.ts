@@ -1,5 +1,5 @@
-import { type LicenseFeature, type PolicyDocument, ruleText } from '@lic/core';
-import { checkPolicy, type PolicyIssue, parsePolicy, policyCauseText } from '@lic/core/policy-text';
+import type { LicenseFeature, PolicyDocument } from '@lic/core';
+import { checkPolicy, type PolicyIssue, parsePolicy, policyCauseText, ruleText } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
 import type { Groups } from './groups.ts';
 import type { DraftRule, PolicyDraft } from './policy-draft.ts';

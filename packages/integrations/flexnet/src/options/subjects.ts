@@ -1,4 +1,5 @@
-import { doubtAbout, type PolicyRule } from '@lic/core';
+import type { PolicyRule } from '@lic/core';
+import { doubtAbout } from '@lic/core/internal';
 import { type Addresses, coveringRange, readAddresses } from './addresses.ts';
 import { type Group, type Groups, isNameable } from './groups.ts';
 

@@ -1,4 +1,4 @@
-import { hasWildcard, isPatternSubject } from '@lic/core';
+import { hasWildcard, isPatternSubject } from '@lic/core/internal';
 import type { Groups } from './groups.ts';
 import type { DraftKind, DraftRule } from './policy-draft.ts';
 

@@ -1,4 +1,4 @@
-import { stepsOfPool } from '@lic/protocol/api';
+import { stepsOfPool } from '@lic/protocol/internal/api';
 import type { Pool } from './query.ts';
 
 /** Seats of a pool that expire together, as a FlexNet license has them in one line. */

@@ -1,6 +1,6 @@
 import { LicError } from '@lic/interfaces';
-import type { ServerMessage, WireGrant } from '@lic/protocol';
-import type { SeatAnswer, SeatRequest } from '@lic/protocol/api';
+import type { ServerMessage, WireGrant } from '@lic/protocol/internal';
+import type { SeatAnswer, SeatRequest } from '@lic/protocol/internal/api';
 import { httpTiming } from '../timing.ts';
 import { type Conversation, errorOf } from './conversation.ts';
 import { credentialsOf } from './credentials.ts';

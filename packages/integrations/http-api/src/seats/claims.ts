@@ -1,6 +1,6 @@
 // The ledger runs a borrow or a consumption once by its id, in whichever session. So each request has a new session,
 // which ends with it.
-import type { SeatAnswer, SeatRequest } from '@lic/protocol/api';
+import type { SeatAnswer, SeatRequest } from '@lic/protocol/internal/api';
 import type { Conversation } from './conversation.ts';
 import { credentialsOf } from './credentials.ts';
 import { assertSatisfies, deniedError, firstRequest } from './first-request.ts';

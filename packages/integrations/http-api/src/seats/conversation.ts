@@ -1,13 +1,12 @@
-import { encodeBase64url } from '@lic/core';
+import { encodeBase64url } from '@lic/core/internal';
 import { type Connection, LicError, type Runtime } from '@lic/interfaces';
+import type { ClientMessage, ErrorMessage } from '@lic/protocol';
 import {
-  type ClientMessage,
   decodeServerMessage,
-  type ErrorMessage,
   encodeClientMessage,
   type ResumeMessage,
   type ServerMessage,
-} from '@lic/protocol';
+} from '@lic/protocol/internal';
 import type { Call } from '../exchanges.ts';
 import { httpTiming } from '../timing.ts';
 import { RequestConnection } from './request-connection.ts';

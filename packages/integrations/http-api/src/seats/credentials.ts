@@ -1,4 +1,5 @@
-import { encodeBase64url, sha256Hex } from '@lic/core';
+import { sha256Hex } from '@lic/core';
+import { encodeBase64url } from '@lic/core/internal';
 
 /**
  * Derives the credentials that the protocol needs of a caller. They all follow from the key, so every server knows them

@@ -1,7 +1,8 @@
-import { compareVersions, versionSchema } from '@lic/core';
+import { compareVersions } from '@lic/core';
+import { versionSchema } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
-import type { ServerMessage } from '@lic/protocol';
-import type { SeatRequest } from '@lic/protocol/api';
+import type { ServerMessage } from '@lic/protocol/internal';
+import type { SeatRequest } from '@lic/protocol/internal/api';
 
 type Asker = Pick<SeatRequest<'checkout'>, 'key' | 'user' | 'host' | 'project' | 'product'>;
 

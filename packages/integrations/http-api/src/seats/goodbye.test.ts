@@ -1,6 +1,7 @@
 import { sha256Hex } from '@lic/core';
 import { LedgerFixture } from '@lic/core/internal/testing';
-import type { ClientMessage, ServerMessage } from '@lic/protocol';
+import type { ClientMessage } from '@lic/protocol';
+import type { ServerMessage } from '@lic/protocol/internal';
 import { expect, it } from 'vitest';
 import { holding, queueing, serverWith } from './scripted-server.test.fixture.ts';
 

@@ -1,5 +1,5 @@
 import { LicError } from '@lic/interfaces';
-import { goodbyeSchema, resumeSchema } from '@lic/protocol';
+import { goodbyeSchema, resumeSchema } from '@lic/protocol/internal';
 import * as z from 'zod';
 import { type Conversation, errorOf } from './conversation.ts';
 

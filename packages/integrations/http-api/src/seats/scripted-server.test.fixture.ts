@@ -1,5 +1,6 @@
 import type { CloseReason, Connection, HttpExchange } from '@lic/interfaces';
-import { type ClientMessage, decodeClientMessage, encodeServerMessage, type ServerMessage } from '@lic/protocol';
+import { type ClientMessage, decodeClientMessage } from '@lic/protocol';
+import { encodeServerMessage, type ServerMessage } from '@lic/protocol/internal';
 import { setUp } from '../plug-in.test.fixture.ts';
 
 const welcome: ServerMessage = {

@@ -1,5 +1,5 @@
 import type { Connection } from '@lic/interfaces';
-import type { ServerMessage } from '@lic/protocol';
+import type { ServerMessage } from '@lic/protocol/internal';
 import { expect, it } from 'vitest';
 import { httpTiming } from '../timing.ts';
 import { holding, queueing, serverWith } from './scripted-server.test.fixture.ts';

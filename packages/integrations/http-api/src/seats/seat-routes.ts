@@ -1,5 +1,5 @@
-import { decodeFields, protocolLimits, protocolVersions } from '@lic/protocol';
-import { type SeatVerb, seatVerbs } from '@lic/protocol/api';
+import { decodeFields, protocolLimits, protocolVersions } from '@lic/protocol/internal';
+import { type SeatVerb, seatVerbs } from '@lic/protocol/internal/api';
 import type * as z from 'zod';
 import { accessOf } from '../access.ts';
 import { readFields } from '../body.ts';

@@ -1,4 +1,5 @@
-import { LicError, plural } from '@lic/interfaces';
+import { LicError } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import { markReader } from './marks.ts';
 import { cellsIn, type Row, refusal, wordOf } from './read-rows.ts';
 

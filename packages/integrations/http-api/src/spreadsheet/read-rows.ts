@@ -1,4 +1,5 @@
-import { decodeText, type Encoding, LicError, plain, withLineFeeds } from '@lic/interfaces';
+import { LicError } from '@lic/interfaces';
+import { decodeText, type Encoding, plain, withLineFeeds } from '@lic/interfaces/internal';
 import Papa from 'papaparse';
 import { withoutTextMarks } from './text-cell.ts';
 

@@ -1,4 +1,4 @@
-import { plain } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 
 /** Texts that a spreadsheet would turn into a number, a date or a truth value, such as `007` and `mar1`. */
 const convertible =

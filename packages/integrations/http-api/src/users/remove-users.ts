@@ -1,6 +1,6 @@
-import { foldCase } from '@lic/core';
+import { foldCase } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
-import type { VerbResult } from '@lic/protocol/api';
+import type { VerbResult } from '@lic/protocol/internal/api';
 import { type AskUsers, batchesOf } from './user-requests.ts';
 
 /** The people who have a key, compared with a list of staff. Jobs don't count. */

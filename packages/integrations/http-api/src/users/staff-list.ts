@@ -1,5 +1,5 @@
-import { doubtAbout } from '@lic/core';
-import { protocolLimits } from '@lic/protocol';
+import { doubtAbout } from '@lic/core/internal';
+import { protocolLimits } from '@lic/protocol/internal';
 import { chooseRows, type MarkedColumn, type RowChoice } from '../spreadsheet/choose-rows.ts';
 import {
   hasSurplusCells,

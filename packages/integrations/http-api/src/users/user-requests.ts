@@ -1,5 +1,6 @@
-import { type AdminRequest, protocolLimits } from '@lic/protocol';
-import type { VerbResult } from '@lic/protocol/api';
+import type { AdminRequest } from '@lic/protocol';
+import { protocolLimits } from '@lic/protocol/internal';
+import type { VerbResult } from '@lic/protocol/internal/api';
 
 type UserRequest = Extract<AdminRequest, { verb: 'userKeys' | 'userAdd' | 'userRemove' }>;
 

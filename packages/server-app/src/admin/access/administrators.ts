@@ -1,15 +1,8 @@
-import { type Administrator, adminKeyOf, decodeBase64url } from '@lic/core';
+import type { Administrator } from '@lic/core';
+import { adminKeyOf, decodeBase64url } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
-import {
-  type AdminMessage,
-  adminText,
-  type LongSender,
-  maySend,
-  type Notice,
-  notice,
-  roleFor,
-  type StatusMessage,
-} from '@lic/protocol';
+import { type AdminMessage, type Notice, notice } from '@lic/protocol';
+import { adminText, type LongSender, maySend, roleFor, type StatusMessage } from '@lic/protocol/internal';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { ClientLink } from '../../edge/clients/client-link.ts';
 import { wrongToken } from '../../edge/clients/refusals.ts';

@@ -1,4 +1,4 @@
-import { adminKeyOf } from '@lic/core';
+import { adminKeyOf } from '@lic/core/internal';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';
 import { BearerKeys } from './bearer-keys.ts';

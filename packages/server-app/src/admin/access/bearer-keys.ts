@@ -1,4 +1,5 @@
-import { adminKeyOf, ledgerLimits, sha256Hex } from '@lic/core';
+import { sha256Hex } from '@lic/core';
+import { adminKeyOf, ledgerLimits } from '@lic/core/internal';
 import type { Runtime } from '@lic/interfaces';
 import { LowPriorityScheduler, limits } from '@lic/overload';
 

@@ -1,6 +1,6 @@
 import type { Logger } from '@lic/interfaces';
 import { limits } from '@lic/overload';
-import { noticeLine } from '@lic/protocol';
+import { noticeLine } from '@lic/protocol/internal';
 import { createVirtualWorld } from '@lic/testkit';
 import { beforeEach, expect, it, vi } from 'vitest';
 import { FailedAttempts } from './failed-attempts.ts';

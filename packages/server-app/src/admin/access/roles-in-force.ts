@@ -1,4 +1,5 @@
-import { type Administrator, administratorThroughout, decodeCommand, type LedgerCommand } from '@lic/core';
+import type { Administrator, LedgerCommand } from '@lic/core';
+import { administratorThroughout, decodeCommand } from '@lic/core/internal';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { adminKeyOf } from '@lic/core';
+import { adminKeyOf } from '@lic/core/internal';
 import type { PeerId } from '@lic/interfaces';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 

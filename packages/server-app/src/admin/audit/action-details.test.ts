@@ -1,6 +1,6 @@
-import { actionFieldsVersion, isActionFields } from '@lic/core';
+import { actionFieldsVersion, isActionFields } from '@lic/core/internal';
 import type { AdminRequest } from '@lic/protocol';
-import { actionText } from '@lic/protocol/api';
+import { actionText } from '@lic/protocol/internal/api';
 import { adminActionOf, createMask } from '@lic/usage';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';

@@ -1,4 +1,6 @@
-import { type ActCommand, type ActionValue, actionFieldsVersion, ledgerLimits } from '@lic/core';
+import type { ActionValue } from '@lic/core';
+import type { ActCommand } from '@lic/core/internal';
+import { actionFieldsVersion, ledgerLimits } from '@lic/core/internal';
 
 /** Fields that have records of their own, or say nothing to people. */
 const leftOut = ['verb', 'license', 'text', 'key', 'forMs', 'ledgerVersionMax', 'changeId', 'ifRevision'];

@@ -1,8 +1,10 @@
-import { type ActCommand, administratorsVersion, type Ledger, parseUsageLine } from '@lic/core';
-import { refusalError } from '@lic/core/internal';
+import type { Ledger } from '@lic/core';
+import type { ActCommand } from '@lic/core/internal';
+import { administratorsVersion, parseUsageLine, refusalError } from '@lic/core/internal';
 import { isLicError } from '@lic/interfaces';
-import { type AdminRequest, maySend, roleFor } from '@lic/protocol';
-import { refusedVerb } from '@lic/protocol/api';
+import type { AdminRequest } from '@lic/protocol';
+import { maySend, roleFor } from '@lic/protocol/internal';
+import { refusedVerb } from '@lic/protocol/internal/api';
 import type { Propose } from '../../cluster/replica/propose.ts';
 import { actionDetails } from './action-details.ts';
 import { type SubjectParts, subjectOf } from './action-subject.ts';

@@ -1,7 +1,8 @@
-import { type ActionFields, adminRoles, isActionFields, parseBySchema } from '@lic/core';
+import type { ActionFields } from '@lic/core';
+import { adminRoles, isActionFields, parseBySchema } from '@lic/core/internal';
 import { errorCode, isLicError, type Timer } from '@lic/interfaces';
-import { SerialQueue } from '@lic/overload';
-import type { RecoveryRequest } from '@lic/protocol';
+import type { RecoveryRequest } from '@lic/protocol/internal';
+import { SerialQueue } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 import { generateId } from '../../cluster/forming/directory-record.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';

@@ -1,6 +1,7 @@
-import { firstBackupVersion, joinLicenses } from '@lic/core';
+import { joinLicenses } from '@lic/core';
+import { firstBackupVersion } from '@lic/core/internal';
 import { LicError, type Timer } from '@lic/interfaces';
-import type { BackupHead, VerbResult } from '@lic/protocol/api';
+import type { BackupHead, VerbResult } from '@lic/protocol/internal/api';
 import { generateId } from '../../cluster/forming/directory-record.ts';
 import type { StateHashMonitor } from '../../cluster/members/state-hash-monitor.ts';
 import type { MemberContext } from '../../cluster/replica/context.ts';

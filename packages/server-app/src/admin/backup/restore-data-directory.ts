@@ -1,5 +1,5 @@
-import { type AddedLine, encodeCommand, type Ledger, type LedgerCommand, type VerifiedLicenses } from '@lic/core';
-import { frozenWaitVersion, type OpeningViews, refusalError } from '@lic/core/internal';
+import type { AddedLine, Ledger, LedgerCommand, VerifiedLicenses } from '@lic/core';
+import { encodeCommand, frozenWaitVersion, type OpeningViews, refusalError } from '@lic/core/internal';
 import { type ConsensusStatus, LicError, type LogStore, type PeerId, type Runtime } from '@lic/interfaces';
 import { encodeDirectoryRecord, generateId } from '../../cluster/forming/directory-record.ts';
 import { licensesOf } from '../../cluster/license/licenses-of.ts';

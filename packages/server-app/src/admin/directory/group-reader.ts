@@ -1,7 +1,7 @@
-import { directoryVersion } from '@lic/core';
-import { refusalError } from '@lic/core/internal';
+import { directoryVersion, refusalError } from '@lic/core/internal';
 import { type GroupReading, LicError, type Runtime } from '@lic/interfaces';
-import { inSlices, limits, SerialQueue } from '@lic/overload';
+import { inSlices, limits } from '@lic/overload';
+import { SerialQueue } from '@lic/runtime/internal/async';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import type { DirectoryOptions } from '../../options/directory-options.ts';
 import { commandsOf, compareMembers, type GroupUpdate, type MemberList } from './group-update.ts';

@@ -1,4 +1,5 @@
-import { type DirectoryGroupView, foldCase, isMemberName, ledgerLimits, type MembersCommand } from '@lic/core';
+import type { DirectoryGroupView, MembersCommand } from '@lic/core/internal';
+import { foldCase, isMemberName, ledgerLimits } from '@lic/core/internal';
 import type { DirectoryMember, GroupReading, UnreadableEntries } from '@lic/interfaces';
 import type { Unstamped } from '../../cluster/replica/propose.ts';
 

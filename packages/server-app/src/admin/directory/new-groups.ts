@@ -1,5 +1,4 @@
-import { ledgerLimits } from '@lic/core';
-import { invalidPolicy } from '@lic/core/policy-text';
+import { invalidPolicy, ledgerLimits } from '@lic/core/internal';
 import { type GroupReading, LicError } from '@lic/interfaces';
 import type { ReviewedPolicy } from '../policy/review.ts';
 import { type DirectoryParts, endsInTime, type GroupReader } from './group-reader.ts';

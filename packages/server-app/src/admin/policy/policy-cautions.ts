@@ -1,4 +1,5 @@
-import { type Ledger, type PolicyDocument, ruleText } from '@lic/core';
+import type { Ledger, PolicyDocument } from '@lic/core';
+import { ruleText } from '@lic/core/internal';
 
 /**
  * Says how a policy may end checkouts that its preview does not list. The preview checks each client against the rules,

@@ -1,8 +1,8 @@
-import { invalidPolicy } from '@lic/core/policy-text';
+import { invalidPolicy } from '@lic/core/internal';
 import type { Runtime } from '@lic/interfaces';
 import { LicError } from '@lic/interfaces';
-import { SerialQueue } from '@lic/overload';
 import { runtime as realRuntime } from '@lic/runtime';
+import { SerialQueue } from '@lic/runtime/internal/async';
 import type { AdminHooks } from '../../options/admin-hooks.ts';
 import { type ReviewedPolicy, type ReviewRequest, review } from './review.ts';
 import { ReviewThread } from './review-thread.ts';

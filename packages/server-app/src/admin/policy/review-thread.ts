@@ -1,6 +1,6 @@
 import type { Worker } from 'node:worker_threads';
 import { errorMessage, LicError, type Runtime, type Timer } from '@lic/interfaces';
-import { SerialQueue } from '@lic/overload';
+import { SerialQueue } from '@lic/runtime/internal/async';
 import { isWorkingDirectoryGone } from '@lic/runtime/internal/files';
 import { type Review, type ReviewRequest, review } from './review.ts';
 

@@ -1,16 +1,16 @@
+import type { Ledger } from '@lic/core';
 import {
   type DirectoryViews,
   foldCase,
   groupFields,
   groupKinds,
-  type Ledger,
   NameTable,
   ruleText,
   UserNames,
-} from '@lic/core';
+} from '@lic/core/internal';
 import type { DirectoryMember } from '@lic/interfaces';
 import type { Query } from '@lic/protocol';
-import type { GroupPage } from '@lic/protocol/api';
+import type { GroupPage } from '@lic/protocol/internal/api';
 import { mapInSteps, search } from './search.ts';
 
 /** Grants or members that are looked at in one step. */

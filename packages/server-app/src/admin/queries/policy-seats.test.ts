@@ -1,4 +1,4 @@
-import { adminRequestSchema, queryLimits } from '@lic/protocol';
+import { adminRequestSchema, queryLimits } from '@lic/protocol/internal';
 import { expect, it } from 'vitest';
 import { policySeats } from './policy-seats.ts';
 

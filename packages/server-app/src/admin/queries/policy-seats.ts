@@ -1,6 +1,7 @@
-import { featureNames, type Ledger } from '@lic/core';
+import type { Ledger } from '@lic/core';
+import { featureNames } from '@lic/core/internal';
 import type { Query } from '@lic/protocol';
-import type { VerbResult } from '@lic/protocol/api';
+import type { VerbResult } from '@lic/protocol/internal/api';
 import { mapInSteps } from './search.ts';
 
 /**

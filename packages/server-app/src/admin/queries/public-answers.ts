@@ -1,5 +1,5 @@
 import type { QueryRequest } from '@lic/protocol';
-import type { VerbResult } from '@lic/protocol/api';
+import type { VerbResult } from '@lic/protocol/internal/api';
 import { type PublicFields, personalName, publicPart } from '../../observe/status/public-fields.ts';
 import { publicGrantFields } from '../../observe/status/public-report.ts';
 

@@ -1,8 +1,10 @@
-import { hasPermission, type LedgerResult, licenseFileText, summarizeLicenses } from '@lic/core';
-import { tooManyRequests } from '@lic/interfaces';
+import type { LedgerResult } from '@lic/core';
+import { hasPermission, licenseFileText, summarizeLicenses } from '@lic/core/internal';
+import { tooManyRequests } from '@lic/interfaces/internal';
 import { type Clock, type Concurrency, ConcurrencyLimiter, LowPriorityScheduler, limits } from '@lic/overload';
 import type { QueryRequest } from '@lic/protocol';
-import { type Caller, describeActions, type LicenseFiles, type Licenses, type VerbResult } from '@lic/protocol/api';
+import type { Caller, Licenses } from '@lic/protocol/api';
+import { describeActions, type LicenseFiles, type VerbResult } from '@lic/protocol/internal/api';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { mayHaveSeenRestore } from '../../cluster/replica/seen-restore.ts';
 import { inQuerySlices } from '../../options/query-slices.ts';

@@ -1,4 +1,5 @@
-import { createLedger, type LedgerEvent, type LedgerReply } from '@lic/core';
+import type { LedgerEvent, LedgerReply } from '@lic/core';
+import { createLedger } from '@lic/core/internal';
 import { expect, it } from 'vitest';
 import { RecentDenials, recentDenialsMax } from './recent-denials.ts';
 

@@ -1,8 +1,10 @@
-import { foldCase, type LedgerResult, type PriceList, parseUsageLine } from '@lic/core';
+import type { LedgerResult, PriceList } from '@lic/core';
+import { foldCase, parseUsageLine } from '@lic/core/internal';
 import { errorMessage, LicError } from '@lic/interfaces';
 import { inSlices } from '@lic/overload';
-import { type Query, queryLimits } from '@lic/protocol';
+import type { Query } from '@lic/protocol';
 import type { ActPage, Estimate, History, TablePage, Usage, UsageCurve, UserHistory } from '@lic/protocol/api';
+import { queryLimits } from '@lic/protocol/internal';
 import { adminActionOf, type InForce, type RecordContext, TablePages, type UsageReader } from '@lic/usage';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { UsageRecorder } from '../../usage/usage-recorder.ts';

@@ -1,7 +1,9 @@
-import { hasPermission, type Ledger } from '@lic/core';
-import { type HeapItem, IndexedHeap } from '@lic/interfaces';
-import { type Query, queryLimits } from '@lic/protocol';
+import type { Ledger } from '@lic/core';
+import { hasPermission } from '@lic/core/internal';
+import { type HeapItem, IndexedHeap } from '@lic/interfaces/internal';
+import type { Query } from '@lic/protocol';
 import type { Caller } from '@lic/protocol/api';
+import { queryLimits } from '@lic/protocol/internal';
 
 /** Rows that are looked at in one step, which takes well below a millisecond. */
 export const rowsPerStep = 128;

@@ -1,7 +1,8 @@
 import type { GrantView, Ledger } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import type { Query } from '@lic/protocol';
-import type { GrantPage, QueuePage } from '@lic/protocol/api';
+import type { QueuePage } from '@lic/protocol/api';
+import type { GrantPage } from '@lic/protocol/internal/api';
 import { grantInReport } from '../../observe/status/report-rows.ts';
 import type { KnownActivity } from './leader-activity.ts';
 import { mapInSteps, type Reader, requestsFor, search } from './search.ts';

@@ -1,4 +1,5 @@
-import { encodeBase64url, type Statement, statementSignedBytes } from '@lic/core';
+import type { Statement } from '@lic/core';
+import { encodeBase64url, statementSignedBytes } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import type { UsageReader } from '@lic/usage';

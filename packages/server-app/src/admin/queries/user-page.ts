@@ -1,6 +1,7 @@
-import { type DirectoryViews, foldCase, hasPermission, hasWildcard, type Ledger, type NamedSeatView } from '@lic/core';
+import type { Ledger, NamedSeatView } from '@lic/core';
+import { type DirectoryViews, foldCase, hasPermission, hasWildcard } from '@lic/core/internal';
 import type { Query } from '@lic/protocol';
-import type { UserPage } from '@lic/protocol/api';
+import type { UserPage } from '@lic/protocol/internal/api';
 import { activeMembers } from '../directory/group-update.ts';
 import { mapInSteps, type Reader, rowsPerStep, search } from './search.ts';
 import { queueEntries } from './seat-pages.ts';

@@ -1,6 +1,6 @@
 import { LedgerFixture } from '@lic/core/internal/testing';
 import { LicError, silentLogger } from '@lic/interfaces';
-import type { NextStep } from '@lic/protocol';
+import type { NextStep } from '@lic/protocol/internal';
 import { oneInstance, type TriadSituation } from '@lic/protocol/internal';
 import { describe, expect, it, vi } from 'vitest';
 import type { PeerCalls } from '../../cluster/peers/peer-calls.ts';

@@ -1,6 +1,13 @@
 import { isLicError, LicError, type PeerId } from '@lic/interfaces';
-import { type RecoveryRequest, recoveryRequestSchema } from '@lic/protocol';
-import { afterRejoin, afterRepair, nextSteps, stepsText, type TriadSituation } from '@lic/protocol/internal';
+import {
+  afterRejoin,
+  afterRepair,
+  nextSteps,
+  type RecoveryRequest,
+  recoveryRequestSchema,
+  stepsText,
+  type TriadSituation,
+} from '@lic/protocol/internal';
 import * as z from 'zod';
 import type { UpgradeHoldParts } from '../../cluster/members/upgrade-hold.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';

@@ -1,6 +1,6 @@
 import type { PeerId } from '@lic/interfaces';
-import type { NextStep } from '@lic/protocol';
-import type { VerbResult } from '@lic/protocol/api';
+import type { NextStep } from '@lic/protocol/internal';
+import type { VerbResult } from '@lic/protocol/internal/api';
 import type { VerifiedLicense } from '../../cluster/license/license-service.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { RestartRequest } from '../../cluster/replica/restart-request.ts';

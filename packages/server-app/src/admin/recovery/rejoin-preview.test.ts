@@ -1,5 +1,5 @@
 import type { GrantView } from '@lic/core';
-import { absentIncarnation } from '@lic/interfaces';
+import { absentIncarnation } from '@lic/interfaces/internal';
 import type { ServerState } from '@lic/protocol';
 import { expect, it, vi } from 'vitest';
 import { firstConsumptions } from '../../cluster/peers/first-consumptions.ts';

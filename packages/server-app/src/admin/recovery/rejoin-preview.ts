@@ -1,6 +1,6 @@
-import { parseUsageLine } from '@lic/core';
+import { parseUsageLine } from '@lic/core/internal';
 import { errorMessage } from '@lic/interfaces';
-import type { VerbResult } from '@lic/protocol/api';
+import type { VerbResult } from '@lic/protocol/internal/api';
 import { countedIn } from '../../cluster/peers/first-consumptions.ts';
 import type { Fork } from '../../cluster/peers/record-comparisons.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';

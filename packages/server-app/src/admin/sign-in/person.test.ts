@@ -1,4 +1,4 @@
-import { adminNamePattern } from '@lic/core';
+import { adminNamePattern } from '@lic/core/internal';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { personOf } from './person.ts';

@@ -1,5 +1,5 @@
-import { type AdminRole, ledgerLimits } from '@lic/core';
-import { claimAt, nameIn, whyNoRole } from '@lic/core/internal';
+import type { AdminRole } from '@lic/core';
+import { claimAt, ledgerLimits, nameIn, whyNoRole } from '@lic/core/internal';
 import { LicError, type VerifiedToken } from '@lic/interfaces';
 import type { SignInOptions } from '../../options/sign-in-options.ts';
 

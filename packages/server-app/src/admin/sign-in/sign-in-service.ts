@@ -1,7 +1,7 @@
-import { adminRoles, sha256Hex } from '@lic/core';
-import { refusalError } from '@lic/core/internal';
+import { sha256Hex } from '@lic/core';
+import { adminRoles, refusalError } from '@lic/core/internal';
 import { errorCode, errorMessage, isLicError, LicError, type PeerId, type VerifiedToken } from '@lic/interfaces';
-import type { SignInRequest } from '@lic/protocol';
+import type { SignInRequest } from '@lic/protocol/internal';
 import { sleep } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 import type { ServerContext } from '../../cluster/replica/context.ts';

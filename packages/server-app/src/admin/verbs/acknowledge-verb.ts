@@ -1,6 +1,7 @@
-import { acknowledgementsVersion } from '@lic/core';
+import { acknowledgementsVersion } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
-import { mayBeAcknowledged, type Notice, noticeText } from '@lic/protocol';
+import type { Notice } from '@lic/protocol';
+import { mayBeAcknowledged, noticeText } from '@lic/protocol/internal';
 import { causeOf, findNotice } from '../../observe/status/acknowledgements.ts';
 import type { Verb } from './verbs.ts';
 

@@ -1,8 +1,8 @@
-import { firstBackupVersion } from '@lic/core';
-import { refusalError } from '@lic/core/internal';
+import { firstBackupVersion, refusalError } from '@lic/core/internal';
 import { LicError, type PeerId } from '@lic/interfaces';
-import { SerialQueue } from '@lic/overload';
-import { type ControlRequest, controlRequestSchema } from '@lic/protocol';
+import type { ControlRequest } from '@lic/protocol';
+import { controlRequestSchema } from '@lic/protocol/internal';
+import { SerialQueue } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 import { withHoldAdvice } from '../../cluster/members/upgrade-hold.ts';
 import { areActionsRecorded, withRecord } from '../audit/actions.ts';

@@ -1,4 +1,4 @@
-import { signInsVersion } from '@lic/core';
+import { signInsVersion } from '@lic/core/internal';
 import { expect, it, vi } from 'vitest';
 import { adminAdd, adminSignOut, signOut } from './administrator-verbs.ts';
 import type { VerbContext } from './verbs.ts';

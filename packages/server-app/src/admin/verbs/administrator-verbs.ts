@@ -1,5 +1,7 @@
-import { type Ledger, signInsVersion } from '@lic/core';
-import { LicError, plural } from '@lic/interfaces';
+import type { Ledger } from '@lic/core';
+import { signInsVersion } from '@lic/core/internal';
+import { LicError } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import { roleTimeMs } from '../access/roles-in-force.ts';
 import type { Verb, VerbContext } from './verbs.ts';
 

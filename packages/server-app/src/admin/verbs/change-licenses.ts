@@ -1,7 +1,7 @@
 // The one path on which the licenses in force change (guarantee M2 Active license).
 
-import { movedSeatsVersion, type SupersededLicense } from '@lic/core';
-import { refusalError } from '@lic/core/internal';
+import type { SupersededLicense } from '@lic/core';
+import { movedSeatsVersion, refusalError } from '@lic/core/internal';
 import { consensusErrors, errorMessage, isLicError, LicError, type PeerId } from '@lic/interfaces';
 import { inSlices } from '@lic/overload';
 import * as z from 'zod';

@@ -1,4 +1,5 @@
-import { LicError, plural } from '@lic/interfaces';
+import { LicError } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import type { GroupOutcome } from '../directory/group-outcome.ts';
 import { activeMembers } from '../directory/group-update.ts';
 import type { OutcomeOf, Verb, VerbContext } from './verbs.ts';

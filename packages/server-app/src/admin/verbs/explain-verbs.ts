@@ -1,12 +1,5 @@
-import {
-  type Asker,
-  type ClientLocation,
-  denialCodes,
-  type Forecast,
-  featureNames,
-  type SupposedCheckout,
-  wordedDenial,
-} from '@lic/core';
+import type { Asker, ClientLocation, Forecast, SupposedCheckout } from '@lic/core';
+import { denialCodes, featureNames, wordedDenial } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { inQuerySlices } from '../../options/query-slices.ts';
 import { notInForce } from '../../sessions/requests/session-commands.ts';

@@ -7,7 +7,7 @@ import type {
   PolicyExplanation,
   ServingPool,
 } from '@lic/core';
-import { plural, pluralForm } from '@lic/interfaces';
+import { plural, pluralForm } from '@lic/interfaces/internal';
 
 type Unit = 'seat' | 'token';
 

@@ -1,6 +1,7 @@
 import type { LedgerCommand } from '@lic/core';
 import type { SeatsAtEnd } from '@lic/core/internal';
-import { hourMs, isLicError, LicError, minuteMs, plural, pluralForm } from '@lic/interfaces';
+import { isLicError, LicError } from '@lic/interfaces';
+import { hourMs, minuteMs, plural, pluralForm } from '@lic/interfaces/internal';
 import { inQuerySlices } from '../../options/query-slices.ts';
 import { grantsOf, holderText } from './holder.ts';
 import type { Verb, VerbContext } from './verbs.ts';

@@ -1,14 +1,5 @@
-import {
-  addLicenses,
-  type DroppedLicense,
-  endText,
-  joinLicenses,
-  type License,
-  licenseEndMs,
-  licenseFilesMax,
-  licensesInForce,
-  splitLicenses,
-} from '@lic/core';
+import { addLicenses, type DroppedLicense, joinLicenses, type License, splitLicenses } from '@lic/core';
+import { endText, licenseEndMs, licenseFilesMax, licensesInForce } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
 import { changeLicenses, licenseTimeMs, type PlannedChange, verifiedBy } from './change-licenses.ts';
 import type { Verb, VerbContext } from './verbs.ts';

@@ -1,6 +1,7 @@
-import { type DirectoryViews, type PolicyDocument, type PolicyRule, ruleText, type UserGroup } from '@lic/core';
-import type { PolicyIssue } from '@lic/core/policy-text';
-import { plural } from '@lic/interfaces';
+import type { PolicyDocument, PolicyRule } from '@lic/core';
+import type { PolicyIssue } from '@lic/core/internal';
+import { type DirectoryViews, ruleText, type UserGroup } from '@lic/core/internal';
+import { plural } from '@lic/interfaces/internal';
 import { unreadableText } from '../directory/group-outcome.ts';
 import { activeMembers, type GroupUpdate } from '../directory/group-update.ts';
 import type { ReviewedPolicy } from '../policy/review.ts';

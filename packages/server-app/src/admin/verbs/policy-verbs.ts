@@ -1,8 +1,17 @@
-import { type GroupChange, type PolicyDocument, type PolicyPreview, policyVersionProblem, ruleText } from '@lic/core';
-import { groupChangesInSteps, hostWarnings, reorderedReservations, wordedRefusal } from '@lic/core/internal';
-import type { PolicyIssue } from '@lic/core/policy-text';
-import { plainYaml } from '@lic/core/yaml';
-import { LicError, plural, pluralForm } from '@lic/interfaces';
+import type { PolicyDocument, PolicyPreview } from '@lic/core';
+import type { PolicyIssue } from '@lic/core/internal';
+import {
+  type GroupChange,
+  groupChangesInSteps,
+  hostWarnings,
+  policyVersionProblem,
+  reorderedReservations,
+  ruleText,
+  wordedRefusal,
+} from '@lic/core/internal';
+import { plainYaml } from '@lic/core/internal/yaml';
+import { LicError } from '@lic/interfaces';
+import { plural, pluralForm } from '@lic/interfaces/internal';
 import { inQuerySlices } from '../../options/query-slices.ts';
 import { revisionOf } from '../audit/policy-revision.ts';
 import type { GroupUpdate } from '../directory/group-update.ts';

@@ -1,5 +1,5 @@
+import { parsePolicy } from '@lic/core/internal';
 import { LedgerFixture } from '@lic/core/internal/testing';
-import { parsePolicy } from '@lic/core/policy-text';
 import { expect, it } from 'vitest';
 import { cautionsOf } from '../policy/policy-cautions.ts';
 import { return as returnBorrow, revoke } from './grant-verbs.ts';

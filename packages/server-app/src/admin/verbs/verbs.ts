@@ -1,7 +1,8 @@
 import type { Denial, GrantView } from '@lic/core';
-import type { SerialQueue } from '@lic/overload';
-import { type AdminRequest, type ControlRequest, type RecoveryRequest, recoveryRequestSchema } from '@lic/protocol';
-import type { VerbResult } from '@lic/protocol/api';
+import type { AdminRequest, ControlRequest } from '@lic/protocol';
+import { type RecoveryRequest, recoveryRequestSchema } from '@lic/protocol/internal';
+import type { VerbResult } from '@lic/protocol/internal/api';
+import type { SerialQueue } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 import type { FailbackController } from '../../cluster/leadership/failback-controller.ts';
 import type { MemberContext } from '../../cluster/replica/context.ts';

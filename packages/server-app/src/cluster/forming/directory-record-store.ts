@@ -1,5 +1,5 @@
 import { LicError, type LogStore, type Member, type PeerId, type Runtime, type StoreContents } from '@lic/interfaces';
-import { SerialQueue } from '@lic/overload';
+import { SerialQueue } from '@lic/runtime/internal/async';
 import {
   type DirectoryRecord,
   encodeDirectoryRecord,

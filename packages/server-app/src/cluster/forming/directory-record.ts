@@ -1,5 +1,6 @@
-import { inWords, schemaProblems } from '@lic/core';
-import { absentIncarnation, errorMessage, LicError, type LogStore, type Runtime } from '@lic/interfaces';
+import { inWords, schemaProblems } from '@lic/core/internal';
+import { errorMessage, LicError, type LogStore, type Runtime } from '@lic/interfaces';
+import { absentIncarnation } from '@lic/interfaces/internal';
 import * as z from 'zod';
 
 const formationSchema = z.strictObject({

@@ -1,5 +1,5 @@
 import { ed25519Scheme } from '@lic/core';
-import { absentIncarnation } from '@lic/interfaces';
+import { absentIncarnation } from '@lic/interfaces/internal';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { makeMembers, type TestMembers } from '../peers/peer-triad.test.fixture.ts';
 import { FormingHosts } from './forming-hosts.test.fixture.ts';

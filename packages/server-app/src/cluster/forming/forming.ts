@@ -1,5 +1,4 @@
 import {
-  absentIncarnation,
   type Cause,
   errorMessage,
   isLicError,
@@ -8,8 +7,8 @@ import {
   type PeerId,
   type Runtime,
   type TroubleCode,
-  troubleCauseOf,
 } from '@lic/interfaces';
+import { absentIncarnation, troubleCauseOf } from '@lic/interfaces/internal';
 import type { PeerCalls } from '../peers/peer-calls.ts';
 import type { PeerEndpoint } from '../peers/peer-endpoint.ts';
 import type { TriadPeers } from '../peers/triad-peers.ts';

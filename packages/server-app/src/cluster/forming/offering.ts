@@ -1,4 +1,5 @@
-import { absentIncarnation, errorMessage, type Logger, type PeerId } from '@lic/interfaces';
+import { errorMessage, type Logger, type PeerId } from '@lic/interfaces';
+import { absentIncarnation } from '@lic/interfaces/internal';
 import * as z from 'zod';
 import type { PeerCalls } from '../peers/peer-calls.ts';
 import type { PeerEndpoint } from '../peers/peer-endpoint.ts';

@@ -1,5 +1,5 @@
 import type { PeerId } from '@lic/interfaces';
-import { type ControlChange, controlChangeSchema } from '@lic/protocol';
+import { type ControlChange, controlChangeSchema } from '@lic/protocol/internal';
 import * as z from 'zod';
 import type { MemberContext } from '../replica/context.ts';
 

@@ -1,5 +1,6 @@
 import { type ConsensusStatus, errorMessage, isLicError, LicError, type PeerId, type Timer } from '@lic/interfaces';
-import type { ControlReason, StatusReport } from '@lic/protocol';
+import type { StatusReport } from '@lic/protocol';
+import type { ControlReason } from '@lic/protocol/internal';
 import { PeriodicTask } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 import type { MemberContext } from '../replica/context.ts';

@@ -1,4 +1,5 @@
-import type { ServerMessage, WelcomeMessage } from '@lic/protocol';
+import type { WelcomeMessage } from '@lic/protocol';
+import type { ServerMessage } from '@lic/protocol/internal';
 import type { ClientLink } from '../../edge/clients/client-link.ts';
 import type { Relays } from '../../edge/relay/relays.ts';
 import type { ServerStatus } from '../replica/server-status.ts';

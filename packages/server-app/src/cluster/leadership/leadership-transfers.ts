@@ -1,5 +1,5 @@
 import type { ConsensusStatus, PeerId } from '@lic/interfaces';
-import type { ControlReason } from '@lic/protocol';
+import type { ControlReason } from '@lic/protocol/internal';
 import type { MemberContext } from '../replica/context.ts';
 import { caughtUpEntriesMax, type FailbackMember, type FailbackPeer } from './failback.ts';
 

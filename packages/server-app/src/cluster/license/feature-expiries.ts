@@ -1,5 +1,6 @@
-import { describeTimeline, endText, paidCount, type SeatTimeline, stepAt, stepCount, timelineFrom } from '@lic/core';
-import { dayMs } from '@lic/interfaces';
+import { describeTimeline, type SeatTimeline } from '@lic/core';
+import { endText, paidCount, stepAt, stepCount, timelineFrom } from '@lic/core/internal';
+import { dayMs } from '@lic/interfaces/internal';
 import { type Notice, type NoticeCode, type NoticeSeverity, notice } from '@lic/protocol';
 import { isUsable, type LicensedFeatures, LicenseTimelines } from './license-timelines.ts';
 

@@ -1,4 +1,5 @@
-import { createLedger, decodeCommand, joinLicenses } from '@lic/core';
+import { joinLicenses } from '@lic/core';
+import { createLedger, decodeCommand } from '@lic/core/internal';
 import { isLicError, type LogEntry, type LogStore, type StoreContents } from '@lic/interfaces';
 import type { LicenseService, VerifiedLicense } from './license-service.ts';
 

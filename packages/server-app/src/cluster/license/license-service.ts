@@ -1,13 +1,7 @@
-import {
-  checkServerIdentity,
-  type License,
-  type LicenseServer,
-  type LoggedLicenses,
-  parseLicense,
-  type VerifiedLicenses,
-  verifyLoggedLicenses,
-} from '@lic/core';
-import { errorCode, errorMessage, isLicError, isTransient, LicError, type Logger } from '@lic/interfaces';
+import { checkServerIdentity, type License, type LicenseServer, parseLicense, type VerifiedLicenses } from '@lic/core';
+import { type LoggedLicenses, verifyLoggedLicenses } from '@lic/core/internal';
+import { errorCode, errorMessage, isLicError, LicError, type Logger } from '@lic/interfaces';
+import { isTransient } from '@lic/interfaces/internal';
 import { type Notice, notice } from '@lic/protocol';
 import { sleep } from '@lic/runtime/internal/async';
 import { invalidOptions } from '../../options/check-options.ts';

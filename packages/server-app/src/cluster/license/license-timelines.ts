@@ -1,15 +1,5 @@
-import {
-  featureEndMs,
-  featureStartMs,
-  type License,
-  paidCount,
-  type SeatTimeline,
-  seatsServing,
-  seatTimelines,
-  stepAt,
-  stepCount,
-  unpackFeatures,
-} from '@lic/core';
+import { featureEndMs, featureStartMs, type License, type SeatTimeline, seatTimelines } from '@lic/core';
+import { paidCount, seatsServing, stepAt, stepCount, unpackFeatures } from '@lic/core/internal';
 
 /** The combined licenses of the ledger. */
 export type LicensedFeatures = Pick<License, 'features'>;

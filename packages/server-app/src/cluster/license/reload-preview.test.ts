@@ -1,5 +1,5 @@
 import type { GrantView, License, LicenseFeature, PoolView } from '@lic/core';
-import type { ReloadPreview } from '@lic/protocol/api';
+import type { ReloadPreview } from '@lic/protocol/internal/api';
 import { expect, it } from 'vitest';
 import { previewHoldersMax, previewReload, type ReloadSides } from './reload-preview.ts';
 

@@ -1,16 +1,14 @@
 import {
   compareVersions,
-  endText,
   featureEndMs,
-  featureGraceEndMs,
   featureStartMs,
   type GrantView,
   type License,
   type PoolView,
   type SuppliedFeature,
-  unpackFeatures,
 } from '@lic/core';
-import type { ReloadPreview } from '@lic/protocol/api';
+import { endText, featureGraceEndMs, unpackFeatures } from '@lic/core/internal';
+import type { ReloadPreview } from '@lic/protocol/internal/api';
 
 /** The most holders that a preview names. */
 export const previewHoldersMax = 1_000;

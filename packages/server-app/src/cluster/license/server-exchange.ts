@@ -1,5 +1,7 @@
-import { isOneServerAtMost, type License, needsSharedLog, serverChanges } from '@lic/core';
-import { type ConfiguredMember, LicError, plural } from '@lic/interfaces';
+import type { License } from '@lic/core';
+import { isOneServerAtMost, needsSharedLog, serverChanges } from '@lic/core/internal';
+import { type ConfiguredMember, LicError } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 
 /**
  * Refuses a reload that exchanges more than one server, or a second one during an exchange

@@ -1,6 +1,6 @@
 import type { Ledger, License } from '@lic/core';
 import type { Logger, PeerId, Runtime } from '@lic/interfaces';
-import { protocolLimits } from '@lic/protocol';
+import { protocolLimits } from '@lic/protocol/internal';
 import type { ClientLink, ShownLicense } from '../../edge/clients/client-link.ts';
 import { isOverHttp } from '../../edge/clients/over-http.ts';
 import type { LicenseService } from './license-service.ts';

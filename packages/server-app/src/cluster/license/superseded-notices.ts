@@ -1,5 +1,5 @@
-import { type Ledger, supersededText } from '@lic/core';
-import { wordedText } from '@lic/core/internal';
+import type { Ledger } from '@lic/core';
+import { supersededText, wordedText } from '@lic/core/internal';
 import { type Notice, notice } from '@lic/protocol';
 
 /** A notice for each active license that was once superseded. */

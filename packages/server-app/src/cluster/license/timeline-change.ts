@@ -3,15 +3,12 @@ import {
   describeLoss,
   describeTimeline,
   type License,
-  licensesInForce,
-  poolKey,
   type SeatTimeline,
   seatTimelines,
-  summarizeLicenses,
   type TimelineLoss,
 } from '@lic/core';
-import { startText, timelineLossesInSteps } from '@lic/core/internal';
-import type { TimelineChange } from '@lic/protocol/api';
+import { licensesInForce, poolKey, startText, summarizeLicenses, timelineLossesInSteps } from '@lic/core/internal';
+import type { TimelineChange } from '@lic/protocol/internal/api';
 import type { ReloadSides } from './reload-preview.ts';
 
 /** The most timelines, and the most losses, that a preview lists. */

@@ -1,5 +1,5 @@
 import { ed25519Scheme } from '@lic/core';
-import { noticeLine } from '@lic/protocol';
+import { noticeLine } from '@lic/protocol/internal';
 import { createMemoryNetwork, createVirtualWorld, type MemoryNetwork, type VirtualWorld } from '@lic/testkit';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { createPeerCalls } from '../peers/peer-calls.ts';

@@ -1,5 +1,6 @@
 import { errorMessage, LicError, type PeerId } from '@lic/interfaces';
-import { type Notice, notice, noticeLine } from '@lic/protocol';
+import { type Notice, notice } from '@lic/protocol';
+import { noticeLine } from '@lic/protocol/internal';
 import { PeriodicTask } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 import { shortKey } from '../peers/peer-frames.ts';

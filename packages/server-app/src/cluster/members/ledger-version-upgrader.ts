@@ -1,5 +1,6 @@
 import type { LedgerResult } from '@lic/core';
-import { absentIncarnation, type Consensus, errorMessage, type PeerId } from '@lic/interfaces';
+import { type Consensus, errorMessage, type PeerId } from '@lic/interfaces';
+import { absentIncarnation } from '@lic/interfaces/internal';
 import { PeriodicTask } from '@lic/runtime/internal/async';
 import type { MemberContext } from '../replica/context.ts';
 import { factsTimeoutMs, type ServerFacts, serverFactsSchema } from '../replica/server-facts.ts';

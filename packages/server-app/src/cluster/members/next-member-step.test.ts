@@ -1,4 +1,5 @@
-import { absentIncarnation, type ConfiguredMember } from '@lic/interfaces';
+import type { ConfiguredMember } from '@lic/interfaces';
+import { absentIncarnation } from '@lic/interfaces/internal';
 import { describe, expect, it } from 'vitest';
 import { type AnsweredPeer, type MemberFacts, type MemberStep, nextMemberStep } from './next-member-step.ts';
 

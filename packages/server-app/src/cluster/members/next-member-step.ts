@@ -1,4 +1,5 @@
-import { absentIncarnation, type ConfiguredMember, type PeerId } from '@lic/interfaces';
+import type { ConfiguredMember, PeerId } from '@lic/interfaces';
+import { absentIncarnation } from '@lic/interfaces/internal';
 
 /** The progress of another server, as the leader knows it. */
 export interface AnsweredPeer {

@@ -1,5 +1,5 @@
 import type { ConsensusStatus } from '@lic/interfaces';
-import { noticeLine } from '@lic/protocol';
+import { noticeLine } from '@lic/protocol/internal';
 import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
 import type { Json, PeerCalls } from '../peers/peer-calls.ts';

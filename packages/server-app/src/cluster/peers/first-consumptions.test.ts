@@ -1,4 +1,4 @@
-import { parseUsageLine } from '@lic/core';
+import { parseUsageLine } from '@lic/core/internal';
 import { expect, it } from 'vitest';
 import { consumptionLimits, countedIn, firstConsumptions } from './first-consumptions.ts';
 

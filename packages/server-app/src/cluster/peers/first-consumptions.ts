@@ -1,7 +1,9 @@
 // A request that was in flight when two instances parted may be in both logs: a recovery commits the survivor's last
 // entries, and the client has repeated the request at the other side. The usage record has no request ids, so such a
 // consumption is recognized by its user, host, feature, count and time.
-import { parseUsageLine, sha256Hex, type UsageLine } from '@lic/core';
+
+import { sha256Hex, type UsageLine } from '@lic/core';
+import { parseUsageLine } from '@lic/core/internal';
 import * as z from 'zod';
 
 export const consumptionLimits = {

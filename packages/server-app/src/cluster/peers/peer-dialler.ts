@@ -4,10 +4,10 @@ import {
   errorCode,
   errorMessage,
   type Runtime,
-  setServerTimer,
   type Timer,
   type Transport,
 } from '@lic/interfaces';
+import { setServerTimer } from '@lic/interfaces/internal';
 import { backoffAfter } from '@lic/runtime/internal/async';
 import { type ProvenConnection, runHandshake } from './handshake.ts';
 import type { LinkContext } from './link-context.ts';

@@ -1,4 +1,4 @@
-import { inWords, schemaProblems } from '@lic/core';
+import { inWords, schemaProblems } from '@lic/core/internal';
 import { LicError, type PeerId } from '@lic/interfaces';
 import * as z from 'zod';
 

@@ -1,4 +1,5 @@
-import { type Ledger, parseUsageLine } from '@lic/core';
+import type { Ledger } from '@lic/core';
+import { parseUsageLine } from '@lic/core/internal';
 import type { ConsensusTiming, PeerId, Runtime } from '@lic/interfaces';
 import type { ServerState } from '@lic/protocol';
 import { sleep } from '@lic/runtime/internal/async';

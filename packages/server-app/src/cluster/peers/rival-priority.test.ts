@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { prevails, priorityLimits, type RivalPriority } from './rival-priority.ts';

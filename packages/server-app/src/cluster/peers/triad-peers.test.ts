@@ -1,5 +1,6 @@
 import { ed25519Scheme } from '@lic/core';
-import { NameCache, type TransportFactory } from '@lic/interfaces';
+import type { TransportFactory } from '@lic/interfaces';
+import { NameCache } from '@lic/interfaces/internal';
 import { sleep } from '@lic/runtime/internal/async';
 import { createMemoryNetwork, createVirtualWorld, type MemoryNetwork, type VirtualWorld } from '@lic/testkit';
 import { beforeAll, describe, expect, it } from 'vitest';

@@ -1,5 +1,5 @@
-import type { DirectoryViews, Ledger, LedgerResult } from '@lic/core';
-import type { HoldingViews, OpeningViews } from '@lic/core/internal';
+import type { Ledger, LedgerResult } from '@lic/core';
+import type { DirectoryViews, HoldingViews, OpeningViews } from '@lic/core/internal';
 import type { Consensus, ConsensusTiming, Logger, PeerId, Runtime } from '@lic/interfaces';
 import type { AdminHooks } from '../../options/admin-hooks.ts';
 import type { ServerOptions } from '../../options/server-options.ts';

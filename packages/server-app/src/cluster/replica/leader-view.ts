@@ -1,5 +1,6 @@
 import type { Cause, PeerId, TroubleCode } from '@lic/interfaces';
-import type { ControlHint, ServerState } from '@lic/protocol';
+import type { ServerState } from '@lic/protocol';
+import type { ControlHint } from '@lic/protocol/internal';
 import type { PeerEndpoint } from '../peers/peer-endpoint.ts';
 
 /** This server's current view of its own role and of the leader. */

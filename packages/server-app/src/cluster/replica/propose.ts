@@ -1,4 +1,5 @@
-import { encodeCommand, type Ledger, type LedgerCommand, type LedgerResult } from '@lic/core';
+import type { Ledger, LedgerCommand, LedgerResult } from '@lic/core';
+import { encodeCommand } from '@lic/core/internal';
 import type { Consensus } from '@lic/interfaces';
 import type { ProposalGate } from '../../edge/proposal-gate.ts';
 

@@ -1,5 +1,5 @@
 import type { ConsensusTiming } from '@lic/interfaces';
-import { causeSchema, noticeSchema, serverStateSchema } from '@lic/protocol';
+import { causeSchema, noticeSchema, serverStateSchema } from '@lic/protocol/internal';
 import * as z from 'zod';
 
 /** How long a background task waits for a peer's answer, ms. It asks again later. */

@@ -1,6 +1,6 @@
 import type { Ledger } from '@lic/core';
 import type { Cause, Consensus, ConsensusStatus, TroubleCode } from '@lic/interfaces';
-import type { ControlHint } from '@lic/protocol';
+import type { ControlHint } from '@lic/protocol/internal';
 import type { TriadClock } from '../clock/triad-clock.ts';
 import type { TriadPeers } from '../peers/triad-peers.ts';
 import type { PeerRoster } from '../roster/peer-roster.ts';

@@ -1,5 +1,4 @@
-import { incidentsVersion } from '@lic/core';
-import { durationText } from '@lic/core/internal';
+import { durationText, incidentsVersion } from '@lic/core/internal';
 import { errorCode, type PeerId, type Timer } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import { backoff } from '@lic/runtime/internal/async';

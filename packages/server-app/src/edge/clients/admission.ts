@@ -1,4 +1,5 @@
-import type { ClientMessage, HelloMessage, ServerMessage } from '@lic/protocol';
+import type { ClientMessage } from '@lic/protocol';
+import type { HelloMessage, ServerMessage } from '@lic/protocol/internal';
 import type { ClientLink } from './client-link.ts';
 import type { HubLink } from './hub-link.ts';
 

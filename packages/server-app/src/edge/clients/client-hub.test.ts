@@ -1,7 +1,7 @@
 import { anyText } from '@lic/core/internal/testing';
 import { LicError } from '@lic/interfaces';
 import { limits } from '@lic/overload';
-import { encodeClientMessage, protocolLimits } from '@lic/protocol';
+import { encodeClientMessage, protocolLimits } from '@lic/protocol/internal';
 import { createVirtualWorld, generatedInput, type VirtualWorld } from '@lic/testkit';
 import fc from 'fast-check';
 import { beforeEach, describe, expect, it } from 'vitest';

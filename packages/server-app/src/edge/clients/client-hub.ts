@@ -1,7 +1,7 @@
 import type { Connection, Logger, PeerId, Runtime, Timer } from '@lic/interfaces';
 import { AddressRateLimiter, InboxGroup, type InboxPolicy, limits, MemoryLimit } from '@lic/overload';
 import { DenialThrottleGroup } from '@lic/overload/internal';
-import { encodeServerMessage, prepareClientMessages, type ServerMessage } from '@lic/protocol';
+import { encodeServerMessage, prepareClientMessages, type ServerMessage } from '@lic/protocol/internal';
 import { clientLimit, type LimitedOptions } from '../client-limits.ts';
 import type { RelayedBy } from './client-link.ts';
 import type { ConnectionCounts } from './connection-counts.ts';

@@ -1,5 +1,5 @@
 import type { CloseReason, PeerId } from '@lic/interfaces';
-import type { HelloMessage, ServerMessage } from '@lic/protocol';
+import type { HelloMessage, ServerMessage } from '@lic/protocol/internal';
 
 /** The license that a server has shown to a client in its welcome. */
 export interface ShownLicense {

@@ -9,18 +9,15 @@ import {
 } from '@lic/interfaces';
 import { Inbox, type InboxGroup, type InboxOwner, limits, type MemoryLimit } from '@lic/overload';
 import { type DenialOwner, DenialThrottle, type DenialThrottleGroup } from '@lic/overload/internal';
+import { type ClientMessage, decodeClientMessage, type ErrorCode, type WelcomeMessage } from '@lic/protocol';
 import {
-  type ClientMessage,
-  decodeClientMessage,
-  type ErrorCode,
   encodeServerMessage,
   type HelloMessage,
   type LongSender,
   protocolLimits,
   type ServerMessage,
   senderOfLong,
-  type WelcomeMessage,
-} from '@lic/protocol';
+} from '@lic/protocol/internal';
 import type { ClientLink, ClientProcess, RelayedBy, ShownLicense } from './client-link.ts';
 import { hostOf } from './host-of.ts';
 import type { Notifications } from './notifications.ts';

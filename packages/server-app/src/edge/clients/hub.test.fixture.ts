@@ -1,6 +1,7 @@
 import type { CloseReason, Connection, Frame } from '@lic/interfaces';
 import { silentLogger } from '@lic/interfaces';
-import { type ClientMessage, decodeServerMessage, type ServerMessage, type WelcomeMessage } from '@lic/protocol';
+import type { ClientMessage, WelcomeMessage } from '@lic/protocol';
+import { decodeServerMessage, type ServerMessage } from '@lic/protocol/internal';
 import type { VirtualRuntime } from '@lic/testkit';
 import type { LimitedOptions } from '../client-limits.ts';
 import { ClientHub } from './client-hub.ts';

@@ -1,5 +1,6 @@
 import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
-import { type ControlHint, type ErrorCode, type ErrorMessage, errorCodes } from '@lic/protocol';
+import type { ErrorCode, ErrorMessage } from '@lic/protocol';
+import { type ControlHint, errorCodes } from '@lic/protocol/internal';
 
 /** Makes an `error` message. The table of codes says whether it is retryable. */
 export function errorReply(

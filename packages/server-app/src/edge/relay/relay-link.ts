@@ -1,6 +1,7 @@
 import type { CloseReason, Connection, Logger, PeerLink } from '@lic/interfaces';
 import { limits } from '@lic/overload';
-import { type ClientMessage, encodeClientMessage, protocolVersions } from '@lic/protocol';
+import type { ClientMessage } from '@lic/protocol';
+import { encodeClientMessage, protocolVersions } from '@lic/protocol/internal';
 import type { ClientLink, RelayedBy } from '../clients/client-link.ts';
 import { isOverHttp } from '../clients/over-http.ts';
 import { FairOutbox } from './fair-outbox.ts';

@@ -1,5 +1,6 @@
 import type { Logger, PeerId, PeerNetwork } from '@lic/interfaces';
-import type { ClientMessage, HelloMessage, ServerState } from '@lic/protocol';
+import type { ClientMessage, ServerState } from '@lic/protocol';
+import type { HelloMessage } from '@lic/protocol/internal';
 import type { ClientLink } from '../clients/client-link.ts';
 import { errorReply } from '../clients/refusals.ts';
 import { RelayLink, type RelayLinkOwner } from './relay-link.ts';

@@ -1,4 +1,4 @@
-import { createLedger } from '@lic/core';
+import { createLedger } from '@lic/core/internal';
 import { notice } from '@lic/protocol';
 import { generateId } from '../../cluster/forming/directory-record.ts';
 import { FailbackController } from '../../cluster/leadership/failback-controller.ts';

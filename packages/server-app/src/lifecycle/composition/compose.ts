@@ -1,4 +1,4 @@
-import { ledgerVersions } from '@lic/core';
+import { ledgerVersions } from '@lic/core/internal';
 import { DirectorySync } from '../../admin/directory/directory-sync.ts';
 import { supportedVersion } from '../../cluster/members/upgrade-hold.ts';
 import type { MemberContext } from '../../cluster/replica/context.ts';

@@ -1,4 +1,4 @@
-import { needsSharedLog } from '@lic/core';
+import { needsSharedLog } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import type { RecoveryContext, RecoveryVerbs } from '../../admin/recovery/recovery-verbs.ts';
 import { FormationOverride } from '../../cluster/forming/formation-override.ts';

@@ -1,4 +1,5 @@
-import { absentIncarnation, errorMessage, isLicError, LicError, type LogStore } from '@lic/interfaces';
+import { errorMessage, isLicError, LicError, type LogStore } from '@lic/interfaces';
+import { absentIncarnation } from '@lic/interfaces/internal';
 import { sleep } from '@lic/runtime/internal/async';
 import { asideName } from '@lic/runtime/internal/files';
 import {

@@ -1,5 +1,4 @@
-import { createLedger } from '@lic/core';
-import { timingProfiles } from '@lic/core/internal';
+import { createLedger, timingProfiles } from '@lic/core/internal';
 import { type ConsensusState, LicError, type Runtime, silentLogger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,5 @@
-import { commandWord, type Notice, type StatusReport, troubleCodeOf } from '@lic/protocol';
+import { type Notice, type StatusReport, troubleCodeOf } from '@lic/protocol';
+import { commandWord } from '@lic/protocol/internal';
 import { mayHaveSeenRestore } from '../../cluster/replica/seen-restore.ts';
 
 type States = Pick<StatusReport, 'quorum' | 'servers'>;

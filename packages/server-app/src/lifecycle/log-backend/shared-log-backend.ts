@@ -1,4 +1,4 @@
-import { parseBySchema } from '@lic/core';
+import { parseBySchema } from '@lic/core/internal';
 import { errorMessage, LicError, sharedIncarnation } from '@lic/interfaces';
 import * as z from 'zod';
 import type { RecoveryContext, RecoveryVerbs } from '../../admin/recovery/recovery-verbs.ts';

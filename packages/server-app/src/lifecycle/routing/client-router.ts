@@ -1,8 +1,6 @@
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
+import type { AdminMessage, ClientMessage, ErrorCode } from '@lic/protocol';
 import {
-  type AdminMessage,
-  type ClientMessage,
-  type ErrorCode,
   errorCodes,
   type HelloMessage,
   isQuery,
@@ -10,7 +8,7 @@ import {
   maySend,
   type RecoveryRequest,
   type StatusMessage,
-} from '@lic/protocol';
+} from '@lic/protocol/internal';
 import type { Administrators } from '../../admin/access/administrators.ts';
 import type { LocalActions } from '../../admin/audit/local-actions.ts';
 import type { QueryService } from '../../admin/queries/query-service.ts';

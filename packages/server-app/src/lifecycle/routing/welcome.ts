@@ -1,6 +1,7 @@
 import { joinLicenses } from '@lic/core';
 import type { Connection } from '@lic/interfaces';
-import { type ControlHint, type HelloMessage, negotiate, type WelcomeMessage, welcomeText } from '@lic/protocol';
+import type { WelcomeMessage } from '@lic/protocol';
+import { type ControlHint, type HelloMessage, negotiate, welcomeText } from '@lic/protocol/internal';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { hintOf } from '../../cluster/replica/leader-view.ts';
 import type { Relays } from '../../edge/relay/relays.ts';

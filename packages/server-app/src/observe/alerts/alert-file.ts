@@ -1,4 +1,4 @@
-import { parseBySchema } from '@lic/core';
+import { parseBySchema } from '@lic/core/internal';
 import { errorMessage } from '@lic/interfaces';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { readSmallFile, replaceSmallFile } from '../../usage/small-file.ts';

@@ -1,5 +1,6 @@
-import { dayMs } from '@lic/interfaces';
-import { type Notice, type NoticeSeverity, noticeSchema, noticeSeverities } from '@lic/protocol';
+import { dayMs } from '@lic/interfaces/internal';
+import type { Notice, NoticeSeverity } from '@lic/protocol';
+import { noticeSchema, noticeSeverities } from '@lic/protocol/internal';
 import * as z from 'zod';
 import type { AlertChannel } from '../../options/alert-options.ts';
 

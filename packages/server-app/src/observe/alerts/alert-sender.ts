@@ -1,5 +1,6 @@
 import { sha256Hex } from '@lic/core';
-import { errorMessage, isLicError, LicError, plural, setServerTimer } from '@lic/interfaces';
+import { errorMessage, isLicError, LicError } from '@lic/interfaces';
+import { plural, setServerTimer } from '@lic/interfaces/internal';
 import { type Notice, notice } from '@lic/protocol';
 import { backoff, sleep } from '@lic/runtime/internal/async';
 import type { ServerContext } from '../../cluster/replica/context.ts';

@@ -1,5 +1,6 @@
 import { isLicError, type PeerId } from '@lic/interfaces';
-import { type Notice, noticesOf, type StatusReport } from '@lic/protocol';
+import type { Notice, StatusReport } from '@lic/protocol';
+import { noticesOf } from '@lic/protocol/internal';
 import { PeriodicTask } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 import type { ServerContext } from '../../cluster/replica/context.ts';

@@ -1,4 +1,5 @@
-import { type Denial, featureNames, type Ledger, type LedgerResult, type License } from '@lic/core';
+import type { Denial, Ledger, LedgerResult, License } from '@lic/core';
+import { featureNames } from '@lic/core/internal';
 import type { Consensus, Runtime } from '@lic/interfaces';
 import type { ServerMeter } from '../../options/server-meter.ts';
 

@@ -1,7 +1,9 @@
-import { type LedgerSummary, type PoolView, paidCount, stepAt } from '@lic/core';
+import type { LedgerSummary, PoolView } from '@lic/core';
+import { paidCount, stepAt } from '@lic/core/internal';
 import type { ConsensusStatus } from '@lic/interfaces';
 import { inSlices } from '@lic/overload';
-import { type Notice, noticesOf, type StatusReport } from '@lic/protocol';
+import type { Notice, StatusReport } from '@lic/protocol';
+import { noticesOf } from '@lic/protocol/internal';
 import { isUsable, LicenseTimelines } from '../../cluster/license/license-timelines.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 

@@ -1,5 +1,6 @@
 import { errorMessage } from '@lic/interfaces';
-import { type Notice, noticesOf } from '@lic/protocol';
+import type { Notice } from '@lic/protocol';
+import { noticesOf } from '@lic/protocol/internal';
 import { PeriodicTask } from '@lic/runtime/internal/async';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import type { NoticeSource } from './acknowledgements.ts';

@@ -1,5 +1,6 @@
 import { sha256Hex } from '@lic/core';
-import { mayBeAcknowledged, notice } from '@lic/protocol';
+import { notice } from '@lic/protocol';
+import { mayBeAcknowledged } from '@lic/protocol/internal';
 import { expect, it } from 'vitest';
 import { supersededNotices } from '../../cluster/license/superseded-notices.ts';
 import { causeOf } from './acknowledgements.ts';

@@ -1,5 +1,6 @@
 import { type Acknowledgement, sha256Hex } from '@lic/core';
-import { type Notice, type NoticeCode, noticesOf, type StatusReport } from '@lic/protocol';
+import type { Notice, NoticeCode, StatusReport } from '@lic/protocol';
+import { noticesOf } from '@lic/protocol/internal';
 import { measuredDigits, withStoredText } from '../../cluster/replica/legacy-wording.ts';
 
 /** Makes reports for their notices. */

@@ -1,6 +1,7 @@
 import { timingProfiles } from '@lic/core/internal';
 import type { ConsensusTiming } from '@lic/interfaces';
-import { type Notice, notice, noticeAt, noticeCodes } from '@lic/protocol';
+import { type Notice, notice } from '@lic/protocol';
+import { noticeAt, noticeCodes } from '@lic/protocol/internal';
 import { failoverBudget } from '../../cluster/replica/failover-budget.ts';
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
 import { pollMsMax } from '../../sessions/holds/active-clock.ts';

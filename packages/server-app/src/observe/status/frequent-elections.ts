@@ -1,5 +1,7 @@
-import { type ConsensusTiming, minuteMs } from '@lic/interfaces';
-import { type ControlChange, type ControlReason, type Notice, notice } from '@lic/protocol';
+import type { ConsensusTiming } from '@lic/interfaces';
+import { minuteMs } from '@lic/interfaces/internal';
+import { type Notice, notice } from '@lic/protocol';
+import type { ControlChange, ControlReason } from '@lic/protocol/internal';
 import { controlChangesMax } from '../../cluster/leadership/control-history.ts';
 import { failoverBudget } from '../../cluster/replica/failover-budget.ts';
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';

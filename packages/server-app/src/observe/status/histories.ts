@@ -1,6 +1,6 @@
-import { decodeCommand } from '@lic/core';
+import { decodeCommand } from '@lic/core/internal';
 import type { PeerId } from '@lic/interfaces';
-import { pluralForm } from '@lic/interfaces';
+import { pluralForm } from '@lic/interfaces/internal';
 import { type Notice, notice } from '@lic/protocol';
 import { type HistorySituation, nextSteps, oneInstance, stepsText } from '@lic/protocol/internal';
 import type { ServerContext } from '../../cluster/replica/context.ts';

@@ -1,5 +1,5 @@
 import { LicError } from '@lic/interfaces';
-import { noticeLine } from '@lic/protocol';
+import { noticeLine } from '@lic/protocol/internal';
 import { expect, it } from 'vitest';
 import { type DialProgress, linkFailureOf, mostTelling } from '../../cluster/peers/link-failure.ts';
 import { linkDownNotice, lostNotice } from './link-notices.ts';

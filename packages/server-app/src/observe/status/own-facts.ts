@@ -1,5 +1,6 @@
 import type { Cause, PeerId, TroubleCode } from '@lic/interfaces';
-import { type Notice, notice, noticeLine } from '@lic/protocol';
+import { type Notice, notice } from '@lic/protocol';
+import { noticeLine } from '@lic/protocol/internal';
 import { versionFacts } from '../../cluster/members/upgrade-hold.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { LedgerStateMachine } from '../../cluster/replica/ledger-state-machine.ts';

@@ -1,5 +1,5 @@
 import { defaultTiming } from '@lic/core/internal';
-import { noticeAt } from '@lic/protocol';
+import { noticeAt } from '@lic/protocol/internal';
 import { expect, it } from 'vitest';
 import { linkDownNotice } from './link-notices.ts';
 import { type NamedPath, withMtuAdvice } from './path-notices.ts';

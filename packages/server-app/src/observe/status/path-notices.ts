@@ -1,5 +1,6 @@
 import type { PeerId } from '@lic/interfaces';
-import { type Notice, notice, noticeAt } from '@lic/protocol';
+import { type Notice, notice } from '@lic/protocol';
+import { noticeAt } from '@lic/protocol/internal';
 import type { PeerEndpoint } from '../../cluster/peers/peer-endpoint.ts';
 import type { PathFacts, ReportedFailure, ServerFacts } from '../../cluster/replica/server-facts.ts';
 import { explainFailure } from './link-notices.ts';

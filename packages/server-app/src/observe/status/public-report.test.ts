@@ -1,12 +1,5 @@
-import {
-  type NextStep,
-  type Notice,
-  notice,
-  noticeAt,
-  noticeCodes,
-  noticeLine,
-  type StatusReport,
-} from '@lic/protocol';
+import { type Notice, notice, type StatusReport } from '@lic/protocol';
+import { type NextStep, noticeAt, noticeCodes, noticeLine } from '@lic/protocol/internal';
 import { expect, it } from 'vitest';
 import { publicReport } from './public-report.ts';
 

@@ -1,4 +1,5 @@
-import { type Notice, noticeFromSentence, noticeLine, publicNotice, type StatusReport } from '@lic/protocol';
+import type { Notice, StatusReport } from '@lic/protocol';
+import { noticeFromSentence, noticeLine, publicNotice } from '@lic/protocol/internal';
 import { type PublicFields, personalName, publicPart } from './public-fields.ts';
 
 /** A grant has no session, since that is what `lic remove` takes. */

@@ -1,5 +1,6 @@
 import type { ConsensusPeerStatus, ConsensusTiming, PeerId } from '@lic/interfaces';
-import { type Notice, notice, noticeAt } from '@lic/protocol';
+import { type Notice, notice } from '@lic/protocol';
+import { noticeAt } from '@lic/protocol/internal';
 import { caughtUpEntriesMax } from '../../cluster/leadership/failback.ts';
 import type { PeerEndpoint } from '../../cluster/peers/peer-endpoint.ts';
 import type { PeerRoster } from '../../cluster/roster/peer-roster.ts';

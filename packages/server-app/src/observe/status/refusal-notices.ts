@@ -1,4 +1,5 @@
-import { type Notice, notice, noticeCodes } from '@lic/protocol';
+import { type Notice, notice } from '@lic/protocol';
+import { noticeCodes } from '@lic/protocol/internal';
 import { withoutScheme } from '@lic/runtime/internal/addresses';
 import type { Refusal } from '../../cluster/peers/refusals.ts';
 import type { TriadPeers } from '../../cluster/peers/triad-peers.ts';

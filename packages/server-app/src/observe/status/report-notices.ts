@@ -1,5 +1,6 @@
-import { endpointOf } from '@lic/core';
-import { type Notice, notice, noticeFromSentence } from '@lic/protocol';
+import { endpointOf } from '@lic/core/internal';
+import { type Notice, notice } from '@lic/protocol';
+import { noticeFromSentence } from '@lic/protocol/internal';
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
 import type { AddressFindings } from '../watchers/address-check.ts';
 

@@ -1,5 +1,5 @@
 import type { LicenseFeature, PoolView } from '@lic/core';
-import { describePool } from '@lic/protocol/api';
+import { describePool } from '@lic/protocol/internal/api';
 import { expect, it } from 'vitest';
 import { poolInReport } from './report-rows.ts';
 

@@ -1,6 +1,7 @@
-import { type GrantView, type PoolView, type SeatTimeline, stepAt, timelineFrom } from '@lic/core';
+import type { GrantView, PoolView, SeatTimeline } from '@lic/core';
+import { stepAt, timelineFrom } from '@lic/core/internal';
 import type { StatusReport } from '@lic/protocol';
-import { reportedTimeline } from '@lic/protocol/api';
+import { reportedTimeline } from '@lic/protocol/internal/api';
 import { type LicensedFeatures, LicenseTimelines } from '../../cluster/license/license-timelines.ts';
 
 /** A pool as a report shows it. Outside of its licensed periods nothing is free. `timeMs`: license time. */

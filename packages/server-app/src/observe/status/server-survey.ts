@@ -1,5 +1,6 @@
 import type { ConsensusTiming, PeerId } from '@lic/interfaces';
-import { type Notice, noticeAt, type StatusReport } from '@lic/protocol';
+import type { Notice, StatusReport } from '@lic/protocol';
+import { noticeAt } from '@lic/protocol/internal';
 import type { LinkFailure } from '../../cluster/peers/link-failure.ts';
 import type { PeerEndpoint } from '../../cluster/peers/peer-endpoint.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';

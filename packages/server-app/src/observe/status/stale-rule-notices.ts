@@ -1,6 +1,6 @@
-import { featureGraceEndMs, type Ledger, type License, type PolicyDocument } from '@lic/core';
-import { StaleRules } from '@lic/core/internal';
-import { plural, pluralForm } from '@lic/interfaces';
+import type { Ledger, License, PolicyDocument } from '@lic/core';
+import { featureGraceEndMs, StaleRules } from '@lic/core/internal';
+import { plural, pluralForm } from '@lic/interfaces/internal';
 import { type Notice, notice } from '@lic/protocol';
 
 /** The reasons that the notice gives, and the lines that it names for each. */

@@ -2,7 +2,7 @@
 import { timingProfiles } from '@lic/core/internal';
 import { LedgerFixture } from '@lic/core/internal/testing';
 import { type ConsensusStatus, LicError, type PeerId, silentLogger } from '@lic/interfaces';
-import type { NextStep } from '@lic/protocol';
+import type { NextStep } from '@lic/protocol/internal';
 import { createVirtualWorld } from '@lic/testkit';
 import type { LinkFailure, LinkFailureReason } from '../../cluster/peers/link-failure.ts';
 import type { RivalPriority } from '../../cluster/peers/rival-priority.ts';

@@ -2,17 +2,16 @@ import type { GrantView } from '@lic/core';
 import { isCancellationMark, oldestReleaseFor } from '@lic/core/internal';
 import type { ConsensusTiming, PeerId } from '@lic/interfaces';
 import { SharedWork } from '@lic/overload';
+import { type Notice, notice, type StatusReport } from '@lic/protocol';
 import {
   type ControlChange,
-  type Notice,
-  notice,
+  nextSteps,
   noticeAt,
   noticeLine,
-  type StatusReport,
   statusReportSchema,
+  type TriadSituation,
   withServerNotices,
-} from '@lic/protocol';
-import { nextSteps, type TriadSituation } from '@lic/protocol/internal';
+} from '@lic/protocol/internal';
 import { featureExpiryNotices } from '../../cluster/license/feature-expiries.ts';
 import { supersededNotices } from '../../cluster/license/superseded-notices.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';

@@ -1,4 +1,5 @@
-import { absentIncarnation, type ConfiguredMember, hourMs, minuteMs, type PeerId } from '@lic/interfaces';
+import type { ConfiguredMember, PeerId } from '@lic/interfaces';
+import { absentIncarnation, hourMs, minuteMs } from '@lic/interfaces/internal';
 import { notice } from '@lic/protocol';
 import { describe, expect, it } from 'vitest';
 import type { LinkFailureReason } from '../../cluster/peers/link-failure.ts';

@@ -1,5 +1,7 @@
 // Collects what one server knows into the input of `nextSteps`.
-import { absentIncarnation, type PeerId } from '@lic/interfaces';
+
+import type { PeerId } from '@lic/interfaces';
+import { absentIncarnation } from '@lic/interfaces/internal';
 import {
   type InstanceSituation,
   oneInstance,

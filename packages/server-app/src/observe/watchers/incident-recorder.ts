@@ -1,5 +1,4 @@
-import { incidentsVersion, ledgerLimits } from '@lic/core';
-import { refusalError } from '@lic/core/internal';
+import { incidentsVersion, ledgerLimits, refusalError } from '@lic/core/internal';
 import { errorCode, LicError } from '@lic/interfaces';
 import { PeriodicTask } from '@lic/runtime/internal/async';
 import * as z from 'zod';

@@ -1,4 +1,4 @@
-import { noticeLine } from '@lic/protocol';
+import { noticeLine } from '@lic/protocol/internal';
 import { PeriodicTask } from '@lic/runtime/internal/async';
 import { featureExpiryNotices } from '../../cluster/license/feature-expiries.ts';
 import { supersededNotices } from '../../cluster/license/superseded-notices.ts';

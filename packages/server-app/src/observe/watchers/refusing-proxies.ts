@@ -1,5 +1,6 @@
 import type { Logger, Runtime } from '@lic/interfaces';
-import { type Notice, notice, noticeLine } from '@lic/protocol';
+import { type Notice, notice } from '@lic/protocol';
+import { noticeLine } from '@lic/protocol/internal';
 
 /** Health checks repeat. Fewer refusals may come from somebody who tries `curl` on the proxy's machine. */
 const refusalsMin = 3;

@@ -1,5 +1,5 @@
 import type { PeerId } from '@lic/interfaces';
-import { plural } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import { type Notice, notice } from '@lic/protocol';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { ClientLink } from '../../edge/clients/client-link.ts';

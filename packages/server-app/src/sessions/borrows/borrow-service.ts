@@ -1,7 +1,7 @@
-import { type GrantView, parseLicense, signBorrowToken, verifyBorrowToken } from '@lic/core';
-import { wordedRefusal } from '@lic/core/internal';
+import { type GrantView, parseLicense } from '@lic/core';
+import { signBorrowToken, verifyBorrowToken, wordedRefusal } from '@lic/core/internal';
 import { errorMessage, isLicError, LicError } from '@lic/interfaces';
-import type { BorrowMessage, ServerMessage } from '@lic/protocol';
+import type { BorrowMessage, ServerMessage } from '@lic/protocol/internal';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import type { Propose } from '../../cluster/replica/propose.ts';
 import { errorReply } from '../../edge/clients/refusals.ts';

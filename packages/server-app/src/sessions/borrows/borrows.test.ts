@@ -1,5 +1,6 @@
-import { type BorrowTokenFields, signBorrowToken, signLicense, verifyBorrowToken } from '@lic/core';
-import { hourMs } from '@lic/interfaces';
+import { signLicense } from '@lic/core';
+import { type BorrowTokenFields, signBorrowToken, verifyBorrowToken } from '@lic/core/internal';
+import { hourMs } from '@lic/interfaces/internal';
 import { limits } from '@lic/overload';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { keyPair, namedServers, vendors } from '../testing/licenses.ts';

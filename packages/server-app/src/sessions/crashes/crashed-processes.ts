@@ -1,5 +1,5 @@
 import type { Holding, Shortage } from '@lic/core/internal';
-import { protocolLimits } from '@lic/protocol';
+import { protocolLimits } from '@lic/protocol/internal';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import type { ClientLink } from '../../edge/clients/client-link.ts';
 import type { ActiveClock } from '../holds/active-clock.ts';

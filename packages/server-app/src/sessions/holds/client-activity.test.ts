@@ -1,6 +1,6 @@
 import { LedgerFixture } from '@lic/core/internal/testing';
-import { activityLimits } from '@lic/protocol';
-import { grantPageSchema } from '@lic/protocol/api';
+import { activityLimits } from '@lic/protocol/internal';
+import { grantPageSchema } from '@lic/protocol/internal/api';
 import { expect, it } from 'vitest';
 import { RequestsInFlight } from '../table/requests-in-flight.ts';
 import { SessionTable } from '../table/session-table.ts';

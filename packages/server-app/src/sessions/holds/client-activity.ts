@@ -1,5 +1,5 @@
 import type { GrantView, Ledger } from '@lic/core';
-import { activityLimits } from '@lic/protocol';
+import { activityLimits } from '@lic/protocol/internal';
 import type { RequestsInFlight } from '../table/requests-in-flight.ts';
 import type { Binding } from '../table/session-record.ts';
 import type { SessionTable } from '../table/session-table.ts';

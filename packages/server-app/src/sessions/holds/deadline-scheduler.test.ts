@@ -1,5 +1,6 @@
 import { LedgerFixture } from '@lic/core/internal/testing';
-import { hourMs, silentLogger } from '@lic/interfaces';
+import { silentLogger } from '@lic/interfaces';
+import { hourMs } from '@lic/interfaces/internal';
 import { sleep } from '@lic/runtime/internal/async';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';

@@ -1,4 +1,5 @@
-import { type LedgerResult, ledgerLimits } from '@lic/core';
+import type { LedgerResult } from '@lic/core';
+import { ledgerLimits } from '@lic/core/internal';
 import { LedgerFixture } from '@lic/core/internal/testing';
 import { silentLogger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';

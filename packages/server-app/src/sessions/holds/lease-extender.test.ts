@@ -1,5 +1,7 @@
-import { type LedgerResult, leaseExtensionVersion } from '@lic/core';
-import { hourMs, silentLogger } from '@lic/interfaces';
+import type { LedgerResult } from '@lic/core';
+import { leaseExtensionVersion } from '@lic/core/internal';
+import { silentLogger } from '@lic/interfaces';
+import { hourMs } from '@lic/interfaces/internal';
 import { sleep } from '@lic/runtime/internal/async';
 import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';

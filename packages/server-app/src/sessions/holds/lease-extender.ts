@@ -1,4 +1,5 @@
-import { type Ledger, leaseExtensionVersion, ledgerLimits } from '@lic/core';
+import type { Ledger } from '@lic/core';
+import { leaseExtensionVersion, ledgerLimits } from '@lic/core/internal';
 import { errorCode } from '@lic/interfaces';
 import { limits } from '@lic/overload';
 import { PeriodicTask } from '@lic/runtime/internal/async';

@@ -1,16 +1,15 @@
+import type { Denial, LedgerCommand, PolicyDocument } from '@lic/core';
 import {
   createLedger,
-  type Denial,
   denialCodes,
   encodeCommand,
-  type LedgerCommand,
   ledgerLimits,
   ledgerVersions,
   licenseKeyCredential,
-  type PolicyDocument,
   termsVersion,
-} from '@lic/core';
-import { generatedInput, type SeededRandom, seededRandom } from '@lic/testkit';
+} from '@lic/core/internal';
+import { generatedInput, type SeededRandom } from '@lic/testkit';
+import { seededRandom } from '@lic/testkit/internal';
 import { afterEach, expect, it } from 'vitest';
 import type { Unstamped } from '../../cluster/replica/propose.ts';
 import type { Claimed } from './masked-denial.ts';

@@ -1,5 +1,6 @@
-import { type Denial, denialCodes, type GrantView } from '@lic/core';
-import type { WireGrant } from '@lic/protocol';
+import type { Denial, GrantView } from '@lic/core';
+import { denialCodes } from '@lic/core/internal';
+import type { WireGrant } from '@lic/protocol/internal';
 import { expect, test } from 'vitest';
 import { deniedMessage, replyMessage } from './session-replies.ts';
 

@@ -1,6 +1,6 @@
-import { type GrantView, type LedgerReply, type QueueView, wordedDenial } from '@lic/core';
-import { wordedRefusal } from '@lic/core/internal';
-import type { ServerMessage, WireGrant, WireQueuePlace } from '@lic/protocol';
+import type { GrantView, LedgerReply, QueueView } from '@lic/core';
+import { wordedDenial, wordedRefusal } from '@lic/core/internal';
+import type { ServerMessage, WireGrant, WireQueuePlace } from '@lic/protocol/internal';
 import { errorReply } from '../../edge/clients/refusals.ts';
 import { type Claimed, maskedDenial } from './masked-denial.ts';
 

@@ -1,4 +1,4 @@
-import type { ServerMessage } from '@lic/protocol';
+import type { ServerMessage } from '@lic/protocol/internal';
 import { expect, it } from 'vitest';
 import { holdMs, TestTriad, type TriadOptions } from '../testing/test-triad.ts';
 

@@ -1,5 +1,6 @@
-import { type DenialCode, type DenialCodeEntry, denialCodes } from '@lic/core';
-import type { SessionMessage } from '@lic/protocol';
+import type { DenialCode, DenialCodeEntry } from '@lic/core';
+import { denialCodes } from '@lic/core/internal';
+import type { SessionMessage } from '@lic/protocol/internal';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import type { ClientLink } from '../../edge/clients/client-link.ts';
 import type { CrashedProcesses } from '../crashes/crashed-processes.ts';

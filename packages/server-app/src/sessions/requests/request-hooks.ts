@@ -1,5 +1,5 @@
 import type { Denial } from '@lic/core';
-import type { SessionMessage } from '@lic/protocol';
+import type { SessionMessage } from '@lic/protocol/internal';
 import type { ClientLink } from '../../edge/clients/client-link.ts';
 
 /** What the leader does with the key that a connection has shown (guarantee Q4 Personal keys). */

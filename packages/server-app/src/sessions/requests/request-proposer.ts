@@ -1,6 +1,13 @@
-import { bookingsVersion, type LedgerResult, termsVersion } from '@lic/core';
+import type { LedgerResult } from '@lic/core';
+import { bookingsVersion, termsVersion } from '@lic/core/internal';
 import { isLicError } from '@lic/interfaces';
-import type { BorrowMessage, CheckoutMessage, ConsumeMessage, ControlHint, SessionMessage } from '@lic/protocol';
+import type {
+  BorrowMessage,
+  CheckoutMessage,
+  ConsumeMessage,
+  ControlHint,
+  SessionMessage,
+} from '@lic/protocol/internal';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import type { Unstamped } from '../../cluster/replica/propose.ts';
 import type { ClientLink } from '../../edge/clients/client-link.ts';

@@ -1,5 +1,5 @@
 import type { GrantView, License } from '@lic/core';
-import type { BorrowMessage } from '@lic/protocol';
+import type { BorrowMessage } from '@lic/protocol/internal';
 import { expect, it } from 'vitest';
 import { keyReuseOf } from './reused-key.ts';
 

@@ -1,5 +1,5 @@
 import type { GrantView, Ledger } from '@lic/core';
-import type { BorrowMessage, SessionMessage } from '@lic/protocol';
+import type { BorrowMessage, SessionMessage } from '@lic/protocol/internal';
 import { LicenseTimelines } from '../../cluster/license/license-timelines.ts';
 
 /**

@@ -1,5 +1,5 @@
-import { hourMs } from '@lic/interfaces';
-import { virtualEpochMs } from '@lic/testkit';
+import { hourMs } from '@lic/interfaces/internal';
+import { virtualEpochMs } from '@lic/testkit/internal';
 import { expect, it } from 'vitest';
 import { borrow, checkout, consume, id } from '../testing/seat-requests.ts';
 import { type Request, TestClient } from '../testing/test-client.ts';

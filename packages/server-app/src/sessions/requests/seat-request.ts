@@ -1,6 +1,6 @@
 import { type CheckoutItem, type DenialCode, type Ledger, sha256Hex } from '@lic/core';
 import type { Shortage } from '@lic/core/internal';
-import type { SessionMessage } from '@lic/protocol';
+import type { SessionMessage } from '@lic/protocol/internal';
 import { itemOf } from './session-commands.ts';
 
 /** A request for seats or units. */

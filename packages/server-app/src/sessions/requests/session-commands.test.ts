@@ -1,4 +1,5 @@
-import { recoverVersion, sha256Hex, termsVersion } from '@lic/core';
+import { sha256Hex } from '@lic/core';
+import { recoverVersion, termsVersion } from '@lic/core/internal';
 import { expect, it } from 'vitest';
 import { borrowCommand, checkoutCommand, consumeCommand, notInForce } from './session-commands.ts';
 

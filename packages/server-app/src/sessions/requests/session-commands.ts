@@ -1,16 +1,13 @@
-import {
-  type BorrowCommand,
-  type CheckoutCommand,
-  type CheckoutItem,
-  type ConsumeCommand,
-  type LedgerSummary,
-  recoverVersion,
-  type SessionOpening,
-  type SessionRequest,
-  sha256Hex,
-  termsVersion,
-} from '@lic/core';
-import type { BorrowMessage, CheckoutMessage, ConsumeMessage, ResumeMessage, SessionMessage } from '@lic/protocol';
+import { type CheckoutCommand, type CheckoutItem, type LedgerSummary, type SessionOpening, sha256Hex } from '@lic/core';
+import type { BorrowCommand, ConsumeCommand, SessionRequest } from '@lic/core/internal';
+import { recoverVersion, termsVersion } from '@lic/core/internal';
+import type {
+  BorrowMessage,
+  CheckoutMessage,
+  ConsumeMessage,
+  ResumeMessage,
+  SessionMessage,
+} from '@lic/protocol/internal';
 import type { Unstamped } from '../../cluster/replica/propose.ts';
 
 /** A command that is still being built. Copying it for each optional field would take most of a checkout's time. */

@@ -1,4 +1,5 @@
-import { type CloseReason, SmallMap } from '@lic/interfaces';
+import type { CloseReason } from '@lic/interfaces';
+import { SmallMap } from '@lic/interfaces/internal';
 import { limits } from '@lic/overload';
 import type { ClientLink } from '../../edge/clients/client-link.ts';
 import { isOverHttp } from '../../edge/clients/over-http.ts';

@@ -1,5 +1,6 @@
 import type { Runtime } from '@lic/interfaces';
-import type { CheckoutMessage, ClientMessage, ServerMessage, SessionMessage, WireGrant } from '@lic/protocol';
+import type { ClientMessage } from '@lic/protocol';
+import type { CheckoutMessage, ServerMessage, SessionMessage, WireGrant } from '@lic/protocol/internal';
 import type { Sent, TestLink } from './test-link.ts';
 
 type Numbering = 'id' | 'session' | 'seq' | 'awaited' | 'attempt' | 'epoch';

@@ -1,5 +1,6 @@
 import type { CloseReason, Connection } from '@lic/interfaces';
-import { type ClientMessage, decodeServerMessage, encodeClientMessage, type ServerMessage } from '@lic/protocol';
+import type { ClientMessage } from '@lic/protocol';
+import { decodeServerMessage, encodeClientMessage, type ServerMessage } from '@lic/protocol/internal';
 
 type Received<Type extends ServerMessage['t']> = Extract<ServerMessage, { t: Type }>;
 

@@ -7,7 +7,8 @@ import {
   silentLogger,
   type TransportFactory,
 } from '@lic/interfaces';
-import { type AdminRequest, type HelloMessage, protocolVersions } from '@lic/protocol';
+import type { AdminRequest } from '@lic/protocol';
+import { type HelloMessage, protocolVersions } from '@lic/protocol/internal';
 import {
   createMemoryConsensusService,
   createMemoryNetwork,

@@ -1,7 +1,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type OpenFile, systemErrorKind } from '@lic/interfaces';
+import type { OpenFile } from '@lic/interfaces';
+import { systemErrorKind } from '@lic/interfaces/internal';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { asBusyError, nodeFileSystem } from './file-system.ts';
 

@@ -1,6 +1,6 @@
 import { type FileHandle, open, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { type BusyFileOptions, retryWhileBusy } from '@lic/interfaces';
+import { type BusyFileOptions, retryWhileBusy } from '@lic/interfaces/internal';
 import { type DraftFileSystem, replaceAtomically } from '../files/atomic-replacement.ts';
 
 interface ReplaceOptions {

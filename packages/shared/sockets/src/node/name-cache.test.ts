@@ -1,4 +1,5 @@
-import { LicError, type LookupOptions, lookupFailureOf, lookupLimits, NameCache, type Resolver } from '@lic/interfaces';
+import { LicError, type LookupOptions, lookupFailureOf } from '@lic/interfaces';
+import { lookupLimits, NameCache, type Resolver } from '@lic/interfaces/internal';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';
 import { dialWithin } from './dial-within.ts';

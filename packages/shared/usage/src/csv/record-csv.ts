@@ -1,4 +1,4 @@
-import { type CsvValue, csvRow } from '@lic/core';
+import { type CsvValue, csvRow } from '@lic/core/internal';
 import type { UnchainedRecord } from '../records/mask.ts';
 
 /** The columns of a CSV export, with their meaning. The order is fixed, and new columns are added at the end. */

@@ -1,6 +1,7 @@
-import { type CsvValue, csvRow } from '@lic/core';
+import { type CsvValue, csvRow } from '@lic/core/internal';
 import type { SummaryTable } from '@lic/protocol';
-import type { Costs, FeatureUse, Usage, UsageCurve } from '@lic/protocol/api';
+import type { FeatureUse, Usage, UsageCurve } from '@lic/protocol/api';
+import type { Costs } from '@lic/protocol/internal/api';
 
 type Row = Readonly<Record<string, CsvValue | object>>;
 

@@ -1,5 +1,5 @@
-import { queryLimits } from '@lic/protocol';
 import type { UsageCurve } from '@lic/protocol/api';
+import { queryLimits } from '@lic/protocol/internal';
 import type { TimeSpan } from '../records/selection.ts';
 import { visitBuckets } from '../tracking/series.ts';
 import { quarterMs, type Tally } from '../tracking/tracker.ts';

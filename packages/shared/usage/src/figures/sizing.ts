@@ -1,4 +1,4 @@
-import type { Sizing } from '@lic/protocol/api';
+import type { Sizing } from '@lic/protocol/internal/api';
 import type { DemandModel } from './demand-model.ts';
 import { forecast, quantile } from './forecast.ts';
 import type { Row } from './rows.ts';

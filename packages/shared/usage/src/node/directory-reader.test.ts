@@ -1,5 +1,5 @@
 import { appendFile } from 'node:fs/promises';
-import { usageFileName } from '@lic/core';
+import { usageFileName } from '@lic/core/internal';
 import { expect, it } from 'vitest';
 import { summaryRowsMax } from '../figures/usage-figures.ts';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';

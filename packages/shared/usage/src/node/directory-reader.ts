@@ -1,6 +1,6 @@
-import { parseUsageLine } from '@lic/core';
-import { queryLimits } from '@lic/protocol';
-import type { UserEvent } from '@lic/protocol/api';
+import { parseUsageLine } from '@lic/core/internal';
+import { queryLimits } from '@lic/protocol/internal';
+import type { UserEvent } from '@lic/protocol/internal/api';
 import { curveOf, curvesOf, stepsOver } from '../figures/curves.ts';
 import { rowsOf } from '../figures/rows.ts';
 import { cutRows, type Figures, figuresOf, needsSeries } from '../figures/usage-figures.ts';

@@ -1,4 +1,5 @@
-import { hourMs, type Runtime } from '@lic/interfaces';
+import type { Runtime } from '@lic/interfaces';
+import { hourMs } from '@lic/interfaces/internal';
 import { expect, it } from 'vitest';
 import type { EstimateQuery } from '../queries/usage-reader.ts';
 import { msAt, Story, timeAt } from '../testing/records.ts';

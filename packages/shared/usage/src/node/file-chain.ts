@@ -1,4 +1,4 @@
-import { chainStart, hashesOf, parseUsageLine } from '@lic/core';
+import { chainStart, hashesOf, parseUsageLine } from '@lic/core/internal';
 
 /** The hash before a file's first record and that of its last one. Null if a record does not match its hash. */
 export type ChainEnds = { readonly after: string; readonly last: string } | null;

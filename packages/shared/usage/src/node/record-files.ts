@@ -4,7 +4,8 @@ import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { readUsageFileName, type UsageLines } from '@lic/core';
+import type { UsageLines } from '@lic/core';
+import { readUsageFileName } from '@lic/core/internal';
 import { errorMessage, LicError } from '@lic/interfaces';
 
 const chunkBytes = 1_048_576;

@@ -1,7 +1,8 @@
 import { statSync } from 'node:fs';
 import { readdir, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { parseUsageLine, readUsageFileName, sha256Hex } from '@lic/core';
+import { sha256Hex } from '@lic/core';
+import { parseUsageLine, readUsageFileName } from '@lic/core/internal';
 import { entryOf } from '../records/seat-records.ts';
 import { DirectoryMembers, type MembersRecord, type StoredMembers } from '../tracking/directory-members.ts';
 import { storeTotals } from '../tracking/stored-totals.ts';

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
-import { parseUsageLine, sha256Hex, type UsageLine } from '@lic/core';
-import type { UserEvent } from '@lic/protocol/api';
+import { sha256Hex, type UsageLine } from '@lic/core';
+import { parseUsageLine } from '@lic/core/internal';
+import type { UserEvent } from '@lic/protocol/internal/api';
 import { type AdminAction, adminActionOf } from '../records/admin-actions.ts';
 import { entryOf } from '../records/seat-records.ts';
 import { addStored, type StoredTotals, storeTotals } from '../tracking/stored-totals.ts';

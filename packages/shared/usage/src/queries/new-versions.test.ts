@@ -1,14 +1,6 @@
-import {
-  createLedger,
-  encodeCommand,
-  type LedgerCommand,
-  type LedgerReply,
-  type LicenseFeature,
-  ledgerVersions,
-  parseUsageLine,
-  type UsageLine,
-} from '@lic/core';
-import { hourMs } from '@lic/interfaces';
+import type { LedgerCommand, LedgerReply, LicenseFeature, UsageLine } from '@lic/core';
+import { createLedger, encodeCommand, ledgerVersions, parseUsageLine } from '@lic/core/internal';
+import { hourMs } from '@lic/interfaces/internal';
 import { expect, it } from 'vitest';
 import { type Models, SeatEstimate } from '../renewal/estimate.ts';
 import { MonthTotals } from '../statement/month-totals.ts';

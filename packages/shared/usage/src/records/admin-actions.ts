@@ -1,4 +1,5 @@
-import { type ActionFields, parseActionFields, type UsageLine } from '@lic/core';
+import type { ActionFields, UsageLine } from '@lic/core';
+import { parseActionFields } from '@lic/core/internal';
 import type { UnchainedRecord } from './mask.ts';
 
 /** An administrative action. `done` is the time at which it was carried out, if it was recorded later. */

@@ -1,5 +1,6 @@
-import { hourMs } from '@lic/interfaces';
-import { adviceDetails, adviceSentence, type FeatureUse } from '@lic/protocol/api';
+import { hourMs } from '@lic/interfaces/internal';
+import type { FeatureUse } from '@lic/protocol/api';
+import { adviceDetails, adviceSentence } from '@lic/protocol/internal/api';
 import { expect, it } from 'vitest';
 import { denied, featureRow, november, summaryWith } from '../testing/feature-rows.ts';
 import { advise } from './advise.ts';

@@ -1,5 +1,7 @@
-import { type Price, type PriceList, priceOf } from '@lic/core';
-import type { Costs, FeatureUse, Usage } from '@lic/protocol/api';
+import type { Price, PriceList } from '@lic/core';
+import { priceOf } from '@lic/core/internal';
+import type { FeatureUse, Usage } from '@lic/protocol/api';
+import type { Costs } from '@lic/protocol/internal/api';
 import { Zone } from '../figures/zone.ts';
 import { entryOf } from '../records/seat-records.ts';
 import type { TimeSpan } from '../records/selection.ts';

@@ -1,5 +1,6 @@
-import { dayMs, pluralForm } from '@lic/interfaces';
-import type { Advice, FeatureUse, Sizing } from '@lic/protocol/api';
+import { dayMs, pluralForm } from '@lic/interfaces/internal';
+import type { Advice, FeatureUse } from '@lic/protocol/api';
+import type { Sizing } from '@lic/protocol/internal/api';
 import { countText, hoursText, peopleText, percentText, unitOf } from './wording.ts';
 
 /** The reasons for a recommended count. docs/reference/advice.md lists them. */

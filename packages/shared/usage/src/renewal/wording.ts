@@ -1,4 +1,4 @@
-import { hourMs, pluralForm } from '@lic/interfaces';
+import { hourMs, pluralForm } from '@lic/interfaces/internal';
 
 /** `1 seat`, `1,200 seats`. */
 export const countText = (count: number, one: string, many?: string): string =>

@@ -1,4 +1,5 @@
-import { type License, parseLicense, type SeatStep, type SeatTimeline, seatTimelines, stepCount } from '@lic/core';
+import { type License, parseLicense, type SeatStep, type SeatTimeline, seatTimelines } from '@lic/core';
+import { stepCount } from '@lic/core/internal';
 import { poolKey } from '../records/seat-records.ts';
 
 /** The counts that a set of licenses gives each pool over time. */

@@ -1,4 +1,5 @@
-import { compareVersions, monthSpan, type Statement, type UsageLine } from '@lic/core';
+import { compareVersions, type Statement, type UsageLine } from '@lic/core';
+import { monthSpan } from '@lic/core/internal';
 import { entryOf, isStart, poolKey, type SeatRecord } from '../records/seat-records.ts';
 import type { TimeSpan } from '../records/selection.ts';
 import { IncidentCount } from '../tracking/incidents.ts';

@@ -1,4 +1,5 @@
-import { type Statement, stepCount } from '@lic/core';
+import type { Statement } from '@lic/core';
+import { stepCount } from '@lic/core/internal';
 import { isStart, poolKey, type SeatRecord } from '../records/seat-records.ts';
 import type { TimeSpan } from '../records/selection.ts';
 import type { LicensedCounts } from './licensed-counts.ts';

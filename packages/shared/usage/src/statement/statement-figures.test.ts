@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { chainRecord, chainStart, ed25519Scheme, type LicenseFeature, signLicense, type UsageRecord } from '@lic/core';
+import { ed25519Scheme, type LicenseFeature, signLicense, type UsageRecord } from '@lic/core';
+import { chainRecord, chainStart } from '@lic/core/internal';
 import { expect, it, vi } from 'vitest';
 import { statementFigures } from './statement-figures.ts';
 

@@ -1,12 +1,5 @@
-import {
-  hashesOf,
-  incompleteReasons,
-  monthSpan,
-  parseUsageLine,
-  type Statement,
-  type UsageLine,
-  type UsageLines,
-} from '@lic/core';
+import type { Statement, UsageLine, UsageLines } from '@lic/core';
+import { hashesOf, incompleteReasons, monthSpan, parseUsageLine } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { EarlierLines } from './earlier-lines.ts';
 import { MonthTotals } from './month-totals.ts';

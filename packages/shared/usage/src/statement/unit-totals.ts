@@ -1,4 +1,5 @@
-import { periodStartMs, type Statement, type UsageLine } from '@lic/core';
+import type { Statement, UsageLine } from '@lic/core';
+import { periodStartMs } from '@lic/core/internal';
 import { poolKey } from '../records/seat-records.ts';
 import type { TimeSpan } from '../records/selection.ts';
 import type { LicensedCounts } from './licensed-counts.ts';

@@ -1,5 +1,5 @@
-import type { PolicyLookup } from '@lic/core/policy-text';
-import type { UserEvent } from '@lic/protocol/api';
+import type { PolicyLookup } from '@lic/core/internal';
+import type { UserEvent } from '@lic/protocol/internal/api';
 import { entryOf } from '../records/seat-records.ts';
 import { DirectoryMembers, type MembersRecord } from './directory-members.ts';
 import type { Gauge } from './gauge.ts';

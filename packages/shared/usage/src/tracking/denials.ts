@@ -1,6 +1,7 @@
-import { type DenialCodeEntry, denialCodes, ruleText } from '@lic/core';
-import type { PolicyLookup } from '@lic/core/policy-text';
-import type { UserEvent } from '@lic/protocol/api';
+import type { DenialCodeEntry } from '@lic/core';
+import type { PolicyLookup } from '@lic/core/internal';
+import { denialCodes, ruleText } from '@lic/core/internal';
+import type { UserEvent } from '@lic/protocol/internal/api';
 import type { Gauge } from './gauge.ts';
 
 const entries = new Map<string, DenialCodeEntry>(Object.entries(denialCodes));

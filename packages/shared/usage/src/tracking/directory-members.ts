@@ -1,4 +1,5 @@
-import { type DirectoryLookup, parseMemberChanges } from '@lic/core';
+import type { DirectoryLookup } from '@lic/core';
+import { parseMemberChanges } from '@lic/core/internal';
 import type { UnchainedRecord } from '../records/mask.ts';
 import { entryOf } from '../records/seat-records.ts';
 

@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { HoldTimes } from './hold-times.ts';
 import { ParallelJobs } from './parallel-jobs.ts';
 import { type Reading, SeriesWriter } from './series.ts';

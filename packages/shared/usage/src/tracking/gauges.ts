@@ -1,4 +1,5 @@
-import { compareVersions, periodEndMs, type SeatStep, type SeatTimeline, stepAt } from '@lic/core';
+import { compareVersions, type SeatStep, type SeatTimeline } from '@lic/core';
+import { periodEndMs, stepAt } from '@lic/core/internal';
 import { entryOf, type SeatRecord } from '../records/seat-records.ts';
 import { type Count, Gauge } from './gauge.ts';
 import { HoldTimes, type StoredHoldTimes } from './hold-times.ts';

@@ -1,4 +1,4 @@
-import { hourMs } from '@lic/interfaces';
+import { hourMs } from '@lic/interfaces/internal';
 import { expect, it } from 'vitest';
 import { msAt } from '../testing/records.ts';
 import { HoldTimes } from './hold-times.ts';

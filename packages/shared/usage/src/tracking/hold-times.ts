@@ -1,4 +1,4 @@
-import { hourMs } from '@lic/interfaces';
+import { hourMs } from '@lic/interfaces/internal';
 import { entryOf } from '../records/seat-records.ts';
 
 /** The hold that is assumed until the record has one. */

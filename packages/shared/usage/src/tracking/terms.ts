@@ -1,15 +1,5 @@
-import {
-  compareVersions,
-  licensesInForce,
-  type Period,
-  parseLicense,
-  poolKey,
-  type SeatTimeline,
-  seatTimelines,
-  unpackFeatures,
-  versionSchema,
-} from '@lic/core';
-import { PolicyLookup, parsePolicy } from '@lic/core/policy-text';
+import { compareVersions, type Period, parseLicense, type SeatTimeline, seatTimelines } from '@lic/core';
+import { licensesInForce, PolicyLookup, parsePolicy, poolKey, unpackFeatures, versionSchema } from '@lic/core/internal';
 import type { FeatureKind } from '@lic/protocol/api';
 import { entryOf } from '../records/seat-records.ts';
 

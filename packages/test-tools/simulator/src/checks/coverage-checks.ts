@@ -1,7 +1,7 @@
 import type { Grant } from '@lic/client';
 import type { GrantView, Ledger } from '@lic/core';
 import type { Frame, TransportFactory } from '@lic/interfaces';
-import { decodeServerMessage } from '@lic/protocol';
+import { decodeServerMessage } from '@lic/protocol/internal';
 import type { FirstApplied } from './log-checks.ts';
 import type { Fail } from './violation.ts';
 

@@ -1,12 +1,5 @@
-import {
-  encodeCommand,
-  type GrantView,
-  type Ledger,
-  type LedgerCommand,
-  type LedgerEvent,
-  type LedgerReply,
-  type LedgerResult,
-} from '@lic/core';
+import type { GrantView, Ledger, LedgerCommand, LedgerEvent, LedgerReply, LedgerResult } from '@lic/core';
+import { encodeCommand } from '@lic/core/internal';
 import { describe, expect, it } from 'vitest';
 import type { Leadership } from './leadership.ts';
 import { LogChecks } from './log-checks.ts';

@@ -1,11 +1,5 @@
-import {
-  decodeCommand,
-  type GrantView,
-  type Ledger,
-  type LedgerCommand,
-  type LedgerEvent,
-  type LedgerResult,
-} from '@lic/core';
+import type { GrantView, Ledger, LedgerCommand, LedgerEvent, LedgerResult } from '@lic/core';
+import { decodeCommand } from '@lic/core/internal';
 import { earlyEnds } from './early-ends.ts';
 import type { Leadership } from './leadership.ts';
 import { LicenseTimeChecks } from './license-time-checks.ts';

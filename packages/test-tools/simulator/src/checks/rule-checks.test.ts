@@ -1,4 +1,5 @@
-import { createLedger, decodeCommand, type GrantView, type LedgerResult } from '@lic/core';
+import type { GrantView, LedgerResult } from '@lic/core';
+import { createLedger, decodeCommand } from '@lic/core/internal';
 import { LedgerFixture } from '@lic/core/internal/testing';
 import { expect, it } from 'vitest';
 import { RuleChecks } from './rule-checks.ts';

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type LedgerCommand, type LedgerReply, ledgerVersions } from '@lic/core';
+import type { LedgerCommand, LedgerReply } from '@lic/core';
+import { ledgerVersions } from '@lic/core/internal';
 import { LedgerKeys, ReferenceModel, viewsOfLedger, viewsOfModel, withoutIds } from '@lic/core/internal/testing';
 import type { FirstApplied } from './log-checks.ts';
 import type { Fail } from './violation.ts';

@@ -1,4 +1,5 @@
-import { checkUsage, type LedgerResult, readUsageFileName, type UsageLine } from '@lic/core';
+import { checkUsage, type LedgerResult, type UsageLine } from '@lic/core';
+import { readUsageFileName } from '@lic/core/internal';
 import { vendorKeys } from '../cluster/cluster-license.ts';
 import { type ClusterServer, usageDirectory } from '../cluster/cluster-server.ts';
 import type { Fail } from './violation.ts';

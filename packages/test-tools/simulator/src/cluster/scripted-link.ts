@@ -1,14 +1,12 @@
 import { type CloseReason, type Connection, silentLogger } from '@lic/interfaces';
+import type { AdminRequest, ClientMessage, StatusReport } from '@lic/protocol';
 import {
-  type AdminRequest,
-  type ClientMessage,
   decodeServerMessage,
   encodeClientMessage,
   protocolVersions,
   type ServerMessage,
-  type StatusReport,
   withProof,
-} from '@lic/protocol';
+} from '@lic/protocol/internal';
 import type { MemoryNetwork, VirtualRuntime } from '@lic/testkit';
 
 type Message<T extends ServerMessage['t']> = Extract<ServerMessage, { t: T }>;

@@ -1,4 +1,5 @@
-import type { CheckoutMessage, ClientMessage, ConsumeMessage, ServerMessage, SessionMessage } from '@lic/protocol';
+import type { ClientMessage } from '@lic/protocol';
+import type { CheckoutMessage, ConsumeMessage, ServerMessage, SessionMessage } from '@lic/protocol/internal';
 import { type Answer, base64url, type ScriptedLink } from './scripted-link.ts';
 
 type Message<T extends ServerMessage['t']> = Extract<ServerMessage, { t: T }>;

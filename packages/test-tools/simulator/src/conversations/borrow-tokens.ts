@@ -1,5 +1,6 @@
-import { type BorrowTokenFields, canonicalize, signBorrowToken } from '@lic/core';
-import { dayMs } from '@lic/interfaces';
+import { canonicalize } from '@lic/core';
+import { type BorrowTokenFields, signBorrowToken } from '@lic/core/internal';
+import { dayMs } from '@lic/interfaces/internal';
 import { keyPair, nameServers, signFor, vendor } from '../cluster/cluster-license.ts';
 import { lendable, licenseSets } from './license-sets.ts';
 import { licenseWithAllTerms, withUnknownTerms } from './license-terms.ts';

@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { decodeClientMessage, decodeServerMessage } from '@lic/protocol';
+import { decodeClientMessage } from '@lic/protocol';
+import { decodeServerMessage } from '@lic/protocol/internal';
 import { expect, it } from 'vitest';
 import { borrowTokenVectors } from './borrow-tokens.ts';
 import { conversationNames, recordConversation } from './conversations.ts';

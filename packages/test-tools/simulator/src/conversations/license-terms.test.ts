@@ -1,4 +1,4 @@
-import { licenseSchema } from '@lic/core';
+import { licenseSchema } from '@lic/core/internal';
 import { expect, it } from 'vitest';
 import * as z from 'zod';
 import { nameServers } from '../cluster/cluster-license.ts';

@@ -1,13 +1,6 @@
-import {
-  canonicalize,
-  ed25519Scheme,
-  licenseHash,
-  licenseSetHash,
-  parseLicense,
-  sha256Hex,
-  signLicense,
-} from '@lic/core';
-import { type ServerMessage, welcomeText } from '@lic/protocol';
+import { canonicalize, ed25519Scheme, licenseHash, parseLicense, sha256Hex, signLicense } from '@lic/core';
+import { licenseSetHash } from '@lic/core/internal';
+import { type ServerMessage, welcomeText } from '@lic/protocol/internal';
 import { type KeyPair, keyPair, nameServers, signFor, vendor } from '../cluster/cluster-license.ts';
 import { licenseSets } from './license-sets.ts';
 import { licenseWithAllTerms, withUnknownTerms } from './license-terms.ts';

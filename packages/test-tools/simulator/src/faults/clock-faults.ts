@@ -1,4 +1,4 @@
-import { minuteMs } from '@lic/interfaces';
+import { minuteMs } from '@lic/interfaces/internal';
 import type { SeededRandom, VirtualRuntime } from '@lic/testkit';
 import { type FaultInjector, type FaultTools, type Injected, someProduct } from './fault.ts';
 

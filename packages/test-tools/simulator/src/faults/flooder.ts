@@ -1,5 +1,5 @@
 import type { Connection, Runtime, Transport } from '@lic/interfaces';
-import { protocolVersions } from '@lic/protocol';
+import { protocolVersions } from '@lic/protocol/internal';
 import { base64url } from '../cluster/scripted-link.ts';
 
 /** The parameters of a flood. */

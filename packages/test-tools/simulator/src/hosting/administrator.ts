@@ -8,7 +8,7 @@ import {
 } from '@lic/core/internal';
 import { isLicError, type Logger } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
-import { verbResults } from '@lic/protocol/api';
+import { verbResults } from '@lic/protocol/internal/api';
 import type { SeededRandom, VirtualRuntime, VirtualWorld } from '@lic/testkit';
 import { type Balancers, balancerNames } from './balancers.ts';
 import type { Checker } from './checker.ts';

@@ -1,5 +1,6 @@
 import { LicError, type TransportFactory } from '@lic/interfaces';
-import { type MemoryNetwork, type SeededRandom, seededRandom, type VirtualWorld } from '@lic/testkit';
+import type { MemoryNetwork, SeededRandom, VirtualWorld } from '@lic/testkit';
+import { seededRandom } from '@lic/testkit/internal';
 import { certificateSha256, type Machine } from './machine.ts';
 
 /** `standBy` sends everybody to the first healthy process. `spread` is a mistake: it ignores the customer. */

@@ -1,8 +1,10 @@
-import { checkUsage, decodeCommand, personalKeysVersion, readUsageFileName, type UsageLine } from '@lic/core';
+import { checkUsage, type UsageLine } from '@lic/core';
+import { decodeCommand, personalKeysVersion, readUsageFileName } from '@lic/core/internal';
 import type { SharedStore } from '@lic/hosting';
 import { type CustomerChange, runningMs, sharedLimits } from '@lic/hosting/internal';
 import type { MemoryDatabase } from '@lic/hosting/internal/testing';
-import { type VirtualWorld, virtualEpochMs } from '@lic/testkit';
+import type { VirtualWorld } from '@lic/testkit';
+import { virtualEpochMs } from '@lic/testkit/internal';
 import { hadNoRoomToResume, resumeMsMax, type SetbackFacts, type SetbackKind } from './full-disk-exception.ts';
 import { standingsOf } from './key-model.ts';
 import type { Machine } from './machine.ts';

@@ -1,4 +1,4 @@
-import { memoryLimits } from '@lic/testkit';
+import { memoryLimits } from '@lic/testkit/internal';
 import { leaseMs } from './office.ts';
 
 /** The name under which the search counts this exception to the rule `seatsKept`. */

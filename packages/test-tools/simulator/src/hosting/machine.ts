@@ -1,4 +1,4 @@
-import { ledgerVersions } from '@lic/core';
+import { ledgerVersions } from '@lic/core/internal';
 import {
   type Hosting,
   type HostingHealth,

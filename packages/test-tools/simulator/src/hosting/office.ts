@@ -1,8 +1,8 @@
-import { adminKeyOf, ed25519Scheme, signLicense } from '@lic/core';
-import { type Access, accessSecretOf, type HostingSecret, hostedIdentityOf } from '@lic/core/internal';
+import { ed25519Scheme, signLicense } from '@lic/core';
+import { type Access, accessSecretOf, adminKeyOf, type HostingSecret, hostedIdentityOf } from '@lic/core/internal';
 import type { SendPull } from '@lic/hosting';
 import { LicError } from '@lic/interfaces';
-import { virtualEpochMs } from '@lic/testkit';
+import { virtualEpochMs } from '@lic/testkit/internal';
 import type { SwitchChange } from './key-model.ts';
 
 export const secret: HostingSecret = { generation: 1, value: 'a'.repeat(64) };

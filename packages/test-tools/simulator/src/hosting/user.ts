@@ -1,5 +1,6 @@
 import { type CheckoutOptions, type Client, createClient, type Grant } from '@lic/client';
-import { dayMs, errorCode, type TransportFactory } from '@lic/interfaces';
+import { errorCode, type TransportFactory } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import type { VirtualRuntime } from '@lic/testkit';
 import { type BalancerName, balancerNames, type ClientPath } from './balancers.ts';
 import type { SetbackKind } from './full-disk-exception.ts';

@@ -1,4 +1,5 @@
-import { type Notice, noticeText } from '@lic/protocol';
+import type { Notice } from '@lic/protocol';
+import { noticeText } from '@lic/protocol/internal';
 import type { Condition } from './scenario.ts';
 
 /** The kind of condition that each code claims. Other codes, such as `NO_QUORUM`, report only an effect. */

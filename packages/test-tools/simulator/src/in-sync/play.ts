@@ -1,6 +1,7 @@
 import { defaultSettings, timingProfiles } from '@lic/core/internal';
 import { errorMessage } from '@lic/interfaces';
-import { type Notice, noticesOf, noticeText } from '@lic/protocol';
+import type { Notice } from '@lic/protocol';
+import { noticesOf, noticeText } from '@lic/protocol/internal';
 import type { SeededRandom } from '@lic/testkit';
 import { Violation } from '../checks/violation.ts';
 import { Cluster } from '../cluster/cluster.ts';

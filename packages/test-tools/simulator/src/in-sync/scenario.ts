@@ -1,4 +1,5 @@
-import { type SeededRandom, seededRandom } from '@lic/testkit';
+import type { SeededRandom } from '@lic/testkit';
+import { seededRandom } from '@lic/testkit/internal';
 
 /** One direction between two servers. */
 export interface Path {

@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { Findings } from './model/findings.ts';
 import { Knowledge } from './model/knowledge.ts';
 import { type MonthPlan, planMonth } from './plan.ts';

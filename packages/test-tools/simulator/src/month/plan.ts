@@ -1,5 +1,6 @@
-import { dayMs } from '@lic/interfaces';
-import { type SeededRandom, virtualEpochMs } from '@lic/testkit';
+import { dayMs } from '@lic/interfaces/internal';
+import type { SeededRandom } from '@lic/testkit';
+import { virtualEpochMs } from '@lic/testkit/internal';
 import { hourMs, minuteMs } from './world/timeline.ts';
 
 /** What a seed decides before its month begins. */

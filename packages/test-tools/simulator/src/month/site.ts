@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import type { AdminRequest } from '@lic/protocol';
 import type { SeededRandom, SeenAs, VirtualRuntime } from '@lic/testkit';
 import type { Order } from '@lic/vendor';

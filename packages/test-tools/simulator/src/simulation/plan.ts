@@ -1,5 +1,5 @@
 import type { RaftOptions } from '@lic/consensus';
-import { licenseFeatureSchema } from '@lic/core';
+import { licenseFeatureSchema } from '@lic/core/internal';
 import type { SeededRandom } from '@lic/testkit';
 import * as z from 'zod';
 import type { Feature } from '../cluster/cluster-license.ts';

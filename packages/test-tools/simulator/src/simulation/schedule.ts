@@ -1,4 +1,5 @@
-import { type SeededRandom, seededRandom } from '@lic/testkit';
+import type { SeededRandom } from '@lic/testkit';
+import { seededRandom } from '@lic/testkit/internal';
 import * as z from 'zod';
 import { accountActions, actionKinds, faultKinds } from '../faults/fault-kinds.ts';
 import { withSufficientLog } from './log-capacity.ts';

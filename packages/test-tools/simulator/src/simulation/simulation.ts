@@ -1,4 +1,5 @@
-import { decodeCommand, joinLicenses, type Ledger, type LedgerResult } from '@lic/core';
+import { joinLicenses, type Ledger, type LedgerResult } from '@lic/core';
+import { decodeCommand } from '@lic/core/internal';
 import { errorMessage, type StateMachine } from '@lic/interfaces';
 import { createMemoryNetwork, createVirtualWorld, type MemoryNetwork, type VirtualWorld } from '@lic/testkit';
 import { type Feature, nameServers, signFor } from '../cluster/cluster-license.ts';

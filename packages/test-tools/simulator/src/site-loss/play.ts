@@ -1,5 +1,6 @@
 import { timingProfiles } from '@lic/core/internal';
-import { errorCode, errorMessage, minuteMs } from '@lic/interfaces';
+import { errorCode, errorMessage } from '@lic/interfaces';
+import { minuteMs } from '@lic/interfaces/internal';
 import type { SeededRandom } from '@lic/testkit';
 import { type BrokenPromise, Violation } from '../checks/violation.ts';
 import { Cluster } from '../cluster/cluster.ts';

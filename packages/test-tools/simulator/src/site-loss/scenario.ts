@@ -1,4 +1,5 @@
-import { type SeededRandom, seededRandom } from '@lic/testkit';
+import type { SeededRandom } from '@lic/testkit';
+import { seededRandom } from '@lic/testkit/internal';
 import type { Feature } from '../cluster/cluster-license.ts';
 import { generateFeatures, type LicenseChange, licenseChanges } from './licenses.ts';
 

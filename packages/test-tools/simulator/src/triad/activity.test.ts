@@ -1,5 +1,5 @@
-import { activityLimits } from '@lic/protocol';
-import { grantPageSchema } from '@lic/protocol/api';
+import { activityLimits } from '@lic/protocol/internal';
+import { grantPageSchema } from '@lic/protocol/internal/api';
 import { expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';

@@ -1,5 +1,7 @@
-import { type AdminRole, adminKeyOf } from '@lic/core';
-import { type AdminMessage, type ProofScope, withProof } from '@lic/protocol';
+import type { AdminRole } from '@lic/core';
+import { adminKeyOf } from '@lic/core/internal';
+import type { AdminMessage } from '@lic/protocol';
+import { type ProofScope, withProof } from '@lic/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';

@@ -1,4 +1,4 @@
-import { encodeCommand } from '@lic/core';
+import { encodeCommand } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import type { Alert, AlertChannel, AlertOptions } from '@lic/server-app';
 import { expect, it } from 'vitest';

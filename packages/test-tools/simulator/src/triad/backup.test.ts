@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
-import { createLedger, ledgerVersions } from '@lic/core';
-import { verbResults } from '@lic/protocol/api';
+import { createLedger, ledgerVersions } from '@lic/core/internal';
+import { verbResults } from '@lic/protocol/internal/api';
 import { expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 

@@ -1,5 +1,5 @@
 import { createClient } from '@lic/client';
-import { grantPageSchema } from '@lic/protocol/api';
+import { grantPageSchema } from '@lic/protocol/internal/api';
 import { describe, expect, it } from 'vitest';
 import { vendor } from '../cluster/cluster-license.ts';
 import { base64url } from '../cluster/scripted-link.ts';

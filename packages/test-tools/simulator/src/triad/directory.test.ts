@@ -1,7 +1,7 @@
-import { encodeCommand } from '@lic/core';
-import { parsePolicy } from '@lic/core/policy-text';
+import { encodeCommand, parsePolicy } from '@lic/core/internal';
 import { type Directory, type GroupReading, LicError } from '@lic/interfaces';
-import { type AdminRequest, noticesOf } from '@lic/protocol';
+import type { AdminRequest } from '@lic/protocol';
+import { noticesOf } from '@lic/protocol/internal';
 import { sleep } from '@lic/runtime/internal/async';
 import { expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';

@@ -1,5 +1,6 @@
-import { type AdminRole, adminKeyOf } from '@lic/core';
-import { hourMs } from '@lic/interfaces';
+import type { AdminRole } from '@lic/core';
+import { adminKeyOf } from '@lic/core/internal';
+import { hourMs } from '@lic/interfaces/internal';
 import type { AdminRequest } from '@lic/protocol';
 import { expect } from 'vitest';
 import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';

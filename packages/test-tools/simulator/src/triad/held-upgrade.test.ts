@@ -1,5 +1,5 @@
-import { ledgerVersions } from '@lic/core';
-import { noticesOf } from '@lic/protocol';
+import { ledgerVersions } from '@lic/core/internal';
+import { noticesOf } from '@lic/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';

@@ -1,4 +1,5 @@
-import { encodeCommand, type LedgerCommand } from '@lic/core';
+import type { LedgerCommand } from '@lic/core';
+import { encodeCommand } from '@lic/core/internal';
 import type { Consensus } from '@lic/interfaces';
 import { expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';

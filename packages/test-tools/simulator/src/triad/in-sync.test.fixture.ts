@@ -1,4 +1,4 @@
-import { noticeText } from '@lic/protocol';
+import { noticeText } from '@lic/protocol/internal';
 import { expect } from 'vitest';
 import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';

@@ -1,4 +1,5 @@
-import { joinLicenses, licenseLimits } from '@lic/core';
+import { joinLicenses } from '@lic/core';
+import { licenseLimits } from '@lic/core/internal';
 import { commandBytesMax } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';

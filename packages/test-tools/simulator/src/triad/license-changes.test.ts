@@ -1,7 +1,7 @@
 import type { Grant } from '@lic/client';
 import { joinLicenses, licenseHash, parseLicense } from '@lic/core';
-import { dayMs } from '@lic/interfaces';
-import { virtualEpochMs } from '@lic/testkit';
+import { dayMs } from '@lic/interfaces/internal';
+import { virtualEpochMs } from '@lic/testkit/internal';
 import { describe, expect, it } from 'vitest';
 import { borrowStore } from '../cluster/borrow-store.ts';
 import { Cluster } from '../cluster/cluster.ts';

@@ -1,4 +1,4 @@
-import { noticesOf } from '@lic/protocol';
+import { noticesOf } from '@lic/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import type { Cluster, ClusterOptions } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';

@@ -1,4 +1,4 @@
-import { noticesOf } from '@lic/protocol';
+import { noticesOf } from '@lic/protocol/internal';
 import { sleep } from '@lic/runtime/internal/async';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';

@@ -1,4 +1,4 @@
-import { noticesOf } from '@lic/protocol';
+import { noticesOf } from '@lic/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import type { Cluster, ClusterOptions } from '../cluster/cluster.ts';
 import { degradedBy, inSync, isReady, triad, verdict } from './in-sync.test.fixture.ts';

@@ -1,6 +1,8 @@
 import { frozenWaitVersion } from '@lic/core/internal';
-import { errorCode, minuteMs } from '@lic/interfaces';
-import { type AdminRequest, noticesOf } from '@lic/protocol';
+import { errorCode } from '@lic/interfaces';
+import { minuteMs } from '@lic/interfaces/internal';
+import type { AdminRequest } from '@lic/protocol';
+import { noticesOf } from '@lic/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';

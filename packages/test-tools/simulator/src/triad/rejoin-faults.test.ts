@@ -1,5 +1,5 @@
 // The advice for a rejoin, after faults that hit just one request or one link. The third server is recovered.
-import { verbResults } from '@lic/protocol/api';
+import { verbResults } from '@lic/protocol/internal/api';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import {

@@ -1,7 +1,8 @@
 import { simulatedLogStore } from '@lic/consensus/internal/testing';
-import { hourMs } from '@lic/interfaces';
-import { type AdminRequest, noticesOf } from '@lic/protocol';
-import { verbResults } from '@lic/protocol/api';
+import { hourMs } from '@lic/interfaces/internal';
+import type { AdminRequest } from '@lic/protocol';
+import { noticesOf } from '@lic/protocol/internal';
+import { verbResults } from '@lic/protocol/internal/api';
 import { describe, expect, it } from 'vitest';
 import { usageFilesOf } from '../checks/usage-checks.ts';
 import { Cluster } from '../cluster/cluster.ts';

@@ -1,4 +1,4 @@
-import { incidentsVersion } from '@lic/core';
+import { incidentsVersion } from '@lic/core/internal';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import {

@@ -1,8 +1,10 @@
-import { encodeConfiguration } from '@lic/consensus';
+import { encodeConfiguration } from '@lic/consensus/internal';
 import { simulatedLogStore } from '@lic/consensus/internal/testing';
-import { createLedger, ed25519Scheme, joinLicenses, type UsageLine, verifyLicenses } from '@lic/core';
-import { type Notice, noticesOf } from '@lic/protocol';
-import { restoreDataFolder } from '@lic/server-app';
+import { ed25519Scheme, joinLicenses, type UsageLine, verifyLicenses } from '@lic/core';
+import { createLedger } from '@lic/core/internal';
+import type { Notice } from '@lic/protocol';
+import { noticesOf } from '@lic/protocol/internal';
+import { restoreDataFolder } from '@lic/server-app/internal';
 import { usageFilesOf } from '../checks/usage-checks.ts';
 import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
 import { keyPair, vendor } from '../cluster/cluster-license.ts';

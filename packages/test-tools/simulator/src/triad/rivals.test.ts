@@ -1,6 +1,6 @@
 import { type Client, createClient } from '@lic/client';
-import { hourMs } from '@lic/interfaces';
-import { noticesOf } from '@lic/protocol';
+import { hourMs } from '@lic/interfaces/internal';
+import { noticesOf } from '@lic/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import { vendor } from '../cluster/cluster-license.ts';

@@ -1,6 +1,7 @@
 import { ed25519Scheme } from '@lic/core';
-import { hourMs } from '@lic/interfaces';
-import { type AdminRequest, noticesOf } from '@lic/protocol';
+import { hourMs } from '@lic/interfaces/internal';
+import type { AdminRequest } from '@lic/protocol';
+import { noticesOf } from '@lic/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { usageFilesOf } from '../checks/usage-checks.ts';
 import { borrowStore } from '../cluster/borrow-store.ts';

@@ -1,6 +1,7 @@
-import { acknowledgementsVersion, adminKeyOf } from '@lic/core';
-import { type AdminRequest, noticesOf } from '@lic/protocol';
-import { describeActions, verbResults } from '@lic/protocol/api';
+import { acknowledgementsVersion, adminKeyOf } from '@lic/core/internal';
+import type { AdminRequest } from '@lic/protocol';
+import { noticesOf } from '@lic/protocol/internal';
+import { describeActions, verbResults } from '@lic/protocol/internal/api';
 import { expect, it } from 'vitest';
 import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
 

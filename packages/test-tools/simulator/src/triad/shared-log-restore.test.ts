@@ -1,5 +1,6 @@
-import { errorCode, hourMs } from '@lic/interfaces';
-import { noticesOf } from '@lic/protocol';
+import { errorCode } from '@lic/interfaces';
+import { hourMs } from '@lic/interfaces/internal';
+import { noticesOf } from '@lic/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';

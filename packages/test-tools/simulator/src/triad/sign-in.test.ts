@@ -1,5 +1,7 @@
-import { adminKeyOf, sha256Hex, signInsVersion } from '@lic/core';
-import { hourMs, type IdentityProvider, LicError } from '@lic/interfaces';
+import { sha256Hex } from '@lic/core';
+import { adminKeyOf, signInsVersion } from '@lic/core/internal';
+import { type IdentityProvider, LicError } from '@lic/interfaces';
+import { hourMs } from '@lic/interfaces/internal';
 import { limits } from '@lic/overload';
 import type { AdminRequest } from '@lic/protocol';
 import type { SignInOptions } from '@lic/server-app';

@@ -1,4 +1,4 @@
-import { describeForming } from '@lic/protocol/api';
+import { describeForming } from '@lic/protocol/internal/api';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 

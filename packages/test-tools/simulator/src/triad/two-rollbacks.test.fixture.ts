@@ -1,4 +1,5 @@
-import { type AdminRequest, type Notice, noticesOf } from '@lic/protocol';
+import type { AdminRequest, Notice } from '@lic/protocol';
+import { noticesOf } from '@lic/protocol/internal';
 import type { SeededRandom } from '@lic/testkit';
 import { expect } from 'vitest';
 import { borrowStore } from '../cluster/borrow-store.ts';

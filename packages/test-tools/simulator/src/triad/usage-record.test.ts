@@ -1,6 +1,6 @@
 import { checkUsage, type UsageLine } from '@lic/core';
-import { noticesOf } from '@lic/protocol';
-import { verbResults } from '@lic/protocol/api';
+import { noticesOf } from '@lic/protocol/internal';
+import { verbResults } from '@lic/protocol/internal/api';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { usageFilesOf } from '../checks/usage-checks.ts';

@@ -1,4 +1,4 @@
-import { ledgerVersions } from '@lic/core';
+import { ledgerVersions } from '@lic/core/internal';
 import { sleep } from '@lic/runtime/internal/async';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';

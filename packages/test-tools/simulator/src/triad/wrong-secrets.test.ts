@@ -1,4 +1,4 @@
-import { adminKeyOf } from '@lic/core';
+import { adminKeyOf } from '@lic/core/internal';
 import { expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 

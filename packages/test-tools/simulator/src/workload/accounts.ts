@@ -1,5 +1,5 @@
 import type { AdminResult } from '@lic/client';
-import { adminKeyOf, adminRoles } from '@lic/core';
+import { adminKeyOf, adminRoles } from '@lic/core/internal';
 import type { AdminRequest } from '@lic/protocol';
 import type { ServerOptions } from '@lic/server-app';
 import type { SeededRandom, VirtualWorld } from '@lic/testkit';

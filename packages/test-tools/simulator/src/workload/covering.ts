@@ -1,4 +1,4 @@
-import { unpackFeatures } from '@lic/core';
+import { unpackFeatures } from '@lic/core/internal';
 import type { SeededRandom } from '@lic/testkit';
 import type { Feature } from '../cluster/cluster-license.ts';
 

@@ -1,4 +1,5 @@
-import { adminRoles, sha256Hex } from '@lic/core';
+import { sha256Hex } from '@lic/core';
+import { adminRoles } from '@lic/core/internal';
 import { type IdentityProvider, LicError } from '@lic/interfaces';
 import type { SignInOptions } from '@lic/server-app';
 

@@ -1,5 +1,6 @@
-import { dayMs } from '@lic/interfaces';
-import { type SeededRandom, virtualEpochMs } from '@lic/testkit';
+import { dayMs } from '@lic/interfaces/internal';
+import type { SeededRandom } from '@lic/testkit';
+import { virtualEpochMs } from '@lic/testkit/internal';
 import type { Feature } from '../cluster/cluster-license.ts';
 import { supportedUntil } from './identities.ts';
 

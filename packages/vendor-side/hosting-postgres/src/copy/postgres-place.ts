@@ -1,5 +1,6 @@
 import type { ReadPlace, StoragePlace } from '@lic/hosting/internal';
-import { dayMs, LicError, type Runtime } from '@lic/interfaces';
+import { LicError, type Runtime } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { Database, type Guard, settingsOf } from '@lic/postgres';
 import { sleep } from '@lic/runtime/internal/async';
 import { errorOf } from '../errors.ts';

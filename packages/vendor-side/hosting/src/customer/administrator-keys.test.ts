@@ -1,4 +1,4 @@
-import { adminKeyOf } from '@lic/core';
+import { adminKeyOf } from '@lic/core/internal';
 import { expect, it } from 'vitest';
 import { hasStoredKey } from './administrator-keys.ts';
 import { TestCustomer } from './customer.test.fixture.ts';

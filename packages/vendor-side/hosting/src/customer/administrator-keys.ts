@@ -1,7 +1,8 @@
-import { type Ledger, personalKeysVersion } from '@lic/core';
+import type { Ledger } from '@lic/core';
 import type { HostedAdmins } from '@lic/core/internal';
+import { personalKeysVersion } from '@lic/core/internal';
 import { errorMessage, type Logger } from '@lic/interfaces';
-import { SerialQueue } from '@lic/overload';
+import { SerialQueue } from '@lic/runtime/internal/async';
 import type { HostControls } from '@lic/server-app';
 import * as z from 'zod';
 import type { CustomerStorage, StoredCustomer } from '../storage/hosting-storage.ts';

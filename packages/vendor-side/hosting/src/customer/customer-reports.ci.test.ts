@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
-import { adminKeyOf } from '@lic/core';
-import { dayMs, silentLogger as logger } from '@lic/interfaces';
+import { adminKeyOf } from '@lic/core/internal';
+import { silentLogger as logger } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import type { AdminRequest } from '@lic/protocol';
 import { expect, it } from 'vitest';
 import { latch, testReports } from '../reports/reports.test.fixture.ts';

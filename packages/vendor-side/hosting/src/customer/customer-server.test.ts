@@ -1,6 +1,6 @@
 import type { LicenseFeature } from '@lic/core';
 import { silentLogger } from '@lic/interfaces';
-import { adminRequestSchema } from '@lic/protocol';
+import { adminRequestSchema } from '@lic/protocol/internal';
 import { sleep } from '@lic/runtime/internal/async';
 import { describe, expect, it, vi } from 'vitest';
 import { delayedStorage } from '../storage/testing/delayed-storage.ts';

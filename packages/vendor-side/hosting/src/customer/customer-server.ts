@@ -1,8 +1,9 @@
-import { type Denial, type DenialCodeEntry, denialCodes, wordedDenial } from '@lic/core';
+import type { Denial, DenialCodeEntry } from '@lic/core';
 import type { HostedFigures } from '@lic/core/internal';
+import { denialCodes, wordedDenial } from '@lic/core/internal';
 import { type Connection, LicError, type Timer } from '@lic/interfaces';
-import { SerialQueue } from '@lic/overload';
 import type { ApiAccess, ApiBackend } from '@lic/protocol/api';
+import { SerialQueue } from '@lic/runtime/internal/async';
 import type { HostControls, Server, ServerHost } from '@lic/server-app';
 import { isKeyValid } from '@lic/server-app/internal';
 import type { CustomerReports } from '../reports/hosted-reports.ts';

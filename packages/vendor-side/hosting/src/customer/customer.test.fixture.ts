@@ -1,6 +1,8 @@
-import { adminKeyOf, ed25519Scheme, type LicenseFeature, signLicense } from '@lic/core';
+import { ed25519Scheme, type LicenseFeature, signLicense } from '@lic/core';
+import { adminKeyOf } from '@lic/core/internal';
 import { type CloseKind, type Connection, type Frame, type Runtime, silentLogger } from '@lic/interfaces';
-import { type AdminRequest, decodeServerMessage, type ServerMessage } from '@lic/protocol';
+import type { AdminRequest } from '@lic/protocol';
+import { decodeServerMessage, type ServerMessage } from '@lic/protocol/internal';
 import { createVirtualWorld, type VirtualRuntime, type VirtualWorld } from '@lic/testkit';
 import { AnswerDelay } from '@lic/testkit/internal';
 import { onTestFinished } from 'vitest';

@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { describe, expect, it } from 'vitest';
 import { type SeatRequest, TestCustomer } from './customer.test.fixture.ts';
 import { dailyUsageLimits } from './daily-usage.ts';

@@ -1,5 +1,7 @@
-import { type Ledger, type LedgerResult, readUsageFileName } from '@lic/core';
-import { dayMs, errorMessage, type Logger, type Runtime } from '@lic/interfaces';
+import type { Ledger, LedgerResult } from '@lic/core';
+import { readUsageFileName } from '@lic/core/internal';
+import { errorMessage, type Logger, type Runtime } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { TokenBucket } from '@lic/overload';
 import { type ClientMessage, type Notice, notice } from '@lic/protocol';
 import type { ServerHost } from '@lic/server-app';

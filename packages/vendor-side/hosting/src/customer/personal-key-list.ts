@@ -1,5 +1,5 @@
 import type { Ledger } from '@lic/core';
-import { SerialQueue } from '@lic/overload';
+import { SerialQueue } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 import type { CustomerStorage, StoredCustomer } from '../storage/hosting-storage.ts';
 import { parseDocument, writeDocument } from './json-document.ts';

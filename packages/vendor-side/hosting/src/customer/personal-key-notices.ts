@@ -1,5 +1,5 @@
 import type { PersonalKeyView } from '@lic/core';
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { type Notice, notice } from '@lic/protocol';
 
 /** How long before an expiry, and after a restore, the administrator is told. */

@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { expect, it } from 'vitest';
 import { hourMs, TestCustomer } from './customer.test.fixture.ts';
 

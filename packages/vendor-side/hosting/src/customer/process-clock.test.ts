@@ -1,4 +1,5 @@
-import { dayMs, silentLogger } from '@lic/interfaces';
+import { silentLogger } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { createVirtualWorld } from '@lic/testkit';
 import { AnswerDelay } from '@lic/testkit/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';

@@ -1,5 +1,6 @@
-import { dayMs, errorMessage, type Logger, type Runtime, type Timer } from '@lic/interfaces';
-import { SerialQueue } from '@lic/overload';
+import { errorMessage, type Logger, type Runtime, type Timer } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
+import { SerialQueue } from '@lic/runtime/internal/async';
 import { acceptClock, type ClockDecision, clockAtStart, decideClock } from '@lic/server-app/internal';
 import * as z from 'zod';
 import type { HostingStorage } from '../storage/hosting-storage.ts';

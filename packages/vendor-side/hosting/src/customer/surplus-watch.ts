@@ -1,8 +1,10 @@
 import type { Ledger } from '@lic/core';
 import type { SurplusView } from '@lic/core/internal';
-import { dayMs, type Logger, type Runtime } from '@lic/interfaces';
-import { SerialQueue } from '@lic/overload';
-import { type Notice, notice, protocolLimits } from '@lic/protocol';
+import type { Logger, Runtime } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
+import { type Notice, notice } from '@lic/protocol';
+import { protocolLimits } from '@lic/protocol/internal';
+import { SerialQueue } from '@lic/runtime/internal/async';
 import type { HostControls } from '@lic/server-app';
 import * as z from 'zod';
 import type { CustomerStorage } from '../storage/hosting-storage.ts';

@@ -1,4 +1,4 @@
-import { createLedger } from '@lic/core';
+import { createLedger } from '@lic/core/internal';
 import { type CustomerLog, endOf } from '../storage/customer-log.ts';
 import type { CustomerStorage } from '../storage/hosting-storage.ts';
 import { replayLog } from '../storage/replay-log.ts';

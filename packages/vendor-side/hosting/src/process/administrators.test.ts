@@ -1,5 +1,5 @@
-import { adminKeyOf, signLicense } from '@lic/core';
-import { type HostingPullAnswer, type HostingPullBody, hostedIdentityOf } from '@lic/core/internal';
+import { signLicense } from '@lic/core';
+import { adminKeyOf, type HostingPullAnswer, type HostingPullBody, hostedIdentityOf } from '@lic/core/internal';
 import { errorCode, LicError, silentLogger } from '@lic/interfaces';
 import type { ApiBackend } from '@lic/protocol/api';
 import { expect, it } from 'vitest';

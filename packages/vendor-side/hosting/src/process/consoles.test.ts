@@ -1,5 +1,5 @@
-import { adminKeyOf, signLicense } from '@lic/core';
-import { administrationAgent, type HostingPullAnswer, hostedIdentityOf } from '@lic/core/internal';
+import { signLicense } from '@lic/core';
+import { administrationAgent, adminKeyOf, type HostingPullAnswer, hostedIdentityOf } from '@lic/core/internal';
 import { errorCode, silentLogger } from '@lic/interfaces';
 import { limits } from '@lic/overload';
 import type { ApiAccess, ApiBackend } from '@lic/protocol/api';

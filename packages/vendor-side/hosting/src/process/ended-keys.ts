@@ -1,17 +1,15 @@
 import { type Denial, ed25519Scheme } from '@lic/core';
 import type { Frame, Runtime } from '@lic/interfaces';
 import { TokenBucket } from '@lic/overload';
+import { type ClientMessage, decodeClientMessage, type WelcomeMessage } from '@lic/protocol';
 import {
-  type ClientMessage,
-  decodeClientMessage,
   decodeServerMessage,
   encodeServerMessage,
   type HelloMessage,
   negotiate,
   type ServerMessage,
-  type WelcomeMessage,
   welcomeText,
-} from '@lic/protocol';
+} from '@lic/protocol/internal';
 import type { CustomerServer } from '../customer/customer-server-contract.ts';
 import type { HeldConnection } from './held-connection.ts';
 import { hostingLimits } from './hosting-limits.ts';

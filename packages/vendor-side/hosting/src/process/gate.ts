@@ -8,7 +8,8 @@ import {
   labelOfTlsName,
 } from '@lic/core/internal';
 import type { Connection, Runtime, Timer } from '@lic/interfaces';
-import { decodeClientMessage, type HelloMessage } from '@lic/protocol';
+import { decodeClientMessage } from '@lic/protocol';
+import type { HelloMessage } from '@lic/protocol/internal';
 import type { ConnectionPurpose } from '../customer/client-room.ts';
 import { HeldConnection } from './held-connection.ts';
 import { hostingLimits } from './hosting-limits.ts';

@@ -1,5 +1,4 @@
-import { adminKeyOf } from '@lic/core';
-import { type HostingPullAnswer, type HostingPullBody, hostedIdentityOf } from '@lic/core/internal';
+import { adminKeyOf, type HostingPullAnswer, type HostingPullBody, hostedIdentityOf } from '@lic/core/internal';
 import { type Connection, silentLogger as logger } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
 import { TestClient, TestCustomer, vendor } from '../customer/customer.test.fixture.ts';

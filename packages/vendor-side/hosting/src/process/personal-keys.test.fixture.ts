@@ -6,7 +6,8 @@ import {
   personalPublicKeyOf,
 } from '@lic/core/internal';
 import { silentLogger } from '@lic/interfaces';
-import type { ControlRequest, ServerMessage } from '@lic/protocol';
+import type { ControlRequest } from '@lic/protocol';
+import type { ServerMessage } from '@lic/protocol/internal';
 import { TestClient, TestCustomer, vendor } from '../customer/customer.test.fixture.ts';
 import { startCustomerServer } from '../customer/customer-server.ts';
 import type { StoredCustomer } from '../storage/hosting-storage.ts';

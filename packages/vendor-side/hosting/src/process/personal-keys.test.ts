@@ -1,6 +1,5 @@
-import { adminKeyOf } from '@lic/core';
-import { personalAccessIdOf } from '@lic/core/internal';
-import { dayMs } from '@lic/interfaces';
+import { adminKeyOf, personalAccessIdOf } from '@lic/core/internal';
+import { dayMs } from '@lic/interfaces/internal';
 import { describe, expect, it, vi } from 'vitest';
 import { holdMs, minuteMs } from '../customer/customer.test.fixture.ts';
 import { customerLimits } from '../customer/customer-rules.ts';

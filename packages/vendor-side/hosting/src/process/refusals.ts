@@ -1,5 +1,6 @@
 import { type Connection, LicError } from '@lic/interfaces';
-import { type ErrorCode, encodeServerMessage, errorCodes } from '@lic/protocol';
+import type { ErrorCode } from '@lic/protocol';
+import { encodeServerMessage, errorCodes } from '@lic/protocol/internal';
 
 const refusals = {
   // Every cause gets these words, so that a stranger can't tell whether a customer exists.

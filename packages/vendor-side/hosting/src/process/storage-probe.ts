@@ -1,4 +1,5 @@
-import { type Logger, type Runtime, systemErrorKind } from '@lic/interfaces';
+import type { Logger, Runtime } from '@lic/interfaces';
+import { systemErrorKind } from '@lic/interfaces/internal';
 import type { HostingStorage } from '../storage/hosting-storage.ts';
 import { hostingLimits } from './hosting-limits.ts';
 

@@ -1,6 +1,7 @@
-import { adminKeyOf, type LicenseFeature } from '@lic/core';
-import { type HostingPullAnswer, type HostingPullBody, hostedIdentityOf } from '@lic/core/internal';
-import { dayMs, silentLogger } from '@lic/interfaces';
+import type { LicenseFeature } from '@lic/core';
+import { adminKeyOf, type HostingPullAnswer, type HostingPullBody, hostedIdentityOf } from '@lic/core/internal';
+import { silentLogger } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import type { ApiBackend } from '@lic/protocol/api';
 import { describe, expect, it } from 'vitest';
 import { hourMs, TestCustomer, vendor } from '../customer/customer.test.fixture.ts';

@@ -1,5 +1,6 @@
 import { checkUsage } from '@lic/core';
-import { dayMs, silentLogger } from '@lic/interfaces';
+import { silentLogger } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { describe, expect, it } from 'vitest';
 import * as z from 'zod';
 import { TestCustomer, vendor } from '../customer/customer.test.fixture.ts';

@@ -1,5 +1,5 @@
 import { errorMessage, type Logger, type Runtime, type Timer } from '@lic/interfaces';
-import { SerialQueue } from '@lic/overload';
+import { SerialQueue } from '@lic/runtime/internal/async';
 import { oldUsageFiles } from '@lic/server-app/internal';
 import type { DeleteOldUsage } from '../customer/customer-server-contract.ts';
 import type { HostingStorage } from '../storage/hosting-storage.ts';

@@ -1,8 +1,8 @@
 import { appendFile, lstat, mkdtemp, readdir, rm, stat, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readUsageFileName } from '@lic/core';
+import { readUsageFileName } from '@lic/core/internal';
 import { errorCode, LicError, type OpenFile } from '@lic/interfaces';
-import { SerialQueue } from '@lic/overload';
+import { SerialQueue } from '@lic/runtime/internal/async';
 import type { CustomerStorage } from '../storage/hosting-storage.ts';
 
 /** A line ends with the hash of all lines up to it, so two files that agree in these last bytes agree before them too. */

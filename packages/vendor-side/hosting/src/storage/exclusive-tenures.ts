@@ -1,4 +1,4 @@
-import { readUsageFileName } from '@lic/core';
+import { readUsageFileName } from '@lic/core/internal';
 import { exclusiveTenure } from './exclusive-tenure.ts';
 import type { CustomerStorage, ExclusiveStorage, Tenure, UsageFileChoice } from './hosting-storage.ts';
 import { usageFileBytes, usageNames } from './usage-files.ts';

@@ -1,4 +1,5 @@
-import { createLedger, type Ledger } from '@lic/core';
+import type { Ledger } from '@lic/core';
+import { createLedger } from '@lic/core/internal';
 import { chunksOf, type LogContents } from './customer-log.ts';
 
 /** The ledger that a log leads to. */

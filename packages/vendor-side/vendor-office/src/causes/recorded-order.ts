@@ -1,4 +1,4 @@
-import { plain, plural } from '@lic/interfaces';
+import { plain, plural } from '@lic/interfaces/internal';
 import type { Reader } from './words.ts';
 
 /** What a recorded order has changed. */

@@ -1,4 +1,4 @@
-import { licenseFilesMax, licenseLimits } from '@lic/core';
+import { licenseFilesMax, licenseLimits } from '@lic/core/internal';
 import { field } from './fields.ts';
 import { quantitiesText, type Reader, type Wordings } from './words.ts';
 

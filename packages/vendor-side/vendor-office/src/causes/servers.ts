@@ -1,5 +1,5 @@
 import type { LicenseServer } from '@lic/core';
-import { plain } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 import { untilText, type Wordings } from './words.ts';
 
 type Addressed = Pick<LicenseServer, 'name' | 'address'>;

@@ -1,4 +1,4 @@
-import { plain } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 import { field } from './fields.ts';
 import type { Wordings } from './words.ts';
 

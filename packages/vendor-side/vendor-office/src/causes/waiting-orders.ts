@@ -1,4 +1,4 @@
-import { plain } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 import { type Quantities, quantitiesText, type Reader, untilText, type Wordings } from './words.ts';
 
 type Named = {

@@ -1,7 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { adminKeyOf } from '@lic/core';
-import { hostedIdentityOf, pullTokenOf } from '@lic/core/internal';
+import { adminKeyOf, hostedIdentityOf, pullTokenOf } from '@lic/core/internal';
 import { expect, it, vi } from 'vitest';
 import { dateOf, dayAt } from '../input/calendar.ts';
 import { Secret } from '../lifecycle/secret.ts';

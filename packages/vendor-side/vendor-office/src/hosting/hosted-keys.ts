@@ -1,5 +1,6 @@
 import { accessSecretOf, labelOfAccessId, publicKeyOfAccessId } from '@lic/core/internal';
-import { dayMs, LicError } from '@lic/interfaces';
+import { LicError } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import * as z from 'zod';
 import { dayOf } from '../input/calendar.ts';
 import { accessIdOf, addressFor, type HostedSale, hostingIn, renewUrlIn, wasHosted } from '../sales/hosted-sale.ts';

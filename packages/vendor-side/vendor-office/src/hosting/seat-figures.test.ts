@@ -1,5 +1,6 @@
 import type { HostedFigures } from '@lic/core/internal';
-import { dayMs, silentLogger } from '@lic/interfaces';
+import { silentLogger } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { expect, it, vi } from 'vitest';
 import { dateOf, dayAt } from '../input/calendar.ts';
 import { SampleOffice } from '../testing/sample-office.ts';

@@ -1,7 +1,8 @@
 // What hosting processes report about the use of a customer's seats. It names no user.
 import { isDeepStrictEqual } from 'node:util';
 import { cancellationMark, type HostedFigures, hostedFiguresSchema } from '@lic/core/internal';
-import { errorMessage, type Logger, plural } from '@lic/interfaces';
+import { errorMessage, type Logger } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import * as z from 'zod';
 import { dayAt, dayOf } from '../input/calendar.ts';
 import { folders, parseJsonDocument, readJson } from '../store/documents.ts';

@@ -1,15 +1,14 @@
+import { canonicalize, parseTerms, sha256Hex } from '@lic/core';
 import {
-  canonicalize,
+  labelOfTlsName,
   licenseFeatureSchema,
   licenseLimits,
   licenseServerSchema,
-  parseTerms,
-  sha256Hex,
   termsSchema,
-} from '@lic/core';
-import { labelOfTlsName } from '@lic/core/internal';
-import { parseYaml, yamlProblem } from '@lic/core/yaml';
-import { type DecodedText, errorMessage, LicError, unicodeText } from '@lic/interfaces';
+} from '@lic/core/internal';
+import { parseYaml, yamlProblem } from '@lic/core/internal/yaml';
+import { errorMessage, LicError } from '@lic/interfaces';
+import { type DecodedText, unicodeText } from '@lic/interfaces/internal';
 import * as z from 'zod';
 import { checkInput } from './check-input.ts';
 

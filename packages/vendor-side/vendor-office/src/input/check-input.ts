@@ -1,4 +1,4 @@
-import { inWords, schemaProblems } from '@lic/core';
+import { inWords, schemaProblems } from '@lic/core/internal';
 import type { ErrorCode } from '@lic/interfaces';
 import * as z from 'zod';
 import { refusal } from '../causes/cause.ts';

@@ -1,4 +1,5 @@
-import { canonicalize, licenseFeatureSchema, licenseLimits, sha256Hex, termsSchema } from '@lic/core';
+import { canonicalize, sha256Hex } from '@lic/core';
+import { licenseFeatureSchema, licenseLimits, termsSchema } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import * as z from 'zod';
 import { customerIdSchema, periodEventSchema } from '../journal/entries.ts';

@@ -1,5 +1,7 @@
-import { licenseFilesMax, licenseLimits, licenseSchema, licenseServerSchema, parseJson } from '@lic/core';
-import { errorMessage, LicError, plain } from '@lic/interfaces';
+import { parseJson } from '@lic/core';
+import { licenseFilesMax, licenseLimits, licenseSchema, licenseServerSchema } from '@lic/core/internal';
+import { errorMessage, LicError } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 import * as z from 'zod';
 import { checkInput } from './check-input.ts';
 

@@ -6,12 +6,11 @@ import {
   type License,
   type LicenseServer,
   type LicenseSigner,
-  licenseFileText,
   parseLicense,
   sha256Hex,
-  signLicenseWith,
   splitLicenses,
 } from '@lic/core';
+import { licenseFileText, signLicenseWith } from '@lic/core/internal';
 import { type LicenseEntry, nameOf } from '../journal/entries.ts';
 import { keyOf } from '../journal/forks.ts';
 import { folders } from '../store/documents.ts';

@@ -1,4 +1,5 @@
-import { type LicenseFeature, parseVersion } from '@lic/core';
+import type { LicenseFeature } from '@lic/core';
+import { parseVersion } from '@lic/core/internal';
 import { type Cause, refusal } from '../causes/cause.ts';
 import { type Day, dateOf, dayOf } from '../input/calendar.ts';
 import type { ProductFeature } from '../input/catalog.ts';

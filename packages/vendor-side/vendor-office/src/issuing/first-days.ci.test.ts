@@ -1,4 +1,5 @@
-import { featureGraceEndMs, featureStartMs, type LicenseFeature } from '@lic/core';
+import { featureStartMs, type LicenseFeature } from '@lic/core';
+import { featureGraceEndMs } from '@lic/core/internal';
 import { describe, expect, it } from 'vitest';
 import type { Order } from '../input/order.ts';
 import { compare, licensesIn, products, SampleOffice } from '../testing/sample-office.ts';

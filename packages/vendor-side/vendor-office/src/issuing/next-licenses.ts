@@ -1,4 +1,5 @@
-import { canonicalize, type License, type LicenseFeature, licenseFilesMax, parseTerms, type Terms } from '@lic/core';
+import { canonicalize, type License, type LicenseFeature, parseTerms, type Terms } from '@lic/core';
+import { licenseFilesMax } from '@lic/core/internal';
 import { refusal } from '../causes/cause.ts';
 import { type Day, dayOf } from '../input/calendar.ts';
 import { type LicenseEntry, nameOf } from '../journal/entries.ts';

@@ -1,4 +1,5 @@
-import { endpointOf, type LicenseServer } from '@lic/core';
+import type { LicenseServer } from '@lic/core';
+import { endpointOf } from '@lic/core/internal';
 import { refusal } from '../causes/cause.ts';
 import type { Catalog } from '../input/catalog.ts';
 import type { LicenseRequest, RequestedServer } from '../input/request.ts';

@@ -2,13 +2,12 @@ import {
   type License,
   type LicenseFeature,
   type LicenseServer,
-  refusalByReleases,
   type SeatTimeline,
   seatTimelines,
   type TimelineLoss,
   timelineLosses,
-  unpackFeatures,
 } from '@lic/core';
+import { refusalByReleases, unpackFeatures } from '@lic/core/internal';
 import { type Cause, inWords, refusal } from '../causes/cause.ts';
 import { type Day, dateOf, dayOf } from '../input/calendar.ts';
 import type { Catalog } from '../input/catalog.ts';

@@ -1,16 +1,11 @@
+import { joinLicenses, type License, type LicenseSigner, licenseHash, parseLicense, verifyLicense } from '@lic/core';
 import {
   checkSetSize,
   combineLicenses,
-  joinLicenses,
-  type License,
-  type LicenseSigner,
   licenseFileText,
-  licenseHash,
-  parseLicense,
   schemeForPrivateKey,
   signLicenseWith,
-  verifyLicense,
-} from '@lic/core';
+} from '@lic/core/internal';
 import { dateOf } from '../input/calendar.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import { lastDayIn } from './features.ts';

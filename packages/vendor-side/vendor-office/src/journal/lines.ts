@@ -1,4 +1,4 @@
-import { inWords } from '@lic/core';
+import { inWords } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import * as z from 'zod';
 import { type JournalEntry, journalEntrySchema } from './entries.ts';

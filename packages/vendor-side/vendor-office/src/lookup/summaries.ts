@@ -1,6 +1,5 @@
 import type { LicError } from '@lic/interfaces';
-import { SerialQueue } from '@lic/overload';
-import { sleep } from '@lic/runtime/internal/async';
+import { SerialQueue, sleep } from '@lic/runtime/internal/async';
 import { type Day, dayOf } from '../input/calendar.ts';
 import type { Journal } from '../journal/journal.ts';
 import { Restores } from '../lifecycle/restores.ts';

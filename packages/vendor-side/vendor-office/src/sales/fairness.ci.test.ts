@@ -1,4 +1,4 @@
-import { SerialQueue } from '@lic/overload';
+import { SerialQueue } from '@lic/runtime/internal/async';
 import { expect, it, vi } from 'vitest';
 import { httpOffice, workingSigner } from '../testing/http-office.ts';
 

@@ -1,5 +1,5 @@
 // The secret of a hosted customer's first administrator. Every user knows the license key, so this is a second secret.
-import { adminKeyOf } from '@lic/core';
+import { adminKeyOf } from '@lic/core/internal';
 import type { Catalog } from '../input/catalog.ts';
 import type { AdministratorEntry } from '../journal/entries.ts';
 import { keyOf } from '../journal/forks.ts';

@@ -1,4 +1,5 @@
-import { keyIdOf, type LicenseSigner, licenseFileText, parseTerms, signLicenseWith } from '@lic/core';
+import { keyIdOf, type LicenseSigner, parseTerms } from '@lic/core';
+import { licenseFileText, signLicenseWith } from '@lic/core/internal';
 import { dateOf, dayOf } from '../input/calendar.ts';
 import { lastDayIn } from '../issuing/features.ts';
 import { forever, type Machine } from '../journal/machines.ts';

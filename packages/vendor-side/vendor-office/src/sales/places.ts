@@ -1,5 +1,7 @@
-import { isSameHost, reducedHostId, sha256Hex } from '@lic/core';
-import { LicError, plain } from '@lic/interfaces';
+import { sha256Hex } from '@lic/core';
+import { isSameHost, reducedHostId } from '@lic/core/internal';
+import { LicError } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 import { type Day, dateOf, dayAt, dayOf } from '../input/calendar.ts';
 import { type Catalog, earlyMovesOf } from '../input/catalog.ts';
 import { orderInvalid } from '../input/order.ts';

@@ -1,6 +1,7 @@
-import { isSameHost, sha256Hex } from '@lic/core';
+import { sha256Hex } from '@lic/core';
+import { isSameHost } from '@lic/core/internal';
 import { errorMessage, type Logger } from '@lic/interfaces';
-import { SerialQueue } from '@lic/overload';
+import { SerialQueue } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 import { type Machine, machinesOf } from '../journal/machines.ts';
 import { folders, readJson, writeJson } from '../store/documents.ts';

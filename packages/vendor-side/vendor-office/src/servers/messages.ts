@@ -1,4 +1,5 @@
-import { canonicalize, ed25519Scheme, endpointOf, licenseLimits, licenseServerSchema } from '@lic/core';
+import { canonicalize, ed25519Scheme } from '@lic/core';
+import { endpointOf, licenseLimits, licenseServerSchema } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import * as z from 'zod';
 import { hostIdSchema } from '../input/request.ts';

@@ -1,14 +1,6 @@
 import { stat } from 'node:fs/promises';
-import {
-  addLicenses,
-  ed25519Scheme,
-  encodeBase64url,
-  formatStatement,
-  type License,
-  licenseHash,
-  statementSignedBytes,
-  verifyLicenses,
-} from '@lic/core';
+import { addLicenses, ed25519Scheme, type License, licenseHash, verifyLicenses } from '@lic/core';
+import { encodeBase64url, formatStatement, statementSignedBytes } from '@lic/core/internal';
 import { expect, it } from 'vitest';
 import { dateOf, dayOf } from '../input/calendar.ts';
 import { Sales } from '../sales/sales.ts';

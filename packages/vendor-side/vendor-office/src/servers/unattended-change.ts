@@ -1,4 +1,5 @@
-import { canonicalize, compareVersions, featureGraceEndMs, type License, unpackFeatures } from '@lic/core';
+import { canonicalize, compareVersions, type License } from '@lic/core';
+import { featureGraceEndMs, unpackFeatures } from '@lic/core/internal';
 import { worseTerms } from '../issuing/pools/best-terms.ts';
 
 /**

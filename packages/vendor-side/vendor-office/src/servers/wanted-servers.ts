@@ -1,5 +1,7 @@
 // The machines' requests together describe the servers that a customer wants. All functions are pure.
-import { endpointOf, type LicenseServer } from '@lic/core';
+
+import type { LicenseServer } from '@lic/core';
+import { endpointOf } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import * as z from 'zod';
 import { type Day, dayOf } from '../input/calendar.ts';

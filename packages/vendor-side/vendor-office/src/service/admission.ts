@@ -1,4 +1,5 @@
-import { LicError, tooManyRequests } from '@lic/interfaces';
+import { LicError } from '@lic/interfaces';
+import { tooManyRequests } from '@lic/interfaces/internal';
 import { type Clock, ConcurrencyLimiter, LowPriorityScheduler, limits, type Rate, TokenBucket } from '@lic/overload';
 import { networkOf } from '@lic/overload/internal';
 

@@ -1,4 +1,5 @@
-import { decodeText, errorCode, type HttpExchange, LicError } from '@lic/interfaces';
+import { errorCode, type HttpExchange, LicError } from '@lic/interfaces';
+import { decodeText } from '@lic/interfaces/internal';
 import type * as z from 'zod';
 import { checkInput } from '../input/check-input.ts';
 import { serviceLimits } from './admission.ts';

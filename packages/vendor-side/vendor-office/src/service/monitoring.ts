@@ -1,5 +1,6 @@
 import { type HttpExchange, LicError, type Runtime } from '@lic/interfaces';
-import { certificateExpiry, type Family, single, writeFamilies } from '@lic/metrics';
+import { type Family, single, writeFamilies } from '@lic/metrics';
+import { certificateExpiry } from '@lic/metrics/internal';
 import { inSlices } from '@lic/overload';
 import { isLoopback } from '@lic/runtime/internal/addresses';
 import * as z from 'zod';

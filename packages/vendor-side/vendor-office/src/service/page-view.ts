@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { plain, pluralForm } from '@lic/interfaces';
+import { plain, pluralForm } from '@lic/interfaces/internal';
 import { html, raw } from 'hono/html';
 import type { Catalog } from '../input/catalog.ts';
 import type { ReleasePlan } from '../sales/release-plan.ts';

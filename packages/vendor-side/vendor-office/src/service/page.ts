@@ -1,4 +1,5 @@
-import { decodeText, type HttpExchange, LicError } from '@lic/interfaces';
+import { type HttpExchange, LicError } from '@lic/interfaces';
+import { decodeText } from '@lic/interfaces/internal';
 import type { Office } from '../office/office.ts';
 import type { Activations } from '../sales/activations.ts';
 import { activateRequestSchema } from '../sales/messages.ts';

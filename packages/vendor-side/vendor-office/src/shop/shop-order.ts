@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { licenseLimits } from '@lic/core';
+import { licenseLimits } from '@lic/core/internal';
 import * as z from 'zod';
 import { emailSchema } from '../customers/emails.ts';
 import { adminAccessFields } from '../hosting/messages.ts';

@@ -1,5 +1,6 @@
-import { firstDayText, type TimelineLoss } from '@lic/core';
-import { pluralForm } from '@lic/interfaces';
+import type { TimelineLoss } from '@lic/core';
+import { firstDayText } from '@lic/core/internal';
+import { pluralForm } from '@lic/interfaces/internal';
 import { type Cause, inWords } from '../causes/cause.ts';
 
 /**

@@ -1,4 +1,5 @@
-import { parseBySchema, sha256Hex } from '@lic/core';
+import { sha256Hex } from '@lic/core';
+import { parseBySchema } from '@lic/core/internal';
 import { errorMessage } from '@lic/interfaces';
 import type * as z from 'zod';
 import { damageOf, type OnDamaged, skipDamaged } from '../store/faults.ts';

@@ -1,4 +1,4 @@
-import { visible } from '@lic/interfaces';
+import { visible } from '@lic/interfaces/internal';
 import { html, raw } from 'hono/html';
 import { form } from './parts.ts';
 import { policy, style } from './style.ts';

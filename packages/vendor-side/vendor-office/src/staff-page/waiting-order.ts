@@ -1,4 +1,4 @@
-import { plural } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import { html } from 'hono/html';
 import { inWords } from '../causes/cause.ts';
 import { quantitiesText } from '../causes/words.ts';

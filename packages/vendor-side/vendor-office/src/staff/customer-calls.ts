@@ -1,4 +1,4 @@
-import { statementLimits } from '@lic/core';
+import { statementLimits } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import * as z from 'zod';
 import { refusal } from '../causes/cause.ts';

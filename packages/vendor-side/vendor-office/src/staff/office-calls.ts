@@ -1,6 +1,7 @@
 import { sha256Hex } from '@lic/core';
 import { formatHostingSecret } from '@lic/core/internal';
-import { decodeText, LicError } from '@lic/interfaces';
+import { LicError } from '@lic/interfaces';
+import { decodeText } from '@lic/interfaces/internal';
 import * as z from 'zod';
 import { dateOf, dayOf } from '../input/calendar.ts';
 import { type Catalog, parseCatalog } from '../input/catalog.ts';

@@ -1,4 +1,5 @@
-import { licenseLimits, sha256Hex } from '@lic/core';
+import { sha256Hex } from '@lic/core';
+import { licenseLimits } from '@lic/core/internal';
 import * as z from 'zod';
 import { emailSchema } from '../customers/emails.ts';
 import { listServerRequests, Moves } from '../hosting/moving/moves.ts';

@@ -1,5 +1,6 @@
 import { sha256Hex } from '@lic/core';
-import { LicError, plain } from '@lic/interfaces';
+import { LicError } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 import * as z from 'zod';
 import { emailSchema } from '../customers/emails.ts';
 import { customerIdSchema } from '../journal/entries.ts';

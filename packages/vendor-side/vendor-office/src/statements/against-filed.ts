@@ -1,4 +1,5 @@
-import { monthSpan, type Statement } from '@lic/core';
+import type { Statement } from '@lic/core';
+import { monthSpan } from '@lic/core/internal';
 import { type Finding, minuteText } from './finding.ts';
 
 const monthAt = (ms: number): string => new Date(ms).toISOString().slice(0, 7);

@@ -1,16 +1,6 @@
-import {
-  incompleteReasons,
-  type License,
-  licenseHash,
-  licenseSetHash,
-  monthSpan,
-  poolKey,
-  type SeatTimeline,
-  type Statement,
-  seatTimelines,
-  stepCount,
-} from '@lic/core';
-import { dayMs, plain } from '@lic/interfaces';
+import { type License, licenseHash, type SeatTimeline, type Statement, seatTimelines } from '@lic/core';
+import { incompleteReasons, licenseSetHash, monthSpan, poolKey, stepCount } from '@lic/core/internal';
+import { dayMs, plain } from '@lic/interfaces/internal';
 import type { RevokedList } from '../customers/revocations.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import { type Finding, minuteText } from './finding.ts';

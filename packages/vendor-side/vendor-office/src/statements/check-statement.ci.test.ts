@@ -1,15 +1,6 @@
 import { readFile } from 'node:fs/promises';
-import {
-  ed25519Scheme,
-  encodeBase64url,
-  formatStatement,
-  licenseHash,
-  monthSpan,
-  parseLicense,
-  type Statement,
-  statementLimits,
-  statementSignedBytes,
-} from '@lic/core';
+import { ed25519Scheme, licenseHash, parseLicense, type Statement } from '@lic/core';
+import { encodeBase64url, formatStatement, monthSpan, statementLimits, statementSignedBytes } from '@lic/core/internal';
 import { runtime } from '@lic/runtime';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import fc from 'fast-check';

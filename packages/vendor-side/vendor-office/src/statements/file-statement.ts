@@ -1,4 +1,5 @@
-import { formatStatement, type License, monthSpan, type Statement, sha256Hex } from '@lic/core';
+import { type License, type Statement, sha256Hex } from '@lic/core';
+import { formatStatement, monthSpan } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { revokedList } from '../customers/revocations.ts';
 import { dayOf } from '../input/calendar.ts';

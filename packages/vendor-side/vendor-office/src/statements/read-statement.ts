@@ -1,14 +1,13 @@
+import { ed25519Scheme, parseJson, type Statement } from '@lic/core';
 import {
   decodeBase64url,
-  ed25519Scheme,
   licenseLimits,
-  parseJson,
-  type Statement,
   statementLimits,
   statementSchema,
   statementSignedBytes,
-} from '@lic/core';
-import { errorMessage, LicError, plain } from '@lic/interfaces';
+} from '@lic/core/internal';
+import { errorMessage, LicError } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 import { checkInput } from '../input/check-input.ts';
 
 const schema = statementSchema();

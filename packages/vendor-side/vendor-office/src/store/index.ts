@@ -8,11 +8,7 @@ export { type Journal, journalOf } from '../journal/journal.ts';
 export { lineOf, parseLine, termsOf } from '../journal/lines.ts';
 export { catalogName, isDocumentName } from './documents.ts';
 export type { StoreProblem } from './faults.ts';
-export {
-  KeyedMutex,
-  /** @deprecated Use `KeyedMutex`. */
-  KeyedMutex as Turns,
-} from './keyed-mutex.ts';
+export { KeyedMutex } from './keyed-mutex.ts';
 export {
   type JournalScope,
   lockAbandonedMs,

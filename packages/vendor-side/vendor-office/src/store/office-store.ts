@@ -1,4 +1,5 @@
-import { LicError, plain, type Runtime } from '@lic/interfaces';
+import { LicError, type Runtime } from '@lic/interfaces';
+import { plain } from '@lic/interfaces/internal';
 import type { JournalEntry } from '../journal/entries.ts';
 import type { Journal } from '../journal/journal.ts';
 

@@ -1,4 +1,5 @@
-import { adminKeyOf, ed25519Scheme } from '@lic/core';
+import { ed25519Scheme } from '@lic/core';
+import { adminKeyOf } from '@lic/core/internal';
 
 /** The identity key of a server with this number. */
 export const serverKeyPair = (number: number) => ed25519Scheme.generate(new Uint8Array(32).fill(number));

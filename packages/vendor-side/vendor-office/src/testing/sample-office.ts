@@ -2,7 +2,6 @@ import { appendFile, cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import {
   addLicenses,
-  combineLicenses,
   describeTimeline,
   ed25519Scheme,
   type License,
@@ -10,10 +9,11 @@ import {
   seatTimelines,
   splitLicenses,
 } from '@lic/core';
+import { combineLicenses } from '@lic/core/internal';
 import type { Runtime } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
-import { seededRandom } from '@lic/testkit';
+import { seededRandom } from '@lic/testkit/internal';
 import { expect } from 'vitest';
 import { customerJournal, editionsJournal } from '../directory/layout.ts';
 import type { Order } from '../input/order.ts';

@@ -1,6 +1,7 @@
 import { rm } from 'node:fs/promises';
-import { issueKeys, type KeyTerms, keysCsv, type NewKey, prepareKeys } from '@lic/http-api/users';
-import { LicError, pluralForm } from '@lic/interfaces';
+import { issueKeys, type KeyTerms, keysCsv, type NewKey, prepareKeys } from '@lic/http-api/internal/users';
+import { LicError } from '@lic/interfaces';
+import { pluralForm } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
 import { replaceFile } from '../../../files/replace-file.ts';
 import { writeNew } from '../../../keys/key-files.ts';

@@ -1,4 +1,4 @@
-import { type VerbResult, verbResults } from '@lic/protocol/api';
+import { type VerbResult, verbResults } from '@lic/protocol/internal/api';
 import { plain, print, printTable, style } from '../../../output/print.ts';
 import { momentText } from '../../../output/readable.ts';
 import { type AdminOptions, administering, printAnswer } from '../admin.ts';

@@ -1,6 +1,6 @@
-import { type AskUsers, findLeavers, removeUsers } from '@lic/http-api/users';
+import { type AskUsers, findLeavers, removeUsers } from '@lic/http-api/internal/users';
 import { LicError } from '@lic/interfaces';
-import type { VerbResult } from '@lic/protocol/api';
+import type { VerbResult } from '@lic/protocol/internal/api';
 import { plain, print, printTable } from '../../../output/print.ts';
 import { momentText } from '../../../output/readable.ts';
 import { usageError } from '../../../system/usage-error.ts';

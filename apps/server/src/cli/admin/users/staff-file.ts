@@ -1,6 +1,6 @@
 import type { RowChoice } from '@lic/http-api/internal';
-import { readStaffList } from '@lic/http-api/users';
-import { plural } from '@lic/interfaces';
+import { readStaffList } from '@lic/http-api/internal/users';
+import { plural } from '@lic/interfaces/internal';
 import { fileKinds } from '../../../files/file-kinds.ts';
 import { readBytes, subjectOf } from '../../../files/read-file.ts';
 import { plain, printError } from '../../../output/print.ts';

@@ -1,6 +1,7 @@
-import type { AskUsers } from '@lic/http-api/users';
-import { isLicError, LicError, plural } from '@lic/interfaces';
-import type { VerbResult } from '@lic/protocol/api';
+import type { AskUsers } from '@lic/http-api/internal/users';
+import { isLicError, LicError } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
+import type { VerbResult } from '@lic/protocol/internal/api';
 import { plain, printError } from '../../../output/print.ts';
 import type { Ask } from '../admin.ts';
 

@@ -1,6 +1,6 @@
 import { ProxyFallbackDialer } from '@lic/client/internal';
 import { errorCode, errorMessage } from '@lic/interfaces';
-import { verbResults } from '@lic/protocol/api';
+import { verbResults } from '@lic/protocol/internal/api';
 import { httpProxy } from '@lic/transport-tcp';
 import { askAdmin, connect } from '../../../remote/requests.ts';
 import { type Access, type KnownServer, transportsWith } from '../../../remote/server-list.ts';

@@ -1,4 +1,4 @@
-import { adminKeyOf, ledgerVersions } from '@lic/core';
+import { adminKeyOf, ledgerVersions } from '@lic/core/internal';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { callOffBody, moveBody } from '@lic/vendor/internal';

@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { endpointOf, type LicenseServer } from '@lic/core';
-import { pluralForm } from '@lic/interfaces';
+import type { LicenseServer } from '@lic/core';
+import { endpointOf } from '@lic/core/internal';
+import { pluralForm } from '@lic/interfaces/internal';
 import { isLoopback } from '@lic/runtime/internal/addresses';
 import { hostIn, portIn } from '../../../config/address.ts';
 import { adminTokenPath } from '../../../config/admin-token.ts';

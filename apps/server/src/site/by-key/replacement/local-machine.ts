@@ -1,5 +1,6 @@
 import { dirname, join } from 'node:path';
-import { endpointOf, verifyLicenses } from '@lic/core';
+import { verifyLicenses } from '@lic/core';
+import { endpointOf } from '@lic/core/internal';
 import { errorMessage, LicError } from '@lic/interfaces';
 import type { ServerAnswer } from '@lic/vendor';
 import { configuredServers } from '../../../config/configured-servers.ts';

@@ -1,4 +1,4 @@
-import { endpointOf } from '@lic/core';
+import { endpointOf } from '@lic/core/internal';
 import { hostIn } from '../../../config/address.ts';
 import type { Acceptance, Member, Situation } from './facts.ts';
 import { install, stopEmptyServer } from './install-steps.ts';

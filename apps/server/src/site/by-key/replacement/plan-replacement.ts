@@ -1,4 +1,4 @@
-import { endpointOf } from '@lic/core';
+import { endpointOf } from '@lic/core/internal';
 import type { Acceptance, InstalledServer, MachineFacts, Sighting, Situation, Survey } from './facts.ts';
 import { install } from './install-steps.ts';
 import { canContinue, generationOf, keysOf, listsOf, pendingKeys } from './lineage.ts';

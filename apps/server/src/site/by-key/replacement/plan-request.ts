@@ -1,4 +1,5 @@
-import { checkServerIdentity, endpointOf, type License, type ServerIdentity } from '@lic/core';
+import { checkServerIdentity, type License, type ServerIdentity } from '@lic/core';
+import { endpointOf } from '@lic/core/internal';
 import { isLicError } from '@lic/interfaces';
 import type { ServerAnswer } from '@lic/vendor';
 import type { OwnRank } from '../own-rank.ts';

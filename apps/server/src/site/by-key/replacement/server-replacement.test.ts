@@ -1,6 +1,5 @@
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
-import { seededRandom } from '@lic/testkit';
-import { AnswerDelay } from '@lic/testkit/internal';
+import { AnswerDelay, seededRandom } from '@lic/testkit/internal';
 import type { ServerAnswer } from '@lic/vendor';
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { adviceText } from './advice-text.ts';

@@ -1,5 +1,6 @@
 // Generates what happens to an activated laptop, its network and its vendor.
-import { type SeededRandom, seededRandom } from '@lic/testkit';
+import type { SeededRandom } from '@lic/testkit';
+import { seededRandom } from '@lic/testkit/internal';
 import { type Login, login } from '../../machine/login.ts';
 import type { Bus } from '../laptop.ts';
 import { encodedProxy, hosts, proxyAdvice, proxyUrl, type Route, type RouteState } from '../network.ts';

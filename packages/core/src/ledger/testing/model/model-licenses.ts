@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import type { PolicyDocument, PolicyRule } from '../../../policy/document.ts';
 import { licenseText, startMs, type TestFeature } from '../ledger-fixture.ts';
 

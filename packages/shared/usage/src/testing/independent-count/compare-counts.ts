@@ -1,9 +1,10 @@
 import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import type { Usage } from '@lic/protocol/api';
-import { type SeededRandom, seededRandom } from '@lic/testkit';
+import type { SeededRandom } from '@lic/testkit';
+import { seededRandom } from '@lic/testkit/internal';
 import { directoryReader } from '../../node.ts';
 import type { ClientLog } from './client-log.ts';
 import { expectedSummary, type Question } from './expected-summary.ts';

@@ -1,5 +1,5 @@
 import type { LicenseFeature } from '@lic/core';
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 
 /** A pool, or a feature that the suite or the tokens in `pool` serve. */
 export interface Row {

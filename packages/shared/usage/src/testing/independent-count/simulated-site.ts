@@ -1,14 +1,6 @@
-import {
-  type AddedLine,
-  createLedger,
-  encodeCommand,
-  type LedgerCommand,
-  type LedgerEvent,
-  type LedgerReply,
-  ledgerVersions,
-} from '@lic/core';
-import { parsePolicy } from '@lic/core/policy-text';
-import { dayMs, minuteMs } from '@lic/interfaces';
+import type { AddedLine, LedgerCommand, LedgerEvent, LedgerReply } from '@lic/core';
+import { createLedger, encodeCommand, ledgerVersions, parsePolicy } from '@lic/core/internal';
+import { dayMs, minuteMs } from '@lic/interfaces/internal';
 import type { SeededRandom } from '@lic/testkit';
 import { ClientLog, type Wanted } from './client-log.ts';
 import { type Habits, licenseText, randomLicenses, randomPolicy, startMs, users } from './random-terms.ts';

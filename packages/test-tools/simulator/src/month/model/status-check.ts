@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import type { StatusReport } from '@lic/protocol';
 import type { Findings } from './findings.ts';
 import { type Knowledge, promised } from './knowledge.ts';

@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import type { SeededRandom } from '@lic/testkit';
 import { whyFull } from '../model/knowledge.ts';
 import type { TeamKey } from '../model/team-key.ts';

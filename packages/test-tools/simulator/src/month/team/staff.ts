@@ -1,7 +1,7 @@
 import { formatPersonalKey, personalPublicKeyOf, personalSecretBytes, personalSecretOf } from '@lic/core/internal';
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import type { AdminRequest } from '@lic/protocol';
-import { verbResults } from '@lic/protocol/api';
+import { verbResults } from '@lic/protocol/internal/api';
 import type { SeededRandom } from '@lic/testkit';
 import { isLockedOut } from '../model/key-check.ts';
 import { promised } from '../model/knowledge.ts';

@@ -1,11 +1,12 @@
 import { Readable } from 'node:stream';
 import { connectTo, type ServerConnection } from '@lic/client';
-import { encodeConfiguration } from '@lic/consensus';
+import { encodeConfiguration } from '@lic/consensus/internal';
 import { simulatedLogStore } from '@lic/consensus/internal/testing';
-import { adminKeyOf, createLedger, type Ledger, ledgerVersions, verifyLicenses } from '@lic/core';
+import { type Ledger, verifyLicenses } from '@lic/core';
+import { adminKeyOf, createLedger, ledgerVersions } from '@lic/core/internal';
 import { isLicError } from '@lic/interfaces';
-import { backupHeadSchema, verbResults } from '@lic/protocol/api';
-import { restoreDataFolder } from '@lic/server-app';
+import { backupHeadSchema, verbResults } from '@lic/protocol/internal/api';
+import { restoreDataFolder } from '@lic/server-app/internal';
 import type { VirtualRuntime } from '@lic/testkit';
 import { callOffBody, type MoveAnswer, moveBody, moveCalls } from '@lic/vendor/internal';
 import { type NamedServer, vendor as vendorKey } from '../../cluster/cluster-license.ts';

@@ -1,5 +1,5 @@
 import type { AdminRequest } from '@lic/protocol';
-import { type VerbResult, verbResults } from '@lic/protocol/api';
+import { type VerbResult, verbResults } from '@lic/protocol/internal/api';
 import { Violation } from '../../checks/violation.ts';
 import type { ClusterServer } from '../../cluster/cluster-server.ts';
 import type { Answer, ScriptedLink } from '../../cluster/scripted-link.ts';

@@ -1,4 +1,4 @@
-import { readUsageFileName } from '@lic/core';
+import { readUsageFileName } from '@lic/core/internal';
 import { usageFilesOf } from '../../checks/usage-checks.ts';
 import { Violation } from '../../checks/violation.ts';
 import type { Cluster } from '../../cluster/cluster.ts';

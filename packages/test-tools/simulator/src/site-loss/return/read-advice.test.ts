@@ -1,4 +1,5 @@
-import { type NextStep, type Notice, notice, noticeAt } from '@lic/protocol';
+import { type Notice, notice } from '@lic/protocol';
+import { type NextStep, noticeAt } from '@lic/protocol/internal';
 import { expect, it } from 'vitest';
 import { firstOfEach, readWording, stepText } from './read-advice.ts';
 

@@ -1,4 +1,5 @@
-import { type NextStep, type Notice, noticesOf, type StatusReport } from '@lic/protocol';
+import type { Notice, StatusReport } from '@lic/protocol';
+import { type NextStep, noticesOf } from '@lic/protocol/internal';
 
 /** What the administrator needs of a step. */
 export type Advised = Pick<NextStep, 'action' | 'server' | 'other' | 'keeps' | 'waitMs'>;

@@ -1,5 +1,5 @@
 import type { Grant } from '@lic/client';
-import { minuteMs } from '@lic/interfaces';
+import { minuteMs } from '@lic/interfaces/internal';
 import type { SeededRandom } from '@lic/testkit';
 import type { ClusterServer } from '../../cluster/cluster-server.ts';
 import type { Instance } from '../instance.ts';

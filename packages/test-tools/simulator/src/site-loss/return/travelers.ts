@@ -1,6 +1,7 @@
 import type { BorrowStore, Client } from '@lic/client';
 import type { GrantView } from '@lic/core';
-import { errorMessage, hourMs } from '@lic/interfaces';
+import { errorMessage } from '@lic/interfaces';
+import { hourMs } from '@lic/interfaces/internal';
 import { Violation } from '../../checks/violation.ts';
 import { borrowStore } from '../../cluster/borrow-store.ts';
 import { returnFeatures } from '../licenses.ts';

@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
-import { type FileSystem, LicError, type LogEntry, type OpenFile, systemErrorKind } from '@lic/interfaces';
+import { type FileSystem, LicError, type LogEntry, type OpenFile } from '@lic/interfaces';
+import { systemErrorKind } from '@lic/interfaces/internal';
 import { closeQuietly, sealOffset, writeFully } from '@lic/replication/internal';
 import { replaceAtomically } from '@lic/runtime/internal/files';
 import {

@@ -1,4 +1,5 @@
-import { dayMs, errorMessage, LicError, type Logger, type Runtime, type Timer } from '@lic/interfaces';
+import { errorMessage, LicError, type Logger, type Runtime, type Timer } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import type { SharingProblem } from '../hosting-storage.ts';
 import { ClockCheck } from './clock-check.ts';
 import { sharedLimits } from './shared-limits.ts';

@@ -1,4 +1,4 @@
-import { encodeBase64url, ledgerVersions } from '@lic/core';
+import { encodeBase64url, ledgerVersions } from '@lic/core/internal';
 import { errorMessage, LicError, type Logger, type Runtime } from '@lic/interfaces';
 import type {
   DocumentChange,

@@ -1,5 +1,5 @@
 import { type FileSystem, LicError, type OpenFile, type OpenMode } from '@lic/interfaces';
-import { SerialQueue } from '@lic/overload';
+import { SerialQueue } from '@lic/runtime/internal/async';
 import type { SharedStore } from './shared-store.ts';
 import type { TenureWriter } from './tenure-writer.ts';
 

@@ -1,5 +1,5 @@
 import { isLicError, LicError } from '@lic/interfaces';
-import { SerialQueue } from '@lic/overload';
+import { SerialQueue } from '@lic/runtime/internal/async';
 import type { TenureHolder } from '../hosting-storage.ts';
 import type { CustomerChange, CustomerMark, Operation, StoreEpoch } from './shared-store.ts';
 

@@ -1,5 +1,5 @@
-import { endpointOf, keyIdOf, type LicenseSigner } from '@lic/core';
-import { accessSecretOf, hostedIdentityOf } from '@lic/core/internal';
+import { keyIdOf, type LicenseSigner } from '@lic/core';
+import { accessSecretOf, endpointOf, hostedIdentityOf } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { planIssue } from '../../issuing/plan-issue.ts';
 import type { MoveEntry } from '../../journal/entries.ts';

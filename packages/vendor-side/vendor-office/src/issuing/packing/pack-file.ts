@@ -1,4 +1,5 @@
-import { compareVersions, type License, type LicenseFeature, licenseFilesMax, licenseLimits } from '@lic/core';
+import { compareVersions, type License, type LicenseFeature } from '@lic/core';
+import { licenseFilesMax, licenseLimits } from '@lic/core/internal';
 import type { Day } from '../../input/calendar.ts';
 import { lastDayIn, withMembers } from '../features.ts';
 import {

@@ -1,4 +1,5 @@
-import { compareVersions, type License, type LicenseFeature, licenseLimits } from '@lic/core';
+import { compareVersions, type License, type LicenseFeature } from '@lic/core';
+import { licenseLimits } from '@lic/core/internal';
 import type { Day } from '../../input/calendar.ts';
 import { firstDayOf, graceEndOf, withMembers } from '../features.ts';
 import { type Period, subtractPeriods } from '../periods.ts';

@@ -1,4 +1,4 @@
-import { poolKey } from '@lic/core';
+import { poolKey } from '@lic/core/internal';
 import { dateOf, dayOf } from '../../input/calendar.ts';
 import type { ProductFeature } from '../../input/catalog.ts';
 import type { Holding, Stock } from '../../journal/entries.ts';

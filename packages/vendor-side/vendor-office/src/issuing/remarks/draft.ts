@@ -1,4 +1,5 @@
-import { type License, licensesInForce, type SeatTimeline, type TimelineLoss } from '@lic/core';
+import type { License, SeatTimeline, TimelineLoss } from '@lic/core';
+import { licensesInForce } from '@lic/core/internal';
 import type { Catalog } from '../../input/catalog.ts';
 import type { Order } from '../../input/order.ts';
 import type { LicenseEntry } from '../../journal/entries.ts';

@@ -1,4 +1,4 @@
-import { featureGraceEndMs } from '@lic/core';
+import { featureGraceEndMs } from '@lic/core/internal';
 import type { Cause } from '../../causes/cause.ts';
 import { type Draft, reportedLicenses } from './draft.ts';
 

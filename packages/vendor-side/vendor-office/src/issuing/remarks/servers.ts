@@ -1,4 +1,4 @@
-import { endpointOf } from '@lic/core';
+import { endpointOf } from '@lic/core/internal';
 import type { Cause } from '../../causes/cause.ts';
 import { dayOf } from '../../input/calendar.ts';
 import { customersWithServerKey } from '../../journal/journal.ts';

@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { dayOf } from '../../input/calendar.ts';
 import type { LicenseEntry, PeriodEvent } from '../../journal/entries.ts';
 

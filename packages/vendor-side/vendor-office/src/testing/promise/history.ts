@@ -1,7 +1,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
-import { featureGraceEndMs, parseLicense } from '@lic/core';
+import { parseLicense } from '@lic/core';
+import { featureGraceEndMs } from '@lic/core/internal';
 import { errorCode } from '@lic/interfaces';
-import { seededRandom } from '@lic/testkit';
+import { seededRandom } from '@lic/testkit/internal';
 import fc from 'fast-check';
 import { expect } from 'vitest';
 import { dateOf, dayAt, dayOf } from '../../input/calendar.ts';

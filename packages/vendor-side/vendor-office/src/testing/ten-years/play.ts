@@ -1,6 +1,8 @@
-import { dayMs, errorMessage } from '@lic/interfaces';
-import { type SeededRandom, seededRandom } from '@lic/testkit';
+import { errorMessage } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
+import type { SeededRandom } from '@lic/testkit';
 import type { AnswerDelay } from '@lic/testkit/internal';
+import { seededRandom } from '@lic/testkit/internal';
 import type { ClerkOutcome } from './clerk.ts';
 import { Customer } from './customer.ts';
 import { productNames } from './model/catalog.ts';

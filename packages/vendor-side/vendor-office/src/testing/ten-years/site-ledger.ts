@@ -1,16 +1,7 @@
 import assert from 'node:assert/strict';
-import {
-  addLicenses,
-  createLedger,
-  encodeCommand,
-  type GrantView,
-  type LedgerCommand,
-  type LedgerReply,
-  type License,
-  ledgerVersions,
-  licenseFilesMax,
-} from '@lic/core';
-import { dayMs } from '@lic/interfaces';
+import { addLicenses, type GrantView, type LedgerCommand, type LedgerReply, type License } from '@lic/core';
+import { createLedger, encodeCommand, ledgerVersions, licenseFilesMax } from '@lic/core/internal';
+import { dayMs } from '@lic/interfaces/internal';
 import type { SentFile } from './checks/sent-file.ts';
 
 type Unstamped<Command = LedgerCommand> = Command extends LedgerCommand ? Omit<Command, 'at'> : never;

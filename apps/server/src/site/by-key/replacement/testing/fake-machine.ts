@@ -1,4 +1,4 @@
-import { endpointOf } from '@lic/core';
+import { endpointOf } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import type { SeededRandom } from '@lic/testkit';
 import type { AnswerDelay } from '@lic/testkit/internal';

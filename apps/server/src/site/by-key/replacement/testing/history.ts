@@ -1,9 +1,11 @@
 // One seeded history of a site whose machines die, move and are copied, while `lic setup` runs on the new ones.
 // Meanwhile its subscription is renewed or pauses, and at the end the customer may come back with a new key.
-import { endpointOf } from '@lic/core';
-import { dayMs, errorMessage, isLicError } from '@lic/interfaces';
+import { endpointOf } from '@lic/core/internal';
+import { errorMessage, isLicError } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
-import { type SeededRandom, seededRandom } from '@lic/testkit';
+import type { SeededRandom } from '@lic/testkit';
+import { seededRandom } from '@lic/testkit/internal';
 import { changedList } from '../../returning-list.ts';
 import { canLoad } from '../lineage.ts';
 import { planReplacement } from '../plan-replacement.ts';

@@ -1,6 +1,7 @@
 // A model of a customer's servers. Its ledgers have only members, and follow the guarantees M1 Forming, M4 Members
 // and M5 Recovery.
-import { addLicenses, ed25519Scheme, type License, licenseEndMs, parseLicense, splitLicenses } from '@lic/core';
+import { addLicenses, ed25519Scheme, type License, parseLicense, splitLicenses } from '@lic/core';
+import { licenseEndMs } from '@lic/core/internal';
 import type { Sighting, StoredInstance } from '../facts.ts';
 import { keysOf } from '../lineage.ts';
 

@@ -1,5 +1,5 @@
 import { ed25519Scheme } from '@lic/core';
-import { dayMs } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
 import type { SeededRandom } from '@lic/testkit';
 import type { AnswerDelay } from '@lic/testkit/internal';

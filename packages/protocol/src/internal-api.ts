@@ -1,0 +1,41 @@
+// Code that only lic's own packages use. It may change in any version.
+
+export { actionText, describeActions, refusedVerb } from './api/action-text.ts';
+export { adviceDetails, adviceSentence } from './api/advice-texts.ts';
+export { describeForming } from './api/forming.ts';
+export { describePool, reportedTimeline, stepsOfPool } from './api/pool-timeline.ts';
+export { type Costs, type Sizing, tablePageSchema } from './api/renewal.ts';
+export { describeReservations } from './api/reservations.ts';
+export { describeRollback } from './api/rollback.ts';
+export {
+  callerSchema,
+  type DenialPage,
+  type GrantPage,
+  type GroupPage,
+  grantPageSchema,
+  type LicenseFiles,
+  queuePageSchema,
+  type UserPage,
+} from './api/rows.ts';
+export { type SeatAnswer, type SeatRequest, type SeatVerb, seatVerbs } from './api/seats.ts';
+export {
+  type SiteMember,
+  type SiteTriad,
+  siteSchema,
+  summarizeFailure,
+  summarizeTriad,
+  type TriadSummary,
+} from './api/site.ts';
+export { endingText, fullText, triadHealths } from './api/site-texts.ts';
+export { type UserEvent, usageSchema } from './api/usage.ts';
+export {
+  type BackupHead,
+  backupHeadSchema,
+  type ReloadPreview,
+  reloadPreviewSchema,
+  resultSchemaOf,
+  type TimelineChange,
+  timelineChangeSchema,
+  type VerbResult,
+  verbResults,
+} from './api/verb-results.ts';
