@@ -77,7 +77,7 @@ const directory = await TemporaryDirectory.make();
 /** CI leaves out the clients that it would have to compile. */
 const isPlayed = (id: string): boolean => isLong || id === 'javascript' || id === 'python';
 const current = chosenClients(directory.path).filter(({ id }) => isPlayed(id));
-const clients = releasedClients(current, '1.0.0');
+const clients = releasedClients(current);
 let results: readonly Result[] = [];
 
 beforeAll(async () => {

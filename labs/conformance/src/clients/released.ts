@@ -2,22 +2,16 @@ import { mkdir, readdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { whyNotBuilt } from '@lic/support/build-release';
 import { builtOnce } from '@lic/support/built-once';
-import { releases } from '@lic/support/releases';
+import { previousRelease } from '@lic/support/releases';
 import { inRepository } from '@lic/support/repository';
 import { sh } from '@lic/support/shell';
 import { build } from 'esbuild';
 import type { ClientUnderTest, DriverCommand } from './client-under-test.ts';
 import { readRegistration } from './registration.ts';
 
-/** All clients have local licenses since 0.4.0, activation since 0.5.0, and hosted seats since 0.7.0. */
-export const clientReleases = ['0.4.0', '0.5.0', '0.7.0', '1.0.0'] as const;
-
-/** These clients as they were in a release, with the drivers of that release. Each is built once from the git history. */
-export function releasedClients(
-  current: readonly ClientUnderTest[],
-  version: (typeof clientReleases)[number],
-): readonly ClientUnderTest[] {
-  const { commit } = releases.find((release) => release.version === version)!;
+/** These clients as they were in the previous release, with its drivers. Each is built once from the git history. */
+export function releasedClients(current: readonly ClientUnderTest[]): readonly ClientUnderTest[] {
+  const { commit, version } = previousRelease;
   return current.map(({ id, name, missing }) => ({
     id: `${id}@${version}`,
     name: `${name} ${version}`,
@@ -41,7 +35,6 @@ async function buildIn(tree: string, id: string, commit: string): Promise<void> 
 /** The release's own packages get this repository's copies of their dependencies. */
 async function bundleDriver(tree: string): Promise<void> {
   const outfile = join(tree, 'driver.mjs');
-  // From 0.8.0 on, some packages are in groups.
   const paths = await readdir(join(tree, 'packages'), { recursive: true });
   const packages = paths.filter((path) => basename(path) === 'package.json').map((path) => dirname(path));
   await mkdir(join(tree, 'node_modules/@lic'), { recursive: true });

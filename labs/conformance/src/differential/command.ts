@@ -1,9 +1,10 @@
 import { parseArgs } from 'node:util';
 import { LicError } from '@lic/interfaces';
+import { previousRelease } from '@lic/support/releases';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { javascriptClient } from '../clients/javascript.ts';
 import { registeredClients } from '../clients/registration.ts';
-import { clientReleases, releasedClients } from '../clients/released.ts';
+import { releasedClients } from '../clients/released.ts';
 import { fixedCases } from './fixed-cases.ts';
 import { type CaseId, caseNames } from './job.ts';
 import { missingForSearch, search } from './search.ts';
@@ -16,7 +17,7 @@ const seedMax = 2 ** 32;
 /** The help of {@link differential}. */
 export const differentialUsage = `Usage: npm run conformance -- differential [CLIENT…] [OPTIONS]
 
-  CLIENT       javascript, c, java or python (default: all four); c@0.4.0 is the released client, and c+java share a machine
+  CLIENT       javascript, c, java or python (default: all four); c@${previousRelease.version} is the released client, and c+java share a machine
   --seed N     the first seed (default: fresh seeds of all kinds)
   --cases N    how many seeds (default: ${casesDefault}, or 1 with --seed)
   --activation take only fresh histories of activation, whose seeds begin at ${firstActivationSeed}
@@ -41,7 +42,7 @@ export async function differential(args: readonly string[], print: (text: string
   const ids = chooseCases(values);
   await using directory = await TemporaryDirectory.make();
   const current = [javascriptClient(directory.path, []), ...registeredClients()];
-  const known = [...current, ...clientReleases.flatMap((version) => releasedClients(current, version))];
+  const known = [...current, ...releasedClients(current)];
   const choose = (name: string) =>
     known.find(({ id }) => id === name) ?? refuse(`"${name}" is not one of ${known.map(({ id }) => id).join(', ')}.`);
   const names = positionals.length === 0 ? current.map(({ id }) => id) : positionals;

@@ -18,8 +18,6 @@ export interface Case {
   readonly logins: readonly Login[];
   /** What was generated, for the report of a failure. */
   readonly input: unknown;
-  /** It sends `install`, or no user name, which the drivers of 0.4.0 don't know. */
-  readonly needsCurrentDriver?: boolean;
   /** Adds to the desk's verdict, and throws if a result is wrong whatever the other clients do. */
   play(desk: Desk): Promise<void>;
 }

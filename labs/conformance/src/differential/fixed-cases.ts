@@ -53,7 +53,7 @@ const oddFolders = [{ folder: 'OneDrive - Example, Inc' }, { folder: 'C# tools' 
 const foreign = { generalVariable: { server: 'foreign' } } as const;
 const shared = { mode: '777' } as const;
 
-/** These also hold if one of the two programs has the client of 0.4.0. */
+/** These also hold if one of the two programs has the client of the previous release. */
 export const sharedStoreCases: Cases = {
   'two programs share the count and the first use': history(
     trial,

@@ -82,7 +82,6 @@ export function userCase(vendor: string, login: Login): Case {
     vendor,
     logins: [login],
     input: "the user's name",
-    needsCurrentDriver: true,
     async play(desk) {
       const server = await desk.serve();
       await (await desk.open({ servers: [server.address], user: undefined, host: undefined })).checkout('cad');

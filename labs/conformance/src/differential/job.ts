@@ -12,7 +12,7 @@ export type CaseId = z.infer<typeof caseId>;
 /** The standard input of a worker. */
 export const jobSchema = z.object({
   imports: z.object({ node: z.string(), build: z.string(), repository: z.string() }),
-  commands: z.array(z.object({ argv: z.array(z.string()).readonly(), directory: z.string(), isReleased: z.boolean() })),
+  commands: z.array(z.object({ argv: z.array(z.string()).readonly(), directory: z.string() })),
   ids: z.array(caseId).readonly(),
   isVerbose: z.boolean(),
 });

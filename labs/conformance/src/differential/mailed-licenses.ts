@@ -82,7 +82,6 @@ export function mailCase(vendor: string, mail: Mail, login: Login): Case {
     vendor,
     logins: [login],
     input: mail,
-    needsCurrentDriver: encoding === undefined,
     async play(desk) {
       const path = `${workDirectory}/seat.lic`;
       const text = changes.reduce(change, await desk.sign('MAIL/ä 1', {}, { licensee }));

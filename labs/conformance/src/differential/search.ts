@@ -45,9 +45,7 @@ export async function search(options: SearchOptions): Promise<readonly Finding[]
   const { teams, ids, directory, isVerbose = false, onFinding } = options;
   const drivers = new Map<ClientUnderTest, DriverCommand>();
   await Promise.all([...new Set(teams.flat())].map(async (client) => drivers.set(client, await client.build())));
-  const built = teams.map((team) =>
-    team.map((client) => ({ ...drivers.get(client)!, isReleased: client.id.includes('@') })),
-  );
+  const built = teams.map((team) => team.map((client) => drivers.get(client)!));
   await buildWorker(directory);
   const imports = { node: process.execPath, build: directory, repository: inRepository('.') };
   const workers = built.map((commands) => play({ imports, commands, ids, isVerbose }));

@@ -1,5 +1,5 @@
 import { errorMessage } from '@lic/interfaces';
-import { whyNotBuilt } from '@lic/support/build-release';
+import { lic } from '@lic/support/lic-process';
 import type { ClientUnderTest } from '../clients/client-under-test.ts';
 import { HostedServer } from '../servers/hosted-server.ts';
 import type { NamedTerms, Servers } from '../servers/servers.ts';
@@ -28,6 +28,8 @@ export interface Result {
 export interface SuiteOptions {
   readonly clients: readonly ClientUnderTest[];
   readonly scenarios: readonly Scenario[];
+  /** The path of the `lic` that runs the servers of triads. Default: that of the working tree. */
+  readonly triadLic?: string;
   /** How many scenarios run at once, of those that bring their own servers. */
   readonly fakesAtOnce?: number;
   /** The limit of each wait. */
@@ -106,7 +108,6 @@ class Run {
     const onTriads = scenarios.filter((one) => one.triad !== undefined && one.triad !== 'hosted');
     const onHostedSeats = scenarios.filter((one) => one.triad === 'hosted');
     const playOn = (kind: TriadKind) => this.#playOnTriad(kind, onTriads);
-    const releases = [...new Set(onTriads.map(({ triad }) => triad))].filter((kind) => typeof kind === 'object');
     const playOnFakes = () =>
       inParallel(onFakes, fakesAtOnce, (scenario) =>
         this.#playAll(scenario, this.#entrants, (player) => scenario.play(player)),
@@ -114,7 +115,7 @@ class Run {
     await Promise.all([
       playOn('shared')
         .then(() => this.#playOnHostedSeats(onHostedSeats))
-        .then(() => Promise.all([playOnFakes(), inParallel(releases, 1, playOn)])),
+        .then(playOnFakes),
       playOn('exclusive'),
     ]);
   }
@@ -127,11 +128,8 @@ class Run {
 
   async #playOnTriad(kind: TriadKind, all: readonly TriadScenario[]): Promise<void> {
     const scenarios = all.filter(({ triad }) => triad === kind);
-    const clients = this.#entrants.map(({ client }) => client);
-    const missing = typeof kind === 'object' ? whyNotBuilt(kind.commit) : undefined;
-    if (missing !== undefined) return this.#conclude(clients, scenarios, 'skipped', missing);
     await this.#withServers(scenarios, async (terms) => {
-      await using triad = await Triad.start(kind, terms);
+      await using triad = await Triad.start(kind, terms, this.#options.triadLic ?? lic);
       await inParallel(scenarios, kind === 'shared' ? concurrency : 1, async (scenario) => {
         if (kind !== 'shared') await triad.restore();
         await this.#playOn(triad, scenario, scenarios.indexOf(scenario), this.#entrants);

@@ -34,7 +34,7 @@ interface OnServers<Kind extends TriadKind | 'hosted', Played extends Servers> e
 }
 
 /** A scenario against real servers. One that leaves the servers alone can also be played on hosted seats. */
-export type TriadScenario = OnServers<'shared', Servers> | OnServers<Exclude<TriadKind, 'shared'>, Triad>;
+export type TriadScenario = OnServers<'shared', Servers> | OnServers<'exclusive', Triad>;
 
 /** A scenario against a real office and a real hosting process. Its drivers have the key in `ACME_LICENSE_KEY`. */
 export type HostedScenario = OnServers<'hosted', HostedServer>;

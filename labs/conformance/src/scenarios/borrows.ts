@@ -11,7 +11,7 @@ import { borrowFile, compare, evaluation, features } from './terms.ts';
 const lent = { longestSeconds: 7 * 86_400, countMax: 2 };
 
 /** Borrows, uses the borrow without a client, and returns it. The site has the feature `lent`. */
-export async function borrowAndReturn(player: Player, { triad, feature }: Site<Servers>): Promise<void> {
+async function borrowAndReturn(player: Player, { triad, feature }: Site<Servers>): Promise<void> {
   const borrow = { file: await player.file('a.borrow'), feature: feature('lent') };
   const online = await player.open(triad);
   await online.borrow({ ...borrow, count: 2, forMs: dayMs });

@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { protocolLimits } from '@lic/protocol/internal';
-import { selectedReleases } from '@lic/support/releases';
 import { sleep } from '@lic/support/waiting';
 import { unreapedProcess } from '@lic/support/zombie';
 import { expectEqual, expectError, expectFailure, expectThat } from '../runner/expectations.ts';
@@ -15,18 +14,18 @@ import { features } from './terms.ts';
 const { processesMax, processIdMax } = protocolLimits;
 
 /** What a denial says if a seat of the same user and host has lost its connection. */
-export const earlierProgram = 'An earlier program run by this user';
+const earlierProgram = 'An earlier program run by this user';
 
 const probeEveryMs = 250;
 
 /** The longest lease that a restart frees. It outlasts a scenario on a busy machine. */
-export const longLease = { count: 1, leaseSeconds: 300 };
+const longLease = { count: 1, leaseSeconds: 300 };
 
 /**
  * Waits until the leader has noticed that the feature's holder has lost its connection. Only a denial shows that at once,
  * so this asks with a client of its own, and leaves the scenario's product its first try.
  */
-export async function untilHolderIsMissed(player: Player, target: Target, feature: string): Promise<void> {
+async function untilHolderIsMissed(player: Player, target: Target, feature: string): Promise<void> {
   const probe = await player.open(target);
   const endMs = performance.now() + player.trace.timeoutMs;
   while (!(await expectError(probe.checkout(feature), 'NO_SEATS')).message.includes(earlierProgram)) {
@@ -37,7 +36,7 @@ export async function untilHolderIsMissed(player: Player, target: Target, featur
 }
 
 /** Takes a seat in a process of its own, and kills that process. */
-export async function crashWithSeat(player: Player, target: Target, feature: string): Promise<void> {
+async function crashWithSeat(player: Player, target: Target, feature: string): Promise<void> {
   const driver = player.startDriver({});
   await player.checkout(target, feature, { driver });
   await player.kill(driver);
@@ -135,21 +134,5 @@ const questions: FakeScenario = {
   },
 };
 
-/** 0.7.0 is the last release whose servers ask about no process. */
-const onRelease = selectedReleases
-  .filter(({ version }) => version === '0.7.0')
-  .map(
-    (release): TriadScenario => ({
-      name: `crash: released servers of ${release.version} keep the seat of a killed product during its hold`,
-      triad: release,
-      features: { solve: longLease },
-      async play(player, { triad, feature }) {
-        await crashWithSeat(player, triad, feature('solve'));
-        await expectError(player.checkout(triad, feature('solve')), 'NO_SEATS');
-      },
-    }),
-  );
-
 /** What becomes of the seats of a product that is killed. Only on Linux can every client name its process. */
-export const crashScenarios: readonly Scenario[] =
-  process.platform === 'linux' ? [restart, survivor, questions, ...onRelease] : [];
+export const crashScenarios: readonly Scenario[] = process.platform === 'linux' ? [restart, survivor, questions] : [];

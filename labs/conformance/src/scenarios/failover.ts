@@ -7,10 +7,10 @@ import type { Triad } from '../servers/triad.ts';
 import { features } from './terms.ts';
 
 /** The terms of the features that {@link outlast} needs. A frozen server is noticed after a quarter of the lease. */
-export const outlastingTerms = { solve: { count: 1, leaseSeconds: 40 }, mesh: { count: 1, leaseSeconds: 40 } };
+const outlastingTerms = { solve: { count: 1, leaseSeconds: 40 }, mesh: { count: 1, leaseSeconds: 40 } };
 
 /** A seat, a place in the queue, and a client without calls all outlast a fault of the leader. */
-export async function outlast(player: Player, site: Site, fault: (triad: Triad) => Promise<void>): Promise<void> {
+async function outlast(player: Player, site: Site, fault: (triad: Triad) => Promise<void>): Promise<void> {
   const { triad, feature, together } = site;
   const product = await player.open(triad);
   const seat = await product.checkout(feature('solve'));

@@ -1,10 +1,7 @@
-import { selectedReleases } from '@lic/support/releases';
 import { expectError, expectFields } from '../runner/expectations.ts';
 import type { Player } from '../runner/player.ts';
 import type { Site, TriadScenario } from '../runner/scenario.ts';
 import { nextKey, rsaKey, strangersKey } from '../servers/vendor-keys.ts';
-import { borrowAndReturn, lentTerms } from './borrows.ts';
-import { outlast, outlastingTerms } from './failover.ts';
 
 /** A connected client and a new one both get the seats of an add-on. The site has one seat of `base`. */
 async function addOn(player: Player, { triad, feature, features, together }: Site): Promise<void> {
@@ -18,25 +15,7 @@ async function addOn(player: Player, { triad, feature, features, together }: Sit
   await seat.expectKept();
 }
 
-const onReleases = selectedReleases.map(
-  (release): TriadScenario => ({
-    name: `released servers of ${release.version}: checkout, consume, borrow, add-on and kill`,
-    triad: release,
-    features: { ...outlastingTerms, base: { count: 1 }, lent: lentTerms, render: { count: 5, metered: 'once' } },
-    async play(player, site) {
-      const { triad, feature } = site;
-      const product = await player.open(triad);
-      await product.checkoutAll([{ feature: feature('base'), count: 4, countMin: 1 }, { feature: feature('lent') }]);
-      expectFields('the units', await product.consume(feature('render'), { count: 2 }), { count: 2, left: 3 });
-      await product.close();
-      await borrowAndReturn(player, site);
-      await addOn(player, site);
-      await outlast(player, site, () => triad.killLeader());
-    },
-  }),
-);
-
-/** Licenses that change while products run, and servers of earlier releases. */
+/** Licenses that change while products run. */
 export const licenseScenarios: readonly TriadScenario[] = [
   {
     name: 'an add-on is loaded while a product runs',
@@ -94,5 +73,4 @@ export const licenseScenarios: readonly TriadScenario[] = [
       await expectError(product.checkout(feature('solve')), 'SERVER_NOT_TRUSTED');
     },
   },
-  ...onReleases,
 ];

@@ -3,9 +3,7 @@ import { join } from 'node:path';
 import { connectTo } from '@lic/client';
 import { joinLicenses, type LicenseFeature, parseLicense, signLicense } from '@lic/core';
 import { noticesOf } from '@lic/protocol/internal';
-import { builtRelease } from '@lic/support/build-release';
 import { slowProfile } from '@lic/support/patient-profile';
-import type { Release } from '@lic/support/releases';
 import { runLic } from '@lic/support/run-lic';
 import { adminTokenPath } from '@lic/support/triad-status';
 import { type ServersOptions, TriadUnderTest } from '@lic/support/triad-under-test';
@@ -16,10 +14,9 @@ import { nextKey, rsaKey, type SigningKey, strangersKey } from './vendor-keys.ts
 
 /**
  * `shared`: scenarios run at once and leave the servers alone. Clients learn no address from these servers, so a gate
- * can't be bypassed. `exclusive`: one scenario at a time, which may kill servers and load licenses. A release: the same
- * with its servers.
+ * can't be bypassed. `exclusive`: one scenario at a time, which may kill servers and load licenses.
  */
-export type TriadKind = 'shared' | 'exclusive' | Release;
+export type TriadKind = 'shared' | 'exclusive';
 
 /** Two data centers, by the names of their servers. */
 const sites = { first: ['primary', 'secondary-1'], second: 'secondary-2' } as const;
@@ -43,12 +40,16 @@ export class Triad extends Servers implements AsyncDisposable {
     this.license = readFileSync(join(servers.triadPath, 'license.json'), 'utf8');
   }
 
-  /** Starts the servers, and applies the features' rules as their policy. */
-  static async start(kind: TriadKind, terms: readonly NamedTerms[]): Promise<Triad> {
+  /** Starts the servers, and applies the features' rules as their policy. `lic` is the path of the servers' command. */
+  static async start(kind: TriadKind, terms: readonly NamedTerms[], lic: string): Promise<Triad> {
     const otherKeys = kind === 'exclusive' ? [nextKey, strangersKey, await rsaKey()].map((key) => key.publicKey) : [];
     const features = featuresOf(terms);
     const triad = new Triad(
-      await TriadUnderTest.startServers({ features, ...(await setUp(kind, otherKeys)) }),
+      await TriadUnderTest.startServers({
+        features,
+        commandOf: () => [process.execPath, lic],
+        ...setUp(kind, otherKeys),
+      }),
       otherKeys,
     );
     try {
@@ -168,15 +169,12 @@ export class Triad extends Servers implements AsyncDisposable {
   }
 }
 
-async function setUp(kind: TriadKind, otherKeys: readonly string[]): Promise<Partial<ServersOptions>> {
+function setUp(kind: TriadKind, otherKeys: readonly string[]): Partial<ServersOptions> {
   // Scenarios with their own servers freeze the leader, and wait for the election timeout.
   const settings = { failback: 'sticky', profile: 'lan' };
   // On a busy machine the margin keeps a seat with a short lease, and the profile keeps the leader. It also keeps
   // clients from repeating a request before a second has passed.
   if (kind === 'shared')
     return { scheme: 'wss', hiddenScheme: 'tls', settings: { ...settings, margin: '4s', profile: slowProfile } };
-  if (kind === 'exclusive')
-    return { scheme: 'tls', settings: { ...settings, vendorKey: ['../vendor/vendor.pub', ...otherKeys] } };
-  const { lic } = await builtRelease(kind.commit);
-  return { scheme: 'tls', settings, commandOf: () => [process.execPath, lic] };
+  return { scheme: 'tls', settings: { ...settings, vendorKey: ['../vendor/vendor.pub', ...otherKeys] } };
 }

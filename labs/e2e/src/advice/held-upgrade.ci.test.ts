@@ -1,37 +1,44 @@
+import { readFile, writeFile } from 'node:fs/promises';
+import { ledgerVersions, oldestReleaseFor } from '@lic/core/internal';
+import { compare, InProcessTriad } from '@lic/server/src/testing/in-process-triad.ts';
+import { startWithLedgerVersion } from '@lic/server/src/testing/other-release.ts';
 import { lic } from '@lic/server/src/testing/printed.ts';
-import { TriadUnderTest } from '@lic/support/triad-under-test';
+import { LicProcess } from '@lic/support/lic-process';
 import { until } from '@lic/support/waiting';
 import { expect, it } from 'vitest';
-import { describeLastWithEarlierLedger } from '../released/each-release.ts';
-import { today } from '../released/releases.ts';
-import { restartAs, setHold } from '../released/rolling-upgrade.ts';
-import { features } from '../released/seats.ts';
 import { follow, type Terminal } from './follow.ts';
 
-describeLastWithEarlierLedger((released) => {
-  it('an upgrade that one server holds is in sync, and a reread makes it final', { timeout: 120_000 }, async () => {
-    await using triad = await TriadUnderTest.start(features, ['failback=sticky'], 'tcp', {}, released().lic);
-    const terminal: Terminal = {
-      lic: (...args) => lic(...args, ...(args[0] === 'serve' ? [] : ['--dir', triad.triadPath])),
-      until,
-    };
-    const oldLeader = await triad.healthyLeader();
-    const [holder = 0, other = 0] = [1, 2, 3].filter((rank) => rank !== oldLeader);
-    await restartAs(triad, holder, today, { isHeld: true });
-    for (const rank of [other, oldLeader]) await restartAs(triad, rank, today);
+const earlierVersion = ledgerVersions.max - 1;
 
-    const { name = '', config = '' } = triad.servers[holder - 1] ?? {};
-    const held = await terminal.lic('status');
-    expect(held).toMatchObject({ code: 0, stdout: expect.stringMatching(/^In sync/) });
-    expect(held.stdout).toContain(`The upgrade is held by ${name}. The oldest release to roll back to is 0.9.0.`);
-    await follow(terminal, 'UPGRADE_HELD', {
-      'lic serve --reread -c CONFIG': {
-        before: () => setHold(triad, holder, false),
-        values: { CONFIG: config },
-        shows: /^The server reloaded its configuration\.\n$/,
-      },
+it('a held upgrade is no fault, and a reread makes it final', async () => {
+  await using site = await InProcessTriad.configured([compare], {}, { isSingle: true });
+  const terminal: Terminal = { lic: (...args) => (args[0] === 'serve' ? lic(...args) : site.lic(...args)), until };
+  const untilActive = (version: number) =>
+    until(`ledger version ${version}`, async () => {
+      const { open, ledgerVersion } = await site.status();
+      return open && ledgerVersion === version;
     });
-    await triad.until('the upgrade is final', ({ oldestRelease }) => oldestRelease === '1.0.0');
-    expect((await terminal.lic('status')).stdout).not.toContain('roll back');
+  const earlierRelease = await startWithLedgerVersion(await site.config(1), earlierVersion);
+  await earlierRelease[Symbol.asyncDispose]();
+
+  const config = site.at(1, 'config.yaml');
+  const withoutHold = await readFile(config, 'utf8');
+  await writeFile(config, `${withoutHold}holdUpgrade: true\n`);
+  await using _server = new LicProcess('serve', '-c', config);
+  await untilActive(earlierVersion);
+  const held = await terminal.lic('status');
+  expect(held.code).toBe(0);
+  expect(held.stdout).toContain(
+    `The upgrade is held by lic1. The oldest release to roll back to is ${oldestReleaseFor(earlierVersion)}.`,
+  );
+
+  await follow(terminal, 'UPGRADE_HELD', {
+    'lic serve --reread -c CONFIG': {
+      before: () => writeFile(config, withoutHold),
+      values: { CONFIG: config },
+      shows: /^The server reloaded its configuration\.\n$/,
+    },
   });
+  await untilActive(ledgerVersions.max);
+  expect((await terminal.lic('status')).stdout).not.toContain('roll back');
 });

@@ -5,11 +5,12 @@ import { freeBasePort } from '@lic/support/free-ports';
 import { HostingVendor } from '@lic/support/hosting-vendor';
 import { askHttp } from '@lic/support/http-client';
 import { lic, RunningProcess } from '@lic/support/lic-process';
+import { previousRelease } from '@lic/support/releases';
 import { runLic } from '@lic/support/run-lic';
 import { sleep, until } from '@lic/support/waiting';
 import { tls } from '@lic/transport-tcp';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { between, selectedReleases, versionOf } from '../released/releases.ts';
+import { versionOf } from '../released/releases.ts';
 
 const seats = 2;
 const features = [
@@ -59,13 +60,6 @@ async function run(args: readonly string[], environment = {}): Promise<string> {
   const { code, stdout, stderr } = await runLic(args, environment);
   expect(code, stdout + stderr).toBe(0);
   return stdout;
-}
-
-/** The last `lic` that knows no personal keys. */
-async function outdatedLic(): Promise<string> {
-  const [release] = between('0.7.0');
-  if (release === undefined) throw new Error('0.7.0 is not among the releases.');
-  return (await versionOf(release)).lic;
 }
 
 /** Activates the key in a new home, and returns the variables of its user. */
@@ -263,8 +257,6 @@ it('resumes a running seat on the new server, which ignores personal keys', { ti
   await activatedHome(vendor, key);
   const takeSeat = ['run', '--feature', 'merge', '--', process.execPath, '--version'];
   await run(takeSeat, home);
-  if (selectedReleases.some(({ version }) => version === '0.7.0'))
-    await customer.setUp(1, await outdatedLic()).line('Upgrade lic on all new servers');
 
   await using product = productIn(home, vendor);
   const grant = await product.checkout('compare');
@@ -334,8 +326,8 @@ it('moves to one server for a later admin, after a call-off without hosting', {
   expect(await run(callOff)).toContain('No move is pending');
   await vendor.startHosting();
 
-  // Seats without personal keys still move to a server of 0.7.0.
-  const server = customer.setUp(1, await outdatedLic());
+  // The customer's `lic` may be older than the vendor's.
+  const server = customer.setUp(1, (await versionOf(previousRelease)).lic);
   await server.line(withVendor);
   await customer.accept();
   await server.line(ready);

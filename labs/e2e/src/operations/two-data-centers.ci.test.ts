@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type Placement, TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';
 import { type ExpectStatic, it } from 'vitest';
-import { describeLastWithoutNextSteps } from '../released/each-release.ts';
+import { describePreviousRelease } from '../released/previous-release.ts';
 import { CompetingUsers } from './competing-users.ts';
 import { block, named } from './page.ts';
 import { ServerShell } from './server-shell.ts';
@@ -140,10 +140,10 @@ it.concurrent('site A is lost with seats that cedar does not know, and returns',
   loseSiteAndBringItBack(expect),
 );
 
-describeLastWithoutNextSteps((released) => {
+describePreviousRelease((released) => {
   it.concurrent.for(['ash', 'cedar'])(
     'site A is lost and returns, while %s runs that release',
-    { timeout },
+    { tags: 'long', timeout },
     (old, { expect }) =>
       loseSiteAndBringItBack(expect, {
         commandOf: (name) => (name === old ? [process.execPath, released().lic] : undefined),

@@ -1,10 +1,10 @@
 // What the package's units and scripts report on a real systemd. `one-key.long.test.ts` has the typing error.
 import { readFile } from 'node:fs/promises';
 import { whyNotBuilt } from '@lic/support/build-release';
+import { previousRelease } from '@lic/support/releases';
 import { expect, it } from 'vitest';
 import { buildMsMax, debOfCommit } from '../installed/artifacts.ts';
 import { whyNoDebian } from '../installed/debian-system.ts';
-import { between } from '../released/releases.ts';
 import { Vendor } from '../setup/vendor.ts';
 import { missingForMachines } from './machine.ts';
 import { laterPackage } from './packages.ts';
@@ -15,51 +15,47 @@ const timeout = buildMsMax;
 const errors = 'sudo journalctl --sync; sudo journalctl -t lic -p warning -o cat';
 const seat = 'lic run --feature compare --wait 200 -- echo granted';
 
-// The packages of all earlier releases have the same conffile, but no `lic setup`.
-it.for(between('0.5.0'))(
-  'upgrades $version after lic setup, and rolls back',
-  { timeout },
-  async ({ commit }, { skip }) => {
-    const reason = whyNotBuilt(commit) ?? missing;
-    skip(reason !== '', reason);
-    await using site = await Site.make();
-    await using acme = await Vendor.make('acme');
-    const server = await site.bootMachine('lic1');
-    await site.publish('acme', acme);
-    await server.put('old.deb', await readFile(await debOfCommit(commit)));
-    await server.sh(`sudo apt install -y ca-certificates ./old.deb
+it('upgrades the previous release after lic setup, and rolls back', { timeout }, async ({ skip }) => {
+  const { commit } = previousRelease;
+  const reason = whyNotBuilt(commit) ?? missing;
+  skip(reason !== '', reason);
+  await using site = await Site.make();
+  await using acme = await Vendor.make('acme');
+  const server = await site.bootMachine('lic1');
+  await site.publish('acme', acme);
+  await server.put('old.deb', await readFile(await debOfCommit(commit)));
+  await server.sh(`sudo apt install -y ca-certificates ./old.deb
     sudo tee -a /etc/ssl/certs/ca-certificates.crt <vendor.pem
     sudo lic setup https://licenses.acme.example ${await acme.sell('example')} --servers lic1.example.com`);
-    const config = () => server.sh('stat -c "%U %a" /etc/lic /etc/lic/config.yaml; cat /etc/lic/config.yaml');
-    const pid = () => server.sh('systemctl show -P MainPID lic');
-    const [configured, oldPid] = [await config(), await pid()];
+  const config = () => server.sh('stat -c "%U %a" /etc/lic /etc/lic/config.yaml; cat /etc/lic/config.yaml');
+  const pid = () => server.sh('systemctl show -P MainPID lic');
+  const [configured, oldPid] = [await config(), await pid()];
 
-    // Standard input is closed, so a prompt fails the command. A changed template is what would cause one.
-    await server.put('next.deb', await readFile(await laterPackage('deb')));
-    const upgrade = await server.sh('sudo dpkg -i next.deb 2>&1');
-    expect(upgrade).toContain('Running services use the earlier version');
-    expect(upgrade).not.toMatch(/warning|is stopped/);
-    expect(await config()).toBe(configured);
-    expect(await server.sh(`sudo systemctl reload lic && ${seat}`)).toContain('granted');
-    expect(await pid()).toBe(oldPid);
+  // Standard input is closed, so a prompt fails the command. A changed template is what would cause one.
+  await server.put('next.deb', await readFile(await laterPackage('deb')));
+  const upgrade = await server.sh('sudo dpkg -i next.deb 2>&1');
+  expect(upgrade).toContain('Running services use the earlier version');
+  expect(upgrade).not.toMatch(/warning|is stopped/);
+  expect(await config()).toBe(configured);
+  expect(await server.sh(`sudo systemctl reload lic && ${seat}`)).toContain('granted');
+  expect(await pid()).toBe(oldPid);
 
-    // A held upgrade and its rollback, as in the manual.
-    await server.sh("echo 'holdUpgrade: true' | sudo tee -a /etc/lic/config.yaml && sudo systemctl restart lic");
-    expect(await server.sh(seat)).toContain('granted');
-    await server.sh(`sudo systemctl stop lic
+  // A held upgrade and its rollback, as in the manual.
+  await server.sh("echo 'holdUpgrade: true' | sudo tee -a /etc/lic/config.yaml && sudo systemctl restart lic");
+  expect(await server.sh(seat)).toContain('granted');
+  await server.sh(`sudo systemctl stop lic
     sudo -u lic sed -i /holdUpgrade/d /etc/lic/config.yaml
     mv lic_1_all.deb new.deb && cp old.deb lic_0_all.deb`);
-    await server.run('rollback');
-    expect(await server.sh(seat)).toContain('granted');
-    await server.sh('rm lic_0_all.deb && mv new.deb lic_1_all.deb && sudo dpkg -i lic_1_all.deb');
-    expect(await config()).toBe(configured);
+  await server.run('rollback');
+  expect(await server.sh(seat)).toContain('granted');
+  await server.sh('rm lic_0_all.deb && mv new.deb lic_1_all.deb && sudo dpkg -i lic_1_all.deb');
+  expect(await config()).toBe(configured);
 
-    await server.sh('sudo apt remove -y lic');
-    const advice = /^lic\.service is stopped\. Start it with: (.*)/m.exec(await server.run('install'))?.[1];
-    expect(await config()).toBe(configured);
-    expect(await server.sh(`${advice} && ${seat}`)).toContain('granted');
-  },
-);
+  await server.sh('sudo apt remove -y lic');
+  const advice = /^lic\.service is stopped\. Start it with: (.*)/m.exec(await server.run('install'))?.[1];
+  expect(await config()).toBe(configured);
+  expect(await server.sh(`${advice} && ${seat}`)).toContain('granted');
+});
 
 it('reports the start of each unit', { timeout }, async ({ skip }) => {
   skip(missing !== '', missing);

@@ -3,7 +3,7 @@ import { dayMs } from '@lic/interfaces/internal';
 import { Shop } from '@lic/vendor';
 import { afterEach, expect, it, vi } from 'vitest';
 import { ServedOffice, vendorKey } from '../office-service/served-office.ts';
-import { describeActivatingReleases } from './each-release.ts';
+import { describePreviousRelease } from './previous-release.ts';
 import { openDesktop, vendor } from './sales.ts';
 import { StripeExample } from './shop/stripe-example.ts';
 
@@ -14,7 +14,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-describeActivatingReleases((released) => {
+describePreviousRelease((released) => {
   it('activates with the old key of an imported subscriber, whom the webhook then renews', async () => {
     await using served = await ServedOffice.make();
     await served.writeCatalog({ vendor });

@@ -1,12 +1,10 @@
-import { readFileSync, writeFileSync } from 'node:fs';
 import { createClient } from '@lic/client/node';
-import { sha256Hex, signLicense } from '@lic/core';
-import { dayMs } from '@lic/interfaces/internal';
+import { signLicense } from '@lic/core';
 import { vendor } from '@lic/support/fake-server';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { tls } from '@lic/transport-tcp';
 import { expect, it } from 'vitest';
-import { describeStoreSharingReleases } from './each-release.ts';
+import { describePreviousRelease } from './previous-release.ts';
 
 const { publicKey: vendorKey, privateKeyPem } = vendor;
 const features = [{ name: 'compare', version: '12.0', count: 2, days: 30 }];
@@ -15,7 +13,7 @@ const text = await signLicense({ terms, id: 'T-1', issuedAt: '2020-01-01T00:00:0
 
 const openNew = (licenseStore: string) => createClient({ vendorKey, transports: [tls()], trial: text, licenseStore });
 
-describeStoreSharingReleases((released, { version }) => {
+describePreviousRelease((released) => {
   function openOld(path: string) {
     const { openLicense, fileLicenseStore } = released().library;
     return openLicense({ text, vendorKey, store: fileLicenseStore(path) });
@@ -36,22 +34,5 @@ describeStoreSharingReleases((released, { version }) => {
     await grant.checkin();
     await second.checkout('compare');
     expect(other.holds).toBe(true);
-  });
-
-  // Later releases read the records of other languages themselves.
-  if (version !== '0.3.0') return;
-
-  it("keeps another language's record, and learns its first use from the next new client", async () => {
-    await using directory = await TemporaryDirectory.make();
-    const [path, firstUseMs] = [directory.at('store'), Date.now() - 10 * dayMs];
-    const json = JSON.stringify({
-      'shared:acme T-1': { firstUseMs, markMs: firstUseMs, floorMs: firstUseMs, holders: {} },
-    });
-    writeFileSync(path, `lic-license-store 1 ${sha256Hex(json)}\n${json}`);
-    await using old = await openOld(path);
-    expect(readFileSync(path, 'utf8')).toContain(json.slice(1, -1));
-    await using client = openNew(path);
-    for (const one of [client, old])
-      expect((await one.checkout('compare')).expiresAt).toEqual(new Date(firstUseMs + 30 * dayMs));
   });
 });

@@ -1,16 +1,17 @@
 // The procedure of docs/operations/maintenance.md, on real servers: upgrade all three, work, and roll all three back.
 import { readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { firstBackupVersion, ledgerVersions, oldestReleaseFor } from '@lic/core/internal';
+import { ledgerVersions, oldestReleaseFor } from '@lic/core/internal';
 import { hourMs } from '@lic/interfaces/internal';
+import { previousRelease, releases } from '@lic/support/releases';
 import { runLic } from '@lic/support/run-lic';
 import { serverNames, TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';
 import { expect, it } from 'vitest';
 import { GrantWatch } from '../grant-watch.ts';
 import { Load } from '../load.ts';
-import { describeEachRelease } from './each-release.ts';
-import { releases, today, type Version } from './releases.ts';
+import { describePreviousRelease } from './previous-release.ts';
+import { today, type Version } from './releases.ts';
 import { restartAs } from './rolling-upgrade.ts';
 import { clientOf, features } from './seats.ts';
 
@@ -39,11 +40,13 @@ async function replaceSnapshots(triad: TriadUnderTest): Promise<void> {
 }
 
 it('the oldest release for a rollback is the first that supports the ledger version', () => {
-  for (let version = 1; version <= ledgerVersions.max; version++)
-    expect(oldestReleaseFor(version)).toBe(releases.find(({ ledgerVersion }) => ledgerVersion >= version)?.version);
+  for (const { ledgerVersion } of releases)
+    expect(oldestReleaseFor(ledgerVersion)).toBe(releases.find((one) => one.ledgerVersion === ledgerVersion)?.version);
 });
 
-describeEachRelease((released, { ledgerVersion }) => {
+describePreviousRelease((released) => {
+  const { ledgerVersion } = previousRelease;
+  // Without a hold, the last restart would activate a newer ledger version, which rules out a rollback.
   const isHeld = ledgerVersion < ledgerVersions.max;
 
   it(`is upgraded ${isHeld ? 'with' : 'without'} a hold and rolled back under load, and no seat is lost`, {
@@ -97,6 +100,6 @@ describeEachRelease((released, { ledgerVersion }) => {
     expect(await ask(released(), 'policy', 'show')).toContain('eve');
     await ben.returnBorrow(store);
     expect(JSON.parse(await ask(released(), 'report', 'verify', '--json'))).toMatchObject({ holds: true });
-    if (ledgerVersion >= firstBackupVersion) await run(released(), 'restore', backup, '--check');
+    await run(released(), 'restore', backup, '--check');
   });
 });

@@ -5,7 +5,7 @@ import type { Version } from './releases.ts';
 const holdLine = 'holdUpgrade: true\n';
 
 /** Adds the key `holdUpgrade` to a server's configuration, or removes it. */
-export async function setHold(triad: TriadUnderTest, rank: number, isHeld: boolean): Promise<void> {
+async function setHold(triad: TriadUnderTest, rank: number, isHeld: boolean): Promise<void> {
   const path = triad.servers[rank - 1]?.config ?? '';
   const withoutKey = (await readFile(path, 'utf8')).replace(holdLine, '');
   await writeFile(path, isHeld ? withoutKey + holdLine : withoutKey);

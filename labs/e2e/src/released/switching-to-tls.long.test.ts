@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { GrantWatch } from '../grant-watch.ts';
 import { Load } from '../load.ts';
-import { describeEarlyReleases } from './each-release.ts';
+import { describePreviousRelease } from './previous-release.ts';
 import { today } from './releases.ts';
 import { clientOf, features } from './seats.ts';
 
@@ -36,7 +36,7 @@ async function plainIn(triad: TriadUnderTest) {
   return { clients: plain.reduce((sum, { clients }) => sum + clients, 0), servers };
 }
 
-describeEarlyReleases((released) => {
+describePreviousRelease((released) => {
   it('is switched to TLS server by server while seats are held, and then refuses plain connections', {
     timeout: 180_000,
   }, async () => {

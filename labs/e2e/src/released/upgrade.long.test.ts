@@ -2,15 +2,16 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Client } from '@lic/client';
-import { administratorsVersion, ledgerVersions } from '@lic/core/internal';
+import { ledgerVersions } from '@lic/core/internal';
 import { hourMs } from '@lic/interfaces/internal';
+import { previousRelease } from '@lic/support/releases';
 import { runLic } from '@lic/support/run-lic';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';
 import { expect, it } from 'vitest';
 import { GrantWatch } from '../grant-watch.ts';
 import { Load } from '../load.ts';
-import { describeEachRelease } from './each-release.ts';
+import { describePreviousRelease } from './previous-release.ts';
 import { today, type Version } from './releases.ts';
 import { clientOf, features } from './seats.ts';
 
@@ -44,13 +45,11 @@ async function grantsOf(triad: TriadUnderTest): Promise<readonly object[]> {
 /** The ledger version upgrades that the servers have logged. */
 async function raisesIn({ servers }: TriadUnderTest): Promise<readonly number[]> {
   const logs = await Promise.all(servers.map(({ config }) => readFile(join(dirname(config), 'server.log'), 'utf8')));
-  // The logs also have the lines of the released servers, which use the older wording.
-  const raise = /upgraded the ledger version|ledger version in force was raised/;
-  const lines = logs.flatMap((log) => log.split('\n')).filter((line) => raise.test(line));
+  const lines = logs.flatMap((log) => log.split('\n')).filter((line) => line.includes('upgraded the ledger version'));
   return lines.map((line) => (JSON.parse(line) as { readonly ledgerVersion: number }).ledgerVersion);
 }
 
-describeEachRelease((released, { ledgerVersion }) => {
+describePreviousRelease((released) => {
   it('is upgraded server by server, with one rollback, while clients of both versions work', {
     timeout: 120_000,
   }, async () => {
@@ -74,10 +73,9 @@ describeEachRelease((released, { ledgerVersion }) => {
       await load.completes(clients.length);
       expect(await heldIn(triad)).toEqual(held);
       // The state hash covers the usage record, so servers of both versions must record this action alike.
-      if (ledgerVersion >= administratorsVersion)
-        expect(await runLic(['undrain', 'primary', '--dir', triad.triadPath])).toMatchObject({ code: 0 });
+      expect(await runLic(['undrain', 'primary', '--dir', triad.triadPath])).toMatchObject({ code: 0 });
     }
-    if (ledgerVersions.max > ledgerVersion) {
+    if (ledgerVersions.max > previousRelease.ledgerVersion) {
       await until('the rules of today are in force', async () =>
         (await raisesIn(triad)).includes(ledgerVersions.max) ? true : undefined,
       );

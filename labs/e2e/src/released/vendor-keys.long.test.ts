@@ -6,7 +6,7 @@ import { runLic } from '@lic/support/run-lic';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { expect, it } from 'vitest';
 import { GrantWatch } from '../grant-watch.ts';
-import { describeEarlyReleases } from './each-release.ts';
+import { describePreviousRelease } from './previous-release.ts';
 import { today, type Version } from './releases.ts';
 
 const features = [{ name: 'compare', version: '12.0', count: 5 }];
@@ -46,7 +46,7 @@ async function signAgain(triad: TriadUnderTest, key: string): Promise<string> {
   return license;
 }
 
-describeEarlyReleases((released) => {
+describePreviousRelease((released) => {
   it('its products keep working while the vendor rotates the key as docs/guides/vendor/keys.md describes', {
     timeout: 180_000,
   }, async () => {

@@ -1,8 +1,7 @@
 import { existsSync } from 'node:fs';
-import { readFile, rm, writeFile } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import { builtRelease, whyNotBuilt } from '@lic/support/build-release';
-import { releases } from '@lic/support/releases';
-import { runLic } from '@lic/support/run-lic';
+import { previousRelease } from '@lic/support/releases';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { describe, expect, it } from 'vitest';
 import { bookingCases, policyCases, scriptCases } from './slurm-cases.ts';
@@ -37,20 +36,17 @@ describe.skipIf(needsSlurm !== '')(`the commands of lic slurm as hooks${needsSlu
 });
 
 it.skipIf(needsSlurm !== '')(
-  `books at servers of 0.3.0, and offers no seat once they are down${needsSlurm}`,
+  `books at servers of the previous release, and offers no seat once they are down${needsSlurm}`,
   { timeout },
   async ({ skip }) => {
-    const { commit } = releases.find(({ version }) => version === '0.3.0')!;
+    const { commit } = previousRelease;
     skip(whyNotBuilt(commit) !== undefined, whyNotBuilt(commit));
     const { lic } = await builtRelease(commit);
     await using triad = await TriadUnderTest.start([{ name: 'solver', version: '1.0', count: 4 }], [], 'tcp', {}, lic);
     await triad.healthyLeader();
     const acme = { servers: triad.addresses('tcp'), vendorKey: triad.vendorKey, totals: { solver: 5 } };
     await using cluster = await SlurmCluster.start({ acme });
-    const policy = cluster.files.at('policy.yaml');
-    await writeFile(policy, 'policy: 1\nfeatures: { solver: { reserve: [{ host: n1, count: 4 }] } }');
-    expect(await runLic(['policy', 'apply', policy, '--dir', triad.triadPath])).toMatchObject({ code: 0 });
-    await cluster.untilIn(await cluster.submit('solver@acme:4', 'true', '--nodelist=n1', '--array=1-3'), 'COMPLETED');
+    await cluster.untilIn(await cluster.submit('solver@acme:4', 'true', '--array=1-3'), 'COMPLETED');
     await cluster.untilReserved('solver@acme', 1);
     expect(cluster.loop.lines.join()).not.toContain('solver@acme: ');
     await triad.stopAll();

@@ -187,7 +187,6 @@ export function activationCases(stories: Readonly<Record<string, Story>>, group 
     vendor,
     logins,
     input: name,
-    needsCurrentDriver: true,
     play: (desk) => playStory({ desk, vendor }, stories[name]!),
   });
   return Object.fromEntries(

@@ -32,8 +32,6 @@ export const encodedProxy = `${credentials.variable.split(':').map(encodeURIComp
 
 /** The end of an error's message if no variable names a proxy. */
 export const proxyAdvice = 'If this network requires a proxy, set HTTPS_PROXY.';
-/** The same advice in clients up to 0.9.0. */
-export const releasedProxyAdvice = 'If this network needs a proxy, name it in HTTPS_PROXY.';
 
 /** Listens as the variable's proxy. `onSocket` gets a function that tunnels to a `tls` address, if the client asks for it. */
 export function listenAsSiteProxy(onSocket: (tunnelTo: (address: string) => void) => void): Promise<Listener> {

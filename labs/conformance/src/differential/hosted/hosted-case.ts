@@ -50,7 +50,6 @@ export function hostedCase(vendor: string, history: History, logins: readonly Lo
     vendor,
     logins,
     input: { ...history, steps: history.steps.map((step, at) => `${at}: ${step.join(' ')}`).join(', ') },
-    needsCurrentDriver: true,
     play: (desk) =>
       playStory({ desk, vendor, sale, hostedAt: hostedAddresses.first }, async (ann) => {
         await using hosting = await HostedSite.open(ann);

@@ -4,32 +4,20 @@ import type { Driver } from '../../runner/driver.ts';
 import type { Login } from './login.ts';
 import type { Machine } from './machine.ts';
 
-type Command = DriverCommand & { readonly isReleased: boolean };
-
 /** The numbered driver processes of a machine. A start costs as much as dozens of cases, so cases share them. */
 export class Processes {
   readonly #machine: Machine;
-  readonly #commands: readonly Command[];
+  readonly #commands: readonly DriverCommand[];
   readonly #running = new Map<number, { readonly login: Login; readonly driver: Driver }>();
 
   /** With several `commands`, each process number has the next one, so that different clients meet in one store. */
-  constructor(machine: Machine, commands: readonly Command[]) {
+  constructor(machine: Machine, commands: readonly DriverCommand[]) {
     this.#machine = machine;
     this.#commands = commands;
   }
 
   get drivers(): readonly Driver[] {
     return [...this.#running.values()].map(({ driver }) => driver);
-  }
-
-  /** Whether the process with this number has the client of a release. */
-  isReleased(number: number): boolean {
-    return this.#commands[number % this.#commands.length]!.isReleased;
-  }
-
-  /** Whether it has a released client beside current ones. It then shares their files, but need not follow newer rules. */
-  isGuest(number: number): boolean {
-    return this.isReleased(number) && this.#commands.some(({ isReleased }) => !isReleased);
   }
 
   /** The process with this number, awake. It is replaced if it has another login. */

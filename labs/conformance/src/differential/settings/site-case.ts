@@ -25,7 +25,6 @@ export function siteCase(vendor: string, site: Site, login: Login): Case {
     vendor,
     logins: [login],
     input: site,
-    needsCurrentDriver: site.actions.some(([kind]) => kind === 'install'),
     play: (desk) => new Visit(desk, site, new Layout(vendor, login)).play(),
   };
 }

@@ -1,21 +1,21 @@
 import { createClient } from '@lic/client';
+import { ledgerVersions } from '@lic/core/internal';
 import { HostingCluster, type HostingProcess, whyNoHostingCluster } from '@lic/support/hosting-cluster';
+import { previousRelease } from '@lic/support/releases';
 import { runLic } from '@lic/support/run-lic';
 import { until } from '@lic/support/waiting';
 import { tls } from '@lic/transport-tcp';
 import { expect, it } from 'vitest';
-import { describeLastWithoutPersonalKeys } from '../each-release.ts';
+import { describePreviousRelease } from '../previous-release.ts';
 import { today } from '../releases.ts';
 
 const features = [{ name: 'cad', version: '1', count: 3 }];
 /** A stopped process counts as running for ten minutes, which this statement skips. */
 const ageOldProcesses = `update lic_hosting_processes set confirmed_at = confirmed_at - interval '10 minutes'
-  where ledger_version_max = 12`;
+  where ledger_version_max = ${previousRelease.ledgerVersion}`;
 
-describeLastWithoutPersonalKeys((released) => {
-  it('issues personal keys once both processes are upgraded, while a seat is held', { timeout: 240_000 }, async ({
-    skip,
-  }) => {
+describePreviousRelease((released) => {
+  it('is upgraded process by process in PostgreSQL, while a seat is held', { timeout: 240_000 }, async ({ skip }) => {
     skip(whyNoHostingCluster !== undefined, whyNoHostingCluster);
     await using cluster = await HostingCluster.prepare({ features, balancing: 'standby' });
     const { vendor, postgres, processes, balancers } = cluster;
@@ -54,19 +54,18 @@ describeLastWithoutPersonalKeys((released) => {
       await untilServedBy(first);
     };
 
-    expect(await lic('user', 'add', 'ann')).toEqual({ code: 1, text: expect.stringMatching(/upgrade/i) });
-    const tooEarly = { code: 1, text: expect.stringContaining('ledger version 13') };
+    const added = await lic('user', 'add', 'ann');
+    expect(added).toMatchObject({ code: 0 });
     await upgrade(first, second);
-    expect(await lic('user', 'add', 'ann')).toEqual(tooEarly);
     // During this restart, the old process continues the log that the new one has written.
     await upgrade(first, second);
     await upgrade(second, first);
-    expect(await lic('user', 'add', 'ann')).toEqual(tooEarly);
+    const hasNewerLedger = ledgerVersions.max > previousRelease.ledgerVersion;
+    if (hasNewerLedger) {
+      await postgres.primary.sql(ageOldProcesses, 'seats');
+      await first.child.line('upgraded the ledger version');
+    }
 
-    await postgres.primary.sql(ageOldProcesses, 'seats');
-    await first.child.line('upgraded the ledger version');
-    const added = await lic('user', 'add', 'ann');
-    expect(added).toMatchObject({ code: 0 });
     await using ann = await clientWith(String(/lic-user-\S+/.exec(added.text)));
     await ann.checkout('cad');
     expect(JSON.parse((await lic('status', '--json')).text)).toMatchObject({
@@ -76,6 +75,7 @@ describeLastWithoutPersonalKeys((released) => {
 
     await second.child.stop('SIGTERM');
     second.lic = released().lic;
-    await expect(second.start()).rejects.toThrow('STORE_VERSION');
+    if (hasNewerLedger) await expect(second.start()).rejects.toThrow('STORE_VERSION');
+    else await second.start();
   });
 });

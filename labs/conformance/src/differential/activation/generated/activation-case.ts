@@ -8,19 +8,10 @@ import type { Product } from '../../../runner/product.ts';
 import { type Case, orRefusal } from '../../desk.ts';
 import { type Customer, playStory, shortWaitMs, waitMs } from '../customer.ts';
 import { addCard, addDisk, dock, undock } from '../laptop.ts';
-import { Network, proxyAdvice, proxyUrl, releasedProxyAdvice } from '../network.ts';
+import { Network, proxyUrl } from '../network.ts';
 import { down } from '../vendor-site.ts';
 import type { Call, History, Pace, Step } from './history.ts';
-import {
-  type Attempt,
-  attemptAfter,
-  type Plan,
-  pauseEndOf,
-  planOf,
-  refreshesInBackground,
-  statusOf,
-  type World,
-} from './model.ts';
+import { type Attempt, attemptAfter, type Plan, pauseEndOf, planOf, statusOf, type World } from './model.ts';
 
 const recordSchema = z.object({ license: z.string(), issuedAtMs: z.int(), urgentAtMs: z.int(), fileEndsAtMs: z.int() });
 const unavailable = 'ACTIVATION_UNAVAILABLE';
@@ -38,7 +29,6 @@ export function activationCase(vendor: string, history: History): Case {
     vendor,
     logins: processes.map(({ login }) => login),
     input: { ...rest, steps: steps.map((step, at) => `${at}: ${step.join(' ')}`).join(', ') },
-    needsCurrentDriver: true,
     play: (desk) =>
       playStory({ desk, vendor, sale }, async (ann) => {
         await using network = await Network.open(ann.site);
@@ -68,11 +58,10 @@ class Performance {
 
   async play(): Promise<readonly string[]> {
     const [ann, { laptop, start, steps, hasOtherLicense }] = [this.#ann, this.#history];
-    const { machine, processes } = ann.desk;
+    const { machine } = ann.desk;
     addCard(machine, laptop.card);
     if (laptop.disk !== undefined) addDisk(machine, laptop.disk);
-    // A host id that an older client has made in a dock stays bound to that dock.
-    if (!processes.isGuest(start.process)) for (const step of start.steps) await this.#take(step);
+    for (const step of start.steps) await this.#take(step);
     await ann.activate({}, start.process);
     if (hasOtherLicense) machine.write(`${ann.directory()}/other.lic`, await ann.desk.sign('OTHER', { count: 9 }));
     for (const [at, step] of steps.entries()) {
@@ -84,8 +73,7 @@ class Performance {
     this.#step = 'The release';
     ann.site.fault = undefined;
     const released = await orRefusal(ann.run((one) => one.deactivate(), {}, start.process));
-    const remains = processes.isGuest(start.process) ? ann.files('.json') : ann.files();
-    this.#expect('its result', released instanceof Refusal ? released.code : remains, []);
+    this.#expect('its result', released instanceof Refusal ? released.code : ann.files(), []);
     return this.#faults;
   }
 
@@ -96,9 +84,9 @@ class Performance {
       case 'run':
         return this.#run(step[1], step[2], step[3]);
       case 'together':
-        return this.#together(step[1].filter((process) => !ann.desk.processes.isGuest(process)));
+        return this.#together(step[1]);
       case 'sleep':
-        return ann.desk.processes.isGuest(step[1]) || this.#sleep(step[1], step[2]);
+        return this.#sleep(step[1], step[2]);
       case 'pass':
         return ann.pass((step[1] * minuteMs) / dayMs);
       case 'route':
@@ -129,11 +117,6 @@ class Performance {
   async #run(process: number, call: Call, pace: Pace): Promise<void> {
     const [{ site, desk }, { states }] = [this.#ann, this.#network];
     const product = await this.#open(process);
-    if (desk.processes.isGuest(process)) {
-      // The model reads the record between programs, so a guest's refresh must end within its call.
-      await this.#call(product, refreshesInBackground(this.#begin()) ? 'refresh' : call);
-      return product.close();
-    }
     const { variable } = states;
     if (pace === 'silent proxy') states.variable = 'silent';
     const world = this.#begin();
@@ -144,7 +127,7 @@ class Performance {
     // A call of `refresh` or `activate` does not take the hour before it ends.
     const isHeld = plan.arrives && call !== 'refresh' && call !== 'activate' && /overlapped|killed/.test(pace);
     // The other program is ready before, because the first one waits only 5 s.
-    const second = this.#history.processes.findIndex((_, at) => at !== process && !desk.processes.isGuest(at));
+    const second = this.#history.processes.findIndex((_, at) => at !== process);
     const other = isHeld ? await this.#open(second === -1 ? process : second) : undefined;
     const arrival = new Promise<(value?: unknown) => void>((arrive) => {
       if (isHeld) site.delay = () => new Promise(arrive);
@@ -178,7 +161,7 @@ class Performance {
       this.#expect(`the result${plan.isDenied ? ' after the end of the file' : ''}`, outcome, plan.result);
       this.#expect('"the file is new"', isRefreshed, plan.problem === undefined);
     }
-    if (outcome === unavailable) this.#expectAdvice(plan, process);
+    if (outcome === unavailable) this.#expectAdvice(plan);
     this.#expectTraffic(plan);
     if (plan.asks !== true) return;
     if (call !== 'activate') this.#attempt = attemptAfter(world, isKilled ? unavailable : plan.problem, plan.isProbe);
@@ -186,10 +169,8 @@ class Performance {
     this.#expect('"pauseMs"', this.#ann.attempt()?.pauseMs, this.#attempt?.pauseMs);
   }
 
-  #expectAdvice({ advice }: Plan, process: number): void {
-    const isReleased = this.#ann.desk.processes.isReleased(process);
-    const message = isReleased ? this.#message.replace(releasedProxyAdvice, proxyAdvice) : this.#message;
-    const [said] = /If this network requires a proxy.*$|\w+ is ignored: /.exec(message) ?? [];
+  #expectAdvice({ advice }: Plan): void {
+    const [said] = /If this network requires a proxy.*$|\w+ is ignored: /.exec(this.#message) ?? [];
     this.#expect(`the advice in "${this.#message}"`, said, advice);
     this.#expect('"the message has the password"', this.#message.includes('secret'), false);
   }
@@ -235,7 +216,7 @@ class Performance {
 
   #open(process: number, retake?: boolean): Promise<Product> {
     const [ann, { host, option }] = [this.#ann, this.#history];
-    const proxy = option && { [ann.desk.processes.isReleased(process) ? 'proxy' : option]: proxyUrl('option') };
+    const proxy = option && { [option]: proxyUrl('option') };
     return ann.open({ activation: ann.site.urlAt(host), retake, ...proxy }, process);
   }
 

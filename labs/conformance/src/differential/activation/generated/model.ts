@@ -68,10 +68,6 @@ function whetherAsks({ nowMs, file, attempt }: World): Plan['asks'] {
 export const pauseEndOf = (attempt: Attempt | undefined): number =>
   attempt?.pauseMs === undefined ? -Infinity : attempt.atMs + attempt.pauseMs;
 
-/** Whether a client of 0.5.0 would refresh in the background, where its request and its saving can outlast `close`. */
-export const refreshesInBackground = ({ nowMs, file }: World): boolean =>
-  nowMs >= file.issuedAtMs + dayMs && nowMs < file.urgentAtMs;
-
 /** @param isFar The service answers only after more than 5 s. */
 export function planOf(world: World, process: number, call: Call, isFar = false): Plan {
   const { history, nowMs, file, vendor } = world;
