@@ -14,6 +14,8 @@ export interface EntryPoint {
   readonly name: string;
   readonly oldPath: string;
   readonly newPath: string;
+  /** Whether the release's docs show an export. Any other is compared only where one of those refers to it. */
+  readonly isDocumented: (name: string) => boolean;
 }
 
 const nullish = ts.TypeFlags.Undefined | ts.TypeFlags.Null | ts.TypeFlags.Void;
@@ -38,17 +40,27 @@ export class BreakingChanges {
   /** The breaking changes of these entry points, each as a line that names the type and its member. */
   of(entries: readonly EntryPoint[]): readonly string[] {
     // Functions and classes come first, because they show who makes the values of each type.
-    const values = entries.flatMap(({ name, oldPath, newPath }) => {
-      const typeOf = (path: string) => this.#checker.getTypeOfSymbol(this.#moduleAt(path));
-      return this.#members({ old: typeOf(oldPath), now: typeOf(newPath) }, 'package', name);
-    });
+    const values = entries.flatMap((entry) => this.#exportedValues(entry));
     return [...values, ...entries.flatMap((entry) => this.#exportedTypes(entry))];
   }
 
-  #exportedTypes({ name, oldPath, newPath }: EntryPoint): readonly string[] {
+  #exportedValues({ name, oldPath, newPath, isDocumented }: EntryPoint): readonly string[] {
+    const checker = this.#checker;
+    const valuesOf = (path: string) => this.#publicMembers(checker.getTypeOfSymbol(this.#moduleAt(path)));
+    const nows = valuesOf(newPath);
+    const documented = [...valuesOf(oldPath)].filter(([exported]) => isDocumented(exported));
+    return documented.flatMap(([exported, old]) => {
+      const now = nows.get(exported);
+      if (now === undefined) return `${name}.${exported} is missing`;
+      const types = { old: checker.getTypeOfSymbol(old), now: checker.getTypeOfSymbol(now) };
+      return this.#compare(types, 'package', `${name}.${exported}`);
+    });
+  }
+
+  #exportedTypes({ name, oldPath, newPath, isDocumented }: EntryPoint): readonly string[] {
     return this.#checker.getExportsOfModule(this.#moduleAt(oldPath)).flatMap((symbol) => {
       const old = this.#declaredType(symbol);
-      if (old === undefined) return [];
+      if (old === undefined || !isDocumented(symbol.name)) return [];
       const now = this.#declaredType(this.#checker.tryGetMemberInModuleExports(symbol.name, this.#moduleAt(newPath)));
       if (now === undefined) return `${name}.${symbol.name} is missing`;
       return this.#results.get(old)?.has(now) ? [] : this.#compare({ old, now }, 'package', symbol.name);

@@ -6,6 +6,7 @@ import { writeJson } from '../release/files.mjs';
 import { manifestOf, publishedDirectories, type Target } from '../workspace/packages.mjs';
 import { root } from '../workspace/process.mjs';
 import { BreakingChanges } from './breaking-changes.ts';
+import { documentedNames } from './documented-names.ts';
 
 /** The source file that an entry of `exports` leads to on a platform, if there is one. */
 function sourceOf(target: Target, platform: string): string | undefined {
@@ -33,15 +34,18 @@ export function entryPointsOf(tree: string): ReadonlyMap<string, string> {
   return entries;
 }
 
+/** The import path in a key of {@link entryPointsOf}. */
+export const entryOf = (entryOnPlatform: string): string => entryOnPlatform.replace(/ .*/, '');
+
 /**
- * Writes the packages of a commit below an empty directory, and returns their root. They import each other, and the
+ * Writes the packages and user docs of a commit below an empty directory, and returns their root. They import each other, and the
  * installed version of every third-party package.
  */
 export function checkOut(commit: string, directory: string): string {
   const tree = join(directory, 'tree');
   mkdirSync(join(tree, 'node_modules/@lic'), { recursive: true });
   const archive = join(directory, 'tree.tar');
-  execFileSync('git', ['archive', '--output', archive, commit, 'packages', 'apps'], { cwd: root });
+  execFileSync('git', ['archive', '--output', archive, commit, 'packages', 'apps', 'docs', 'examples'], { cwd: root });
   execFileSync('tar', ['-xf', archive, '-C', tree]);
   symlinkSync(join(root, 'node_modules/.pnpm/node_modules'), join(directory, 'node_modules'), 'junction');
   for (const path of publishedDirectories(tree)) {
@@ -53,7 +57,7 @@ export function checkOut(commit: string, directory: string): string {
   return tree;
 }
 
-/** The changes from one checkout's entry points to another's that break a program, sorted. */
+/** The changes from one checkout's entry points to another's that break a program which follows its docs, sorted. */
 export function breakingChanges(oldTree: string, newTree: string): readonly string[] {
   const [olds, nows] = [entryPointsOf(oldTree), entryPointsOf(newTree)];
   const base = ts.readConfigFile(join(root, 'tooling/typescript/tsconfig.base.json'), (path) => ts.sys.readFile(path));
@@ -62,10 +66,15 @@ export function breakingChanges(oldTree: string, newTree: string): readonly stri
   const changes = new BreakingChanges(
     ts.createProgram([...olds.values(), ...nows.values()], { ...options, typeRoots }),
   );
-  const missing = [...olds.keys()].filter((entry) => !nows.has(entry)).map((entry) => `${entry} is missing`);
+  const documented = documentedNames(oldTree);
+  const missing = [...olds.keys()]
+    .filter((entry) => !nows.has(entry) && documented.hasEntry(entryOf(entry)))
+    .map((entry) => `${entryOf(entry)} is missing`);
   const kept = [...olds].flatMap(([entry, oldPath]) => {
+    const name = entryOf(entry);
     const newPath = nows.get(entry);
-    return newPath === undefined ? [] : { name: entry.replace(/ .*/, ''), oldPath, newPath };
+    const isDocumented = (exported: string): boolean => documented.hasExport(name, exported);
+    return newPath === undefined ? [] : { name, oldPath, newPath, isDocumented };
   });
   return [...new Set([...missing, ...changes.of(kept)])].sort();
 }

@@ -1,8 +1,8 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import ts from 'typescript';
-import { publishedDirectories } from '../workspace/packages.mjs';
-import { entryPointsOf } from './entry-points.ts';
+import { wordsOfPages } from './documented-names.ts';
+import { entryOf, entryPointsOf } from './entry-points.ts';
 
 /** The names that a module exports. Parsing a few files takes far less time than the type checker. */
 function exportsOf(path: string): readonly string[] {
@@ -31,8 +31,6 @@ function exportsOf(path: string): readonly string[] {
   return file.statements.flatMap(namesIn);
 }
 
-const entryOf = (entryOnPlatform: string): string => entryOnPlatform.replace(/ .*/, '');
-
 const describeExport = (name: string, entry: string): string => `The export ${name} of ${entry}`;
 
 /** Each public entry point of a checkout and each of its exports: its description, and the word that names it. */
@@ -44,17 +42,6 @@ function surfaceOf(tree: string): ReadonlyMap<string, string> {
     for (const name of exportsOf(path)) surface.set(describeExport(name, entry), name);
   }
   return surface;
-}
-
-/** The names and import paths in the code of the manual and of the packages' READMEs. Prose would name `limit` too. */
-function wordsOfPages(tree: string): ReadonlySet<string> {
-  const manual = readdirSync(join(tree, 'docs'), { recursive: true, encoding: 'utf8' });
-  const pages = [
-    ...manual.filter((path) => path.endsWith('.md')).map((path) => join(tree, 'docs', path)),
-    ...publishedDirectories(tree).map((directory) => join(directory, 'README.md')),
-  ].filter(existsSync);
-  const code = pages.flatMap((page) => readFileSync(page, 'utf8').match(/(`+)(?!`).*?(?<!`)\1(?!`)/gs) ?? []);
-  return new Set(code.join('\n').match(/@lic\/[\w/-]+|[\w$]+(?:[/-][\w$]+)*/g));
 }
 
 /** The descriptions of the exports whose declaration has a doc comment, which editors and the API reference show. */
@@ -94,6 +81,6 @@ export function undocumentedExports(releasedTree: string, newTree: string): read
     .filter(([what, word]) => !released.has(what) && !commented.has(what) && !words.has(word))
     .map(
       ([what, word]) =>
-        `${what} is new, and not documented. If only this repository needs \`${word}\`, use the package's src/internal.ts instead: once released, it stays for good. If users need it, give an export a doc comment, and name an entry point under docs/ or in the package's README.`,
+        `${what} is new, and not documented. If only this repository needs \`${word}\`, use the package's src/internal.ts instead. If users need it, give an export a doc comment, and name an entry point under docs/ or in the package's README.`,
     );
 }

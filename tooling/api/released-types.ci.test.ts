@@ -1,51 +1,58 @@
 import { join } from 'node:path';
-import { releases } from '@lic/support/releases';
+import { previousRelease } from '@lic/support/releases';
 import { expect, test } from 'vitest';
 import { inTemporaryDirectory, write, writeJson } from '../release/files.mjs';
 import { missingCommit } from '../release/versions.mjs';
 import { root } from '../workspace/process.mjs';
 import { breakingChanges, checkOut } from './entry-points.ts';
 
-/** Differences that stay, each with the reason. */
-const accepted: Record<string, readonly string[]> = {
-  '0.0.0': [
-    // Since 0.1.0 an administrative request may carry a signature instead of the token.
-    '@lic/protocol.adminSchema.token may be absent',
-    // These affect only a program that implements `VirtualWorld` itself instead of calling `createVirtualWorld`.
-    'VirtualRuntime.work is required',
-    'VirtualRuntime.workLeftMs is required',
-  ],
-  // These affect only a program that implements `Ledger` itself instead of calling `createLedger`.
-  '0.1.0': [
-    'Ledger.acknowledgements is required',
-    'Ledger.groupsOf is required',
-    'Ledger.shownDenial is required',
-    'Ledger.snapshotFor is required',
-    'Ledger.superseded is required',
-    'LedgerSummary.isYielding is required',
-  ],
-};
+/** The deliberate breaks. The changelog has the upgrade step for each. */
+const accepted: readonly string[] = [
+  // Deprecated names.
+  '@lic/client.FeatureWish is missing',
+  '@lic/client/node.checkedVendorUrl is missing',
+  '@lic/client/node.postToVendor is missing',
+  '@lic/consensus.CoreHarness is missing',
+  '@lic/interfaces.MemoryLimit is missing',
+  '@lic/vendor.secretName is missing',
+  '@lic/vendor.whyNotUnattended is missing',
+  '@lic/vendor.withProof is missing',
+  '@lic/vendor/store.Turns is missing',
+  // General helpers.
+  '@lic/interfaces.NameCache is missing',
+  '@lic/interfaces.decodeText is missing',
+  '@lic/interfaces.isTransient is missing',
+  '@lic/interfaces.plain is missing',
+  '@lic/interfaces.plural is missing',
+  '@lic/interfaces.pluralForm is missing',
+  '@lic/interfaces.readDate is missing',
+  '@lic/interfaces.readNumber is missing',
+  '@lic/interfaces.setServerTimer is missing',
+  // The READMEs name these only where they describe lic's own code.
+  '@lic/core/yaml is missing',
+  '@lic/http-api/users is missing',
+  '@lic/server-app.inSlices is missing',
+  '@lic/sockets/node.countConnections is missing',
+  '@lic/sockets/node.queueHandshakes is missing',
+];
 
-/** Each release was compared with those before it, so CI compares only the newest. */
-const compared = process.env.LIC_LONG === '1' ? releases : releases.slice(-1);
-
-test.for(compared)('a program written against $version still compiles', async ({ version, commit }, { skip }) => {
+test(`a program that follows the docs of ${previousRelease.version} still compiles`, async ({ skip }) => {
+  const { commit } = previousRelease;
   skip(missingCommit(commit) !== '', missingCommit(commit));
   await inTemporaryDirectory(async (directory) => {
-    expect(breakingChanges(checkOut(commit, directory), root)).toEqual(accepted[version] ?? []);
+    expect(breakingChanges(checkOut(commit, directory), root)).toEqual(accepted.toSorted());
   });
 });
 
-test('the comparison finds the options that 0.1.0 made required in @lic/sockets/node', { tags: 'long' }, async ({
-  skip,
-}) => {
-  skip(missingCommit('2bdd233') !== '', missingCommit('2bdd233'));
-  await inTemporaryDirectory(async (directory) => {
-    const found = breakingChanges(checkOut('2bdd233', join(directory, 'a')), checkOut('af39680', join(directory, 'b')));
-    expect(found).toContain('DialBounds.handshakesMsMax is required');
-    expect(found).toContain('OpenSocketOptions.onAccepted is required');
-  });
-});
+/** Writes a checkout with one package, whose entry points have these declarations. */
+function writeTree(tree: string, entries: Record<string, readonly string[]>, name = '@lic/sample'): string {
+  const sample = join(tree, 'packages/sample');
+  const exports = Object.keys(entries).map((file) => [file === 'index' ? '.' : `./${file}`, `./${file}.ts`]);
+  writeJson(join(sample, 'package.json'), { name, type: 'module', exports: Object.fromEntries(exports) });
+  for (const [file, declarations] of Object.entries(entries))
+    write(join(sample, `${file}.ts`), declarations.map((text) => `export ${text};\n`).join(''));
+  return tree;
+}
 
 /** Declarations before and after a change, and the breaks that the change causes. */
 const changes: readonly (readonly [before: string, after: string, ...found: string[]])[] = [
@@ -76,14 +83,40 @@ const changes: readonly (readonly [before: string, after: string, ...found: stri
 
 test('the comparison tells breaking changes from compatible ones', () =>
   inTemporaryDirectory(async (directory) => {
-    const treeOf = (name: string, declarations: readonly string[]): string => {
-      const sample = join(directory, name, 'packages/sample');
-      writeJson(join(sample, 'package.json'), { name: '@lic/sample', type: 'module', exports: { '.': './index.ts' } });
-      write(join(sample, 'index.ts'), declarations.map((text) => `export ${text};\n`).join(''));
-      return join(directory, name);
-    };
-    const before = changes.map(([text]) => text);
-    const after = changes.map(([, text]) => text);
-    const expected = changes.flatMap(([, , ...found]) => found);
-    expect(breakingChanges(treeOf('before', before), treeOf('after', after))).toEqual(expected.sort());
+    const declarations = changes.map(([text]) => text);
+    const before = writeTree(join(directory, 'before'), { index: declarations });
+    write(join(before, 'docs/sample.md'), `\`${declarations.join(' ')}\``);
+    const after = writeTree(join(directory, 'after'), { index: changes.map(([, text]) => text) });
+    expect(breakingChanges(before, after)).toEqual(changes.flatMap(([, , ...found]) => found).sort());
+  }));
+
+test('only what the docs show counts, with the types that it refers to', () =>
+  inTemporaryDirectory(async (directory) => {
+    const before = writeTree(join(directory, 'before'), {
+      index: [
+        'const inManual = 1, inReadme = 1, inExample = 1, inProse = 1, hidden = 1',
+        'interface Seat { id: string }',
+        'const take = (): Seat => ({ id: "" })',
+      ],
+      shown: ['const a = 1'],
+      unshown: ['const b = 1'],
+    });
+    write(join(before, 'docs/guides/sample.md'), '`inManual`, `take()`, `@lic/sample/shown` and inProse');
+    write(join(before, 'packages/sample/README.md'), '```js\ninReadme;\n```');
+    write(join(before, 'examples/one/main.ts'), "import { inExample } from '@lic/sample';\nconst hidden = 1;");
+    const after = writeTree(join(directory, 'after'), { index: ['const take = () => ({})'] });
+    expect(breakingChanges(before, after)).toEqual([
+      '@lic/sample.inExample is missing',
+      '@lic/sample.inManual is missing',
+      '@lic/sample.inReadme is missing',
+      '@lic/sample/shown is missing',
+      'Seat.id is missing',
+    ]);
+  }));
+
+test('each export of a module in the API reference counts', () =>
+  inTemporaryDirectory(async (directory) => {
+    const before = writeTree(join(directory, 'before'), { index: ['const gone = 1'] }, '@lic/client');
+    const after = writeTree(join(directory, 'after'), { index: ['const other = 1'] }, '@lic/client');
+    expect(breakingChanges(before, after)).toEqual(['@lic/client.gone is missing']);
   }));

@@ -1,28 +1,12 @@
 // The API reference: TypeDoc turns the TSDoc of the entry points into Markdown pages.
 import { join } from 'node:path';
 import { Application, CommentTag, Converter, TypeScript } from 'typedoc';
+import { referenceModules } from '../api/reference-modules.mjs';
 import { write, writeJson } from '../release/files.mjs';
 import { root, StepError } from '../workspace/process.mjs';
 
-/**
- * The import paths, each with the exports that a newcomer needs, in reading order.
- *
- * @type {Record<string, string[]>}
- */
-const modules = {
-  '@lic/client/node': ['createClient', 'NodeClientOptions', 'ActivatingClient'],
-  '@lic/client': ['createClient', 'ClientOptions', 'ProductClient', 'CheckoutOptions', 'Grant', 'DenialError'],
-  '@lic/transport-tcp': ['tls', 'tcp'],
-  '@lic/transport-ws': ['wss', 'ws'],
-  '@lic/server/testing': ['startTestServer', 'TestServerOptions', 'TestServer'],
-  '@lic/vendor': ['Office', 'Order', 'Sales', 'Shop'],
-  '@lic/vendor/service': ['OfficeService'],
-  '@lic/vendor/store': ['OfficeStore'],
-  '@lic/office-postgres': ['PostgresStore'],
-};
-
 /** The page of each import path, relative to the output directory. */
-export const modulePages = Object.keys(modules).map((name) => ({ name, page: `${name}/README.md` }));
+export const modulePages = Object.keys(referenceModules).map((name) => ({ name, page: `${name}/README.md` }));
 
 const firstGroup = 'Start here';
 
@@ -39,10 +23,10 @@ const options = {
   excludeInternal: true,
   validation: { notDocumented: true, invalidLink: true, notExported: false },
   requiredToBeDocumented: ['Variable', 'Function', 'Class', 'Interface', 'TypeAlias', 'Method'],
-  packagesRequiringDocumentation: Object.keys(modules).map((name) => name.split('/', 2).join('/')),
+  packagesRequiringDocumentation: Object.keys(referenceModules).map((name) => name.split('/', 2).join('/')),
   sort: ['source-order'],
   sortEntryPoints: false,
-  groupOrder: [firstGroup, 'Functions', 'Classes', 'Constructors', 'Properties', '*', 'References', 'Deprecated'],
+  groupOrder: [firstGroup, 'Functions', 'Classes', 'Constructors', 'Properties', '*', 'References'],
   hidePageHeader: true,
   hideBreadcrumbs: true,
   indexFormat: 'table',
@@ -51,13 +35,12 @@ const options = {
   pageTitleTemplates: { member: '{name}' },
 };
 
-/** Moves the main exports into the first group, and deprecated ones into the last. @param {import('typedoc').Context} context */
+/** Moves the main exports into the first group. @param {import('typedoc').Context} context */
 const regroup = ({ project }) => {
   for (const { name, children = [] } of project.children ?? [])
     for (const child of children) {
-      const isFirst = modules[name]?.includes(child.name);
-      if (!isFirst && !child.isDeprecated()) continue;
-      const tag = new CommentTag('@group', [{ kind: 'text', text: isFirst ? firstGroup : 'Deprecated' }]);
+      if (!referenceModules[name]?.includes(child.name)) continue;
+      const tag = new CommentTag('@group', [{ kind: 'text', text: firstGroup }]);
       (child.comment ?? child.signatures?.[0]?.comment)?.blockTags.push(tag);
     }
 };
@@ -69,7 +52,7 @@ const regroup = ({ project }) => {
  * @param {string} scratch A directory in the repository, so that its files can import the packages.
  */
 export const writeApi = async (out, scratch) => {
-  const files = Object.keys(modules).map((name) => {
+  const files = Object.keys(referenceModules).map((name) => {
     const file = join(scratch, `${name}.ts`);
     write(file, `/** @module ${name} */\nexport * from '${name}';\n`);
     return file.replaceAll('\\', '/');
@@ -90,7 +73,7 @@ export const writeApi = async (out, scratch) => {
   const project = await app.convert();
   if (project === undefined) throw new StepError('TypeDoc could not read the sources.');
   for (const { name, groups = [] } of project.children ?? []) {
-    const order = modules[name] ?? [];
+    const order = referenceModules[name] ?? [];
     for (const { children } of groups)
       children.sort((a, b) => order.indexOf(a.name) - order.indexOf(b.name) || a.name.localeCompare(b.name, 'en'));
   }

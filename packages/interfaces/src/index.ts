@@ -1,6 +1,5 @@
 /**
- * The contracts of lic, and what all implementations share: errors, the escaping of untrusted text, and the readers of
- * what people type.
+ * The contracts of lic, and the errors that all implementations share.
  *
  * @packageDocumentation
  */
