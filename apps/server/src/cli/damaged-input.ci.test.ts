@@ -2,7 +2,8 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { parseLicense } from '@lic/core';
-import { inWords, licenseFeatureSchema, licenseSchema, parsePolicy, statementSchema } from '@lic/core/internal';
+import { inWords, licenseFeatureSchema, licenseSchema, statementSchema } from '@lic/core/internal';
+import { parsePolicy } from '@lic/core/internal/policy-text';
 import { errorMessage } from '@lic/interfaces';
 import { decodeClientMessage } from '@lic/protocol';
 import { adminRequestSchema, decodeAdminRequest } from '@lic/protocol/internal';

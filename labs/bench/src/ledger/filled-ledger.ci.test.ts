@@ -1,4 +1,4 @@
-import { checkPolicy, parsePolicy } from '@lic/core/internal';
+import { checkPolicy, parsePolicy } from '@lic/core/internal/policy-text';
 import { expect, it } from 'vitest';
 import { FilledLedger } from './filled-ledger.ts';
 import { policyOfManyRules } from './rules.ts';

@@ -4,7 +4,8 @@
  */
 import { setImmediate } from 'node:timers/promises';
 import type { Ledger } from '@lic/core';
-import { checkPolicy, createLedger, parsePolicy } from '@lic/core/internal';
+import { createLedger } from '@lic/core/internal';
+import { checkPolicy, parsePolicy } from '@lic/core/internal/policy-text';
 import { runtime } from '@lic/runtime';
 import { PolicyReviewer } from '@lic/server-app/internal';
 import { quantile } from '@lic/support/quantiles';

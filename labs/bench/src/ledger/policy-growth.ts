@@ -1,4 +1,4 @@
-import { checkPolicy, parsePolicy } from '@lic/core/internal';
+import { checkPolicy, parsePolicy } from '@lic/core/internal/policy-text';
 import type { Report } from '../report/report.ts';
 
 const features = [{ name: 'compare', version: '1.0', count: 8 }];

@@ -1,4 +1,4 @@
-import { reviewPolicy } from '@lic/core/internal';
+import { reviewPolicy } from '@lic/core/internal/policy-text';
 import { expect, it } from 'vitest';
 import { policyExample } from './policy-example.ts';
 

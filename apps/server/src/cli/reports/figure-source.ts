@@ -1,6 +1,7 @@
 import { stat } from 'node:fs/promises';
 import type { PriceList } from '@lic/core';
-import { isPolicyInvalid, parseBySchema, parsePolicy } from '@lic/core/internal';
+import { parseBySchema } from '@lic/core/internal';
+import { isPolicyInvalid, parsePolicy } from '@lic/core/internal/policy-text';
 import type { AdminRequest, Query } from '@lic/protocol';
 import type { Estimate, TablePage, Usage, UsageCurve } from '@lic/protocol/api';
 import { verbResults } from '@lic/protocol/internal/api';

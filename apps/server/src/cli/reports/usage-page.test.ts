@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
-import { parsePolicy } from '@lic/core/internal';
+import { parsePolicy } from '@lic/core/internal/policy-text';
 import { summaryTables } from '@lic/protocol/internal';
 import { execFileSync } from '@lic/support/children';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';

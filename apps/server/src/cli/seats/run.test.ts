@@ -25,6 +25,7 @@ it('loads few modules for a job that has an agent', () => {
   expect([...packages].sort()).toEqual([
     '@commander-js/extra-typings',
     '@lic/interfaces',
+    '@lic/interfaces/internal',
     '@lic/runtime',
     '@lic/runtime/internal/async',
     '@lic/runtime/internal/files',

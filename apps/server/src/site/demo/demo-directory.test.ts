@@ -1,5 +1,5 @@
 import { readdir, writeFile } from 'node:fs/promises';
-import { checkPolicy, parsePolicy } from '@lic/core/internal';
+import { checkPolicy, parsePolicy } from '@lic/core/internal/policy-text';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { describe, expect, it } from 'vitest';
 import { demoDemands } from './demands.ts';

@@ -1,5 +1,5 @@
 import type { ActionFields, AdminRole, InstallCommand } from '@lic/core';
-import { parsePolicy } from '@lic/core/internal';
+import { parsePolicy } from '@lic/core/internal/policy-text';
 import { dayMs, hourMs, minuteMs } from '@lic/interfaces/internal';
 import { actionDetails, featureExpiryNotices, noticeCause } from '@lic/server-app/internal';
 import { localMs, weekdayOf } from './calendar.ts';

@@ -1,4 +1,5 @@
-import { PolicyLookup, parsePolicy, ruleText } from '@lic/core/internal';
+import { ruleText } from '@lic/core/internal';
+import { PolicyLookup, parsePolicy } from '@lic/core/internal/policy-text';
 import { describe, expect, it } from 'vitest';
 import { importLicense } from '../license/import-license.ts';
 import { importOptions } from './import-options.ts';

@@ -1,4 +1,4 @@
-import { parsePolicy } from '@lic/core/internal';
+import { parsePolicy } from '@lic/core/internal/policy-text';
 import { anyText } from '@lic/core/internal/testing';
 import { generatedInput } from '@lic/testkit';
 import fc from 'fast-check';

@@ -1,5 +1,6 @@
 import type { LedgerCommand, Terms } from '@lic/core';
-import { checkPolicy, createLedger, encodeCommand, ledgerVersions, parsePolicy } from '@lic/core/internal';
+import { createLedger, encodeCommand, ledgerVersions } from '@lic/core/internal';
+import { checkPolicy, parsePolicy } from '@lic/core/internal/policy-text';
 import { generatedInput } from '@lic/testkit';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';

@@ -1,4 +1,5 @@
-import { checkPolicy, parsePolicy, ruleText } from '@lic/core/internal';
+import { ruleText } from '@lic/core/internal';
+import { checkPolicy, parsePolicy } from '@lic/core/internal/policy-text';
 import { expect, it } from 'vitest';
 import { importLicense } from '../license/import-license.ts';
 import { importOptions } from './import-options.ts';

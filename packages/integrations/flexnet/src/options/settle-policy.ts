@@ -1,5 +1,6 @@
 import type { LicenseFeature, PolicyDocument } from '@lic/core';
-import { checkPolicy, type PolicyIssue, parsePolicy, policyCauseText, ruleText } from '@lic/core/internal';
+import { ruleText } from '@lic/core/internal';
+import { checkPolicy, type PolicyIssue, parsePolicy, policyCauseText } from '@lic/core/internal/policy-text';
 import { isLicError, LicError } from '@lic/interfaces';
 import type { Groups } from './groups.ts';
 import type { DraftRule, PolicyDraft } from './policy-draft.ts';

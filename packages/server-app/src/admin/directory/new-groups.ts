@@ -1,4 +1,5 @@
-import { invalidPolicy, ledgerLimits } from '@lic/core/internal';
+import { ledgerLimits } from '@lic/core/internal';
+import { invalidPolicy } from '@lic/core/internal/policy-text';
 import { type GroupReading, LicError } from '@lic/interfaces';
 import type { ReviewedPolicy } from '../policy/review.ts';
 import { type DirectoryParts, endsInTime, type GroupReader } from './group-reader.ts';

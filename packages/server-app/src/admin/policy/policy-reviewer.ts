@@ -1,4 +1,4 @@
-import { invalidPolicy } from '@lic/core/internal';
+import { invalidPolicy } from '@lic/core/internal/policy-text';
 import type { Runtime } from '@lic/interfaces';
 import { LicError } from '@lic/interfaces';
 import { runtime as realRuntime } from '@lic/runtime';

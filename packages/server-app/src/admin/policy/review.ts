@@ -1,12 +1,12 @@
 import type { LicenseFeature, PolicyDocument } from '@lic/core';
+import { listedIssues } from '@lic/core/internal';
 import {
   checkPolicy,
   isPolicyInvalid,
-  listedIssues,
   type PolicyCheckOptions,
   type PolicyIssue,
   reviewPolicy,
-} from '@lic/core/internal';
+} from '@lic/core/internal/policy-text';
 import { commandBytesMax } from '@lic/interfaces';
 
 /** A policy's text, and the features of the license in force. */

@@ -1,6 +1,6 @@
 import type { PolicyDocument, PolicyRule } from '@lic/core';
-import type { PolicyIssue } from '@lic/core/internal';
 import { type DirectoryViews, ruleText, type UserGroup } from '@lic/core/internal';
+import type { PolicyIssue } from '@lic/core/internal/policy-text';
 import { plural } from '@lic/interfaces/internal';
 import { unreadableText } from '../directory/group-outcome.ts';
 import { activeMembers, type GroupUpdate } from '../directory/group-update.ts';

@@ -1,5 +1,4 @@
 import type { PolicyDocument, PolicyPreview } from '@lic/core';
-import type { PolicyIssue } from '@lic/core/internal';
 import {
   type GroupChange,
   groupChangesInSteps,
@@ -9,6 +8,7 @@ import {
   ruleText,
   wordedRefusal,
 } from '@lic/core/internal';
+import type { PolicyIssue } from '@lic/core/internal/policy-text';
 import { plainYaml } from '@lic/core/internal/yaml';
 import { LicError } from '@lic/interfaces';
 import { plural, pluralForm } from '@lic/interfaces/internal';

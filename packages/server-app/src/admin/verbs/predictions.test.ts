@@ -1,4 +1,4 @@
-import { parsePolicy } from '@lic/core/internal';
+import { parsePolicy } from '@lic/core/internal/policy-text';
 import { LedgerFixture } from '@lic/core/internal/testing';
 import { expect, it } from 'vitest';
 import { cautionsOf } from '../policy/policy-cautions.ts';

@@ -1,4 +1,4 @@
-import { parsePolicy } from '@lic/core/internal';
+import { parsePolicy } from '@lic/core/internal/policy-text';
 import { hourMs } from '@lic/interfaces/internal';
 import { expect, it } from 'vitest';
 import { directoryReader } from '../node/directory-reader.ts';

@@ -1,4 +1,4 @@
-import type { PolicyLookup } from '@lic/core/internal';
+import type { PolicyLookup } from '@lic/core/internal/policy-text';
 import type { UserEvent } from '@lic/protocol/internal/api';
 import { entryOf } from '../records/seat-records.ts';
 import { DirectoryMembers, type MembersRecord } from './directory-members.ts';

@@ -1,6 +1,6 @@
 import type { DenialCodeEntry } from '@lic/core';
-import type { PolicyLookup } from '@lic/core/internal';
 import { denialCodes, ruleText } from '@lic/core/internal';
+import type { PolicyLookup } from '@lic/core/internal/policy-text';
 import type { UserEvent } from '@lic/protocol/internal/api';
 import type { Gauge } from './gauge.ts';
 

@@ -1,5 +1,6 @@
 import { compareVersions, type Period, parseLicense, type SeatTimeline, seatTimelines } from '@lic/core';
-import { licensesInForce, PolicyLookup, parsePolicy, poolKey, unpackFeatures, versionSchema } from '@lic/core/internal';
+import { licensesInForce, poolKey, unpackFeatures, versionSchema } from '@lic/core/internal';
+import { PolicyLookup, parsePolicy } from '@lic/core/internal/policy-text';
 import type { FeatureKind } from '@lic/protocol/api';
 import { entryOf } from '../records/seat-records.ts';
 

@@ -1,4 +1,5 @@
-import { encodeCommand, parsePolicy } from '@lic/core/internal';
+import { encodeCommand } from '@lic/core/internal';
+import { parsePolicy } from '@lic/core/internal/policy-text';
 import { type Directory, type GroupReading, LicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import { noticesOf } from '@lic/protocol/internal';

@@ -1,5 +1,6 @@
 import type { AddedLine, LedgerCommand, LedgerEvent, LedgerReply } from '@lic/core';
-import { createLedger, encodeCommand, ledgerVersions, parsePolicy } from '@lic/core/internal';
+import { createLedger, encodeCommand, ledgerVersions } from '@lic/core/internal';
+import { parsePolicy } from '@lic/core/internal/policy-text';
 import { dayMs, minuteMs } from '@lic/interfaces/internal';
 import type { SeededRandom } from '@lic/testkit';
 import { ClientLog, type Wanted } from './client-log.ts';
