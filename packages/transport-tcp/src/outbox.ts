@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import type { Socket } from 'node:net';
 import type { Frame } from '@lic/interfaces';
-import { nextTick } from '@lic/sockets/internal/connections';
+import { nextTick } from '@lic/sockets/node';
 import { frameHeaderBytes, frameKind } from './frame-format.ts';
 
 /** Binary frames from this size on are written without a copy. */

@@ -19,8 +19,8 @@ import {
   type UnfinishedFrames,
   type Watched,
 } from '@lic/sockets';
-import { nextTick, resetSocket, wasReset } from '@lic/sockets/internal/connections';
 import type { ConnectedSocket } from '@lic/sockets/node';
+import { nextTick, resetSocket, wasReset } from '@lic/sockets/node';
 import { controlFrame, frameKind } from './frame-format.ts';
 import { FrameParser, type FrameSink } from './frame-parser.ts';
 import { Outbox } from './outbox.ts';

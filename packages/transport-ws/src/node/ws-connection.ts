@@ -19,9 +19,9 @@ import {
   type UnfinishedFrames,
   type Watched,
 } from '@lic/sockets';
-import { nextTick, resetSocket, wasReset } from '@lic/sockets/internal/connections';
 import { piecesHeldBy } from '@lic/sockets/internal/private-apis';
 import type { ConnectedSocket } from '@lic/sockets/node';
+import { nextTick, resetSocket, wasReset } from '@lic/sockets/node';
 import { WebSocket } from 'ws';
 import { endByCode } from '../close-codes.ts';
 
