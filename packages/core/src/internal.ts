@@ -42,7 +42,6 @@ export {
   personalSecretOf,
   publicKeyOfAccessId,
 } from './hosting/personal-key.ts';
-export { policyVersionProblem } from './ledger/apply/policy-command.ts';
 export { decodeCommand, encodeCommand } from './ledger/commands/command-codec.ts';
 export type {
   ActCommand,
@@ -54,6 +53,7 @@ export type {
   SessionRequest,
 } from './ledger/commands/commands.ts';
 export { isActionFields } from './ledger/commands/field-checks.ts';
+export { policyVersionProblem } from './ledger/commands/version-gates.ts';
 export {
   adminNamePattern,
   adminRoles,
@@ -82,9 +82,9 @@ export {
   signInsVersion,
   termsVersion,
 } from './ledger/contract/ledger-versions.ts';
-export { blamesQueue, refusalError, wordedRefusal, wordedText } from './ledger/contract/legacy-wording.ts';
 export { ledgerLimits } from './ledger/contract/limits.ts';
 export { licenseKeyCredential } from './ledger/contract/personal-keys.ts';
+export { blamesQueue, refusalError, wordedRefusal, wordedText } from './ledger/contract/stored-wording.ts';
 export type { DirectoryGroupView, SeatsAtEnd, SurplusView } from './ledger/contract/views.ts';
 export { createLedger } from './ledger/create-ledger.ts';
 export type { DirectoryViews } from './ledger/ledger.ts';

@@ -6,26 +6,19 @@ import { administratorBy } from './apply/administrator-commands.ts';
 import { applyCommand, notFormed } from './apply/apply-command.ts';
 import { installable } from './apply/license-commands.ts';
 import { mayTakeLong } from './apply/long-commands.ts';
-import { needsPersonalKeys } from './apply/personal-key-commands.ts';
 import { preparePolicy } from './apply/policy-command.ts';
-import { needsSignIns } from './apply/sign-in-commands.ts';
 import { borrowBy } from './borrows/borrow-records.ts';
 import { viewReturns } from './borrows/early-returns.ts';
 import { type Assignable, assignableIn } from './checkout/serve-queue.ts';
 import { decodeCommand } from './commands/command-codec.ts';
 import type { InitializeCommand, InstallCommand, LedgerCommand, PolicyCommand } from './commands/commands.ts';
+import { whyUndecodable } from './commands/version-gates.ts';
 import {
-  acknowledgementsVersion,
-  directoryVersion,
   earlyReturnsVersion,
   firstBackupVersion,
-  frozenWaitVersion,
-  incidentsVersion,
   knowsVersion,
   type LedgerVersionRange,
   ledgerVersions,
-  personalKeysVersion,
-  signInsVersion,
   usableSeatsVersion,
 } from './contract/ledger-versions.ts';
 import { ledgerLimits } from './contract/limits.ts';
@@ -68,7 +61,6 @@ import {
 } from './state/record-views.ts';
 import type { Grant, Pool } from './state/records.ts';
 import { nextDeadlineMs, rewindTime } from './terms/license-time.ts';
-import { exceedSizeLimitOf } from './terms/required-ledger-version.ts';
 import { supersededAmong } from './terms/superseded-licenses.ts';
 
 const nobody: readonly string[] = [];
@@ -276,35 +268,12 @@ export function createLedger(
 function decode(state: LedgerState, bytes: Uint8Array): LedgerCommand | LicError {
   try {
     const command = decodeCommand(bytes);
-    // Servers that know only earlier ledger versions reject such a command as `BAD_COMMAND`, so it must have no effect
-    // here either, not even on license time.
-    if (command.kind === 'open' && exceedSizeLimitOf(command.ledgerVersion, command)) return licenseTooLarge();
-    if (command.kind === 'install' && exceedSizeLimitOf(state.version, command)) return licenseTooLarge();
-    if (command.kind === 'incident' && state.version < incidentsVersion) return incidentTooEarly();
-    if (command.kind === 'yield' && state.version < incidentsVersion) return incidentTooEarly();
-    if (state.version < signInsVersion && needsSignIns(command))
-      return new LicError('BAD_COMMAND', `Sign-ins and the role helpdesk need ledger version ${signInsVersion}.`);
-    if (command.kind === 'notice' && state.version < acknowledgementsVersion)
-      return new LicError('BAD_COMMAND', `Acknowledgements need ledger version ${acknowledgementsVersion}.`);
-    if (command.kind === 'members' && state.version < directoryVersion)
-      return new LicError('BAD_COMMAND', `Directory groups need ledger version ${directoryVersion}.`);
-    if (state.version < personalKeysVersion && needsPersonalKeys(command))
-      return new LicError('BAD_COMMAND', `Personal keys need ledger version ${personalKeysVersion}.`);
-    if (command.kind === 'waited' && state.version < frozenWaitVersion)
-      return new LicError('BAD_COMMAND', `The time waited needs ledger version ${frozenWaitVersion}.`);
-    return command;
+    const problem = whyUndecodable(command, state.version);
+    return problem === undefined ? command : new LicError('BAD_COMMAND', problem);
   } catch (error) {
     if (error instanceof LicError) return error;
     throw error;
   }
-}
-
-function licenseTooLarge(): LicError {
-  return new LicError('BAD_COMMAND', 'The log has a license that is too long for the ledger version in force.');
-}
-
-function incidentTooEarly(): LicError {
-  return new LicError('BAD_COMMAND', `Incidents need ledger version ${incidentsVersion}.`);
 }
 
 /** The ledger version that must be known to apply the command; undefined: none. */

@@ -21,10 +21,10 @@ export function administratorThroughout(
   const applied = ledger.administratorBy(key);
   if (applied === undefined || unapplied.length === 0) return applied;
   if ('subject' in applied) return unapplied.some((command) => endsSignIn(command, applied)) ? undefined : applied;
-  const { ledgerVersion: version, licenseTimeMs: timeMs } = ledger.summary();
+  const { licenseTimeMs: timeMs } = ledger.summary();
   const administrators = new Map(ledger.administrators().map((one) => [one.name, one]));
   const signIns = new Set(ledger.signIns?.().map((one) => one.key));
-  const state = { version, timeMs, administrators, signIns, events: [] };
+  const state = { timeMs, administrators, signIns, events: [] };
   let { role, untilMs = Number.POSITIVE_INFINITY } = applied;
   for (const command of unapplied) {
     state.timeMs = Math.max(state.timeMs, command.at);

@@ -1,7 +1,7 @@
 import type { ActCommand, AdminCommand } from '../commands/commands.ts';
 import type { ActionFields } from '../contract/action-fields.ts';
 import { mayActAs } from '../contract/admin-roles.ts';
-import { actionFieldsVersion, administratorsVersion } from '../contract/ledger-versions.ts';
+import { actionFieldsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import type { LedgerReply } from '../contract/replies.ts';
 import { ok, rejected } from '../contract/replies.ts';
@@ -9,13 +9,12 @@ import type { Administrator } from '../contract/views.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 
 /** The part of the state that a change of administrators reads and writes. */
-type AdminState = Pick<LedgerState, 'administrators' | 'events' | 'timeMs' | 'version'> & {
+type AdminState = Pick<LedgerState, 'administrators' | 'events' | 'timeMs'> & {
   readonly signIns: Pick<LedgerState['signIns'], 'has'>;
 };
 
 /** Grants or revokes an administrator's role. A new role replaces an existing one. */
 export function applyAdmin(state: AdminState, { name, right }: AdminCommand): LedgerReply {
-  if (state.version < administratorsVersion) return rejectVersion(state);
   const { administrators } = state;
   if (right === undefined && !administrators.has(name))
     return rejected('UNKNOWN_ADMINISTRATOR', `There is no administrator ${name}. "lic admin list" shows all.`);
@@ -49,7 +48,6 @@ export function applyAdmin(state: AdminState, { name, right }: AdminCommand): Le
  * effect at the same log index on all servers.
  */
 export function applyAct(state: LedgerState, { by, verb, role, about, fields, own, doneMs }: ActCommand): LedgerReply {
-  if (state.version < administratorsVersion) return rejectVersion(state);
   if (own !== undefined && state.ownActions.get(own.server) === own.id) return ok;
   const who = senderBy(state, by);
   if (doneMs === undefined) {
@@ -109,11 +107,4 @@ function isInForce({ timeMs }: AdminState, { untilMs }: Administrator): boolean 
 /** Whether this is an `admin` whose role does not expire. */
 function isPermanentAdmin(one: Administrator | undefined): boolean {
   return one?.role === 'admin' && one.untilMs === undefined;
-}
-
-function rejectVersion({ version }: AdminState): LedgerReply {
-  return rejected(
-    'LEDGER_VERSION',
-    `Administrators need ledger version ${administratorsVersion}: ${version} is in force. Update all servers first.`,
-  );
 }

@@ -4,6 +4,7 @@ import { applyAcceptBorrow } from '../borrows/lost-borrows.ts';
 import { applyReturn } from '../borrows/return-command.ts';
 import { applyAssign, serveOffers } from '../checkout/serve-queue.ts';
 import type { LedgerCommand } from '../commands/commands.ts';
+import { rejectTooEarly } from '../commands/version-gates.ts';
 import type { LedgerEvent } from '../contract/events.ts';
 import { termsVersion } from '../contract/ledger-versions.ts';
 import type { LedgerReply, LedgerResult } from '../contract/replies.ts';
@@ -18,6 +19,7 @@ import { applyName } from './name-command.ts';
 import { applyNotice } from './notice-command.ts';
 import { applyUserAdd, applyUserRemove, applyUserRequire } from './personal-key-commands.ts';
 import { applyPolicy } from './policy-command.ts';
+import { applyRaiseVersion } from './raise-version-command.ts';
 import { usageRecordOf } from './recorded-events.ts';
 import { applyResume } from './resume-command.ts';
 import { applyRequest } from './session-requests.ts';
@@ -27,7 +29,6 @@ import {
   applyDrain,
   applyEnableCheckouts,
   applyExtendLeases,
-  applyRaiseVersion,
   applyRecover,
   applyWaited,
   applyYield,
@@ -59,6 +60,8 @@ function linesOf(state: LedgerState, events: readonly LedgerEvent[]): readonly A
 function applyFormed(state: LedgerState, command: Exclude<LedgerCommand, { kind: 'open' }>): LedgerReply {
   if (state.license === null) return notFormed;
   advanceTime(state, command.at);
+  const tooEarly = rejectTooEarly(command, state.version);
+  if (tooEarly !== undefined) return tooEarly;
   switch (command.kind) {
     case 'checkout':
     case 'cancel':

@@ -21,7 +21,8 @@ import { moveSeats } from '../terms/move-seats.ts';
 import { versionNeededBy } from '../terms/required-ledger-version.ts';
 import { noteSuperseded } from '../terms/superseded-licenses.ts';
 import { sweep } from '../terms/sweep.ts';
-import { applyEnableCheckouts, rejectVersion } from './triad-commands.ts';
+import { rejectUnknownVersion } from './raise-version-command.ts';
+import { applyEnableCheckouts } from './triad-commands.ts';
 
 /**
  * Applies the first log entry, which sets the license, the settings, the ledger version and license time.
@@ -29,7 +30,7 @@ import { applyEnableCheckouts, rejectVersion } from './triad-commands.ts';
 export function applyInitialize(state: LedgerState, command: InitializeCommand): LedgerReply {
   if (state.license !== null)
     return rejected('FORMED_ALREADY', 'The triad is already formed. Load another license with "lic reload".');
-  if (!knowsVersion(state.known, command.ledgerVersion)) return rejectVersion(state, command.ledgerVersion);
+  if (!knowsVersion(state.known, command.ledgerVersion)) return rejectUnknownVersion(state, command.ledgerVersion);
   const read = readLicenses(state, command);
   if (read instanceof LicError) return rejected(read.code, read.message);
   const { license, version } = read;

@@ -1,7 +1,6 @@
 import { compareParsed, readVersion } from '../../license/feature-versions.ts';
 import { makeEnding } from '../checkout/grants.ts';
 import type { NameCommand } from '../commands/commands.ts';
-import { termsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import type { LedgerReply } from '../contract/replies.ts';
 import { ok, rejected } from '../contract/replies.ts';
@@ -25,11 +24,6 @@ const codeOf: Readonly<Record<NoSeat, string>> = {
  * acceptable because the license limits the changes.
  */
 export function applyName(state: LedgerState, command: NameCommand): LedgerReply {
-  if (state.version < termsVersion)
-    return rejected(
-      'LEDGER_VERSION',
-      `Named users need ledger version ${termsVersion}: ${state.version} is in force. Update all servers first.`,
-    );
   const pool = namedPoolOf(state, command);
   if ('code' in pool) return pool;
   const { free, user } = command;

@@ -1,6 +1,6 @@
 import { makeEnding } from '../checkout/grants.ts';
 import { denyEndedKeys } from '../checkout/queued-keys.ts';
-import type { LedgerCommand, UserAddCommand, UserRemoveCommand, UserRequireCommand } from '../commands/commands.ts';
+import type { UserAddCommand, UserRemoveCommand, UserRequireCommand } from '../commands/commands.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { type LedgerReply, ok, rejected } from '../contract/replies.ts';
 import { grantsOf } from '../sessions/sessions.ts';
@@ -9,10 +9,6 @@ import type { PersonalKeyTable } from '../state/personal-key-table.ts';
 
 /** The note for the clients of a removed name. It is stored in their grants, so the state hash covers its wording. */
 const removalNote = 'The administrator has removed your personal key.';
-
-export function needsPersonalKeys({ kind }: LedgerCommand): boolean {
-  return kind === 'userAdd' || kind === 'userRemove' || kind === 'userRequire';
-}
 
 /** Issues keys: all that are due, or none. */
 export function applyUserAdd(state: LedgerState, command: UserAddCommand): LedgerReply {

@@ -1,17 +1,9 @@
-import { isBorrowerKind, type PolicyDocument } from '../../policy/document.ts';
 import { allSteps } from '../../steps/all-steps.ts';
 import { seatsOf } from '../borrows/borrow-records.ts';
 import type { PolicyCommand } from '../commands/commands.ts';
-import {
-  borrowersVersion,
-  directoryVersion,
-  ignoreCaseVersion,
-  nameMatchingVersion,
-  termsVersion,
-} from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import type { LedgerReply } from '../contract/replies.ts';
-import { ok, rejected } from '../contract/replies.ts';
+import { ok } from '../contract/replies.ts';
 import { changeTallies, countedGrants, countQueued } from '../policy/tallies.ts';
 import { useReservations } from '../pools/lingering.ts';
 import type { IndexedPolicy } from '../state/indexed-policy.ts';
@@ -47,38 +39,12 @@ export function* preparePolicy(state: LedgerState, { text, document }: PolicyCom
  * that the policy excludes or makes hopeless are denied. After {@link preparePolicy}, it is O(pools + queue entries).
  */
 export function applyPolicy(state: LedgerState, command: PolicyCommand): LedgerReply {
-  const { document } = command;
-  if (state.version < termsVersion)
-    return rejected(
-      'LEDGER_VERSION',
-      `A policy needs ledger version ${termsVersion}: ${state.version} is in force. Update all servers first.`,
-    );
-  const tooNew = policyVersionProblem(document, state.version);
-  if (tooNew !== undefined) return rejected('LEDGER_VERSION', tooNew);
   state.adoptPolicy(state.nextPolicy ?? allSteps(preparePolicy(state, command)));
   for (const { checkouts: entries } of state.queued) for (const entry of entries) countQueued(state, entry);
   // `fitPools` also sorts the queues by priority.
   fitPools(state, state.license!, state.settings!);
   sweep(state, ledgerLimits.endsPerCommandMax);
   state.events.push({ kind: 'policyChanged' });
-  dropUnnamedGroups(state, document);
+  dropUnnamedGroups(state, command.document);
   return ok;
-}
-
-/**
- * Why a policy can't be in force under a ledger version. Such a policy must not be proposed, since servers of earlier
- * ledger versions would interpret it differently.
- */
-export function policyVersionProblem(document: PolicyDocument, inForce: number): string | undefined {
-  const { ignoreCase, patterns, domains, directoryGroups, rules } = document;
-  const needs = (key: string, version: number) =>
-    inForce < version ? `"${key}" needs ledger version ${version}: ${inForce} is in force.` : undefined;
-  const borrower = rules.find(({ kind }) => isBorrowerKind(kind));
-  return (
-    (patterns && needs('patterns', nameMatchingVersion)) ??
-    (domains && needs('domains', nameMatchingVersion)) ??
-    (directoryGroups && needs('directory', directoryVersion)) ??
-    (borrower && needs(borrower.kind, borrowersVersion)) ??
-    (ignoreCase && needs('ignoreCase', ignoreCaseVersion))
-  );
 }

@@ -1,4 +1,4 @@
-import { answerBorrow, rejectBorrowVersion, runBorrow } from '../borrows/borrow-request.ts';
+import { answerBorrow, runBorrow } from '../borrows/borrow-request.ts';
 import { granted, runCheckout } from '../checkout/checkout-request.ts';
 import { endGrant } from '../checkout/grants.ts';
 import { itemsOf, lastSeqOf } from '../checkout/multi-feature-checkout.ts';
@@ -12,6 +12,7 @@ import type {
   ConsumeCommand,
   GoodbyeCommand,
 } from '../commands/commands.ts';
+import { rejectTooEarly } from '../commands/version-gates.ts';
 import type { Denial } from '../contract/denial.ts';
 import { boundedDenialsVersion, termsVersion } from '../contract/ledger-versions.ts';
 import { serialOf } from '../contract/public-ids.ts';
@@ -19,7 +20,7 @@ import { type LedgerReply, refused, refuseEnded, refuseSession, superseded } fro
 import { namedByKey } from '../denials/key-denials.ts';
 import { noteDenial } from '../denials/repeated-denials.ts';
 import { denyMoreSessions } from '../denials/server-denials.ts';
-import { answerConsumption, rejectConsumeVersion, runConsume } from '../meters/consume-request.ts';
+import { answerConsumption, runConsume } from '../meters/consume-request.ts';
 import { endOfUnknown, rememberEnd } from '../sessions/ended-sessions.ts';
 import { latestNumber } from '../sessions/lost-numbers.ts';
 import { markReported, noteReported, raiseAwaited, remember, resultsOf } from '../sessions/remembered-results.ts';
@@ -45,7 +46,7 @@ type Request =
  * current outcome, and any other is refused without effect.
  */
 export function applyRequest(state: LedgerState, request: Request): LedgerReply {
-  const refusal = refuseInvalid(state, request);
+  const refusal = refuseInvalid(request);
   if (refusal !== undefined) return refusal;
   const session = state.sessionsById.get(request.session);
   if (session === undefined) return applyUnknown(state, request);
@@ -69,9 +70,7 @@ export function applyRequest(state: LedgerState, request: Request): LedgerReply 
 }
 
 /** Refuses a request that is invalid for any session. */
-function refuseInvalid(state: LedgerState, request: Request): LedgerReply | undefined {
-  if (request.kind === 'borrow' && state.version < termsVersion) return rejectBorrowVersion(state);
-  if (request.kind === 'consume' && state.version < termsVersion) return rejectConsumeVersion(state);
+function refuseInvalid(request: Request): LedgerReply | undefined {
   return request.awaited > request.seq
     ? refused('REFUSED', '"awaited" must not be above the sequence number of its request.')
     : undefined;
@@ -80,7 +79,7 @@ function refuseInvalid(state: LedgerState, request: Request): LedgerReply | unde
 /** The reply to a request that is never run: it is invalid, or it has no session and begins none. */
 export function refuseWithoutSession(state: LedgerState, request: Request): LedgerReply | undefined {
   if (state.sessionsById.get(request.session) !== undefined) return undefined;
-  return refuseInvalid(state, request) ?? refuseUnknown(state, request);
+  return rejectTooEarly(request, state.version) ?? refuseInvalid(request) ?? refuseUnknown(state, request);
 }
 
 /** The reply to a request for an unknown session, unless the request begins one. */

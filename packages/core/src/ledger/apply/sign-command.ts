@@ -1,5 +1,4 @@
 import type { SignCommand } from '../commands/commands.ts';
-import { termsVersion } from '../contract/ledger-versions.ts';
 import type { LedgerReply } from '../contract/replies.ts';
 import { ok, rejected } from '../contract/replies.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
@@ -9,9 +8,7 @@ import type { LedgerState } from '../state/ledger-state.ts';
  * asynchronous. `checkUsage` verifies it, and an invalid signature does not damage the hash chain.
  */
 export function applySign(state: LedgerState, { signed, head, key, signature }: SignCommand): LedgerReply {
-  const { usage, license, version } = state;
-  if (version < termsVersion)
-    return rejected('LEDGER_VERSION', `A usage record needs ledger version ${termsVersion}: ${version} is in force.`);
+  const { usage, license } = state;
   if (!license!.servers.some((server) => server.key === key))
     return rejected('UNKNOWN_SERVER', `The license in force names no server with the key ${key}.`);
   const isOfThisRecord = signed < usage.records || (signed === usage.records && head === usage.hash);

@@ -1,5 +1,5 @@
 import { instant } from '../../usage/instant.ts';
-import type { LedgerCommand, SignInCommand, SignOutCommand } from '../commands/commands.ts';
+import type { SignInCommand, SignOutCommand } from '../commands/commands.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { type LedgerReply, ok, rejected } from '../contract/replies.ts';
 import type { SignIn } from '../contract/views.ts';
@@ -55,13 +55,6 @@ export function applySignOut(state: LedgerState, command: SignOutCommand): Ledge
 /** Whether a `signOut` ends this sign-in. */
 export function isEndedBy(command: SignOutCommand, { key, name }: Pick<SignIn, 'key' | 'name'>): boolean {
   return command.key === key || command.name === name;
-}
-
-/** Whether servers that know no sign-ins reject this command as malformed. */
-export function needsSignIns(command: LedgerCommand): boolean {
-  if (command.kind === 'admin') return command.right?.role === 'helpdesk';
-  if (command.kind === 'act') return command.role === 'helpdesk';
-  return command.kind === 'signIn' || command.kind === 'signOut';
 }
 
 /** Deletes expired sign-ins and tokens to keep the state small. Readers check the expiry themselves. */

@@ -1,33 +1,16 @@
-import { isQualified } from '../../policy/user-domains.ts';
-import { refreshAwaitedPools } from '../checkout/awaited-pools.ts';
 import { forgetQueuedKeys } from '../checkout/queued-keys.ts';
 import type {
   DrainCommand,
   ExtendLeasesCommand,
-  RaiseVersionCommand,
   RecoverCommand,
   WaitedCommand,
   YieldCommand,
 } from '../commands/commands.ts';
-import {
-  frozenWaitVersion,
-  knowsVersion,
-  leaseExtensionVersion,
-  lostEntriesVersion,
-  nameMatchingVersion,
-  recoverVersion,
-  supersededVersion,
-  termsVersion,
-  usableSeatsVersion,
-} from '../contract/ledger-versions.ts';
-import { ledgerLimits } from '../contract/limits.ts';
+import { lostEntriesVersion } from '../contract/ledger-versions.ts';
 import { type LedgerReply, ok, rejected } from '../contract/replies.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
-import { beginWait, singleWait } from '../terms/begin-wait.ts';
+import { beginWait } from '../terms/begin-wait.ts';
 import { fitLeases } from '../terms/lease-bounds.ts';
-import { noteSuperseded } from '../terms/superseded-licenses.ts';
-import { sweep } from '../terms/sweep.ts';
-import { recounting } from './members-command.ts';
 
 /** Opens all features: the longest wait is over, or the triad is new and no client can hold seats from before. */
 export function applyEnableCheckouts(state: LedgerState): LedgerReply {
@@ -53,8 +36,6 @@ export function applyWaited(state: LedgerState, { totalMs }: WaitedCommand): Led
 
 /** Applies a recovery. Clients may still hold grants of the lost servers, so checkouts close until those have expired. */
 export function applyRecover(state: LedgerState, { isHosted }: RecoverCommand): LedgerReply {
-  if (state.version < recoverVersion)
-    return rejected('LEDGER_VERSION', `Recovery needs ledger version ${recoverVersion}: ${state.version} is in force.`);
   // A host installs renewals unattended, so the lost entries may well have had a license with the default lease.
   beginWait(state, isHosted === true ? state.leases.baseHoldMs : 0);
   state.isYielding = false;
@@ -92,41 +73,7 @@ export function applyDrain(state: LedgerState, { server, on }: DrainCommand): Le
  * has ended.
  */
 export function applyExtendLeases(state: LedgerState, { byMs }: ExtendLeasesCommand): LedgerReply {
-  if (state.version < leaseExtensionVersion)
-    return rejected(
-      'LEDGER_VERSION',
-      `Extending leases needs ledger version ${leaseExtensionVersion}: ${state.version} is in force.`,
-    );
   state.leaseExtensionMs = byMs;
   fitLeases(state, state.settings!);
   return ok;
-}
-
-export function applyRaiseVersion(state: LedgerState, { ledgerVersion }: RaiseVersionCommand): LedgerReply {
-  if (!knowsVersion(state.known, ledgerVersion)) return rejectVersion(state, ledgerVersion);
-  if (ledgerVersion <= state.version)
-    return rejected('VERSION_IN_FORCE', `Ledger version ${state.version} is in force, and a version can't be lowered.`);
-  const beginsUsageRecord = state.version < termsVersion && ledgerVersion >= termsVersion;
-  const beginsSupersededIds = state.version < supersededVersion;
-  const widensExclusions = state.version < nameMatchingVersion && ledgerVersion >= nameMatchingVersion;
-  const freezesWait = !state.isOpen && state.version < frozenWaitVersion && ledgerVersion >= frozenWaitVersion;
-  const reviewsQueues = state.version < usableSeatsVersion && ledgerVersion >= usableSeatsVersion;
-  const raise = () => {
-    state.version = ledgerVersion;
-  };
-  if (widensExclusions && state.policy !== undefined) recounting(state, isQualified, raise);
-  else raise();
-  if (reviewsQueues) {
-    refreshAwaitedPools(state);
-    sweep(state, ledgerLimits.endsPerCommandMax);
-  }
-  if (freezesWait) state.openingWait = singleWait(state);
-  if (beginsSupersededIds) noteSuperseded(state);
-  // The usage record begins with the license in force.
-  if (beginsUsageRecord) state.events.push({ kind: 'licenseInstalled', licenseHash: state.licenseHash });
-  return ok;
-}
-
-export function rejectVersion({ known: { max } }: LedgerState, version: number): LedgerReply {
-  return rejected('LEDGER_VERSION', `Ledger version ${version} is unknown to this server. Its newest is ${max}.`);
 }

@@ -1,7 +1,6 @@
 import type { BorrowCommand } from '../commands/commands.ts';
-import { termsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
-import { type LedgerReply, refused, rejected } from '../contract/replies.ts';
+import { type LedgerReply, refused } from '../contract/replies.ts';
 import { withRule } from '../denials/deciding-rule.ts';
 import { noteDenial } from '../denials/repeated-denials.ts';
 import { needOf } from '../pools/claims.ts';
@@ -90,12 +89,4 @@ export function takeBorrow(
 
 export function marginMs({ settings }: LedgerState): number {
   return Math.ceil(settings?.borrowMarginMs ?? ledgerLimits.borrowMarginMs);
-}
-
-/** The rejection before `termsVersion`, when some servers may not know the command. It uses no sequence number. */
-export function rejectBorrowVersion({ version }: LedgerState): LedgerReply {
-  return rejected(
-    'LEDGER_VERSION',
-    `Borrowing needs ledger version ${termsVersion}: ${version} is in force. Update all servers first.`,
-  );
 }

@@ -1,12 +1,12 @@
 import { compareParsed, readVersion } from '../../license/feature-versions.ts';
 import { trimBookings } from '../bookings/booked-seats.ts';
 import type { AcceptBorrowCommand } from '../commands/commands.ts';
-import { movedSeatsVersion, termsVersion } from '../contract/ledger-versions.ts';
+import { movedSeatsVersion } from '../contract/ledger-versions.ts';
 import { type LedgerReply, ok, rejected } from '../contract/replies.ts';
 import { versionOf } from '../pools/sources.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Source } from '../state/records.ts';
-import { givenBack, idInUse, marginMs, rejectBorrowVersion, takeBorrow } from './borrow-request.ts';
+import { givenBack, idInUse, marginMs, takeBorrow } from './borrow-request.ts';
 
 /**
  * Accepts a borrow that was granted by servers that were lost. If that takes the pool above its count, nothing else is
@@ -28,7 +28,6 @@ export function applyAcceptBorrow(state: LedgerState, command: AcceptBorrowComma
 
 /** The pool from which a lost borrow takes its seats, or the reply if it takes none. */
 export function decideLostBorrow(state: LedgerState, command: AcceptBorrowCommand): Source | LedgerReply {
-  if (state.version < termsVersion) return rejectBorrowVersion(state);
   const { borrow: id, user, host, untilMs } = command;
   const known = state.borrowsById.get(id);
   if (known !== undefined)

@@ -1,11 +1,9 @@
 import type { ReturnCommand } from '../commands/commands.ts';
-import { termsVersion } from '../contract/ledger-versions.ts';
 import { type LedgerReply, ok } from '../contract/replies.ts';
 import { refundUnits } from '../meters/consume-request.ts';
 import { rememberEnd } from '../sessions/ended-sessions.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { borrowBy, endBorrow } from './borrow-records.ts';
-import { rejectBorrowVersion } from './borrow-request.ts';
 import { countReturn } from './early-returns.ts';
 
 /** Matches a client-generated id, as opposed to the short ids in reports (`b12`). */
@@ -16,7 +14,6 @@ const ownId = /^[A-Za-z0-9_-]{22}$/;
  * delayed copy of the borrow request must not take seats that no client would use.
  */
 export function applyReturn(state: LedgerState, command: ReturnCommand): LedgerReply {
-  if (state.version < termsVersion) return rejectBorrowVersion(state);
   const borrow = borrowBy(state, command.borrow);
   const refusal = borrow && countReturn(state, borrow);
   if (refusal !== undefined) return refusal;

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { releasedCases, runCase, version15Cases } from '../testing/denial-cases.ts';
 import { wordedDenial } from './denial-wording.ts';
-import { blamesQueue, withoutEarliestTime, wordedRefusal, wordedText } from './legacy-wording.ts';
 import type { LedgerReply } from './replies.ts';
+import { blamesQueue, withoutEarliestTime, wordedRefusal, wordedText } from './stored-wording.ts';
 
 function shownText(reply: LedgerReply): string {
   if (reply.kind === 'denied') return wordedDenial(reply.denial).message;

@@ -1,6 +1,6 @@
 import type { Denial } from './denial.ts';
 import { type DenialCode, denialCodes } from './denial-codes.ts';
-import { wordedText } from './legacy-wording.ts';
+import { wordedText } from './stored-wording.ts';
 
 // The ledger stores the message of a denial to answer repeats, so the state hash covers it. All releases must therefore
 // store the same text, and better wording is applied only when a message is shown.

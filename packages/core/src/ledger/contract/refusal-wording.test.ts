@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { supersededText } from '../terms/superseded-licenses.ts';
-import { wordedRefusal, wordedText } from './legacy-wording.ts';
+import { wordedRefusal, wordedText } from './stored-wording.ts';
 
 const ledgerDirectory = new URL('..', import.meta.url);
 const refuses = /\b(?:rejected|refused|rememberRefusal)\(|'BAD_COMMAND'/;

@@ -1,10 +1,9 @@
 import { compareParsed } from '../../license/feature-versions.ts';
 import type { ConsumeCommand } from '../commands/commands.ts';
 import type { Denial } from '../contract/denial.ts';
-import { termsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import type { LedgerReply } from '../contract/replies.ts';
-import { refused, rejected } from '../contract/replies.ts';
+import { refused } from '../contract/replies.ts';
 import type { ConsumptionView } from '../contract/views.ts';
 import { withRule } from '../denials/deciding-rule.ts';
 import { deny } from '../denials/deny.ts';
@@ -186,12 +185,4 @@ function denyUsedUp(state: LedgerState, pools: readonly Pool[], command: Pick<Co
     inUse: used,
     ...(Number.isFinite(resets) ? { earliestMs: resets } : {}),
   });
-}
-
-/** The rejection before `termsVersion`, when some servers may not know the command. It uses no sequence number. */
-export function rejectConsumeVersion({ version }: LedgerState): LedgerReply {
-  return rejected(
-    'LEDGER_VERSION',
-    `Consuming needs ledger version ${termsVersion}: ${version} is in force. Update all servers first.`,
-  );
 }

@@ -3,6 +3,7 @@ import { refuseWithoutSession } from '../apply/session-requests.ts';
 import { decideLostBorrow } from '../borrows/lost-borrows.ts';
 import { isReturned } from '../borrows/return-command.ts';
 import type { LedgerCommand } from '../commands/commands.ts';
+import { rejectTooEarly } from '../commands/version-gates.ts';
 import type { LedgerReply } from '../contract/replies.ts';
 import { ok } from '../contract/replies.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
@@ -27,7 +28,7 @@ export function replyWithoutEffect(state: LedgerState, command: LedgerCommand): 
     case 'return':
       return isReturned(state, command.borrow) ? ok : undefined;
     case 'acceptBorrow': {
-      const decision = decideLostBorrow(state, command);
+      const decision = rejectTooEarly(command, state.version) ?? decideLostBorrow(state, command);
       return 'kind' in decision ? decision : undefined;
     }
     default:

@@ -4,7 +4,7 @@ import type { CheckoutItem, SessionOpening } from '../commands/commands.ts';
 import type { Denial } from '../contract/denial.ts';
 import { type DenialCodeEntry, denialCodes } from '../contract/denial-codes.ts';
 import { wordedDenial } from '../contract/denial-wording.ts';
-import { withoutEarliestTime } from '../contract/legacy-wording.ts';
+import { withoutEarliestTime } from '../contract/stored-wording.ts';
 import { resetsAtMs, unitsUsed } from '../meters/meters.ts';
 import { allowedSources } from '../policy/access.ts';
 import { needOf } from '../pools/claims.ts';

@@ -1,6 +1,7 @@
 import type { License, LicenseFeature } from '../../license/license.ts';
 import { limitsReturns } from '../../license/newer-terms.ts';
 import type { InstallCommand } from '../commands/commands.ts';
+import { hasLongLicenses } from '../commands/version-gates.ts';
 import { earlyReturnsVersion, ledgerVersions, termsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 
@@ -20,22 +21,11 @@ const firstTerms: ReadonlySet<string> = new Set([
   'reclaim',
 ] satisfies (keyof LicenseFeature)[]);
 
-/** Whether servers that know only this ledger version reject a command with these licenses as `BAD_COMMAND`. */
-export function exceedSizeLimitOf(version: number, { license, others = [] }: Texts): boolean {
-  const { smallLicenseCharsMax } = ledgerLimits;
-  return (
-    version < termsVersion &&
-    (license.length > smallLicenseCharsMax ||
-      others.reduce((sum, { length }) => sum + length, 0) > smallLicenseCharsMax)
-  );
-}
-
 /** The lowest ledger version whose rules are enough for these licenses. */
 export function versionNeededBy(texts: Texts, licenses: readonly License[]): number {
   // Nothing is borrowed from a license without servers, so its stored ledger keeps its version.
   if (licenses.some((license) => license.servers.length > 0 && limitsReturns(license))) return earlyReturnsVersion;
-  const isSmall =
-    licenses.length === 1 && !exceedSizeLimitOf(ledgerVersions.min, texts) && licenses.every(hasFirstTermsOnly);
+  const isSmall = licenses.length === 1 && !hasLongLicenses(texts) && licenses.every(hasFirstTermsOnly);
   return isSmall ? ledgerVersions.min : termsVersion;
 }
 

@@ -1,0 +1,60 @@
+import { expect, it } from 'vitest';
+import type { PolicyDocument, PolicyRule } from '../../policy/document.ts';
+import { LedgerFixture, startMs, type Unstamped } from '../testing/ledger-fixture.ts';
+
+const policy = (keys: Partial<PolicyDocument>): Unstamped => ({
+  kind: 'policy',
+  text: 'policy',
+  document: { groups: {}, hostGroups: {}, rules: [], ...keys },
+});
+const rule = (kind: 'includeBorrow' | 'excludeBorrow'): PolicyRule => ({
+  line: 1,
+  feature: '*',
+  kind,
+  by: 'user',
+  name: 'ann',
+});
+const administrator = (role: 'admin' | 'helpdesk'): Unstamped => ({
+  kind: 'admin',
+  name: 'ann',
+  right: { key: 'key', role },
+});
+
+/** Applies a command one second after the triad has formed. */
+function applyAt(ledgerVersion: number, command: Unstamped) {
+  const fixture = new LedgerFixture([{ name: 'cad', count: 1 }], { ledgerVersion });
+  fixture.atMs += 1_000;
+  const reply = fixture.reply(command);
+  return { reply, advancedMs: fixture.ledger.summary().licenseTimeMs - startMs };
+}
+
+it.each([
+  { role: 'admin', version: 6, code: 'LEDGER_VERSION', advancedMs: 1_000 },
+  { role: 'helpdesk', version: 6, code: 'BAD_COMMAND', advancedMs: 0 },
+  { role: 'helpdesk', version: 10, code: 'BAD_COMMAND', advancedMs: 0 },
+] as const)(
+  'refuses the role $role at version $version with $code, and advances license time by $advancedMs ms',
+  ({ role, version, code, advancedMs }) => {
+    expect(applyAt(version, administrator(role))).toMatchObject({ reply: { code }, advancedMs });
+  },
+);
+
+it.each([
+  { role: 'admin', version: 7 },
+  { role: 'helpdesk', version: 11 },
+] as const)('accepts the role $role from version $version on', ({ role, version }) => {
+  expect(applyAt(version, administrator(role))).toEqual({ reply: { kind: 'ok' }, advancedMs: 1_000 });
+});
+
+it.each<[number, Partial<PolicyDocument>, string]>([
+  [2, { patterns: true }, 'A policy needs ledger version 5: 2 is in force. Update all servers first.'],
+  [5, { ignoreCase: true, domains: ['corp'], patterns: true }, '"patterns" needs ledger version 12: 5 is in force.'],
+  [5, { ignoreCase: true, domains: ['corp'] }, '"domains" needs ledger version 12: 5 is in force.'],
+  [
+    5,
+    { ignoreCase: true, rules: [rule('excludeBorrow'), rule('includeBorrow')] },
+    '"excludeBorrow" needs ledger version 8: 5 is in force.',
+  ],
+])('names only the first obstacle of a policy at version %d: %j', (version, keys, message) => {
+  expect(applyAt(version, policy(keys)).reply).toEqual({ kind: 'rejected', code: 'LEDGER_VERSION', message });
+});
