@@ -8,7 +8,7 @@ it.skipIf(needsChromium !== '')(`says who holds the upgrade, and how far a rollb
   await using tab = await site.open(site.urlOf(1));
   await tab.signIn(await site.addAdministrator('olga', 'admin'));
   await tab.page.getByRole('link', { name: 'Servers', exact: true }).click();
-  const text = 'The upgrade is held by primary, secondary-1, secondary-2. The oldest release to roll back to is 1.0.0.';
+  const text = 'The upgrade is held by primary, secondary-1, secondary-2. The oldest release to roll back to is 1.1.0.';
   await tab.page.getByText(text).waitFor();
   expect(await tab.flaws()).toEqual([]);
 });

@@ -39,9 +39,10 @@ async function replaceSnapshots(triad: TriadUnderTest): Promise<void> {
   await Promise.all(waits);
 }
 
-it('the oldest release for a rollback is the first that supports the ledger version', () => {
-  for (const { ledgerVersion } of releases)
-    expect(oldestReleaseFor(ledgerVersion)).toBe(releases.find((one) => one.ledgerVersion === ledgerVersion)?.version);
+it('a rollback reaches the previous release from each ledger version that it supports', () => {
+  const { version, ledgerVersion: newest } = releases.at(-1)!;
+  for (const { ledgerVersion } of releases) expect(oldestReleaseFor(ledgerVersion)).toBe(version);
+  expect(oldestReleaseFor(newest + 1)).not.toBe(version);
 });
 
 describePreviousRelease((released) => {

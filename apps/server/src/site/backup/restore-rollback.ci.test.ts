@@ -8,7 +8,7 @@ import { startWithLedgerVersion } from '../../testing/other-release.ts';
 import { lic, printedBy } from '../../testing/printed.ts';
 import { GivenBackup } from '../by-key/replacement/given-backup.ts';
 
-const raised = /raises the ledger version from 14 to 15.* no server can run a release older than 1\.0\.0\./;
+const raised = /raises the ledger version from 14 to 15.* no server can run a release older than 1\.1\.0\./;
 
 /** A server that has lost its data, and a backup of it. */
 async function lostServer({ ledgerVersion = 14, isHeld = false, hasShorterLeases = false }) {
@@ -44,14 +44,14 @@ describe('lic restore', () => {
   it('warns that the upgrade becomes final if the configuration lacks the hold', async () => {
     await using site = await lostServer({});
     const stdout = expect.stringMatching(
-      /has ledger version 14\. Unless a server has `holdUpgrade`.* older than 1\.0\.0\./,
+      /has ledger version 14\. Unless a server has `holdUpgrade`.* older than 1\.1\.0\./,
     );
     expect(await site.restore()).toMatchObject({ code: 2, stdout });
   });
 
   it('keeps a held upgrade, and names the oldest release', async () => {
     await using site = await lostServer({ isHeld: true });
-    expect((await site.restore('--yes')).stdout).toMatch(/has ledger version 14\..* older than 0\.9\.0\./);
+    expect((await site.restore('--yes')).stdout).toMatch(/has ledger version 14\..* older than 1\.1\.0\./);
     expect(await site.restoredVersion()).toBe(14);
   });
 

@@ -98,19 +98,13 @@ export function knowsVersion({ min, max }: LedgerVersionRange, version: number):
   return version >= min && version <= max && !unreleasedVersions.includes(version);
 }
 
-/** The first release that supported each ledger version, oldest first. */
-const firstReleases = [
-  { release: '0.0.0', versionMax: 5 },
-  { release: '0.1.0', versionMax: 8 },
-  { release: '0.2.0', versionMax: 10 },
-  { release: '0.3.0', versionMax: 11 },
-  { release: '0.4.0', versionMax: 12 },
-  { release: '0.8.0', versionMax: 13 },
-  { release: '0.9.0', versionMax: 14 },
-  { release: '1.0.0', versionMax: 15 },
-] as const;
+/** The releases that servers can be rolled back to, oldest first, each with the newest ledger version that it knows. */
+const rollbackReleases = [{ release: '1.1.0', versionMax: 15 }] as const;
 
-/** The oldest release of lic that supports a ledger version. Undefined for 0, the version of an empty ledger. */
+/**
+ * The oldest release of lic that servers can be rolled back to while a ledger version is active. Undefined for 0, the
+ * version of an empty ledger.
+ */
 export function oldestReleaseFor(version: number): string | undefined {
-  return version === 0 ? undefined : firstReleases.find(({ versionMax }) => version <= versionMax)?.release;
+  return version === 0 ? undefined : rollbackReleases.find(({ versionMax }) => version <= versionMax)?.release;
 }

@@ -176,9 +176,9 @@ describe('the status of a held upgrade', () => {
   }, async () => {
     const cluster = await upgraded([1, 3]);
     const report = await cluster.status(cluster.server(2));
-    expect(report).toMatchObject({ degraded: false, ledgerVersion: 14, oldestRelease: '0.9.0' });
+    expect(report).toMatchObject({ degraded: false, ledgerVersion: 14, oldestRelease: '1.1.0' });
     expect(report.servers.map(({ holdsUpgrade }) => holdsUpgrade)).toEqual([true, undefined, true]);
-    const text = expect.stringMatching(/from ledger version 14 to 15 is on hold.* rolled back to lic 0\.9\.0/);
+    const text = expect.stringMatching(/from ledger version 14 to 15 is on hold.* rolled back to lic 1\.1\.0/);
     expect(noticesOf(report)).toMatchObject([{ id: 'UPGRADE_HELD', severity: 'info', text }]);
     expect(report.notices).toEqual([text]);
   });
@@ -212,7 +212,7 @@ it('the preview of a rejoin says how far the server can be rolled back afterward
   await restoreWithShorterLeases(cluster.server(1));
   await start(cluster, cluster.server(1));
   await cluster.run(openingMs);
-  const rollback = expect.stringMatching(/primary uses ledger version 15.* older than 1\.0\.0\.$/);
+  const rollback = expect.stringMatching(/primary uses ledger version 15.* older than 1\.1\.0\.$/);
   expect(await rejoin(cluster, 3, 1, { dryRun: true })).toMatchObject({ message: rollback, result: { rollback } });
   expect(versionAt(cluster.server(3))).toBe(14);
 });
