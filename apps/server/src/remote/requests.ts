@@ -3,29 +3,31 @@ import { administrationAgent } from '@lic/core/internal';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
 import type { AdminRequest, StatusReport } from '@lic/protocol';
 import { roleFor } from '@lic/protocol/internal';
-import { refusedFieldIn, rewordedRefusal, saysUnknownCommand } from '../output/legacy-wording.ts';
+import { CheckedConnection } from './checked-connection.ts';
 import { throwWithLapse } from './lapse-note.ts';
 import type { Access, KnownServer } from './server-list.ts';
+import { isServerTooOld } from './server-release.ts';
 
 /** The timeout for connecting and receiving the welcome. */
 const connectMs = 2_000;
 /** The same for hosted seats, whose welcome waits until the customer's server has woken. */
-export const hostedConnectMs = 10_000;
+const hostedConnectMs = 10_000;
 /**
  * The timeout for an answer. An admin request may wait for a quorum, a leadership transfer, or the license checks of
  * all servers.
  */
 const adminTimeoutMs = 15_000;
 
-/** A connection for requests without a session. */
-export function connect(server: KnownServer, access: Access): Promise<ServerConnection> {
-  const connectTimeoutMs = access.access === undefined ? connectMs : hostedConnectMs;
-  return connectTo(server.address, {
+/** A connection for requests without a session. `timeoutMs` does not apply to hosted seats. */
+export async function connect(server: KnownServer, access: Access, timeoutMs = connectMs): Promise<CheckedConnection> {
+  const route = { address: server.address, isHosted: access.access !== undefined };
+  const connection = await connectTo(server.address, {
     answerTimeoutMs: adminTimeoutMs,
     ...access,
-    connectTimeoutMs,
+    connectTimeoutMs: route.isHosted ? hostedConnectMs : timeoutMs,
     agent: administrationAgent,
   }).catch(throwWithLapse);
+  return new CheckedConnection(connection, route);
 }
 
 /** The report of a server, or the error. */
@@ -89,16 +91,13 @@ export class StatusWatch implements Disposable {
   }
 }
 
-/**
- * Falls back to the public report if the token belongs to another server, or if a server of version 0.0.0 can't be
- * verified.
- */
+/** Falls back to the public report if the token belongs to another server. */
 async function reportOf(connection: ServerConnection, token: string | undefined) {
   if (token === undefined) return { report: await connection.status(), isFull: false };
   try {
     return { report: await connection.status({ token }), isFull: true };
   } catch (error) {
-    if (!isTokenRefused(error) && !isLicError(error, 'SERVER_NOT_TRUSTED')) throw error;
+    if (!isTokenRefused(error)) throw error;
     return { report: await connection.status(), isFull: false };
   }
 }
@@ -106,8 +105,11 @@ async function reportOf(connection: ServerConnection, token: string | undefined)
 /**
  * Picks the best report. Reports with a quorum are all up to date, so among them one with user and host names is
  * preferred. Without a quorum, the report with the highest term and index wins.
+ *
+ * @throws as {@link checkReleases} does.
  */
 export function bestReport(answers: readonly StatusAnswer[]): StatusReport | undefined {
+  checkReleases(answers);
   const given = answers.flatMap((answer) => ('report' in answer ? [answer] : []));
   const [best] = given.sort(
     ({ report: a, isFull: aFull }, { report: b, isFull: bFull }) =>
@@ -118,6 +120,13 @@ export function bestReport(answers: readonly StatusAnswer[]): StatusReport | und
       Number(bFull) - Number(aFull),
   );
   return best?.report;
+}
+
+/** Throws `SERVER_TOO_OLD` if a server is too old and no report has a quorum, because the older servers may have one. */
+export function checkReleases(answers: readonly StatusAnswer[]): void {
+  if (answers.some((answer) => 'report' in answer && answer.report.quorum)) return;
+  const tooOld = answers.flatMap((answer) => ('error' in answer ? [answer.error] : [])).find(isServerTooOld);
+  if (tooOld !== undefined) throw tooOld;
 }
 
 /**
@@ -145,7 +154,8 @@ export async function askAdmin(
   // A server's admin token is always refused by the other servers. That error is less informative than any other
   // refusal, but more so than a failed connection.
   const informative = refusals.filter((error) => refusalCode(error) !== 'UNAUTHORIZED');
-  throw unwrapped([...informative, ...refusals, ...unreached, tokenMissing()][0], access);
+  const tooOld = unreached.filter(isServerTooOld);
+  throw unwrapped([...tooOld, ...informative, ...refusals, ...unreached, tokenMissing()][0], access);
 }
 
 /** Whether this error of {@link askAdmin} leaves open whether the request was carried out. */
@@ -161,10 +171,7 @@ function afterSending(request: AdminRequest, cause: unknown): unknown {
   const error = unwrapped(cause);
   const code = errorCode(error);
   const details = isLicError(error) ? error.details : {};
-  const isRefused =
-    refusalCode(cause) === undefined
-      ? code === 'SERVER_NOT_TRUSTED'
-      : !undecided.has(code) && !undecided.has(details['reason']);
+  const isRefused = refusalCode(cause) !== undefined && !undecided.has(code) && !undecided.has(details['reason']);
   const onlyReads = roleFor(request.verb) === 'viewer' || ('dryRun' in request && request.dryRun === true);
   if (isRefused || onlyReads) return error;
   // A server's own advice for `UNKNOWN` is meant for clients with a session.
@@ -194,6 +201,7 @@ async function tryAdmin(
   const settled = new AbortController();
   try {
     await using connection = await connect(server, access);
+    await connection.checkReleaseFor(request);
     signal?.throwIfAborted();
     isSent = true;
     const aborted = new Promise<never>((_, reject) =>
@@ -235,13 +243,13 @@ export function isTokenRefused(error: unknown): boolean {
 
 function isUnknownVerb(error: unknown): boolean {
   if (!isLicError(error) || (refusalCode(error) ?? error.code) !== 'BAD_MESSAGE') return false;
-  return (error.details['path'] ?? refusedFieldIn(error.message)) === 'request.verb';
+  return error.details['path'] === 'request.verb';
 }
 
 /** Whether this error of {@link askAdmin} says that the asked servers, or the leader, are too old for the command. */
 export function isUnknownCommand(error: unknown): error is LicError {
   if (!isLicError(error)) return false;
-  return isUnknownVerb(error) || error.details['reason'] === 'UNKNOWN_COMMAND' || saysUnknownCommand(error.message);
+  return isUnknownVerb(error) || error.details['reason'] === 'UNKNOWN_COMMAND';
 }
 
 /** Converts a `REFUSED` error to an error with the server's own code. */
@@ -253,7 +261,7 @@ export function unwrapped(error: unknown, { access }: Pick<Access, 'access'> = {
     access === undefined ? 'Update all servers first.' : 'Try again once your vendor has upgraded its hosting service.';
   const message = isUnknownVerb(error)
     ? `The server runs an older version, which does not support this command. ${advice}`
-    : rewordedRefusal(error.message);
+    : error.message;
   return new LicError(code, message, { cause: error, details });
 }
 

@@ -10,6 +10,7 @@ import { markOf } from '@lic/server-app/internal';
 import { printError } from '../output/print.ts';
 import { connect, tokenMissing, unwrapped } from './requests.ts';
 import type { Access, KnownServer } from './server-list.ts';
+import { isServerTooOld } from './server-release.ts';
 
 /** A server writes a usage record shortly after the ledger has applied it, so a page is polled for this many times. */
 const attemptsMax = 100;
@@ -17,10 +18,7 @@ const pauseMs = 100;
 
 /** What the servers say about the end of their usage record. */
 export interface UsageEnd {
-  /**
-   * The number of a signature record that covers all earlier records. Absent if there is no quorum, or if the servers
-   * are older than 0.2.0.
-   */
+  /** The number of a signature record that covers all earlier records. Absent if there is no quorum. */
   readonly last?: number;
   /** The files of the license in force. Absent if no server was reached. */
   readonly licenses?: readonly string[];
@@ -65,7 +63,7 @@ export async function* usagePages(
     try {
       return yield* pagesOf(server, access, position);
     } catch (error) {
-      failure = error;
+      if (!isServerTooOld(failure)) failure = error;
       isBehind ||= isLicError(error, 'USAGE_RECORD_BEHIND');
     }
   }

@@ -10,7 +10,10 @@ interface Message {
 
 /** What a {@link tamperingRelay} does instead of passing a message on. `client` is the connection of the one who asks. */
 export type Tampering = Partial<
-  Record<'admin' | 'status' | 'adminAnswer', (client: Connection, message: Message) => void>
+  Record<
+    'welcome' | 'admin' | 'status' | 'adminAnswer' | 'statusAnswer',
+    (client: Connection, message: Message) => void
+  >
 >;
 
 /** A relay on loopback in front of a `tcp` server. It passes on all messages but those of the types in `tampering`. */

@@ -2,7 +2,7 @@ import { parseLicense, splitLicenses } from '@lic/core';
 import { isLicError } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
 import { type VerbResult, verbResults } from '@lic/protocol/internal/api';
-import { askAdmin, bestReport, isUnknownCommand, type StatusAnswer } from '../../remote/requests.ts';
+import { askAdmin, bestReport, type StatusAnswer } from '../../remote/requests.ts';
 import { resolveAccess, type ServerListOptions } from '../../remote/server-list.ts';
 
 type Server = StatusReport['servers'][number];
@@ -44,7 +44,6 @@ export async function surveyServer(
   };
 }
 
-/** The preview is a verb of its own, which an older server refuses. As a field of `recover`, it might be ignored. */
 async function ask(
   name: string,
   { server }: StatusAnswer,
@@ -56,9 +55,6 @@ async function ask(
   } catch (error) {
     if (!isLicError(error)) throw error;
     if (error.code === 'UNAUTHORIZED') return { whyUnknown: `a token that ${name} accepts is required` };
-    const { code } = error;
-    return {
-      whyUnknown: isUnknownCommand(error) ? `${name} runs an older version` : `the request failed with ${code}`,
-    };
+    return { whyUnknown: `the request failed with ${error.code}` };
   }
 }

@@ -71,7 +71,6 @@ describe('lic recover', () => {
 
   it.each([
     ['UNAUTHORIZED', 'No.', 'a token that lic1 accepts is required'],
-    ['BAD_MESSAGE', 'Field "request.verb" is wrong.', 'lic1 runs an older version'],
     ['INTERNAL', 'No.', 'the request failed with INTERNAL'],
   ])('says why the wait is unknown after %s', async (code, message, why) => {
     const { stderr, requests } = await withAnswer({ t: 'error', code, message, retryable: false }, 'recover', 'lic1');

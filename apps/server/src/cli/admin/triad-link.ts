@@ -1,13 +1,12 @@
-import { type AdminResult, connectTo, type ServerConnection } from '@lic/client';
-import { administrationAgent } from '@lic/core/internal';
+import type { AdminResult, ServerConnection } from '@lic/client';
 import { errorCode, errorMessage, isLicError, LicError, type Timer } from '@lic/interfaces';
 import type { AdminRequest, StatusReport } from '@lic/protocol';
 import { errorCodes, isPublicVerb, isQuery } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
 import { readerLimits } from '../../daemon/usage-process.ts';
-import { throwWithLapse } from '../../remote/lapse-note.ts';
-import { askAdmin, hostedConnectMs, unwrapped } from '../../remote/requests.ts';
+import { askAdmin, connect, unwrapped } from '../../remote/requests.ts';
 import type { Access, KnownServer } from '../../remote/server-list.ts';
+import { isServerTooOld } from '../../remote/server-release.ts';
 
 /** After this long without an answer, the next server is tried. Queries that read the usage record get more time. */
 const quickMs = 3_000;
@@ -93,7 +92,8 @@ export class TriadLink implements Disposable {
       if (pause !== undefined) throw forHttp(pause);
     }
     // A refusal is more helpful than a failed connection.
-    throw forHttp(unwrapped(errors.find((error) => isLicError(error, 'REFUSED')) ?? errors[0]));
+    const refusal = errors.find(isServerTooOld) ?? errors.find((error) => isLicError(error, 'REFUSED'));
+    throw forHttp(unwrapped(refusal ?? errors[0]));
   }
 
   async #hasRelocated(): Promise<boolean> {
@@ -110,9 +110,7 @@ export class TriadLink implements Disposable {
     const isKept = answerTimeoutMs === quickMs;
     const idle = isKept ? this.#idle.get(server) : undefined;
     if (idle !== undefined) this.#idle.delete(server);
-    const connectTimeoutMs = this.#access.access === undefined ? quickMs : hostedConnectMs;
-    const options = { ...this.#access, connectTimeoutMs, answerTimeoutMs, agent: administrationAgent };
-    const connection = idle ?? (await connectTo(server.address, options).catch(throwWithLapse));
+    const connection = idle ?? (await connect(server, { ...this.#access, answerTimeoutMs }, quickMs));
     try {
       const result = await ask(connection, server.token);
       if (isKept && !this.#idle.has(server)) this.#idle.set(server, connection);

@@ -1,6 +1,6 @@
 import { sha256Hex } from '@lic/core';
 import { encodeBase64url, parseBySchema } from '@lic/core/internal';
-import { type HttpExchange, isLicError, LicError, silentLogger } from '@lic/interfaces';
+import { type HttpExchange, LicError, silentLogger } from '@lic/interfaces';
 import type { ApiBackend, Caller, HttpApiFactory } from '@lic/protocol/api';
 import { callerSchema } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
@@ -41,20 +41,9 @@ export async function serveLocally(http: HttpApiFactory, triad: TriadLink, port:
 }
 
 async function callerAt(triad: TriadLink): Promise<Caller> {
-  try {
-    // The page can't sign in through this proxy: `lic login` does that.
-    const { laterRole, signIn: _, ...caller } = parseBySchema(callerSchema, (await triad.run({ verb: 'me' })).result);
-    return { ...caller, role: laterRole ?? caller.role };
-  } catch (cause) {
-    if (!isLicError(cause, 'BAD_MESSAGE')) throw cause;
-    throw new LicError(
-      'PROTOCOL_UNSUPPORTED',
-      'These servers are too old for the console: upgrade at least one of them.',
-      {
-        cause,
-      },
-    );
-  }
+  // The page can't sign in through this proxy: `lic login` does that.
+  const { laterRole, signIn: _, ...caller } = parseBySchema(callerSchema, (await triad.run({ verb: 'me' })).result);
+  return { ...caller, role: laterRole ?? caller.role };
 }
 
 function backendOf(triad: TriadLink, secret: string): ApiBackend {

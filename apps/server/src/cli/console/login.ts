@@ -5,9 +5,10 @@ import type { AdminRequest } from '@lic/protocol';
 import { callerSchema } from '@lic/protocol/internal/api';
 import { printError } from '../../output/print.ts';
 import { momentText } from '../../output/readable.ts';
-import { askAdmin, connect, isUnknownCommand, unwrapped } from '../../remote/requests.ts';
+import { askAdmin, connect, unwrapped } from '../../remote/requests.ts';
 import { findSignIn, forgetSignIn, type SavedSignIn, saveSignIn } from '../../remote/saved-sign-ins.ts';
 import { type Access, hostedSeatsOf, type KnownServer, listServers, resolveAccess } from '../../remote/server-list.ts';
+import { isServerTooOld } from '../../remote/server-release.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { type AdminOptions, printAnswer, reportingRefusals } from '../admin/admin.ts';
 import { hostedLogin, hostedLogout, serviceToLogInAt } from './hosted-login.ts';
@@ -85,13 +86,12 @@ async function findServer(servers: readonly KnownServer[], access: Access) {
     try {
       return { server, ...(await withConnection(server, access, offerOf)) };
     } catch (error) {
-      errors.push(isUnknownCommand(error) ? notOffered() : error);
+      errors.push(error);
     }
   }
   // An answer is more helpful than a failed connection.
-  throw (
-    errors.find((error) => isLicError(error, 'SIGN_IN_NOT_CONFIGURED') || isLicError(error, 'NO_QUORUM')) ?? errors[0]
-  );
+  const refusal = errors.find((error) => isLicError(error, 'SIGN_IN_NOT_CONFIGURED') || isLicError(error, 'NO_QUORUM'));
+  throw refusal ?? errors.find(isServerTooOld) ?? errors[0];
 }
 
 async function offerOf(connection: ServerConnection) {
@@ -109,7 +109,7 @@ async function offerOf(connection: ServerConnection) {
 const notOffered = (): LicError =>
   new LicError(
     'SIGN_IN_NOT_CONFIGURED',
-    'These servers do not support sign-in: `signIn` is not configured, or they are older than 0.3.0. Use --token-file.',
+    'These servers do not support sign-in: `signIn` is not configured. Use --token-file.',
   );
 
 async function resultOf(connection: ServerConnection, request: AdminRequest): Promise<unknown> {

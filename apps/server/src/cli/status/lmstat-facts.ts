@@ -14,6 +14,7 @@ import { printError } from '../../output/print.ts';
 import {
   askStatus,
   bestReport,
+  checkReleases,
   connect,
   describeFailure,
   type StatusAnswer,
@@ -52,6 +53,7 @@ export async function lmstatFacts(
     ({ server, error }) => assumed.has(server.address) && !isLicError(error, 'SERVER_NOT_TRUSTED'),
   );
   const answers = [...first, ...(await askWithoutTls(retried, options, access))];
+  checkReleases(answers);
   for (const { server, error } of unexplained(answers)) printError(`${server.address}: ${describeFailure(error)}`);
   return Promise.all(bestOfEachTriad(answers).map((best) => completed(best, access, hasHolders)));
 }
@@ -109,11 +111,7 @@ async function completed(
     const queue = report.pools.some(({ queued }) => queued > 0) ? await allWaiting(connection, token) : [];
     return { report: { ...report, grants }, vendor, queue };
   } catch (error) {
-    if (!isLicError(unwrapped(error), 'BAD_MESSAGE')) throw unwrapped(error);
-    printError(
-      'This server runs an older version: it does not list queues, and it lists only the first 1000 holders. The totals include all holders.',
-    );
-    return { report, vendor, queue: [] };
+    throw unwrapped(error);
   }
 }
 

@@ -5,8 +5,9 @@ import { endingText, fullText, type SiteTriad, triadHealths } from '@lic/protoco
 import { readServerConfig } from '../../config/server-config.ts';
 import { firstConfigPath, siteMembers } from '../../config/site-members.ts';
 import { plain, print, printError, printTable, style } from '../../output/print.ts';
-import { describeFailure, isUnknownCommand, unwrapped } from '../../remote/requests.ts';
+import { describeFailure, unwrapped } from '../../remote/requests.ts';
 import { resolveAccess, resolveServers, type ServerListOptions, transportsWith } from '../../remote/server-list.ts';
+import { isServerTooOld } from '../../remote/server-release.ts';
 import { askSite, surveyTriads, triadsIn } from '../../remote/site-survey.ts';
 import { rememberedSite, rememberSite } from '../../site/vendors/remembered-site.ts';
 
@@ -47,12 +48,10 @@ async function askedTriads(options: ServerListOptions): Promise<readonly SiteTri
 function noList(errors: readonly unknown[]): LicError {
   const advice =
     'If your site has license servers for another vendor, query those instead. Otherwise, run `lic status --all -c FILE` on a server.';
-  return errors.some(isUnknownCommand)
-    ? new LicError('PROTOCOL_UNSUPPORTED', `These servers are too old to list the site's triads. ${advice}`)
-    : new LicError(
-        'NO_SERVER',
-        `No server returned the site's list of triads: ${describeFailure(errors[0])}. ${advice}`,
-      );
+  return (
+    errors.find(isServerTooOld) ??
+    new LicError('NO_SERVER', `No server returned the site's list of triads: ${describeFailure(errors[0])}. ${advice}`)
+  );
 }
 
 function showTriads(triads: readonly SiteTriad[]): void {

@@ -1,6 +1,5 @@
 import type { ServerConnection } from '@lic/client';
 import { ledgerVersions, parseBySchema } from '@lic/core/internal';
-import { isLicError, LicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import { backupHeadSchema, verbResults } from '@lic/protocol/internal/api';
 import { unwrapped } from '../../remote/requests.ts';
@@ -27,15 +26,10 @@ export async function* fetchBackup(
     try {
       return (await connection.admin(request, token)).result;
     } catch (error) {
-      if (!isLicError(unwrapped(error), 'BAD_MESSAGE')) throw unwrapped(error);
-      throw new LicError('PROTOCOL_UNSUPPORTED', "The server's version does not support backups. Upgrade it first.");
+      throw unwrapped(error);
     }
   };
-  const first = await ask({ verb: 'backup', ledgerVersionMax }).catch((error: unknown) => {
-    // Servers before 0.2.0 refuse `ledgerVersionMax`.
-    if (!isLicError(error, 'PROTOCOL_UNSUPPORTED')) throw error;
-    return ask({ verb: 'backup' });
-  });
+  const first = await ask({ verb: 'backup', ledgerVersionMax });
   const head = parseBySchema(backupHeadSchema, first['head']);
   let part = parseBySchema(verbResults.backup, first);
   yield [headLine(head), ...part.chunks.map(ledgerLine)];

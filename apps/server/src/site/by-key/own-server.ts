@@ -6,6 +6,7 @@ import { readServerConfig, type ServerConfig } from '../../config/server-config.
 import { type IdentityFile, readIdentity, readVendorKey } from '../../keys/key-files.ts';
 import { askAdmin, connect } from '../../remote/requests.ts';
 import { type KnownServer, transportsWith } from '../../remote/server-list.ts';
+import { isServerTooOld } from '../../remote/server-release.ts';
 import { typedCommand } from '../../system/own-command.ts';
 import { quoted } from '../../system/shell-words.ts';
 import { localAddress } from '../setup/server-addresses.ts';
@@ -31,12 +32,13 @@ export class OwnServer {
     return new OwnServer(path, config, await readIdentity(config.identity), vendorKeys);
   }
 
-  /** Undefined if the server does not answer. */
+  /** Undefined if the server does not answer. Throws `SERVER_TOO_OLD`. */
   async status(): Promise<StatusReport | undefined> {
     try {
       await using connection = await connect(await this.#known(), this.#access());
       return connection.welcome.server.key === this.identity.publicKey ? await connection.status() : undefined;
-    } catch {
+    } catch (error) {
+      if (isServerTooOld(error)) throw error;
       return undefined;
     }
   }

@@ -11,6 +11,7 @@ import { replaceFile } from '../../files/replace-file.ts';
 import { readVendorKey } from '../../keys/key-files.ts';
 import { askStatus } from '../../remote/requests.ts';
 import { type KnownServer, transportsWith } from '../../remote/server-list.ts';
+import { isServerTooOld } from '../../remote/server-release.ts';
 import { checkListening } from '../setup/check-network.ts';
 import type { TermsDraft } from './terms-draft.ts';
 import { chooseLicense, exists, type LicenseChoice, type TriadLicense, triadPaths } from './triad-license.ts';
@@ -108,7 +109,9 @@ export async function checkNotRunning(directory: string, servers: TermsDraft['se
   if (configured.length === 0) return;
   const vendorKey = await readVendorKey(paths.vendorPub);
   const answers = await askStatus(configured, { vendorKey, transports: transportsWith() });
-  const running = answers.flatMap((answer) => ('report' in answer ? [answer.server] : []));
+  const running = answers.flatMap((answer) =>
+    'report' in answer || isServerTooOld(answer.error) ? [answer.server] : [],
+  );
   if (running.length === 0) return;
   const who = running.map(({ name, address }) => `${name} at ${address}`).join(', ');
   throw new LicError('ALREADY_RUNNING', `Servers from this directory are already running: ${who}. Stop them first.`);

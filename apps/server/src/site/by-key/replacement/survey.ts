@@ -6,6 +6,7 @@ import { hostIn, portIn } from '../../../config/address.ts';
 import { configuredServers } from '../../../config/configured-servers.ts';
 import { connect } from '../../../remote/requests.ts';
 import { transportsWith } from '../../../remote/server-list.ts';
+import { isServerTooOld } from '../../../remote/server-release.ts';
 import { acceptsConnections } from '../../setup/check-network.ts';
 import type { Sighting, Survey } from './facts.ts';
 import { keysOf } from './lineage.ts';
@@ -29,7 +30,7 @@ async function settledAnswerAt(address: string): Promise<Sighting | 'busy' | 'si
   return answerAt(address);
 }
 
-/** Asks one address once. */
+/** Asks one address once. Throws `SERVER_TOO_OLD`. */
 export async function answerAt(address: string): Promise<Sighting | 'busy' | 'silent'> {
   try {
     const server = { address, name: '', rank: undefined, token: undefined };
@@ -52,7 +53,8 @@ export async function answerAt(address: string): Promise<Sighting | 'busy' | 'si
       inForce,
       licenseText,
     };
-  } catch {
+  } catch (error) {
+    if (isServerTooOld(error)) throw error;
     return (await acceptsConnections(portIn(address), hostIn(address))) ? 'busy' : 'silent';
   }
 }
